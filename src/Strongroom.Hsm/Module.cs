@@ -1,6 +1,8 @@
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Requests;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Metrics;
 using Strongroom.Store;
@@ -192,7 +194,7 @@ public sealed partial class Module : IAsyncDisposable
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
         await Task.WhenAll(_background).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        foreach (Caller caller in _parts.Instances.All)
+        foreach (CallingInstance caller in _parts.Instances.All)
         {
             _parts.Sessions.CloseAll(caller);
         }

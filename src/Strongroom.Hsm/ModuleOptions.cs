@@ -1,5 +1,7 @@
 using Strongroom.Crypto;
 using Strongroom.Files;
+using Strongroom.Hsm.KeyTokens;
+using Strongroom.Hsm.Membership;
 
 namespace Strongroom.Hsm;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Kms;
 using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Mtls;

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Strongroom.Audit.Verification;
 using Strongroom.Audit.Writer;
-using Strongroom.Hsm;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Identifiers;
 

@@ -2,9 +2,9 @@ using System.Globalization;
 using System.Text;
 using Strongroom.Audit;
 using Strongroom.Audit.Writer;
-using Strongroom.Hsm;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Mechanisms;
 
 // usage: writer DIR kernel|durable THREADS. Keeps DIR/log, DIR/identity.pem, DIR/kept.json. Each thread logs uses of key THREAD with session numbers 1, 2, 3, …
 // and prints "THREAD NUMBER" when the reply would leave: each line one write, so that a kill can't hold acknowledged lines back.

@@ -42,7 +42,7 @@ public sealed class KeyEndTests(KmsWorld world)
     {
         var folder = Directory.CreateTempSubdirectory("sr-kms-").FullName;
         using var anchorKey = SecretBuffer.Random(32);
-        using var epochs = new ClusterKeys(new ClusterId("cluster-testtesttes"));
+        using var epochs = new ClusterKeys(new StoreClusterId("cluster-testtesttes"));
         epochs.Add(1, SecretBuffer.Random(ClusterKeys.KeyLength));
         using var sealer = new Sealer(epochs, "key token");
         await using (

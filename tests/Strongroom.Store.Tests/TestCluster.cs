@@ -9,7 +9,7 @@ namespace Strongroom.Store.Tests;
 /// <summary>A cluster's keys, store and state directories in one folder, like those of HSM processes.</summary>
 internal sealed class TestCluster : IDisposable
 {
-    public static readonly ClusterId Id = new("cluster-testtesttes");
+    public static readonly StoreClusterId Id = new("cluster-testtesttes");
 
     public TestFolder Folder { get; }
 

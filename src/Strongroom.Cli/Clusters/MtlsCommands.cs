@@ -33,11 +33,11 @@ internal static class MtlsCommands
 
     public static IEnumerable<Command> CreateAll(CommandShell shell) =>
         [
-            shell.Define("register-trust-anchor", "Make the clients of a CA known", RegisterAsync, Path, Approval.Option),
-            shell.Define("deregister-trust-anchor", "Make the clients of a CA unknown; their connections end", DeregisterAsync, Reference, Approval.Option),
+            shell.Define("register-trust-anchor", "Make the clients of a CA known", RegisterAsync, Path, ApprovalFile.Option),
+            shell.Define("deregister-trust-anchor", "Make the clients of a CA unknown; their connections end", DeregisterAsync, Reference, ApprovalFile.Option),
             shell.Define("list-trust-anchors", "List the CAs whose clients are known", ListAsync),
             shell.Define("get-enforcement", "Show whether clients must show a certificate", GetAsync),
-            shell.Define("set-enforcement", "Set whether clients must show a certificate", SetAsync, Level, Approval.Option),
+            shell.Define("set-enforcement", "Set whether clients must show a certificate", SetAsync, Level, ApprovalFile.Option),
         ];
 
     private static async Task<JsonNode> RegisterAsync(Call call)
@@ -50,7 +50,7 @@ internal static class MtlsCommands
 
         var certificates = await SavedText.ReadPemFileAsync(path, call.Cancel).ConfigureAwait(false);
         var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        await Approval.ShowAsync(call, cluster).ConfigureAwait(false);
+        await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
         var reference = await cluster.Client.RegisterTrustAnchorAsync(certificates, call.Cancel).ConfigureAwait(false);
         var anchors = await cluster.Client.ListTrustAnchorsAsync(call.Cancel).ConfigureAwait(false);
         return new JsonObject { ["trust_anchor"] = Describe(anchors.First(anchor => anchor.Reference == reference)) };
@@ -60,7 +60,7 @@ internal static class MtlsCommands
     {
         var reference = ParseReference(call.Need(Reference));
         var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        await Approval.ShowAsync(call, cluster).ConfigureAwait(false);
+        await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
         await cluster.Client.DeregisterTrustAnchorAsync(reference, call.Cancel).ConfigureAwait(false);
         return Call.Message($"Trust anchor with reference {Text(reference)} deregistered successfully");
     }
@@ -81,7 +81,7 @@ internal static class MtlsCommands
     {
         var level = call.Need(Level);
         var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        await Approval.ShowAsync(call, cluster).ConfigureAwait(false);
+        await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
         await cluster.Client.SetMtlsEnforcementAsync(level == Cluster, call.Cancel).ConfigureAwait(false);
         return Call.Message($"Mtls enforcement level set to {char.ToUpperInvariant(level[0])}{level[1..]} successfully");
     }

@@ -26,8 +26,8 @@ internal static class ReplicateCommands
         HelpName = "PATH",
         Required = true,
     };
-    private static readonly Option<string?> Approval = Quorum.Approval.Named("--approval", "sending");
-    private static readonly Option<string?> DestinationApproval = Quorum.Approval.Named("--destination-approval", "taking");
+    private static readonly Option<string?> Approval = ApprovalFile.Named("--approval", "sending");
+    private static readonly Option<string?> DestinationApproval = ApprovalFile.Named("--destination-approval", "taking");
 
     public static Command Key(CommandShell shell) =>
         shell.Define("replicate", "Copy a key to a clone of the cluster", KeyAsync, Filter, Destination, Approval, DestinationApproval);
@@ -69,9 +69,9 @@ internal static class ReplicateCommands
         await using (other.ConfigureAwait(false))
         {
             var there = await other.LoggedInAsync(null, call.Cancel).ConfigureAwait(false);
-            await Quorum.Approval.ShowAsync(call, source, Approval).ConfigureAwait(false);
+            await ApprovalFile.ShowAsync(call, source, Approval).ConfigureAwait(false);
             var sent = await source.Client.CallAsync<SendReplicaRequest, SendReplicaReply>(wanted, call.Cancel).ConfigureAwait(false);
-            await Quorum.Approval.ShowAsync(call, there, DestinationApproval).ConfigureAwait(false);
+            await ApprovalFile.ShowAsync(call, there, DestinationApproval).ConfigureAwait(false);
             var taken = await there
                 .Client.CallAsync<ReceiveReplicaRequest, ReceiveReplicaReply>(new(sent.Path, sent.Content), call.Cancel)
                 .ConfigureAwait(false);

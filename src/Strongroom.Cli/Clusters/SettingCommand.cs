@@ -34,7 +34,7 @@ internal static class SettingCommand
     public static IEnumerable<Command> CreateAll(CommandShell shell)
     {
         yield return shell.Define("list", "Show the cluster's settings", ListAsync);
-        var set = shell.Define("set", "Change settings of the cluster; the others stay", SetAsync, [.. Settings, Approval.Option]);
+        var set = shell.Define("set", "Change settings of the cluster; the others stay", SetAsync, [.. Settings, ApprovalFile.Option]);
         set.Validators.Add(result =>
         {
             if (!Settings.Any(setting => result.GetResult(setting) is { Implicit: false }))
@@ -55,7 +55,7 @@ internal static class SettingCommand
             .. Settings.Where(setting => call.Get(setting) is not null).Select(setting => new WireSetting(setting.Name[2..], call.Get(setting)!)),
         ];
         var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        await Approval.ShowAsync(call, cluster).ConfigureAwait(false);
+        await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
         await cluster.Client.ChangeSettingsAsync(changes, call.Cancel).ConfigureAwait(false);
         return await DescribeAsync(cluster, call.Cancel).ConfigureAwait(false);
     }

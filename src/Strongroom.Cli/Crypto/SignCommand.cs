@@ -15,14 +15,14 @@ internal static class SignCommand
                 algorithm.Name,
                 algorithm.Description,
                 call => RunAsync(call, algorithm),
-                [.. SignatureInput.Options, Approval.Option, .. algorithm.Options]
+                [.. SignatureInput.Options, ApprovalFile.Option, .. algorithm.Options]
             )
         );
 
     private static async Task<JsonNode> RunAsync(Call call, SignatureAlgorithm algorithm)
     {
         var (session, key, mechanism, input) = await SignatureInput.ReadAsync(call, algorithm).ConfigureAwait(false);
-        await Approval.ShowAsync(call, await call.LoggedInAsync().ConfigureAwait(false)).ConfigureAwait(false);
+        await ApprovalFile.ShowAsync(call, await call.LoggedInAsync().ConfigureAwait(false)).ConfigureAwait(false);
         var signature = await session.SignAsync(mechanism, key, input, call.Cancel).ConfigureAwait(false);
         return new JsonObject { ["key-reference"] = KeyReference.Text(key), ["signature"] = Convert.ToBase64String(signature.Span) };
     }

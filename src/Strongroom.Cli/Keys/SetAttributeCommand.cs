@@ -24,7 +24,7 @@ internal static class SetAttributeCommand
     };
 
     public static Command Create(CommandShell shell) =>
-        shell.Define("set-attribute", "Change an attribute of a key", RunAsync, Filter, Name, Value, Approval.Option);
+        shell.Define("set-attribute", "Change an attribute of a key", RunAsync, Filter, Name, Value, ApprovalFile.Option);
 
     private static async Task<JsonNode> RunAsync(Call call)
     {
@@ -33,7 +33,7 @@ internal static class SetAttributeCommand
         var cluster = await call.LoggedInAsync().ConfigureAwait(false);
         var session = await cluster.SessionAsync(call.Cancel).ConfigureAwait(false);
         var key = await filter.FindOneAsync(session, call.Cancel).ConfigureAwait(false);
-        await Approval.ShowAsync(call, cluster).ConfigureAwait(false);
+        await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
         await session.SetAttributesAsync(key, [attribute], call.Cancel).ConfigureAwait(false);
         return Call.Message("Attribute set successfully");
     }

@@ -29,7 +29,7 @@ internal static class ShareKeyCommand
             Filter,
             Username,
             Role,
-            Approval.Option
+            ApprovalFile.Option
         );
 
     public static Command Unshare(CommandShell shell) =>
@@ -40,7 +40,7 @@ internal static class ShareKeyCommand
             Filter,
             Username,
             Role,
-            Approval.Option
+            ApprovalFile.Option
         );
 
     private static async Task<JsonNode> RunAsync(Call call, string done, Func<HsmClient, ulong, string, Task> change)
@@ -49,7 +49,7 @@ internal static class ShareKeyCommand
         var cluster = await call.LoggedInAsync().ConfigureAwait(false);
         var session = await cluster.SessionAsync(call.Cancel).ConfigureAwait(false);
         var key = await filter.FindOneAsync(session, call.Cancel).ConfigureAwait(false);
-        await Approval.ShowAsync(call, cluster).ConfigureAwait(false);
+        await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
         await change(cluster.Client, key, call.Need(Username)).ConfigureAwait(false);
         return Call.Message($"Key {done} successfully");
     }

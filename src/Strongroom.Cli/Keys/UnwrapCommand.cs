@@ -40,7 +40,17 @@ internal static class UnwrapCommand
                 method.Name,
                 method.Description,
                 call => RunAsync(call, method),
-                [Filter, .. Data.Options, KeyTypeClass, Label, NewKey.Session, Attributes, .. NewKey.TermsOptions(), Approval.Option, .. method.UnwrapOptions]
+                [
+                    Filter,
+                    .. Data.Options,
+                    KeyTypeClass,
+                    Label,
+                    NewKey.Session,
+                    Attributes,
+                    .. NewKey.TermsOptions(),
+                    ApprovalFile.Option,
+                    .. method.UnwrapOptions,
+                ]
             )
         );
 
@@ -61,7 +71,7 @@ internal static class UnwrapCommand
         }
 
         var template = defaults.Set(Cka.Class, keyClass.Number).Set(given);
-        await Approval.ShowAsync(call, cluster).ConfigureAwait(false);
+        await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
         var key = await UnwrapAsync(kind.Numbers, number =>
                 session.UnwrapKeyAsync(mechanism, unwrapping, wrapped, template.Set(Cka.KeyType, number).ToArray(), NewKey.Terms(call), call.Cancel)
             )

@@ -18,8 +18,8 @@ internal static class WrapCommand
         HelpName = "PATH",
     };
 
-    private static readonly Option<string?> WrappingApproval = Approval.Named("--wrapping-approval", "the wrapping key");
-    private static readonly Option<string?> PayloadApproval = Approval.Named("--payload-approval", "the payload key");
+    private static readonly Option<string?> WrappingApproval = ApprovalFile.Named("--wrapping-approval", "the wrapping key");
+    private static readonly Option<string?> PayloadApproval = ApprovalFile.Named("--payload-approval", "the payload key");
 
     public static IEnumerable<Command> CreateAll(CommandShell shell) =>
         WrapMethod.All.Select(method =>
@@ -38,8 +38,8 @@ internal static class WrapCommand
         var session = await cluster.SessionAsync(call.Cancel).ConfigureAwait(false);
         var payload = await payloadFilter.FindOneAsync(session, call.Cancel).ConfigureAwait(false);
         var wrapping = await wrappingFilter.FindOneAsync(session, call.Cancel).ConfigureAwait(false);
-        await Approval.ShowAsync(call, cluster, WrappingApproval).ConfigureAwait(false);
-        await Approval.ShowAsync(call, cluster, PayloadApproval).ConfigureAwait(false);
+        await ApprovalFile.ShowAsync(call, cluster, WrappingApproval).ConfigureAwait(false);
+        await ApprovalFile.ShowAsync(call, cluster, PayloadApproval).ConfigureAwait(false);
         var reply = await session.WrapKeyAsync(mechanism, wrapping, payload, call.Cancel).ConfigureAwait(false);
         var (iv, wrapped) = method.Part(reply.Wrapped.ToArray());
         string Name(string words) => words.Replace(' ', method.Separator);

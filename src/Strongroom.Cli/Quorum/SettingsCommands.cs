@@ -37,7 +37,7 @@ internal static class SettingsCommands
     public static IEnumerable<Command> CreateAll(CommandShell shell) =>
         [
             shell.Define("list-quorum-values", "Show how many approvals each service takes", ListValuesAsync),
-            shell.Define("set-quorum-value", "Set how many approvals a service takes", SetValueAsync, ServiceName, Value, Approval.Option),
+            shell.Define("set-quorum-value", "Set how many approvals a service takes", SetValueAsync, ServiceName, Value, ApprovalFile.Option),
             shell.Define("list-timeouts", "Show for how many seconds tokens are good", ListTimeoutsAsync),
             shell.Define("set-timeout", "Set for how many seconds tokens are good", SetTimeoutAsync, Generated, Approved),
         ];
@@ -57,7 +57,7 @@ internal static class SettingsCommands
     {
         var (service, value) = (Service.Named(call.Need(ServiceName)), call.Need(Value));
         var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        await Approval.ShowAsync(call, cluster).ConfigureAwait(false);
+        await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
         await cluster.Client.SetQuorumValueAsync(service.Number, value, call.Cancel).ConfigureAwait(false);
         return JsonValue.Create("Set Quorum Value successful");
     }

@@ -24,7 +24,7 @@ internal static class ChangeMfaCommand
     private static readonly Option<bool> ChangeQuorum = new("--change-quorum") { Description = "the key shall serve approvals too" };
 
     public static Command Create(CommandShell shell) =>
-        shell.Define("token-sign", "Change a user's second factor", RunAsync, Username, Role, Password, Token, Deregister, ChangeQuorum, Approval.Option);
+        shell.Define("token-sign", "Change a user's second factor", RunAsync, Username, Role, Password, Token, Deregister, ChangeQuorum, ApprovalFile.Option);
 
     private static async Task<JsonNode> RunAsync(Call call)
     {
@@ -49,7 +49,7 @@ internal static class ChangeMfaCommand
                 change = await SignAsync(call, cluster, token, change).ConfigureAwait(false);
             }
 
-            await Approval.ShowAsync(call, cluster).ConfigureAwait(false);
+            await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
             await cluster.Client.ChangeMfaAsync(change, call.Cancel).ConfigureAwait(false);
             return identity.ToJson();
         }

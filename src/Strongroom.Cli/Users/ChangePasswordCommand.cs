@@ -21,7 +21,7 @@ internal static class ChangePasswordCommand
     private static readonly Option<bool> DeregisterQuorum = new("--deregister-quorum") { Description = "the user approves nothing from now on" };
 
     public static Command Create(CommandShell shell) =>
-        shell.Define("change-password", "Change a user's password", RunAsync, Username, Role, Password, DeregisterMfa, DeregisterQuorum, Approval.Option);
+        shell.Define("change-password", "Change a user's password", RunAsync, Username, Role, Password, DeregisterMfa, DeregisterQuorum, ApprovalFile.Option);
 
     private static async Task<JsonNode> RunAsync(Call call)
     {
@@ -30,7 +30,7 @@ internal static class ChangePasswordCommand
         var password = PasswordChoice.New(call.Prompt, call.Get(Password));
         try
         {
-            await Approval.ShowAsync(call, cluster).ConfigureAwait(false);
+            await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
             await cluster
                 .Client.ChangePasswordAsync(identity.Name, identity.Role, password, call.Get(DeregisterQuorum), call.Get(DeregisterMfa), call.Cancel)
                 .ConfigureAwait(false);

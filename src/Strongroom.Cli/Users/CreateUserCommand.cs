@@ -14,7 +14,7 @@ internal static class CreateUserCommand
     private static readonly Option<string> Role = CommonOptions.Role();
     private static readonly Option<string?> Password = CommonOptions.Password("the new user's password; asked for twice if absent");
 
-    public static Command Create(CommandShell shell) => shell.Define("create", "Create a user", RunAsync, Username, Role, Password, Approval.Option);
+    public static Command Create(CommandShell shell) => shell.Define("create", "Create a user", RunAsync, Username, Role, Password, ApprovalFile.Option);
 
     private static async Task<JsonNode> RunAsync(Call call)
     {
@@ -23,7 +23,7 @@ internal static class CreateUserCommand
         var password = PasswordChoice.New(call.Prompt, call.Get(Password));
         try
         {
-            await Approval.ShowAsync(call, cluster).ConfigureAwait(false);
+            await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
             await cluster.Client.CreateUserAsync(identity.Name, identity.Role, password, call.Cancel).ConfigureAwait(false);
             return identity.ToJson();
         }

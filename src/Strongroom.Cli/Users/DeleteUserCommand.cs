@@ -22,7 +22,7 @@ internal static class DeleteUserCommand
     };
 
     public static Command Create(CommandShell shell) =>
-        shell.Define("delete", "Delete a user that owns no keys, or whose keys get another owner", RunAsync, Username, Role, NewOwner, Approval.Option);
+        shell.Define("delete", "Delete a user that owns no keys, or whose keys get another owner", RunAsync, Username, Role, NewOwner, ApprovalFile.Option);
 
     private static async Task<JsonNode> RunAsync(Call call)
     {
@@ -34,7 +34,7 @@ internal static class DeleteUserCommand
             throw new CommandRefusedException("--new-owner: only crypto-users own keys");
         }
 
-        await Approval.ShowAsync(call, cluster).ConfigureAwait(false);
+        await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
         var answer = identity.ToJson();
         if (newOwner is null)
         {

@@ -1,3 +1,5 @@
+using Strongroom.ControlPlane.Hsms;
+
 namespace Strongroom.ControlPlane.Deployment;
 
 /// <summary>The paths of all files of a deployment. DIR stands for the deployment's directory. All paths are absolute.</summary>

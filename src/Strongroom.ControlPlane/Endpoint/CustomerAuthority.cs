@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Strongroom.ControlPlane.Ceremony;
 using Strongroom.ControlPlane.Deployment;
 
 namespace Strongroom.ControlPlane.Endpoint;

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Strongroom.ControlPlane.Ceremony;
 using Strongroom.ControlPlane.Deployment;
 
 namespace Strongroom.ControlPlane.Endpoint;

@@ -1,6 +1,7 @@
 using System.Net;
 using Strongroom.Aws.Identities;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Hsms;
 
 namespace Strongroom.ControlPlane.Endpoint;
 

@@ -1,5 +1,6 @@
 using Strongroom.Client;
 using Strongroom.ControlPlane.Ceremony;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Status;
 using Strongroom.Wire;

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Strongroom.Aws.Identities;
 using Strongroom.Client;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.Files;
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Joining;
 using Strongroom.ControlPlane.Status;

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json;
+using Strongroom.ControlPlane.Backups;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.Files;
 

@@ -1,4 +1,5 @@
 using Strongroom.ControlPlane.Endpoint;
+using Strongroom.ControlPlane.Hsms;
 
 namespace Strongroom.ControlPlane.Status;
 

@@ -1,7 +1,9 @@
 using Strongroom.Client;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Endpoint;
 using Strongroom.ControlPlane.Etcd;
+using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Kms;
 using Strongroom.ControlPlane.Supervision;
 using Strongroom.Wire;

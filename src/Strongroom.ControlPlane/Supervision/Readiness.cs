@@ -1,6 +1,7 @@
 using Strongroom.Aws.Identities;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Endpoint;
+using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Status;
 
 namespace Strongroom.ControlPlane.Supervision;

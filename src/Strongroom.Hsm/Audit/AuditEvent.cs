@@ -1,5 +1,6 @@
 using Strongroom.Audit;
 using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Audit;
 

@@ -1,5 +1,7 @@
 using Strongroom.Audit;
 using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.Audit;
@@ -127,7 +129,7 @@ internal sealed class Journal(AuditLog? log)
         );
 
     /// <summary>Logs all other events. They are fsynced before the reply is sent.</summary>
-    public void Management(Caller caller, in AuditEvent e)
+    public void Management(CallingInstance caller, in AuditEvent e)
     {
         if (log is not null)
         {
@@ -152,26 +154,26 @@ internal sealed class Journal(AuditLog? log)
 
     /// <summary>Call it before any reply is sent.</summary>
     /// <param name="caller">Null until an instance is attached.</param>
-    public ValueTask SettleAsync(Caller? caller) => log is null ? ValueTask.CompletedTask : log.SettleAsync(caller?.MustBeDurable ?? 0);
+    public ValueTask SettleAsync(CallingInstance? caller) => log is null ? ValueTask.CompletedTask : log.SettleAsync(caller?.MustBeDurable ?? 0);
 
     /// <summary>Whether the event of this use contains the digest of the data.</summary>
-    public static bool IsSigned(Use use) => use is Hsm.Use.Sign or Hsm.Use.Verify or Hsm.Use.SignRecover or Hsm.Use.VerifyRecover;
+    public static bool IsSigned(Use use) => use is Mechanisms.Use.Sign or Mechanisms.Use.Verify or Mechanisms.Use.SignRecover or Mechanisms.Use.VerifyRecover;
 
     private static AuditOperation OperationOf(Use use) =>
         use switch
         {
-            Hsm.Use.Encrypt => AuditOperation.Encrypt,
-            Hsm.Use.Decrypt => AuditOperation.Decrypt,
-            Hsm.Use.Sign => AuditOperation.Sign,
-            Hsm.Use.Verify => AuditOperation.Verify,
-            Hsm.Use.Digest => AuditOperation.Digest,
-            Hsm.Use.SignRecover => AuditOperation.SignRecover,
-            Hsm.Use.VerifyRecover => AuditOperation.VerifyRecover,
-            Hsm.Use.Wrap => AuditOperation.WrapKey,
-            Hsm.Use.Unwrap => AuditOperation.UnwrapKey,
-            Hsm.Use.Derive => AuditOperation.DeriveKey,
-            Hsm.Use.Encapsulate => AuditOperation.EncapsulateKey,
-            Hsm.Use.Decapsulate => AuditOperation.DecapsulateKey,
+            Mechanisms.Use.Encrypt => AuditOperation.Encrypt,
+            Mechanisms.Use.Decrypt => AuditOperation.Decrypt,
+            Mechanisms.Use.Sign => AuditOperation.Sign,
+            Mechanisms.Use.Verify => AuditOperation.Verify,
+            Mechanisms.Use.Digest => AuditOperation.Digest,
+            Mechanisms.Use.SignRecover => AuditOperation.SignRecover,
+            Mechanisms.Use.VerifyRecover => AuditOperation.VerifyRecover,
+            Mechanisms.Use.Wrap => AuditOperation.WrapKey,
+            Mechanisms.Use.Unwrap => AuditOperation.UnwrapKey,
+            Mechanisms.Use.Derive => AuditOperation.DeriveKey,
+            Mechanisms.Use.Encapsulate => AuditOperation.EncapsulateKey,
+            Mechanisms.Use.Decapsulate => AuditOperation.DecapsulateKey,
             _ => throw new ArgumentOutOfRangeException(nameof(use), use, "Unknown use of a key."),
         };
 }

@@ -1,4 +1,5 @@
 using Strongroom.Files;
+using Strongroom.Hsm.Cluster;
 
 namespace Strongroom.Hsm.Audit;
 

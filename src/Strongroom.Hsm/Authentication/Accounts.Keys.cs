@@ -1,3 +1,5 @@
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Sessions;

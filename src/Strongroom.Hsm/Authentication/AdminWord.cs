@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Authentication;
 
 /// <summary>The credentials of one admin, for a decision that is made without a login.</summary>
 /// <param name="Name">The name as the admin typed it.</param>

@@ -1,6 +1,8 @@
 using System.Text;
 using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Users;

@@ -1,3 +1,5 @@
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;
@@ -8,7 +10,7 @@ namespace Strongroom.Hsm.Authentication;
 internal sealed partial class LoginService
 {
     /// <summary>Returns a challenge for a login of this user. It accepts any name, so that it does not reveal which users exist.</summary>
-    public Outcome<ReadOnlyMemory<byte>> BeginMfaLogin(Caller caller, LoginType type, string name)
+    public Outcome<ReadOnlyMemory<byte>> BeginMfaLogin(CallingInstance caller, LoginType type, string name)
     {
         Outcome<string> normal = UserNames.Normalize(name);
         return !normal.IsOk ? normal.Cause
@@ -21,7 +23,7 @@ internal sealed partial class LoginService
     /// if the login fails.
     /// </summary>
     public async ValueTask<Outcome<Ticket>> LoginWithMfaAsync(
-        Caller caller,
+        CallingInstance caller,
         LoginType type,
         ReadOnlyMemory<byte> pin,
         ReadOnlyMemory<byte> challenge,
@@ -58,7 +60,7 @@ internal sealed partial class LoginService
     }
 
     /// <summary>Returns a challenge for registering a key as a user's second factor.</summary>
-    public Outcome<ReadOnlyMemory<byte>> BeginMfaRegistration(Caller caller, string name, Role role)
+    public Outcome<ReadOnlyMemory<byte>> BeginMfaRegistration(CallingInstance caller, string name, Role role)
     {
         Login? login = logins.Current(caller);
         return Permissions.CheckRole(login, Changing(login, name, role)) is { IsOk: false } refusal ? refusal.Cause
@@ -67,7 +69,7 @@ internal sealed partial class LoginService
     }
 
     /// <summary>Turns a second factor on or off. All logins of the user end, except for the caller's own.</summary>
-    public async ValueTask<Outcome> ChangeMfaAsync(Caller caller, string name, Role role, MfaChange change, CancellationToken cancel)
+    public async ValueTask<Outcome> ChangeMfaAsync(CallingInstance caller, string name, Role role, MfaChange change, CancellationToken cancel)
     {
         Login? login = logins.Current(caller);
         Permission permission = Changing(login, name, role);

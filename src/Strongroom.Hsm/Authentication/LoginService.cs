@@ -1,3 +1,6 @@
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Time;
@@ -19,7 +22,13 @@ internal sealed partial class LoginService(
 {
     /// <summary>Logs an instance in with "user:password".</summary>
     /// <param name="request">The number of the request in its instance. A repeated request has the same number. 0: it has none.</param>
-    public async ValueTask<Outcome<Ticket>> LoginAsync(Caller caller, LoginType type, ReadOnlyMemory<byte> pin, ulong request, CancellationToken cancel)
+    public async ValueTask<Outcome<Ticket>> LoginAsync(
+        CallingInstance caller,
+        LoginType type,
+        ReadOnlyMemory<byte> pin,
+        ulong request,
+        CancellationToken cancel
+    )
     {
         if (type is not (LoginType.User or LoginType.SecurityOfficer or LoginType.ContextSpecific))
         {
@@ -46,7 +55,7 @@ internal sealed partial class LoginService(
     }
 
     /// <summary>C_Logout. It does not wait for other requests, so a login in progress takes effect after it.</summary>
-    public Outcome Logout(Caller caller)
+    public Outcome Logout(CallingInstance caller)
     {
         if (logins.Current(caller) is null)
         {
@@ -58,11 +67,11 @@ internal sealed partial class LoginService(
     }
 
     /// <summary>Returns a new ticket for the present login.</summary>
-    public Outcome<Ticket> Renew(Caller caller) => logins.Current(caller) is { } login ? tickets.Issue(caller.Instance, login) : Refusals.NotLoggedIn;
+    public Outcome<Ticket> Renew(CallingInstance caller) => logins.Current(caller) is { } login ? tickets.Issue(caller.Instance, login) : Refusals.NotLoggedIn;
 
     /// <summary>Accepts a ticket on a new connection.</summary>
     /// <returns>Success if the instance is logged in now; else why the ticket is no longer valid.</returns>
-    public Outcome Show(Caller caller, ReadOnlySpan<byte> ticket)
+    public Outcome Show(CallingInstance caller, ReadOnlySpan<byte> ticket)
     {
         Outcome<Login> login = tickets.Accept(caller.Instance, ticket);
         if (!login.IsOk)
@@ -80,7 +89,7 @@ internal sealed partial class LoginService(
     /// old PIN names (PKCS#11 3.2, 5.5.9: R/W public sessions).
     /// This instance stays logged in. All other logins of the user end.
     /// </summary>
-    public async ValueTask<Outcome> SetPinAsync(Caller caller, ReadOnlyMemory<byte> oldPin, ReadOnlyMemory<byte> newPin, CancellationToken cancel)
+    public async ValueTask<Outcome> SetPinAsync(CallingInstance caller, ReadOnlyMemory<byte> oldPin, ReadOnlyMemory<byte> newPin, CancellationToken cancel)
     {
         await caller.LoginGate.WaitAsync(cancel).ConfigureAwait(false);
         try
@@ -93,7 +102,7 @@ internal sealed partial class LoginService(
         }
     }
 
-    private async ValueTask<Outcome> SetOwnPinAsync(Caller caller, ReadOnlyMemory<byte> oldPin, ReadOnlyMemory<byte> newPin, CancellationToken cancel)
+    private async ValueTask<Outcome> SetOwnPinAsync(CallingInstance caller, ReadOnlyMemory<byte> oldPin, ReadOnlyMemory<byte> newPin, CancellationToken cancel)
     {
         if (logins.Current(caller) is not { } login)
         {
@@ -126,7 +135,7 @@ internal sealed partial class LoginService(
         return changed.WithoutValue();
     }
 
-    private async ValueTask<Outcome> SetPinOfAsync(Caller caller, ReadOnlyMemory<byte> oldPin, ReadOnlyMemory<byte> newPin, CancellationToken cancel)
+    private async ValueTask<Outcome> SetPinOfAsync(CallingInstance caller, ReadOnlyMemory<byte> oldPin, ReadOnlyMemory<byte> newPin, CancellationToken cancel)
     {
         if (!users.IsActive)
         {
@@ -179,7 +188,7 @@ internal sealed partial class LoginService(
     }
 
     private ValueTask<Outcome<UserRecord>> AuthenticateAsync(
-        Caller caller,
+        CallingInstance caller,
         Role role,
         string name,
         ReadOnlyMemory<byte> password,
@@ -194,7 +203,7 @@ internal sealed partial class LoginService(
     }
 
     private async ValueTask<Outcome<Ticket>> FreshAsync(
-        Caller caller,
+        CallingInstance caller,
         Role role,
         ReadOnlyMemory<byte> pin,
         SecondFactor factor,
@@ -231,7 +240,7 @@ internal sealed partial class LoginService(
     /// <summary>CKU_CONTEXT_SPECIFIC: the logged-in user confirms the operation that was started in a session with the PIN.</summary>
     /// <param name="use">The use of the operation; null: the next single call (C_UnwrapKey and similar functions).</param>
     public async ValueTask<Outcome> ConfirmAsync(
-        Caller caller,
+        CallingInstance caller,
         Session session,
         Use? use,
         ObjectHandle key,
@@ -262,7 +271,7 @@ internal sealed partial class LoginService(
     }
 
     // Like ConfirmAsync, for programs of earlier releases, which do not say which operation they confirm.
-    private async ValueTask<Outcome<Ticket>> AgainAsync(Caller caller, ReadOnlyMemory<byte> pin, ulong request, CancellationToken cancel)
+    private async ValueTask<Outcome<Ticket>> AgainAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, ulong request, CancellationToken cancel)
     {
         Outcome<Login> proven = await ProveAgainAsync(caller, pin, request, cancel).ConfigureAwait(false);
         if (!proven.IsOk)
@@ -274,7 +283,7 @@ internal sealed partial class LoginService(
         return tickets.Issue(caller.Instance, proven.Value);
     }
 
-    private async ValueTask<Outcome<Login>> ProveAgainAsync(Caller caller, ReadOnlyMemory<byte> pin, ulong request, CancellationToken cancel)
+    private async ValueTask<Outcome<Login>> ProveAgainAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, ulong request, CancellationToken cancel)
     {
         if (logins.Current(caller) is not { } login)
         {

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Authentication;
 
 /// <summary>A change of a user's second factor.</summary>
 /// <param name="Key">SubjectPublicKeyInfo of the key for the second factor; null turns it off.</param>

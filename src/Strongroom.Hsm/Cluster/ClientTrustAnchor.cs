@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Cluster;
 
 /// <summary>A CA whose client certificates the cluster accepts.</summary>
 /// <param name="Reference">Its number in the cluster, from 1.</param>

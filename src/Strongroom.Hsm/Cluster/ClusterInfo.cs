@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Cluster;
 
 /// <summary>Information about the cluster that is available without a login.</summary>
 /// <param name="Cluster">Cluster id.</param>

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Cluster;
 
 /// <summary>
 /// Fixed when the cluster is created. FIPS means that only approved algorithms are allowed. It does not mean that a validated module is

@@ -1,7 +1,6 @@
 using System.Formats.Cbor;
-using Strongroom.Hsm.Cluster;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Cluster;
 
 /// <summary>
 /// The settings of a cluster that admins can change, under <c>settings</c>: <c>[2, {name: value}]</c>. It contains only settings whose

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Cluster;
 
 /// <summary>A position in the cluster's history: the head's epoch and sequence number.</summary>
 public readonly record struct Position(ulong Epoch, ulong Sequence) : IComparable<Position>

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Cluster;
 
 /// <summary>The operations that approvals are for. The numbers are those of the protocol.</summary>
 public enum QuorumService

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Cluster;
 
 /// <summary>How many approvals the admins' services need, and how long quorum tokens are valid.</summary>
 /// <param name="User">Number of approvals for changes to users; 1: none.</param>

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Identifiers;
 
 /// <summary>CK_ATTRIBUTE_TYPE, with the numbers of PKCS#11 3.2.</summary>
 public enum AttributeType : ulong

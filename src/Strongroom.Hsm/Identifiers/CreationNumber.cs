@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Identifiers;
 
 /// <summary>
 /// The number that an instance gives to a creation, change or destruction. If a request with the same number arrives again within 10

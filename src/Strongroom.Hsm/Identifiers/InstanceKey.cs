@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Identifiers;
 
 /// <summary>The Ed25519 public key of an instance. Its 32 bytes identify one initialised client library in one process.</summary>
 public readonly record struct InstanceKey

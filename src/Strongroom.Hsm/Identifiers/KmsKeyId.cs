@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Identifiers;
 
 /// <summary>The id of a KMS key, in AWS's format: a UUID, or <c>mrk-</c> and 32 hexadecimal digits for a multi-Region key.</summary>
 public sealed record KmsKeyId

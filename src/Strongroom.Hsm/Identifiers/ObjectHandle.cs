@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Identifiers;
 
 /// <summary>
 /// Identifies an object by 64 bits. A token object has the same handle on every HSM, and it never changes. A session object exists on one

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Identifiers;
 
 /// <summary>The role of a user in the cluster. The numbers are those of the protocol.</summary>
 public enum Role

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Identifiers;
 
 /// <summary>A session's id, chosen by its instance: twice a number that the instance has not used before, plus one if the session may write.</summary>
 public readonly record struct SessionId(ulong Value)

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Identifiers;
 
 /// <summary>
 /// A random number that identifies a user. A new user may get the name of a deleted user but never the same number, so the new user

@@ -1,9 +1,14 @@
 using System.Buffers.Binary;
 using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.KeyTokens;
+using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Time;
 using Strongroom.Store.Sealing;
 
@@ -50,7 +55,7 @@ internal sealed class KeyPost(ClusterView state, TokenSecrets secrets, TokenRing
     /// <param name="address">The address from the other cluster.</param>
     /// <returns>The parcel and the partner that receives it.</returns>
     public Outcome<(ReadOnlyMemory<byte> Parcel, KeyPartner To)> Send(
-        Caller caller,
+        CallingInstance caller,
         KmsKeyId id,
         IReadOnlyList<ReadOnlyMemory<byte>> tokens,
         ReadOnlyMemory<byte> details,
@@ -134,7 +139,7 @@ internal sealed class KeyPost(ClusterView state, TokenSecrets secrets, TokenRing
     }
 
     // Returns the decrypted tokens one after the other, each with its length in front.
-    private Outcome<SecretBuffer> Gather(Caller caller, KmsKeyId id, IReadOnlyList<ReadOnlyMemory<byte>> tokens)
+    private Outcome<SecretBuffer> Gather(CallingInstance caller, KmsKeyId id, IReadOnlyList<ReadOnlyMemory<byte>> tokens)
     {
         using SecretBuffer gathered = SecretBuffer.Allocate(LongestSecret);
         int length = 0;

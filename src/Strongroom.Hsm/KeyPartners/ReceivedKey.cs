@@ -1,4 +1,7 @@
-namespace Strongroom.Hsm;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.KeyTokens;
+
+namespace Strongroom.Hsm.KeyPartners;
 
 /// <summary>A multi-Region KMS key that was received from a partner.</summary>
 /// <param name="Id">Its id, which is the same in every cluster.</param>

@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.KeyTokens;
 
 /// <summary>Stores the keys of token epochs. They are outside the cluster's store, so that no copy of a destroyed key remains there.</summary>
 public interface ITokenKeyFile

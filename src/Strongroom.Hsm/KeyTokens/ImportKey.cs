@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.KeyTokens;
 
 /// <summary>A key pair for importing key material of a KMS key. The customer wraps the key material with the public key.</summary>
 /// <param name="Token">Contains the private key, encrypted for this cluster.</param>

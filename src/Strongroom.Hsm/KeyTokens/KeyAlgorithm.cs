@@ -1,6 +1,8 @@
 using System.Buffers;
 using Strongroom.Crypto;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.KeyTokens;
 
@@ -188,8 +190,8 @@ internal sealed partial record KeyAlgorithm(string Name, string Usage, string[] 
         RsaEncryption scheme = RsaEncryption.Oaep(hash, hash, default);
         return use switch
         {
-            Use.Encrypt => Mechanisms.RsaCipher.Encrypt(scheme, rsa, data, output, Mechanisms.MechanismRefusals.DataLength).WithoutValue(),
-            Use.Decrypt => Mechanisms.RsaCipher.Decrypt(scheme, rsa, data, output).WithoutValue(),
+            Use.Encrypt => Mechanisms.Rsa.RsaCipher.Encrypt(scheme, rsa, data, output, Mechanisms.MechanismRefusals.DataLength).WithoutValue(),
+            Use.Decrypt => Mechanisms.Rsa.RsaCipher.Decrypt(scheme, rsa, data, output).WithoutValue(),
             _ => Refusals.KmsAlgorithm,
         };
     }

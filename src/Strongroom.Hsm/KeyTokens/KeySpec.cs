@@ -1,5 +1,6 @@
 using Strongroom.Crypto;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
 
 namespace Strongroom.Hsm.KeyTokens;
 

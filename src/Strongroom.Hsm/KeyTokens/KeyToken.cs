@@ -1,5 +1,6 @@
 using System.Text;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Policy;
 

@@ -1,4 +1,5 @@
 using Strongroom.Crypto;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 
 namespace Strongroom.Hsm.KeyTokens;

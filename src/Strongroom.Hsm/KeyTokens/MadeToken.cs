@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.KeyTokens;
 
 /// <summary>A new key token.</summary>
 /// <param name="Token">The encrypted key. The KMS stores it.</param>

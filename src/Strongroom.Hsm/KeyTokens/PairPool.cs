@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Strongroom.Crypto;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
 
 namespace Strongroom.Hsm.KeyTokens;
 

@@ -4,6 +4,7 @@ using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Time;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Sealing;

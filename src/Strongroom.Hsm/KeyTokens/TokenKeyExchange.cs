@@ -1,6 +1,8 @@
 using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.KeyTokens;

@@ -17,7 +17,7 @@ internal sealed class TokenKeys : IDisposable
     private const int NumberSize = sizeof(ulong),
         EntrySize = NumberSize + ClusterKeys.KeyLength;
 
-    private readonly ClusterId _cluster;
+    private readonly StoreClusterId _cluster;
     private readonly ITokenKeyFile _file;
     private readonly Lock _changing = new();
 
@@ -28,7 +28,7 @@ internal sealed class TokenKeys : IDisposable
     private Opened? _replaced;
 
     /// <exception cref="FormatException">This version does not know the format of the file.</exception>
-    public TokenKeys(ClusterId cluster, ITokenKeyFile file)
+    public TokenKeys(StoreClusterId cluster, ITokenKeyFile file)
     {
         (_cluster, _file) = (cluster, file);
         using SecretBuffer? kept = file.Read();
@@ -167,7 +167,7 @@ internal sealed class TokenKeys : IDisposable
     /// <summary>Epoch keys in locked memory, with the objects that encrypt with them.</summary>
     private sealed class Opened : IDisposable
     {
-        public Opened(ClusterId cluster)
+        public Opened(StoreClusterId cluster)
         {
             Keys = new ClusterKeys(cluster);
             (Tokens, Imports) = (new Sealer(Keys, "key token"), new Sealer(Keys, "key import"));

@@ -1,7 +1,12 @@
 using System.Collections.Concurrent;
 using Strongroom.Files;
 using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Sessions;
 using Strongroom.Store.Sealing;
 
 namespace Strongroom.Hsm.KeyTokens;
@@ -22,9 +27,9 @@ internal sealed class TokenRing(ClusterView state, TokenSecrets secrets, PassedT
     private readonly ConcurrentDictionary<ulong, bool> _used = new();
 
     /// <summary>Checks whether the caller is an enrolled KMS server.</summary>
-    public Outcome Admit(Caller caller)
+    public Outcome Admit(CallingInstance caller)
     {
-        state.Kms.Servers.TryGetValue(caller.Instance, out KmsServer? server);
+        state.Kms.Servers.TryGetValue(caller.Instance, out EnrolledKmsServer? server);
         caller.Server = server;
         Outcome permitted = Permissions.Check(server, Permission.UseKeyTokens);
         return !permitted.IsOk ? permitted
@@ -67,7 +72,7 @@ internal sealed class TokenRing(ClusterView state, TokenSecrets secrets, PassedT
     /// <param name="id">The key to which the token must belong.</param>
     /// <param name="token">The encrypted token.</param>
     /// <param name="usage">The required usage of the key.</param>
-    public Outcome<KeyToken> Use(Caller caller, KmsKeyId id, ReadOnlyMemory<byte> token, string? usage)
+    public Outcome<KeyToken> Use(CallingInstance caller, KmsKeyId id, ReadOnlyMemory<byte> token, string? usage)
     {
         if (Admit(caller) is { IsOk: false } refusal)
         {

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Objects;
 
 namespace Strongroom.Hsm.Keys;
 

@@ -1,3 +1,5 @@
+using Strongroom.Hsm.Outcomes;
+
 namespace Strongroom.Hsm.Keys;
 
 /// <summary>Refusals of keys whose values are not valid.</summary>

@@ -1,4 +1,7 @@
 using Strongroom.Crypto;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Keys;
 

@@ -1,5 +1,6 @@
 using System.Formats.Asn1;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Objects;
 
 namespace Strongroom.Hsm.Keys;
 

@@ -1,5 +1,8 @@
 using System.Buffers;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Keys;
 

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Kms;
 
 /// <summary>Another cluster with which multi-Region KMS keys can be exchanged. An admin has enrolled it.</summary>
 /// <param name="Name">The name that the admin has chosen.</param>

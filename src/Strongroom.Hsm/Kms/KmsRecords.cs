@@ -1,5 +1,7 @@
 using System.Formats.Cbor;
 using System.Globalization;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Membership;
 
 namespace Strongroom.Hsm.Kms;
 
@@ -66,7 +68,7 @@ internal static class KmsRecords
 
     public static bool IsPartner(string path) => path.StartsWith(Partners, StringComparison.Ordinal);
 
-    public static byte[] Write(KmsServer server) => Write(Format, writer => writer.WriteByteString(server.Key.ToArray()));
+    public static byte[] Write(EnrolledKmsServer server) => Write(Format, writer => writer.WriteByteString(server.Key.ToArray()));
 
     public static byte[] Write(KeyPartner partner) => Write(Format, writer => writer.WriteByteString(partner.Key.Span));
 
@@ -120,7 +122,7 @@ internal static class KmsRecords
                 (4, Format) when IsHolder(path) => new KeyHolder(NameIn(path), reader.ReadUInt64(), reader.ReadByteString(), reader.ReadByteString()),
                 (2, Format) when isEpoch => new KmsSecret(NumberIn(path), reader.ReadByteString()),
                 (2, Format) when path == Secret => new KmsSecret(0, reader.ReadByteString()),
-                (2, Format) when IsServer(path) => new KmsServer(NameIn(path), new InstanceKey(reader.ReadByteString())),
+                (2, Format) when IsServer(path) => new EnrolledKmsServer(NameIn(path), new InstanceKey(reader.ReadByteString())),
                 (2, Format) when IsPartner(path) => new KeyPartner(NameIn(path), reader.ReadByteString()),
                 (4, FormatOfOrderedEnds) when IsEnd(path) => new KeyEnd(NameIn(path), Time(reader.ReadInt64()), reader.ReadUInt64(), reader.ReadBoolean()),
                 (2, Format) when IsEnd(path) => new KeyEnd(NameIn(path), Time(reader.ReadInt64())),

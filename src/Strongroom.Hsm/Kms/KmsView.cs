@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Strongroom.Hsm.Identifiers;
 
 namespace Strongroom.Hsm.Kms;
 
@@ -9,7 +10,7 @@ internal sealed class KmsView
         _newestInStore;
 
     /// <summary>Servers that may use key tokens, by their instance key.</summary>
-    public ConcurrentDictionary<InstanceKey, KmsServer> Servers { get; } = new();
+    public ConcurrentDictionary<InstanceKey, EnrolledKmsServer> Servers { get; } = new();
 
     /// <summary>Secrets that are in the store, by epoch; see <see cref="KmsSecret.Epoch"/>.</summary>
     public ConcurrentDictionary<ulong, KmsSecret> Secrets { get; } = new();
@@ -50,7 +51,7 @@ internal sealed class KmsView
     {
         switch (record)
         {
-            case KmsServer server:
+            case EnrolledKmsServer server:
                 Servers[server.Key] = server;
                 break;
             case KmsSecret secret:
@@ -95,7 +96,7 @@ internal sealed class KmsView
         string name = KmsRecords.NameIn(path);
         if (KmsRecords.IsServer(path))
         {
-            foreach (KmsServer server in Servers.Values.Where(server => server.Name == name))
+            foreach (EnrolledKmsServer server in Servers.Values.Where(server => server.Name == name))
             {
                 Servers.TryRemove(server.Key, out _);
             }

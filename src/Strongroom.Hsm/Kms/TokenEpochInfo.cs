@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Kms;
 
 /// <summary>An epoch of key tokens, as shown to admins.</summary>
 /// <param name="Number">Number of the epoch, from 1.</param>

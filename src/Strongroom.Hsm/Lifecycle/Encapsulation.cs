@@ -1,4 +1,6 @@
-namespace Strongroom.Hsm;
+using Strongroom.Hsm.Identifiers;
+
+namespace Strongroom.Hsm.Lifecycle;
 
 /// <summary>A shared secret for the owner of a private key.</summary>
 /// <param name="Ciphertext">The private key recovers the secret from this.</param>

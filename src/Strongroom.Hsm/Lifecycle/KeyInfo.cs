@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Lifecycle;
 
 /// <summary>The owner and users of a key, and how many approvals it needs.</summary>
 /// <param name="Owner">The crypto-user who created it.</param>

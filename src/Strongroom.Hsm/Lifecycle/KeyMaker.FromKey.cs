@@ -1,6 +1,8 @@
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 
@@ -11,7 +13,7 @@ internal sealed partial class KeyMaker
 {
     /// <summary>C_CopyObject.</summary>
     public ValueTask<Outcome<ObjectHandle>> CopyAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber number,
         ObjectHandle source,
@@ -21,7 +23,7 @@ internal sealed partial class KeyMaker
 
     /// <summary>C_UnwrapKey.</summary>
     public ValueTask<Outcome<ObjectHandle>> UnwrapAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber number,
         MechanismCall call,
@@ -42,7 +44,7 @@ internal sealed partial class KeyMaker
 
     /// <summary>C_DeriveKey.</summary>
     public ValueTask<Outcome<ObjectHandle>> DeriveAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber number,
         MechanismCall call,
@@ -61,7 +63,7 @@ internal sealed partial class KeyMaker
 
     /// <summary>C_EncapsulateKey.</summary>
     public async ValueTask<Outcome<Encapsulation>> EncapsulateAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber number,
         MechanismCall call,
@@ -102,7 +104,7 @@ internal sealed partial class KeyMaker
 
     /// <summary>C_DecapsulateKey.</summary>
     public ValueTask<Outcome<ObjectHandle>> DecapsulateAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber number,
         MechanismCall call,
@@ -121,7 +123,7 @@ internal sealed partial class KeyMaker
         return MakeOneAsync(caller, session, number, () => MakeWith(Use.Decapsulate, privateKey, caller, call, Decapsulate), KeyTerms.None, cancel);
     }
 
-    private Outcome<NewObject> Copy(Caller caller, ObjectHandle source, RawAttribute[] raw) =>
+    private Outcome<NewObject> Copy(CallingInstance caller, ObjectHandle source, RawAttribute[] raw) =>
         Template
             .Decode(raw)
             .Then(template =>
@@ -144,7 +146,7 @@ internal sealed partial class KeyMaker
 
     // The second key (the salt key of HKDF) must allow derivation like the base key, and its derive template also applies. Otherwise a
     // caller could export an HMAC that is computed with this key.
-    private Outcome<NewObject> Derive(Caller caller, Mechanism mechanism, MechanismCall call, KeyLease key, RawAttribute[] raw) =>
+    private Outcome<NewObject> Derive(CallingInstance caller, Mechanism mechanism, MechanismCall call, KeyLease key, RawAttribute[] raw) =>
         mechanism.OtherKeyOf(call) is { } handle
             ? MakeWith(Use.Derive, handle, caller, call, (_, other) => Derive(mechanism, call with { OtherKey = other.Material }, key, other.Object, raw))
             : Derive(mechanism, call, key, null, raw);
@@ -193,7 +195,13 @@ internal sealed partial class KeyMaker
 
     // Creates an object with another key, if the caller may use that key for this. If the creation is refused, the key's approval can be
     // used again at once. Otherwise it is reserved until the object is stored.
-    private Outcome<NewObject> MakeWith(Use use, ObjectHandle handle, Caller caller, MechanismCall call, Func<Mechanism, KeyLease, Outcome<NewObject>> make)
+    private Outcome<NewObject> MakeWith(
+        Use use,
+        ObjectHandle handle,
+        CallingInstance caller,
+        MechanismCall call,
+        Func<Mechanism, KeyLease, Outcome<NewObject>> make
+    )
     {
         if (MechanismCatalog.Find(call.Number, use) is not { } mechanism)
         {

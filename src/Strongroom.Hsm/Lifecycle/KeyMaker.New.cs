@@ -1,6 +1,8 @@
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.Lifecycle;
@@ -10,7 +12,7 @@ internal sealed partial class KeyMaker
 {
     /// <summary>C_CreateObject.</summary>
     public ValueTask<Outcome<ObjectHandle>> CreateAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber number,
         RawAttribute[] raw,
@@ -19,7 +21,7 @@ internal sealed partial class KeyMaker
 
     /// <summary>C_GenerateKey.</summary>
     public ValueTask<Outcome<ObjectHandle>> GenerateAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber number,
         MechanismCall call,
@@ -30,7 +32,7 @@ internal sealed partial class KeyMaker
 
     /// <summary>C_GenerateKeyPair.</summary>
     public async ValueTask<Outcome<KeyPairHandles>> GeneratePairAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber number,
         MechanismCall call,

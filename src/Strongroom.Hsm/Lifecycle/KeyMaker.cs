@@ -1,7 +1,9 @@
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
-using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;
@@ -15,7 +17,7 @@ namespace Strongroom.Hsm.Lifecycle;
 internal sealed partial class KeyMaker(KeyRing ring, ObjectKeeper keeper, KeySharing sharing, SealedKeys sealedKeys, Logins logins, ClusterMode mode)
 {
     private async ValueTask<Outcome<ObjectHandle>> MakeOneAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber number,
         Func<Outcome<NewObject>> make,
@@ -30,7 +32,7 @@ internal sealed partial class KeyMaker(KeyRing ring, ObjectKeeper keeper, KeySha
 
     // Slow operations (generating an RSA key, or checking an imported one) do not run on the caller's thread.
     private async ValueTask<Outcome<RecentCreations.Result>> MakeAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber number,
         Func<Outcome<NewObject[]>> make,

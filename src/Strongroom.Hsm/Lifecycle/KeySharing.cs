@@ -1,6 +1,9 @@
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;
 
@@ -15,15 +18,15 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
     public const int MaxShares = 1024;
 
     /// <summary>Lets a crypto-user use a key.</summary>
-    public ValueTask<Outcome> ShareAsync(Caller caller, ObjectHandle handle, string name, CancellationToken cancel) =>
+    public ValueTask<Outcome> ShareAsync(CallingInstance caller, ObjectHandle handle, string name, CancellationToken cancel) =>
         ChangeAsync(caller, handle, name, Share, cancel);
 
     /// <summary>Withdraws a share.</summary>
-    public ValueTask<Outcome> UnshareAsync(Caller caller, ObjectHandle handle, string name, CancellationToken cancel) =>
+    public ValueTask<Outcome> UnshareAsync(CallingInstance caller, ObjectHandle handle, string name, CancellationToken cancel) =>
         ChangeAsync(caller, handle, name, Unshare, cancel);
 
     /// <summary>Returns the owner and users of a key, and how many approvals it needs.</summary>
-    public Outcome<KeyInfo> Describe(Caller caller, ObjectHandle handle)
+    public Outcome<KeyInfo> Describe(CallingInstance caller, ObjectHandle handle)
     {
         Outcome<HsmObject> item = ring.Describe(handle, caller);
         if (!item.IsOk)
@@ -62,7 +65,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
     }
 
     private async ValueTask<Outcome> ChangeAsync(
-        Caller caller,
+        CallingInstance caller,
         ObjectHandle handle,
         string name,
         Func<HsmObject, UserRecord, Outcome<HsmObject>> change,
@@ -95,7 +98,13 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
         return done;
     }
 
-    private Outcome<HsmObject> Judge(Caller caller, ObjectHandle handle, string name, Func<HsmObject, UserRecord, Outcome<HsmObject>> change, ISealedView? view)
+    private Outcome<HsmObject> Judge(
+        CallingInstance caller,
+        ObjectHandle handle,
+        string name,
+        Func<HsmObject, UserRecord, Outcome<HsmObject>> change,
+        ISealedView? view
+    )
     {
         Outcome<HsmObject> item = ring.Share(handle, caller);
         if (!item.IsOk)

@@ -5,8 +5,12 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.Lifecycle;
 
@@ -25,7 +29,7 @@ internal sealed class KeyStatements(KeyRing ring)
     public sealed record Setting(string Cluster, string Hsm, ClusterMode Mode, bool FipsProvider, string Version, DateTimeOffset Now);
 
     /// <summary>Returns the statement. Admins can't get one, because they may not read attributes of keys.</summary>
-    public Outcome<byte[]> Write(Caller caller, ObjectHandle handle, Setting setting, ReadOnlySpan<byte> nonce)
+    public Outcome<byte[]> Write(CallingInstance caller, ObjectHandle handle, Setting setting, ReadOnlySpan<byte> nonce)
     {
         Outcome<(HsmObject Object, Standing Standing)> seen = ring.See(handle, caller);
         if (!seen.IsOk)

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Lifecycle;
 
 /// <summary>The users of a new secret or private key, and how many approvals it needs. Set when the key is created.</summary>
 /// <param name="ShareWith">Names of crypto-users who may use it from the beginning.</param>

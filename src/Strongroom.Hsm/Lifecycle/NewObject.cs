@@ -1,10 +1,12 @@
 using Strongroom.Crypto;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Users;
-using Approval = Strongroom.Hsm.Quorum.Approval;
 
 namespace Strongroom.Hsm.Lifecycle;
 
@@ -15,7 +17,7 @@ internal sealed class NewObject : IDisposable
 
     private readonly HsmObject _shape;
     private readonly KeyMaterial? _material;
-    private readonly List<Approval> _approvals = [];
+    private readonly List<TakenApproval> _approvals = [];
 
     private NewObject(HsmObject shape, KeyMaterial? material)
     {
@@ -58,7 +60,7 @@ internal sealed class NewObject : IDisposable
     public static NewObject CopyOf(HsmObject copy, KeyLease source) => new(copy, source.HasMaterial && source.Material.TryRetain() ? source.Material : null);
 
     /// <summary>Adds an approval that was needed to create the key. Whether it is used up is decided when the object is stored.</summary>
-    public void Await(Approval? approval)
+    public void Await(TakenApproval? approval)
     {
         if (approval is not null)
         {

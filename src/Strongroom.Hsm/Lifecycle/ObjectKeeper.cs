@@ -1,5 +1,6 @@
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Sessions;
@@ -30,7 +31,7 @@ internal sealed class ObjectKeeper(
     public delegate HsmObject Build(ObjectHandle handle);
 
     /// <summary>Returns the result of this request if it was already carried out.</summary>
-    public bool TryRecall(Caller caller, CreationNumber number, out RecentCreations.Result result)
+    public bool TryRecall(CallingInstance caller, CreationNumber number, out RecentCreations.Result result)
     {
         var request = new CreationId(caller.Instance, number);
         return recent.TryGet(request, out result) || caller.Creations.TryGet(request, out result);
@@ -44,7 +45,7 @@ internal sealed class ObjectKeeper(
     /// <param name="shares">Users with whom the objects are shared. All of them must exist when the objects are stored.</param>
     /// <param name="cancel">Stops waiting. The objects may exist after this.</param>
     public async ValueTask<Outcome<RecentCreations.Result>> AddAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber number,
         (bool Token, Build Build)[] parts,
@@ -99,7 +100,13 @@ internal sealed class ObjectKeeper(
     }
 
     /// <summary>Destroys an object that the caller owns.</summary>
-    public async ValueTask<Outcome> DestroyAsync(Caller caller, SessionId session, CreationNumber number, ObjectHandle handle, CancellationToken cancel)
+    public async ValueTask<Outcome> DestroyAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber number,
+        ObjectHandle handle,
+        CancellationToken cancel
+    )
     {
         var request = new CreationId(caller.Instance, number);
         if (TryRecall(caller, number, out RecentCreations.Result earlier) && earlier.First == handle)
@@ -154,7 +161,7 @@ internal sealed class ObjectKeeper(
     /// <param name="template">The new attributes.</param>
     /// <param name="cancel">Stops waiting. The object may be changed after this.</param>
     public async ValueTask<Outcome> ChangeAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber? number,
         ObjectHandle handle,
@@ -223,7 +230,7 @@ internal sealed class ObjectKeeper(
         return Change.Put(done.Path, done.Write());
     }
 
-    private Outcome<HsmObject> JudgeDestruction(Caller caller, SessionId session, ObjectHandle handle)
+    private Outcome<HsmObject> JudgeDestruction(CallingInstance caller, SessionId session, ObjectHandle handle)
     {
         Outcome<HsmObject> item = ring.Own(handle, caller, Permission.DestroyObjects);
         if (!item.IsOk)
@@ -239,7 +246,7 @@ internal sealed class ObjectKeeper(
         return item.Value.Has(ObjectFlags.Destroyable) ? item : Refusals.NotDestroyable;
     }
 
-    private Outcome<HsmObject> JudgeChange(Caller caller, SessionId session, ObjectHandle handle, Template template)
+    private Outcome<HsmObject> JudgeChange(CallingInstance caller, SessionId session, ObjectHandle handle, Template template)
     {
         bool admin = logins.Current(caller)?.Role == Role.Admin;
         Outcome<HsmObject> item = admin ? ring.Trust(handle, caller) : ring.Own(handle, caller, Permission.SetAttributes);
@@ -325,7 +332,7 @@ internal sealed class ObjectKeeper(
         return logins.IsGood(login);
     }
 
-    private Outcome KeepInInstance(Caller caller, CreationId request, List<HsmObject> items)
+    private Outcome KeepInInstance(CallingInstance caller, CreationId request, List<HsmObject> items)
     {
         TimeSpan now = clock.Now.SinceBoot;
         foreach (HsmObject item in items)
@@ -341,7 +348,7 @@ internal sealed class ObjectKeeper(
         return Outcome.Ok;
     }
 
-    private Outcome DestroyInInstance(Caller caller, CreationId request, ObjectHandle handle)
+    private Outcome DestroyInInstance(CallingInstance caller, CreationId request, ObjectHandle handle)
     {
         Outcome<HsmObject> item = JudgeDestruction(caller, default, handle);
         if (item.IsOk)

@@ -1,8 +1,11 @@
 using Strongroom.Audit;
 using Strongroom.Crypto;
 using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.Lookup;
 
@@ -23,7 +26,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
         AttributeType.UniqueId,
     ];
 
-    public Outcome<AttributeReading[]> Read(Caller caller, ObjectHandle handle, ReadOnlySpan<AttributeType> types)
+    public Outcome<AttributeReading[]> Read(CallingInstance caller, ObjectHandle handle, ReadOnlySpan<AttributeType> types)
     {
         Outcome<(HsmObject Object, Standing Standing)> seen = ring.See(handle, caller);
         if (!seen.IsOk)
@@ -44,13 +47,13 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
     }
 
     /// <summary>Returns the size of an object in the store, in bytes.</summary>
-    public Outcome<ulong> SizeOf(Caller caller, ObjectHandle handle)
+    public Outcome<ulong> SizeOf(CallingInstance caller, ObjectHandle handle)
     {
         Outcome<(HsmObject Object, Standing Standing)> seen = ring.See(handle, caller);
         return seen.IsOk ? (ulong)ObjectRecord.Write(seen.Value.Object).Length : seen.Cause;
     }
 
-    private AttributeReading ReadOne(Caller caller, HsmObject item, AttributeType type)
+    private AttributeReading ReadOne(CallingInstance caller, HsmObject item, AttributeType type)
     {
         if (ObjectRules.Of(item.Class, item.KeyType) is not { } rules || !rules.TryGetValue(type, out AttributeRule? rule))
         {
@@ -78,7 +81,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
             : new AttributeReading(type, Rv.Ok, value, null);
     }
 
-    private AttributeReading ReadSecret(Caller caller, HsmObject item, AttributeType type)
+    private AttributeReading ReadSecret(CallingInstance caller, HsmObject item, AttributeType type)
     {
         Outcome<KeyLease> lease = ring.Reveal(item, caller);
         if (!lease.IsOk)

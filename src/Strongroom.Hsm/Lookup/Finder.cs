@@ -1,3 +1,4 @@
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Sessions;
 
@@ -14,7 +15,7 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
     /// <param name="after">None, or the last handle of the previous page.</param>
     /// <param name="limit">1 to 4096.</param>
     /// <param name="keyTypes">Only keys of these types are returned; null: all types.</param>
-    public FindPage Find(Caller caller, Template query, ObjectHandle after, int limit, KeyType[]? keyTypes = null)
+    public FindPage Find(CallingInstance caller, Template query, ObjectHandle after, int limit, KeyType[]? keyTypes = null)
     {
         limit = Math.Clamp(limit, 1, MaxPage);
         List<ObjectHandle> found = Find(caller, query, item => IsShown(item, keyTypes) && OpenAttributes.Match(item, query), after, limit + 1);
@@ -28,7 +29,7 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
     /// <param name="matches">Whether a candidate matches.</param>
     /// <param name="after">Only objects with higher handles are returned.</param>
     /// <param name="limit">Number of objects to return, if there are enough. The result can have more.</param>
-    public List<ObjectHandle> Find(Caller caller, Template narrow, Predicate<HsmObject> matches, ObjectHandle after, int limit)
+    public List<ObjectHandle> Find(CallingInstance caller, Template narrow, Predicate<HsmObject> matches, ObjectHandle after, int limit)
     {
         var found = new List<ObjectHandle>();
         Login? login = logins.Current(caller);

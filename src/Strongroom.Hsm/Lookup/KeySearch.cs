@@ -1,4 +1,7 @@
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.Lookup;
 
@@ -18,7 +21,7 @@ internal sealed class KeySearch(Finder finder, AttributeReader reader)
     /// <param name="limit">0 to 4096.</param>
     /// <param name="count">Whether to count all matches. This examines every candidate.</param>
     /// <param name="types">Attributes to read of each found key.</param>
-    public KeySearchPage Search(Caller caller, KeyQuery query, ObjectHandle after, int skip, int limit, bool count, ReadOnlySpan<AttributeType> types)
+    public KeySearchPage Search(CallingInstance caller, KeyQuery query, ObjectHandle after, int skip, int limit, bool count, ReadOnlySpan<AttributeType> types)
     {
         limit = Math.Clamp(limit, 0, MaxPage);
         List<ObjectHandle> found = finder.Find(

@@ -1,6 +1,8 @@
 using System.Buffers;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Mechanisms;
 
@@ -13,7 +15,7 @@ public abstract class DigestMechanism : Mechanism
 
     public sealed override bool Multipart => true;
 
-    public sealed override Approval Approval => Hash.ApprovedForSigning ? Approval.Full : Approval.Legacy;
+    public sealed override FipsApproval Approval => Hash.ApprovedForSigning ? FipsApproval.Full : FipsApproval.Legacy;
 
     /// <summary>The hash function.</summary>
     protected abstract DigestAlgorithm Hash { get; }

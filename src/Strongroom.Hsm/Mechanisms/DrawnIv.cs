@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Mechanisms;
 
 /// <summary>
 /// The IV that the HSM generated for an operation. The client writes it into the caller's parameter. Absent if the caller's own IV was

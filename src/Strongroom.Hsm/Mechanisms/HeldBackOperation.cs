@@ -1,6 +1,7 @@
 using System.Buffers;
 using Strongroom.Crypto;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Mechanisms;
 

@@ -1,4 +1,7 @@
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Mechanisms;
 

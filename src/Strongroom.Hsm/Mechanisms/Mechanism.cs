@@ -1,5 +1,9 @@
 using System.Buffers;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Mechanisms;
 
@@ -318,7 +322,7 @@ public abstract class Mechanism : MechanismDescription
 
     private Outcome CheckGeneration(in MechanismCall call, MechanismFlags flag, ClusterMode mode) =>
         !Supports(flag) ? MechanismRefusals.NotForThisUse
-        : mode == ClusterMode.Fips && Approval != Approval.Full ? MechanismRefusals.NotApproved
+        : mode == ClusterMode.Fips && Approval != FipsApproval.Full ? MechanismRefusals.NotApproved
         : ShapeFits(call) ? Outcome.Ok
         : MechanismRefusals.ParameterShape;
 }

@@ -1,4 +1,13 @@
 using System.Collections.Frozen;
+using Strongroom.Hsm.Mechanisms.Aes;
+using Strongroom.Hsm.Mechanisms.CloudHsm;
+using Strongroom.Hsm.Mechanisms.Des3;
+using Strongroom.Hsm.Mechanisms.Ec;
+using Strongroom.Hsm.Mechanisms.Macs;
+using Strongroom.Hsm.Mechanisms.PostQuantum;
+using Strongroom.Hsm.Mechanisms.Rsa;
+using Strongroom.Hsm.Mechanisms.Secret;
+using Strongroom.Hsm.Mechanisms.Sha;
 
 namespace Strongroom.Hsm.Mechanisms;
 

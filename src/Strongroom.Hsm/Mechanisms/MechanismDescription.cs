@@ -1,3 +1,6 @@
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
+
 namespace Strongroom.Hsm.Mechanisms;
 
 /// <summary>The properties of a mechanism: its names, uses, keys and parameter. Everything that a subclass does not allow is refused.</summary>
@@ -16,7 +19,7 @@ public abstract class MechanismDescription
     public abstract KeySizes KeySizes { get; }
 
     /// <summary>Whether a cluster in FIPS mode may use it.</summary>
-    public virtual Approval Approval => Approval.Full;
+    public virtual FipsApproval Approval => FipsApproval.Full;
 
     /// <summary>The shape of its parameter.</summary>
     public virtual ParameterShape Shape => ParameterShape.None;
@@ -70,8 +73,8 @@ public abstract class MechanismDescription
     public virtual bool IsApproved(Use use) =>
         Approval switch
         {
-            Approval.Full => true,
-            Approval.Legacy => use is Use.Verify or Use.Decrypt or Use.Unwrap or Use.Digest,
+            FipsApproval.Full => true,
+            FipsApproval.Legacy => use is Use.Verify or Use.Decrypt or Use.Unwrap or Use.Digest,
             _ => false,
         };
 

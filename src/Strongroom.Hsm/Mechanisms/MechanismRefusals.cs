@@ -1,3 +1,5 @@
+using Strongroom.Hsm.Outcomes;
+
 namespace Strongroom.Hsm.Mechanisms;
 
 /// <summary>All refusals of mechanisms. Every error in a ciphertext gives the same answer.</summary>

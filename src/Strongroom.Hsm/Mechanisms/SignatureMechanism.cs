@@ -1,6 +1,9 @@
 using System.Buffers;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Mechanisms;
 
@@ -14,7 +17,7 @@ public abstract class SignatureMechanism : Mechanism
 
     public sealed override bool Multipart => Hash is not null;
 
-    public override Approval Approval => Hash is { ApprovedForSigning: false } ? Approval.Legacy : Approval.Full;
+    public override FipsApproval Approval => Hash is { ApprovedForSigning: false } ? FipsApproval.Legacy : FipsApproval.Full;
 
     /// <summary>The hash function that the mechanism applies to its input; null if it signs the input itself.</summary>
     protected abstract DigestAlgorithm? Hash { get; }

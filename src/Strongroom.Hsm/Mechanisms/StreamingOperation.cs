@@ -1,5 +1,6 @@
 using System.Buffers;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Mechanisms;
 

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Mechanisms;
 
 /// <summary>The kinds of operations with a key. The numbers are those of the protocol.</summary>
 public enum Use

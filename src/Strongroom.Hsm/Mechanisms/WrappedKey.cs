@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Mechanisms;
 
 /// <summary>A key that was wrapped with another key.</summary>
 /// <param name="Bytes">The wrapped key.</param>

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Membership;
 
 /// <summary>The certificate that all HSMs of a cluster present to clients, with its key.</summary>
 /// <param name="SealedKey">The cluster's private key for TLS. It is encrypted a second time inside its record, so that it is only decrypted

@@ -1,6 +1,6 @@
 using System.Formats.Cbor;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Membership;
 
 /// <summary>
 /// The cluster key of a new epoch, which is sent to the members. It is encrypted for each member separately, so that an HSM that has left

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Membership;
 
 /// <summary>
 /// Encrypts secrets for one HSM, with one-pass Diffie-Hellman on P-384 (SP 800-56A 6.2.2.2). Each envelope has its own new key pair. The

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Membership;
 
 /// <summary>An HSM of the cluster.</summary>
 /// <param name="Hsm">HSM id.</param>

@@ -1,9 +1,8 @@
-using Strongroom.Hsm.Membership;
 using Strongroom.Store;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Sealing;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Membership;
 
 /// <summary>
 /// The membership records of a store, read before the store is opened. An HSM needs them if it does not have the newest epoch key yet, or

@@ -1,4 +1,5 @@
 using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Store.Commits;
 

@@ -1,5 +1,6 @@
 using System.Formats.Cbor;
 using System.Globalization;
+using Strongroom.Hsm.Cluster;
 
 namespace Strongroom.Hsm.Mtls;
 

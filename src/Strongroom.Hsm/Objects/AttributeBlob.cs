@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Strongroom.Hsm.Identifiers;
 
 namespace Strongroom.Hsm.Objects;
 

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Strongroom.Hsm.Identifiers;
 
 namespace Strongroom.Hsm.Objects;
 

@@ -1,6 +1,7 @@
 using System.Text;
+using Strongroom.Hsm.Identifiers;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Objects;
 
 /// <summary>The names of attributes in the standard, for messages.</summary>
 public static class AttributeNames

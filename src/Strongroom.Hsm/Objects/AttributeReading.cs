@@ -1,4 +1,7 @@
-namespace Strongroom.Hsm;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+
+namespace Strongroom.Hsm.Objects;
 
 /// <summary>One attribute that was read, or the reason why it can't be read. The other attributes are returned even if one fails.</summary>
 /// <param name="Type">Which attribute.</param>

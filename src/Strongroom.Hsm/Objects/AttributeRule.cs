@@ -1,3 +1,5 @@
+using Strongroom.Hsm.Identifiers;
+
 namespace Strongroom.Hsm.Objects;
 
 /// <summary>The rules for one attribute of one type of object, which is a row of <see cref="ObjectRules"/>.</summary>

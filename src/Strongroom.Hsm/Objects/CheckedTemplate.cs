@@ -1,3 +1,6 @@
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+
 namespace Strongroom.Hsm.Objects;
 
 /// <summary>

@@ -1,4 +1,6 @@
-namespace Strongroom.Hsm;
+using Strongroom.Hsm.Identifiers;
+
+namespace Strongroom.Hsm.Objects;
 
 /// <summary>One page of matching objects, ordered by handle.</summary>
 /// <param name="Handles">At most the requested number.</param>

@@ -1,3 +1,5 @@
+using Strongroom.Hsm.Identifiers;
+
 namespace Strongroom.Hsm.Objects;
 
 /// <summary>States that an operation uses a key, until it is disposed. See <see cref="KeysInUse"/>.</summary>

@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Objects;
 

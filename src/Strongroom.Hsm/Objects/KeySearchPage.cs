@@ -1,4 +1,6 @@
-namespace Strongroom.Hsm;
+using Strongroom.Hsm.Identifiers;
+
+namespace Strongroom.Hsm.Objects;
 
 /// <summary>One page of the keys that a search has found, ordered by handle.</summary>
 /// <param name="Total">Number of all matches; 0 if they were not counted.</param>

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Objects;
 
 /// <summary>CK_KEY_TYPE, for the types that this HSM supports.</summary>
 public enum KeyType : ulong

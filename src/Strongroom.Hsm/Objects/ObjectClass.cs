@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Objects;
 
 /// <summary>CK_OBJECT_CLASS.</summary>
 public enum ObjectClass : ulong

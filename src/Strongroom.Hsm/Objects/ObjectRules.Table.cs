@@ -1,3 +1,4 @@
+using Strongroom.Hsm.Identifiers;
 using static Strongroom.Hsm.Objects.Given;
 using static Strongroom.Hsm.Objects.Mutability;
 

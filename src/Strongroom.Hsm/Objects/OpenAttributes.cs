@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Collections.Frozen;
 using System.Numerics;
 using System.Text;
+using Strongroom.Hsm.Identifiers;
 
 namespace Strongroom.Hsm.Objects;
 

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Strongroom.Hsm.Identifiers;
 
 namespace Strongroom.Hsm.Objects;
 

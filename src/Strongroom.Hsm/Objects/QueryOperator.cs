@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Objects;
 
 /// <summary>The operator of a step in a key search. The numbers are those of the protocol.</summary>
 public enum QueryOperator : ulong

@@ -1,4 +1,6 @@
-namespace Strongroom.Hsm;
+using Strongroom.Hsm.Identifiers;
+
+namespace Strongroom.Hsm.Objects;
 
 /// <summary>One step of a key search, as the client sent it.</summary>
 /// <param name="Operator">The operator.</param>

@@ -1,4 +1,6 @@
-namespace Strongroom.Hsm;
+using Strongroom.Hsm.Identifiers;
+
+namespace Strongroom.Hsm.Objects;
 
 /// <summary>
 /// One attribute of a template as the caller sent it. It is not checked yet. It contains either the bytes of the value, in the encoding of

@@ -1,3 +1,5 @@
+using Strongroom.Hsm.Identifiers;
+
 namespace Strongroom.Hsm.Objects;
 
 /// <summary>

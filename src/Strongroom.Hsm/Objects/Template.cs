@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Objects;
 

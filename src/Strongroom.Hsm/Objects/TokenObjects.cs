@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using Strongroom.Hsm.Identifiers;
 
 namespace Strongroom.Hsm.Objects;
 

@@ -3,10 +3,12 @@ using System.Diagnostics;
 using Strongroom.Audit;
 using Strongroom.Crypto;
 using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 
@@ -21,7 +23,7 @@ internal sealed class KeyOperations(KeyRing ring, Logins logins, OracleGuard gua
     private const string InParts = "in parts";
 
     /// <summary>Checks an operation before it starts. Only a refusal is logged, because nothing was used yet.</summary>
-    public Outcome<Verdict> Prepare(Caller caller, Session session, Use use, in MechanismCall call, ObjectHandle handle)
+    public Outcome<Verdict> Prepare(CallingInstance caller, Session session, Use use, in MechanismCall call, ObjectHandle handle)
     {
         AuditSubject who = caller.Subject;
         session.ContextLogins.End(use);
@@ -34,7 +36,7 @@ internal sealed class KeyOperations(KeyRing ring, Logins logins, OracleGuard gua
         return judged;
     }
 
-    private Outcome<Verdict> Judge(Caller caller, Use use, in MechanismCall call, ObjectHandle handle)
+    private Outcome<Verdict> Judge(CallingInstance caller, Use use, in MechanismCall call, ObjectHandle handle)
     {
         if (MechanismCatalog.Find(call.Number, use) is not { } mechanism)
         {
@@ -68,7 +70,7 @@ internal sealed class KeyOperations(KeyRing ring, Logins logins, OracleGuard gua
     /// <summary>Runs an operation in one part.</summary>
     /// <param name="request">The request of another service that caused this operation, or null.</param>
     public Outcome<DrawnIv> Perform(
-        Caller caller,
+        CallingInstance caller,
         Session session,
         Use use,
         in MechanismCall call,
@@ -100,7 +102,7 @@ internal sealed class KeyOperations(KeyRing ring, Logins logins, OracleGuard gua
     /// Starts an operation in several parts. It is counted when it ends. A cipher returns data from the first part on, so it is logged
     /// here, and again if it is refused later. Other operations are logged when they have a result.
     /// </summary>
-    public Outcome<DrawnIv> Begin(Caller caller, Session session, Use use, in MechanismCall call, ObjectHandle handle)
+    public Outcome<DrawnIv> Begin(CallingInstance caller, Session session, Use use, in MechanismCall call, ObjectHandle handle)
     {
         if (journal.Refusal() is { } full)
         {
@@ -117,7 +119,7 @@ internal sealed class KeyOperations(KeyRing ring, Logins logins, OracleGuard gua
         return begun;
     }
 
-    private Outcome<DrawnIv> Open(Caller caller, Session session, Use use, in MechanismCall call, ObjectHandle handle)
+    private Outcome<DrawnIv> Open(CallingInstance caller, Session session, Use use, in MechanismCall call, ObjectHandle handle)
     {
         if (MechanismCatalog.Find(call.Number, use) is not { } mechanism)
         {
@@ -154,7 +156,7 @@ internal sealed class KeyOperations(KeyRing ring, Logins logins, OracleGuard gua
         }
     }
 
-    private Outcome<Operation> Start(Mechanism mechanism, Caller caller, SessionId session, Use use, in MechanismCall call, ObjectHandle handle)
+    private Outcome<Operation> Start(Mechanism mechanism, CallingInstance caller, SessionId session, Use use, in MechanismCall call, ObjectHandle handle)
     {
         Outcome<KeyLease> lease = Take(caller, session, use, call.Number, handle, judgeOnly: false);
         if (!lease.IsOk)
@@ -173,14 +175,14 @@ internal sealed class KeyOperations(KeyRing ring, Logins logins, OracleGuard gua
     }
 
     /// <summary>Processes one part. With a handle, the part is the value of that key (C_DigestKey).</summary>
-    public Outcome Update(Caller caller, Session session, Use use, ReadOnlySpan<byte> data, ObjectHandle handle, IBufferWriter<byte> output) =>
+    public Outcome Update(CallingInstance caller, Session session, Use use, ReadOnlySpan<byte> data, ObjectHandle handle, IBufferWriter<byte> output) =>
         session.Work(use, last: false, new Part(caller, session.Id, data, default, handle, output), (operation, part) =>
             NoteRefusal(operation, part, part.Caller.Subject, Update(operation, part))
         );
 
     /// <summary>Ends an operation in several parts, or its first pass.</summary>
     /// <returns>Whether the caller must send all input again.</returns>
-    public Outcome<bool> Finish(Caller caller, Session session, Use use, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
+    public Outcome<bool> Finish(CallingInstance caller, Session session, Use use, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
     {
         bool goesOn = false;
         Outcome ended = session.Work(use, last: true, new Part(caller, session.Id, default, signature, default, output), (operation, part) =>
@@ -206,7 +208,7 @@ internal sealed class KeyOperations(KeyRing ring, Logins logins, OracleGuard gua
     }
 
     /// <summary>C_WrapKey.</summary>
-    public Outcome<WrappedKey> Wrap(Caller caller, SessionId session, in MechanismCall call, ObjectHandle wrappingKey, ObjectHandle handle)
+    public Outcome<WrappedKey> Wrap(CallingInstance caller, SessionId session, in MechanismCall call, ObjectHandle wrappingKey, ObjectHandle handle)
     {
         if (journal.Refusal() is { } full)
         {
@@ -236,7 +238,7 @@ internal sealed class KeyOperations(KeyRing ring, Logins logins, OracleGuard gua
 
     private Outcome<DrawnIv> PerformWith(
         Mechanism mechanism,
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         Use use,
         in MechanismCall call,
@@ -266,7 +268,7 @@ internal sealed class KeyOperations(KeyRing ring, Logins logins, OracleGuard gua
         return done;
     }
 
-    private Outcome<WrappedKey> WrapWith(Mechanism mechanism, Caller caller, in MechanismCall call, ObjectHandle wrappingKey, ObjectHandle handle)
+    private Outcome<WrappedKey> WrapWith(Mechanism mechanism, CallingInstance caller, in MechanismCall call, ObjectHandle wrappingKey, ObjectHandle handle)
     {
         Outcome<KeyLease> wrapping = ring.Use(wrappingKey, Use.Wrap, caller, call.Number);
         if (!wrapping.IsOk)
@@ -299,7 +301,7 @@ internal sealed class KeyOperations(KeyRing ring, Logins logins, OracleGuard gua
     }
 
     // A digest needs no key. All other operations get their key from the authorisation point.
-    private Outcome<KeyLease> Take(Caller caller, SessionId session, Use use, ulong mechanism, ObjectHandle handle, bool judgeOnly)
+    private Outcome<KeyLease> Take(CallingInstance caller, SessionId session, Use use, ulong mechanism, ObjectHandle handle, bool judgeOnly)
     {
         if (use != Use.Digest)
         {
@@ -339,7 +341,7 @@ internal sealed class KeyOperations(KeyRing ring, Logins logins, OracleGuard gua
 
     // Checks whether an operation may continue. It may only continue under the login that started it, and only if the caller may still use
     // the key. So withdrawing a share ends the operation, but destroying the key does not.
-    private Outcome MayGoOn(OpenOperation operation, Caller caller) =>
+    private Outcome MayGoOn(OpenOperation operation, CallingInstance caller) =>
         operation.Login is not null && !Equals(logins.Current(caller), operation.Login) ? Refusals.LoginEnded
         : operation.Key is null ? Outcome.Ok
         : ring.GoOn(operation.Key, operation.Use, caller, operation.Mechanism.Number);
@@ -373,7 +375,7 @@ internal sealed class KeyOperations(KeyRing ring, Logins logins, OracleGuard gua
     }
 
     private readonly ref struct Part(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         ReadOnlySpan<byte> data,
         ReadOnlySpan<byte> signature,
@@ -381,7 +383,7 @@ internal sealed class KeyOperations(KeyRing ring, Logins logins, OracleGuard gua
         IBufferWriter<byte> output
     )
     {
-        public Caller Caller { get; } = caller;
+        public CallingInstance Caller { get; } = caller;
 
         public SessionId Session { get; } = session;
 

@@ -1,6 +1,6 @@
 using Strongroom.Hsm.Mechanisms;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Operations;
 
 /// <summary>The result of checking an operation before it starts.</summary>
 /// <param name="Output">How long the output will be.</param>

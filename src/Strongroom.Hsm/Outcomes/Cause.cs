@@ -1,4 +1,7 @@
-namespace Strongroom.Hsm;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Objects;
+
+namespace Strongroom.Hsm.Outcomes;
 
 /// <summary>
 /// The reason for a refusal: a return value and a constant sentence, and in some cases the attribute that caused it. It never contains

@@ -1,7 +1,7 @@
 using Strongroom.Store;
 using Strongroom.Store.Commits;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Outcomes;
 
 /// <summary>
 /// Commits changes, and returns temporary failures of the store as refusals: if the disk is full or the store is overloaded, only this

@@ -1,6 +1,6 @@
 using Strongroom.Store.Commits;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Outcomes;
 
 /// <summary>
 /// Permission for one change of the cluster. It is checked again in the transaction that makes the change, because meanwhile the caller may

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Outcomes;
 
 /// <summary>The result of an operation that can be refused: success, or the cause of the refusal.</summary>
 public readonly struct Outcome : IEquatable<Outcome>

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Outcomes;
 
 /// <summary>The result of an operation that can be refused: a value, or the cause of the refusal.</summary>
 /// <typeparam name="T">The value's type.</typeparam>

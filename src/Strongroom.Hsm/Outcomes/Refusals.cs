@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Outcomes;
 
 /// <summary>
 /// All refusals of the module. Refusals about a mechanism's parameter are with the mechanisms. A text never depends on a secret, and never

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Outcomes;
 
 /// <summary>Return values of PKCS#11 (CK_RV), with the numbers of OASIS PKCS#11 3.2.</summary>
 public enum Rv : ulong

@@ -1,5 +1,6 @@
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Quorum;
 
 namespace Strongroom.Hsm.Policy;
@@ -10,9 +11,9 @@ namespace Strongroom.Hsm.Policy;
 internal readonly struct KeyLease : IDisposable
 {
     private readonly KeyMaterial? _material;
-    private readonly Approval? _approval;
+    private readonly TakenApproval? _approval;
 
-    internal KeyLease(HsmObject item, KeyMaterial? material, Approval? approval)
+    internal KeyLease(HsmObject item, KeyMaterial? material, TakenApproval? approval)
     {
         Object = item;
         _material = material;
@@ -33,7 +34,7 @@ internal readonly struct KeyLease : IDisposable
     public void End(Cause? cause) => _approval?.End(cause);
 
     /// <summary>The approval of the operation, for code that reports the result later; null if none was needed.</summary>
-    public Approval? Approval => _approval;
+    public TakenApproval? Approval => _approval;
 
     public void Dispose() => _material?.Release();
 }

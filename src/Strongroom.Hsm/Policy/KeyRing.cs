@@ -1,7 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Sessions;
 
@@ -23,7 +27,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     /// <param name="mechanism">The mechanism's number; null for digesting a key's value.</param>
     /// <param name="judgeOnly">Whether to check only. The operation does not start yet, so no context-specific login is required.</param>
     /// <param name="session">The session of the operation; none for a single call.</param>
-    public Outcome<KeyLease> Use(ObjectHandle handle, Use use, Caller caller, ulong? mechanism, bool judgeOnly = false, SessionId session = default)
+    public Outcome<KeyLease> Use(ObjectHandle handle, Use use, CallingInstance caller, ulong? mechanism, bool judgeOnly = false, SessionId session = default)
     {
         if (UseRules.Of(use) is not { } rule)
         {
@@ -46,7 +50,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return cause;
         }
 
-        if (gate.Pass(caller, login, rule.Service, item, judgeOnly, out Approval? approval) is { IsOk: false } unapproved)
+        if (gate.Pass(caller, login, rule.Service, item, judgeOnly, out TakenApproval? approval) is { IsOk: false } unapproved)
         {
             return unapproved.Cause;
         }
@@ -64,7 +68,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     /// Returns a key that will be wrapped with a wrapping key from <see cref="Use"/>. Only the owner of the key can get it, not users with
     /// whom it is shared.
     /// </summary>
-    public Outcome<KeyLease> Export(ObjectHandle handle, HsmObject wrapping, Caller caller)
+    public Outcome<KeyLease> Export(ObjectHandle handle, HsmObject wrapping, CallingInstance caller)
     {
         Login? login = logins.Current(caller);
         if (Permissions.Check(login, Permission.UseKeys) is { IsOk: false } refusal)
@@ -77,7 +81,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return Refusals.KeyUnknown;
         }
 
-        Approval? approval = null;
+        TakenApproval? approval = null;
         return (item, standing) switch
         {
             ({ IsKey: false }, _) => Refusals.NotAKey,
@@ -98,7 +102,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     public Outcome Unwrapped(ObjectFlags flags) => trusted.RefuseUnwrapped(flags) is { } refusal ? refusal : Outcome.Ok;
 
     /// <summary>Returns an object for copying.</summary>
-    public Outcome<KeyLease> Copy(ObjectHandle handle, Caller caller)
+    public Outcome<KeyLease> Copy(ObjectHandle handle, CallingInstance caller)
     {
         Outcome<HsmObject> item = Own(handle, caller, Permission.MakeObjects);
         if (!item.IsOk)
@@ -114,7 +118,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     }
 
     /// <summary>Returns a key whose secret components the caller may read, because it is not sensitive and is extractable.</summary>
-    public Outcome<KeyLease> Reveal(HsmObject item, Caller caller)
+    public Outcome<KeyLease> Reveal(HsmObject item, CallingInstance caller)
     {
         bool readable =
             logins.Current(caller) is { } login
@@ -126,7 +130,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     }
 
     /// <summary>Returns the public key of a key that the caller can see. It may have to be computed from the private key.</summary>
-    public Outcome<ReadOnlyMemory<byte>> PublicHalf(HsmObject item, Caller caller, AttributeType type)
+    public Outcome<ReadOnlyMemory<byte>> PublicHalf(HsmObject item, CallingInstance caller, AttributeType type)
     {
         Outcome<KeyLease> lease = Lease(item, caller, null);
         if (!lease.IsOk)
@@ -147,7 +151,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     }
 
     /// <summary>Returns an object whose public attributes the caller may read, and the caller's relation to it.</summary>
-    public Outcome<(HsmObject Object, Standing Standing)> See(ObjectHandle handle, Caller caller)
+    public Outcome<(HsmObject Object, Standing Standing)> See(ObjectHandle handle, CallingInstance caller)
     {
         Login? login = logins.Current(caller);
         if (!TryFind(caller, handle, out HsmObject? item))
@@ -161,7 +165,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     }
 
     /// <summary>Returns an object that the caller owns, to change, copy or destroy it.</summary>
-    public Outcome<HsmObject> Own(ObjectHandle handle, Caller caller, Permission permission)
+    public Outcome<HsmObject> Own(ObjectHandle handle, CallingInstance caller, Permission permission)
     {
         Login? login = logins.Current(caller);
         if (Permissions.Check(login, permission) is { IsOk: false } refusal)
@@ -178,7 +182,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     }
 
     /// <summary>Returns a key that the caller owns, to share it or end sharing it.</summary>
-    public Outcome<HsmObject> Share(ObjectHandle handle, Caller caller)
+    public Outcome<HsmObject> Share(ObjectHandle handle, CallingInstance caller)
     {
         Outcome<HsmObject> item = Own(handle, caller, Permission.ShareKeys);
         return !item.IsOk ? item
@@ -191,13 +195,13 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     /// Returns the permission for one change to an object that the caller may change, with the approvals that the key needs. Admins can
     /// only mark keys as trusted, and need no approvals for this.
     /// </summary>
-    public Outcome<Mandate> Manage(HsmObject item, Caller caller) =>
+    public Outcome<Mandate> Manage(HsmObject item, CallingInstance caller) =>
         logins.Current(caller) is not { } login ? Refusals.NotLoggedIn
         : login.Role == Role.Admin ? gate.Admit(login)
         : gate.Admit(caller, login, item);
 
     /// <summary>Returns a key for which the caller may request approvals, because the caller owns it or it is shared with the caller.</summary>
-    public Outcome<HsmObject> Approvable(ObjectHandle handle, Caller caller)
+    public Outcome<HsmObject> Approvable(ObjectHandle handle, CallingInstance caller)
     {
         if (Permissions.Check(logins.Current(caller), Permission.GenerateKeyTokens) is { IsOk: false } refusal)
         {
@@ -211,7 +215,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     }
 
     /// <summary>Returns a key whose owner, shares and quorum values the caller may see.</summary>
-    public Outcome<HsmObject> Describe(ObjectHandle handle, Caller caller)
+    public Outcome<HsmObject> Describe(ObjectHandle handle, CallingInstance caller)
     {
         if (Permissions.Check(logins.Current(caller), Permission.SeeKeyInfo) is { IsOk: false } refusal)
         {
@@ -225,13 +229,13 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     }
 
     /// <summary>States that an operation in several requests starts to use a key. Call it before <see cref="Use"/>.</summary>
-    public HeldKey Hold(ObjectHandle handle, Caller caller) => (handle.IsSession ? caller.Objects.InUse : tokenObjects.InUse).Hold(handle);
+    public HeldKey Hold(ObjectHandle handle, CallingInstance caller) => (handle.IsSession ? caller.Objects.InUse : tokenObjects.InUse).Hold(handle);
 
     /// <summary>
     /// Whether an operation may continue to use a key. This is the case if the caller may still use the key in this way, or could when the
     /// key was destroyed.
     /// </summary>
-    public Outcome GoOn(HeldKey key, Use use, Caller caller, ulong mechanism)
+    public Outcome GoOn(HeldKey key, Use use, CallingInstance caller, ulong mechanism)
     {
         if (UseRules.Of(use) is not { } rule)
         {
@@ -245,7 +249,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     }
 
     /// <summary>Returns an object that an admin may mark as trusted.</summary>
-    public Outcome<HsmObject> Trust(ObjectHandle handle, Caller caller)
+    public Outcome<HsmObject> Trust(ObjectHandle handle, CallingInstance caller)
     {
         if (Permissions.Check(logins.Current(caller), Permission.SetTrusted) is { IsOk: false } refusal)
         {
@@ -285,10 +289,10 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
         return item.Allows(mechanism.Value) ? null : Refusals.KeyNotForMechanism;
     }
 
-    private bool TryFind(Caller caller, ObjectHandle handle, [NotNullWhen(true)] out HsmObject? item) =>
+    private bool TryFind(CallingInstance caller, ObjectHandle handle, [NotNullWhen(true)] out HsmObject? item) =>
         handle.IsSession ? caller.Objects.TryGet(handle, out item) : tokenObjects.TryGet(handle, out item);
 
-    private Outcome<KeyLease> Lease(HsmObject item, Caller caller, Approval? approval)
+    private Outcome<KeyLease> Lease(HsmObject item, CallingInstance caller, TakenApproval? approval)
     {
         KeyLease lease;
         try

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Policy;
 

@@ -1,3 +1,5 @@
+using Strongroom.Hsm.Cluster;
+
 namespace Strongroom.Hsm.Policy;
 
 /// <summary>

@@ -1,4 +1,8 @@
 using System.Collections.Frozen;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.Policy;
@@ -32,7 +36,7 @@ internal static partial class Permissions
     /// <summary>Decides whether a KMS server may do an operation.</summary>
     /// <param name="server">The enrolled server of the caller; null if it is not enrolled.</param>
     /// <param name="permission">The operation.</param>
-    public static Outcome Check(KmsServer? server, Permission permission) =>
+    public static Outcome Check(EnrolledKmsServer? server, Permission permission) =>
         ByPermission.TryGetValue(permission, out Row? row) && row.Permits(server is null ? Role.None : Role.KmsServer) ? Outcome.Ok : Refusals.NotAKmsServer;
 
     internal sealed record Row(Permission Permission, bool Nobody, bool Admin, bool CryptoUser, bool ApplianceUser, QuorumService Service)

@@ -1,6 +1,8 @@
 using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;
@@ -20,7 +22,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, ApprovalToken
     /// <param name="caller">Who asks.</param>
     /// <param name="permission">What is done.</param>
     /// <param name="operation">The same with its target, for tokens that name one; null: only tokens that name none are good for it.</param>
-    public Outcome<Mandate> Admit(Caller caller, Permission permission, NamedOperation? operation = null)
+    public Outcome<Mandate> Admit(CallingInstance caller, Permission permission, NamedOperation? operation = null)
     {
         Login? login = logins.Current(caller);
         if (Permissions.CheckRole(login, permission) is { IsOk: false } refusal)
@@ -29,7 +31,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, ApprovalToken
         }
 
         QuorumService service = Permissions.ServiceOf(permission);
-        Outcome passed = Pass(caller, login, service, null, judgeOnly: false, out Approval? approval, operation);
+        Outcome passed = Pass(caller, login, service, null, judgeOnly: false, out TakenApproval? approval, operation);
         return passed.IsOk
             ? new Mandate(view => Refuse(view, login!, service, ObjectHandle.None, approval?.Token), cause => approval?.End(cause))
             : passed.Cause;
@@ -38,9 +40,9 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, ApprovalToken
     /// <summary>
     /// Returns the permission for one change to a key, with the approvals that the key needs. The user must be allowed to make this change.
     /// </summary>
-    public Outcome<Mandate> Admit(Caller caller, Login login, HsmObject key)
+    public Outcome<Mandate> Admit(CallingInstance caller, Login login, HsmObject key)
     {
-        Outcome passed = Pass(caller, login, QuorumService.KeyManagement, key, judgeOnly: false, out Approval? approval);
+        Outcome passed = Pass(caller, login, QuorumService.KeyManagement, key, judgeOnly: false, out TakenApproval? approval);
         return passed.IsOk
             ? new Mandate(view => Refuse(view, login, QuorumService.KeyManagement, key.Handle, approval?.Token), cause => approval?.End(cause))
             : passed.Cause;
@@ -50,7 +52,12 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, ApprovalToken
     public Mandate Admit(Login proven) => new(view => Refuse(view, proven, QuorumService.None, ObjectHandle.None, null));
 
     /// <summary>Makes a change if the caller may, and reports its end to the approval that it took.</summary>
-    public async ValueTask<Outcome> RunAsync(Caller caller, Permission permission, Func<Mandate, ValueTask<Outcome>> change, NamedOperation? operation = null)
+    public async ValueTask<Outcome> RunAsync(
+        CallingInstance caller,
+        Permission permission,
+        Func<Mandate, ValueTask<Outcome>> change,
+        NamedOperation? operation = null
+    )
     {
         Outcome<Mandate> permitted = Admit(caller, permission, operation);
         if (!permitted.IsOk)
@@ -64,7 +71,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, ApprovalToken
     }
 
     public async ValueTask<Outcome<T>> RunAsync<T>(
-        Caller caller,
+        CallingInstance caller,
         Permission permission,
         Func<Mandate, ValueTask<Outcome<T>>> change,
         NamedOperation? operation = null
@@ -90,12 +97,12 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, ApprovalToken
     /// <param name="approval">The token that was taken; report the operation's end to it. Null if none was needed.</param>
     /// <param name="operation">What is done, for tokens that name it.</param>
     public Outcome Pass(
-        Caller caller,
+        CallingInstance caller,
         Login? login,
         QuorumService service,
         HsmObject? key,
         bool judgeOnly,
-        out Approval? approval,
+        out TakenApproval? approval,
         NamedOperation? operation = null
     )
     {
@@ -106,14 +113,14 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, ApprovalToken
 
     // A method of its own, because its closure would otherwise be allocated at every use of a key.
     private Outcome TakeToken(
-        Caller caller,
+        CallingInstance caller,
         Login? login,
         QuorumService service,
         HsmObject? key,
         NamedOperation? operation,
         int required,
         bool judgeOnly,
-        out Approval? approval
+        out TakenApproval? approval
     )
     {
         ObjectHandle handle = key?.Handle ?? ObjectHandle.None;
@@ -124,7 +131,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, ApprovalToken
 
     /// <summary>Generates a token for a service, or for one operation of it.</summary>
     /// <returns>What its approvers sign the SHA-256 of.</returns>
-    public Outcome<ReadOnlyMemory<byte>> Generate(Caller caller, QuorumService service, HsmObject? key, NamedOperation? operation = null)
+    public Outcome<ReadOnlyMemory<byte>> Generate(CallingInstance caller, QuorumService service, HsmObject? key, NamedOperation? operation = null)
     {
         Login? login = logins.Current(caller);
         if (Permissions.Check(login, key is null ? Permission.GenerateAdminTokens : Permission.GenerateKeyTokens) is { IsOk: false } refusal)
@@ -145,7 +152,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, ApprovalToken
     /// Adds the approvals to a token. Every signature must be valid and from a different user. If there are enough, the operation can be
     /// done once.
     /// </summary>
-    public Outcome<IReadOnlyList<string>> Approve(Caller caller, ReadOnlyMemory<byte> approvalData, IReadOnlyList<ApprovalSignature> signatures)
+    public Outcome<IReadOnlyList<string>> Approve(CallingInstance caller, ReadOnlyMemory<byte> approvalData, IReadOnlyList<ApprovalSignature> signatures)
     {
         if (logins.Current(caller) is not { } login)
         {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
 using Strongroom.Store.Sealing;

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Strongroom.Hsm.Mechanisms;
 
 namespace Strongroom.Hsm.Policy;
 

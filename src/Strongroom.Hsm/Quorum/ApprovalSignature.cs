@@ -1,4 +1,6 @@
-namespace Strongroom.Hsm;
+using Strongroom.Hsm.Identifiers;
+
+namespace Strongroom.Hsm.Quorum;
 
 /// <summary>One user's approval of a quorum token.</summary>
 /// <param name="User">Name of the user who signed.</param>

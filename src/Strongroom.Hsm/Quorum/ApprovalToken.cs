@@ -1,3 +1,5 @@
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.Quorum;
@@ -7,7 +9,7 @@ namespace Strongroom.Hsm.Quorum;
 /// <see cref="ApprovalTokens"/> changes it and holds its lock meanwhile.
 /// </summary>
 internal sealed class ApprovalToken(
-    Caller caller,
+    CallingInstance caller,
     Login login,
     QuorumService service,
     ObjectHandle key,
@@ -16,7 +18,7 @@ internal sealed class ApprovalToken(
     TimeSpan expires
 )
 {
-    public Caller Caller { get; } = caller;
+    public CallingInstance Caller { get; } = caller;
 
     /// <summary>The login that requested the token. A later login of the same user can't use it.</summary>
     public Login Login { get; } = login;
@@ -44,5 +46,5 @@ internal sealed class ApprovalToken(
     /// <summary>Number of refused operations that have taken it.</summary>
     public int Failures { get; set; }
 
-    public bool IsFor(Caller caller, Login? login) => ReferenceEquals(Caller, caller) && ReferenceEquals(Login, login);
+    public bool IsFor(CallingInstance caller, Login? login) => ReferenceEquals(Caller, caller) && ReferenceEquals(Login, login);
 }

@@ -2,6 +2,9 @@ using System.Formats.Cbor;
 using System.Security.Cryptography;
 using Strongroom.Crypto;
 using Strongroom.Files;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.Quorum;
@@ -39,7 +42,7 @@ internal sealed class ApprovalTokens(string cluster, string hsm, Logins logins, 
     /// <param name="lifetime">How long it may wait for its approvals.</param>
     /// <param name="operation">The only operation that may take it; null: any of the service.</param>
     public Outcome<ApprovalToken> Issue(
-        Caller caller,
+        CallingInstance caller,
         Login login,
         QuorumService service,
         ObjectHandle key,
@@ -69,7 +72,7 @@ internal sealed class ApprovalTokens(string cluster, string hsm, Logins logins, 
     }
 
     /// <summary>Returns the token of this login with this approval data; null if it has expired, was used, or belongs to another login.</summary>
-    public ApprovalToken? Find(Caller caller, Login login, ReadOnlySpan<byte> approvalData)
+    public ApprovalToken? Find(CallingInstance caller, Login login, ReadOnlySpan<byte> approvalData)
     {
         lock (_lock)
         {
@@ -97,13 +100,13 @@ internal sealed class ApprovalTokens(string cluster, string hsm, Logins logins, 
     /// <param name="judgeOnly">Whether to check only.</param>
     /// <param name="approval">The taken token.</param>
     public bool Take(
-        Caller caller,
+        CallingInstance caller,
         Login? login,
         QuorumService service,
         ObjectHandle key,
         Func<ApprovalToken, bool> isGood,
         bool judgeOnly,
-        out Approval? approval,
+        out TakenApproval? approval,
         NamedOperation? operation = null
     )
     {
@@ -125,7 +128,7 @@ internal sealed class ApprovalTokens(string cluster, string hsm, Logins logins, 
                     if (!judgeOnly)
                     {
                         _tokens.Remove(name);
-                        approval = new Approval(this, token, _deletions);
+                        approval = new TakenApproval(this, token, _deletions);
                     }
 
                     return true;

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Quorum;
 
 /// <summary>An operation that its approvers see before they sign; the numbers are the wire's.</summary>
 public enum ApprovedOperation

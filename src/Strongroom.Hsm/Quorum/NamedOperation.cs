@@ -1,4 +1,6 @@
-namespace Strongroom.Hsm;
+using Strongroom.Hsm.Identifiers;
+
+namespace Strongroom.Hsm.Quorum;
 
 /// <summary>One operation and what it changes. A token that names one is good for no other.</summary>
 /// <param name="Operation">What is done.</param>
@@ -15,5 +17,5 @@ public readonly record struct NamedOperation(ApprovedOperation Operation, string
 
     /// <summary>The deletion of a crypto-user whose keys another one gets.</summary>
     public static NamedOperation OnKeyOwner(string name, string newOwner) =>
-        OnUser(ApprovedOperation.DeleteKeyOwner, $"{name} {newOwner}", Hsm.Role.CryptoUser);
+        OnUser(ApprovedOperation.DeleteKeyOwner, $"{name} {newOwner}", Identifiers.Role.CryptoUser);
 }

@@ -1,4 +1,5 @@
 using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Quorum;

@@ -1,4 +1,5 @@
 using System.Formats.Cbor;
+using Strongroom.Hsm.Cluster;
 
 namespace Strongroom.Hsm.Quorum;
 

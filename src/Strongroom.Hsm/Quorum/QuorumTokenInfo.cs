@@ -1,4 +1,7 @@
-namespace Strongroom.Hsm;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+
+namespace Strongroom.Hsm.Quorum;
 
 /// <summary>A valid quorum token, as shown to every logged-in user.</summary>
 /// <param name="User">The user who generated it.</param>

@@ -2,11 +2,13 @@ using Strongroom.Audit;
 using Strongroom.Audit.Following;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Requests;
 
 /// <summary>The HSM's audit log: events of the HSM itself, and reading the log. The other classes of requests log their own events.</summary>
 public sealed class AuditRequests
@@ -35,7 +37,7 @@ public sealed class AuditRequests
     /// <param name="caller">The instance that gets the reply. Null if the replies are only for uses of keys, or if no instance is attached
     /// yet.</param>
     /// <exception cref="AuditFailedException">The log can't be written. The connection must end without the reply.</exception>
-    public ValueTask SettleAsync(Caller? caller) => _journal.SettleAsync(caller);
+    public ValueTask SettleAsync(CallingInstance? caller) => _journal.SettleAsync(caller);
 
     /// <summary>Increases with each event that this thread logs and that must be fsynced before a reply is sent.</summary>
     public static int MarkOfThread => Journal.ManagedByThisThread;
@@ -47,7 +49,7 @@ public sealed class AuditRequests
 
     /// <summary>Lists what can be read of this HSM's audit log. For admins. Each listing is itself logged.</summary>
     /// <param name="after">0, or the last segment of the previous page.</param>
-    public async ValueTask<Outcome<AuditListing>> ListAsync(Caller caller, uint after, CancellationToken cancel)
+    public async ValueTask<Outcome<AuditListing>> ListAsync(CallingInstance caller, uint after, CancellationToken cancel)
     {
         Outcome permitted = MayRead(caller);
         _journal.Management(
@@ -66,7 +68,7 @@ public sealed class AuditRequests
     /// <param name="segment">Number of the segment.</param>
     /// <param name="compressed">Whether to read the compressed file or the plain one.</param>
     /// <param name="offset">Offset in the file, in bytes.</param>
-    public Outcome<AuditPart> Read(Caller caller, uint segment, bool compressed, long offset)
+    public Outcome<AuditPart> Read(CallingInstance caller, uint segment, bool compressed, long offset)
     {
         Outcome permitted = MayRead(caller);
         return !permitted.IsOk ? permitted.Cause
@@ -106,5 +108,5 @@ public sealed class AuditRequests
         }
     }
 
-    private Outcome MayRead(Caller caller) => _log is null ? Refusals.AuditNone : Permissions.Check(_logins.Current(caller), Permission.ReadAudit);
+    private Outcome MayRead(CallingInstance caller) => _log is null ? Refusals.AuditNone : Permissions.Check(_logins.Current(caller), Permission.ReadAudit);
 }

@@ -1,6 +1,7 @@
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.Requests;
@@ -12,7 +13,7 @@ internal sealed class AuditedCreations(SessionTable sessions, Journal journal)
     /// <param name="from">The object from which the new one is created, or None.</param>
     /// <param name="other">A second such object, or null.</param>
     public async ValueTask<Outcome<ObjectHandle>> MakeAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         AuditOperation operation,
         ulong? mechanism,
@@ -48,7 +49,7 @@ internal sealed class AuditedCreations(SessionTable sessions, Journal journal)
     }
 
     /// <summary>Runs the work if the session is valid and the audit log is not full. The caller logs the result.</summary>
-    public async ValueTask<Outcome<T>> RunAsync<T>(Caller caller, SessionId session, Func<ValueTask<Outcome<T>>> work)
+    public async ValueTask<Outcome<T>> RunAsync<T>(CallingInstance caller, SessionId session, Func<ValueTask<Outcome<T>>> work)
     {
         Outcome<Session> known = sessions.Require(caller, session);
         return !known.IsOk ? known.Cause

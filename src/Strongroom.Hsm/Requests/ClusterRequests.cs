@@ -2,12 +2,13 @@ using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Requests;
 
 /// <summary>The cluster's description, settings and certificate.</summary>
 public sealed class ClusterRequests
@@ -36,7 +37,7 @@ public sealed class ClusterRequests
     public ClusterInfo GetInfo() => new(_options.Cluster, _options.Hsm, _users.IsActive, _mode, _options.FipsProvider);
 
     /// <summary>Returns the settings that admins can change. For logged-in users.</summary>
-    public Outcome<ClusterSettings> GetSettings(Caller caller)
+    public Outcome<ClusterSettings> GetSettings(CallingInstance caller)
     {
         Outcome permitted = Permissions.Check(_logins.Current(caller), Permission.ReadSettings);
         return permitted.IsOk ? _state.Settings : permitted.Cause;
@@ -47,7 +48,7 @@ public sealed class ClusterRequests
         [.. ClusterSetting.All.Where(setting => setting.IsOpen).Select(setting => (setting.Name, setting.Show(_state.Settings)))];
 
     /// <summary>Returns the settings by name: all for logged-in users, only the public ones for others.</summary>
-    public Outcome<IReadOnlyList<(string Name, string Value)>> ListSettings(Caller caller)
+    public Outcome<IReadOnlyList<(string Name, string Value)>> ListSettings(CallingInstance caller)
     {
         Login? login = _logins.Current(caller);
         Outcome permitted = Permissions.Check(login, Permission.ReadClusterInfo);
@@ -61,7 +62,7 @@ public sealed class ClusterRequests
     /// Changes the named settings, either all of them or none. Other settings do not change. For admins, with the approvals that changes of
     /// the cluster need.
     /// </summary>
-    public async ValueTask<Outcome> ChangeSettingsAsync(Caller caller, IReadOnlyList<(string Name, string Value)> changes, CancellationToken cancel)
+    public async ValueTask<Outcome> ChangeSettingsAsync(CallingInstance caller, IReadOnlyList<(string Name, string Value)> changes, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
         Outcome<ClusterSettings> wanted = Changed(ClusterSettings.AtBirth, changes);
@@ -118,12 +119,12 @@ public sealed class ClusterRequests
     }
 
     /// <summary>Whether the caller may request a new certificate for the cluster. Only admins may.</summary>
-    public Outcome MayRenewCertificate(Caller caller) => Permissions.Check(_logins.Current(caller), Permission.RenewCertificate);
+    public Outcome MayRenewCertificate(CallingInstance caller) => Permissions.Check(_logins.Current(caller), Permission.RenewCertificate);
 
     /// <summary>Replaces the cluster's certificate. For admins.</summary>
     /// <param name="renew">Replaces the certificate, or returns why it can't. It must pass the permission on to the code that writes the
     /// change (<see cref="MembershipRequests"/>).</param>
-    public async ValueTask<Outcome> RenewCertificateAsync(Caller caller, Func<Mandate, ValueTask<Outcome>> renew)
+    public async ValueTask<Outcome> RenewCertificateAsync(CallingInstance caller, Func<Mandate, ValueTask<Outcome>> renew)
     {
         AuditSubject who = caller.Subject;
         Outcome done = await _gate.RunAsync(caller, Permission.RenewCertificate, renew).ConfigureAwait(false);

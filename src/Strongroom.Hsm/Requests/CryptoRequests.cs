@@ -6,10 +6,11 @@ using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Operations;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Requests;
 
 /// <summary>Encrypts, signs, hashes and generates random bytes. Its methods never wait, because they are the most frequent requests.</summary>
 public sealed class CryptoRequests
@@ -35,10 +36,10 @@ public sealed class CryptoRequests
 
     /// <summary>Returns the mechanisms that can be used in this cluster's mode and that no admin has turned off.</summary>
     public IReadOnlyList<MechanismDetail> GetMechanisms() =>
-        [.. MechanismCatalog.All.Where(mechanism => _mode != ClusterMode.Fips || mechanism.Approval != Approval.None).Select(Describe)];
+        [.. MechanismCatalog.All.Where(mechanism => _mode != ClusterMode.Fips || mechanism.Approval != FipsApproval.None).Select(Describe)];
 
     /// <summary>Checks whether an operation is allowed before it starts (C_SignInit and similar functions).</summary>
-    public Outcome<Verdict> Prepare(Caller caller, SessionId session, Use use, in MechanismCall mechanism, ObjectHandle key)
+    public Outcome<Verdict> Prepare(CallingInstance caller, SessionId session, Use use, in MechanismCall mechanism, ObjectHandle key)
     {
         Outcome<Session> known = _sessions.Require(caller, session);
         return known.IsOk ? _operations.Prepare(caller, known.Value, use, mechanism, key) : known.Cause;
@@ -49,7 +50,7 @@ public sealed class CryptoRequests
     /// <param name="signature">The signature to verify; else empty.</param>
     /// <param name="output">Receives the result. Nothing is written if the operation is refused.</param>
     public Outcome<DrawnIv> Perform(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         Use use,
         in MechanismCall mechanism,
@@ -65,7 +66,7 @@ public sealed class CryptoRequests
     }
 
     /// <summary>Starts an operation in several parts. A session can have one open operation of each use.</summary>
-    public Outcome<DrawnIv> Begin(Caller caller, SessionId session, Use use, in MechanismCall mechanism, ObjectHandle key)
+    public Outcome<DrawnIv> Begin(CallingInstance caller, SessionId session, Use use, in MechanismCall mechanism, ObjectHandle key)
     {
         Outcome<Session> known = _sessions.Require(caller, session);
         return known.IsOk ? _operations.Begin(caller, known.Value, use, mechanism, key) : known.Cause;
@@ -73,26 +74,26 @@ public sealed class CryptoRequests
 
     /// <summary>Processes one part.</summary>
     /// <param name="key">For C_DigestKey the key whose value is the input; else None.</param>
-    public Outcome Update(Caller caller, SessionId session, Use use, ReadOnlySpan<byte> data, ObjectHandle key, IBufferWriter<byte> output)
+    public Outcome Update(CallingInstance caller, SessionId session, Use use, ReadOnlySpan<byte> data, ObjectHandle key, IBufferWriter<byte> output)
     {
         Outcome<Session> known = Known(caller, session, use);
         return known.IsOk ? _operations.Update(caller, known.Value, use, data, key, output) : known.WithoutValue();
     }
 
     /// <summary>Ends an operation in several parts.</summary>
-    public Outcome Finish(Caller caller, SessionId session, Use use, ReadOnlySpan<byte> signature, IBufferWriter<byte> output) =>
+    public Outcome Finish(CallingInstance caller, SessionId session, Use use, ReadOnlySpan<byte> signature, IBufferWriter<byte> output) =>
         FinishPass(caller, session, use, signature, output).WithoutValue();
 
     /// <summary>Ends an operation in several parts, or its first pass over long input.</summary>
     /// <returns>Whether the client must send all input again. It then gets the output.</returns>
-    public Outcome<bool> FinishPass(Caller caller, SessionId session, Use use, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
+    public Outcome<bool> FinishPass(CallingInstance caller, SessionId session, Use use, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
     {
         Outcome<Session> known = Known(caller, session, use);
         return known.IsOk ? _operations.Finish(caller, known.Value, use, signature, output) : known.Cause;
     }
 
     /// <summary>Drops an operation in several parts. It succeeds also if no such operation is open.</summary>
-    public Outcome Cancel(Caller caller, SessionId session, Use use)
+    public Outcome Cancel(CallingInstance caller, SessionId session, Use use)
     {
         Outcome<Session> known = Known(caller, session, use);
         if (known.IsOk)
@@ -105,7 +106,7 @@ public sealed class CryptoRequests
 
     /// <summary>C_GenerateRandom.</summary>
     /// <param name="length">Number of bytes, at most 1 MiB.</param>
-    public Outcome GenerateRandom(Caller caller, int length, IBufferWriter<byte> output)
+    public Outcome GenerateRandom(CallingInstance caller, int length, IBufferWriter<byte> output)
     {
         if (length is < 0 or > MaxRandom)
         {
@@ -130,7 +131,7 @@ public sealed class CryptoRequests
     }
 
     /// <summary>C_SeedRandom. The HSM adds the seed to its own random sources and never relies on it.</summary>
-    public Outcome SeedRandom(Caller caller, ReadOnlySpan<byte> seed)
+    public Outcome SeedRandom(CallingInstance caller, ReadOnlySpan<byte> seed)
     {
         AuditSubject who = caller.Subject;
         Outcome permitted = Permissions.Check(_logins.Current(caller), Permission.SeedRandom);
@@ -151,6 +152,6 @@ public sealed class CryptoRequests
             }
             : mechanism.Detail;
 
-    private Outcome<Session> Known(Caller caller, SessionId session, Use use) =>
+    private Outcome<Session> Known(CallingInstance caller, SessionId session, Use use) =>
         UseRules.Of(use) is null ? Refusals.UseUnknown : _sessions.Require(caller, session);
 }

@@ -2,10 +2,12 @@ using System.Text.RegularExpressions;
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Sessions;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Requests;
 
 /// <summary>Enrols and withdraws KMS servers and partner clusters. This needs approvals and is logged.</summary>
 internal sealed partial class Enrolments(QuorumGate gate, Journal journal)
@@ -17,7 +19,7 @@ internal sealed partial class Enrolments(QuorumGate gate, Journal journal)
     /// <param name="detail">Details for the log, if it succeeds.</param>
     /// <param name="change">Makes the change.</param>
     public async ValueTask<Outcome> ChangeAsync(
-        Caller caller,
+        CallingInstance caller,
         AuditOperation operation,
         string name,
         Cause badName,

@@ -5,12 +5,13 @@ using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.KeyPartners;
 using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Time;
 using Strongroom.Store.Commits;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Requests;
 
 /// <summary>Exchanges multi-Region KMS keys with other clusters. Admins decide with which ones; KMS servers send and receive the keys.</summary>
 public sealed class KeyPartnerRequests
@@ -42,7 +43,7 @@ public sealed class KeyPartnerRequests
     }
 
     /// <summary>Returns the enrolled clusters by name, and the public key that identifies this cluster to them. For admins.</summary>
-    public Outcome<(ReadOnlyMemory<byte> Own, IReadOnlyList<KeyPartner> Partners)> List(Caller caller)
+    public Outcome<(ReadOnlyMemory<byte> Own, IReadOnlyList<KeyPartner> Partners)> List(CallingInstance caller)
     {
         Outcome permitted = MayList(caller);
         return permitted.IsOk
@@ -51,7 +52,7 @@ public sealed class KeyPartnerRequests
     }
 
     /// <summary>Returns an address to which other clusters can send keys for some days. For admins.</summary>
-    public Outcome<(ReadOnlyMemory<byte> Address, DateTimeOffset Until)> MakeAddress(Caller caller)
+    public Outcome<(ReadOnlyMemory<byte> Address, DateTimeOffset Until)> MakeAddress(CallingInstance caller)
     {
         Outcome permitted = MayList(caller);
         return !permitted.IsOk ? permitted.Cause
@@ -62,7 +63,7 @@ public sealed class KeyPartnerRequests
     /// <summary>Allows the exchange of keys with a cluster. For admins.</summary>
     /// <param name="name">A name that the admin chooses.</param>
     /// <param name="address">Any address from that cluster.</param>
-    public ValueTask<Outcome> EnrolAsync(Caller caller, string name, ReadOnlyMemory<byte> address, CancellationToken cancel)
+    public ValueTask<Outcome> EnrolAsync(CallingInstance caller, string name, ReadOnlyMemory<byte> address, CancellationToken cancel)
     {
         var partner = new KeyPartner(name, KeyAddress.TryRead(address, out KeyAddress? read) ? read.Cluster : default);
 
@@ -82,7 +83,7 @@ public sealed class KeyPartnerRequests
     }
 
     /// <summary>Ends the exchange of keys with a cluster. For admins.</summary>
-    public ValueTask<Outcome> WithdrawAsync(Caller caller, string name, CancellationToken cancel) =>
+    public ValueTask<Outcome> WithdrawAsync(CallingInstance caller, string name, CancellationToken cancel) =>
         _enrolments.ChangeAsync(caller, AuditOperation.WithdrawKeyPartner, name, Refusals.KeyPartnerName, name, mandate =>
             _committer.TryAsync(
                 mandate,
@@ -100,7 +101,7 @@ public sealed class KeyPartnerRequests
     /// <param name="address">An address from the partner.</param>
     /// <returns>The encrypted key.</returns>
     public Outcome<ReadOnlyMemory<byte>> Send(
-        Caller caller,
+        CallingInstance caller,
         KmsCall call,
         IReadOnlyList<ReadOnlyMemory<byte>> tokens,
         ReadOnlyMemory<byte> details,
@@ -114,7 +115,7 @@ public sealed class KeyPartnerRequests
     }
 
     /// <summary>Receives a key from a partner. For KMS servers.</summary>
-    public Outcome<ReceivedKey> Receive(Caller caller, Guid request, ReadOnlyMemory<byte> parcel)
+    public Outcome<ReceivedKey> Receive(CallingInstance caller, Guid request, ReadOnlyMemory<byte> parcel)
     {
         Outcome permitted = MayPost(caller);
         Outcome<(ReceivedKey Key, KeyPartner From)> received = permitted.IsOk ? _post.Receive(parcel) : permitted.Cause;
@@ -127,13 +128,13 @@ public sealed class KeyPartnerRequests
         return received.IsOk ? received.Value.Key : received.Cause;
     }
 
-    private Outcome MayList(Caller caller)
+    private Outcome MayList(CallingInstance caller)
     {
         Outcome permitted = Permissions.Check(_logins.Current(caller), Permission.ListKmsServers);
         return !permitted.IsOk || _secrets.Follow() ? permitted : Refusals.KmsNone;
     }
 
-    private Outcome MayPost(Caller caller) => _journal.Refusal() is { } full ? full : _ring.Admit(caller);
+    private Outcome MayPost(CallingInstance caller) => _journal.Refusal() is { } full ? full : _ring.Admit(caller);
 
     private ValueTask<Outcome> WriteAsync(Mandate mandate, KeyPartner partner, CancellationToken cancel) =>
         _committer.TryAsync(
@@ -151,7 +152,7 @@ public sealed class KeyPartnerRequests
             cancel
         );
 
-    private void Note(Caller caller, AuditOperation operation, string detail, Rv result) =>
+    private void Note(CallingInstance caller, AuditOperation operation, string detail, Rv result) =>
         _journal.Management(
             caller,
             new AuditEvent

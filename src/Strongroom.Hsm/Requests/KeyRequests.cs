@@ -1,14 +1,16 @@
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Lifecycle;
 using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Operations;
-using Strongroom.Hsm.Requests;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Requests;
 
 /// <summary>Generates, wraps, shares and attests keys. <see cref="CryptoRequests"/> encrypts and signs with them.</summary>
 public sealed class KeyRequests
@@ -40,7 +42,7 @@ public sealed class KeyRequests
 
     /// <summary>C_GenerateKey. Only the owner can use the key, and no approvals are needed.</summary>
     public ValueTask<Outcome<ObjectHandle>> GenerateAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber creation,
         MechanismCall mechanism,
@@ -49,7 +51,7 @@ public sealed class KeyRequests
     ) => GenerateAsync(caller, session, creation, mechanism, template, KeyTerms.None, cancel);
 
     public ValueTask<Outcome<ObjectHandle>> GenerateAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber creation,
         MechanismCall mechanism,
@@ -63,7 +65,7 @@ public sealed class KeyRequests
 
     /// <summary>C_GenerateKeyPair. Only the owner can use the private key, and no approvals are needed.</summary>
     public ValueTask<Outcome<KeyPairHandles>> GeneratePairAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber creation,
         MechanismCall mechanism,
@@ -73,7 +75,7 @@ public sealed class KeyRequests
     ) => GeneratePairAsync(caller, session, creation, mechanism, publicTemplate, privateTemplate, KeyTerms.None, cancel);
 
     public async ValueTask<Outcome<KeyPairHandles>> GeneratePairAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber creation,
         MechanismCall mechanism,
@@ -104,7 +106,7 @@ public sealed class KeyRequests
         return made;
     }
 
-    public Outcome<WrappedKey> Wrap(Caller caller, SessionId session, in MechanismCall mechanism, ObjectHandle wrappingKey, ObjectHandle key)
+    public Outcome<WrappedKey> Wrap(CallingInstance caller, SessionId session, in MechanismCall mechanism, ObjectHandle wrappingKey, ObjectHandle key)
     {
         Outcome<Session> known = _sessions.Require(caller, session);
         return known.IsOk ? _operations.Wrap(caller, session, mechanism, wrappingKey, key) : known.Cause;
@@ -112,7 +114,7 @@ public sealed class KeyRequests
 
     /// <summary>C_UnwrapKey. Only the owner can use the key, and no approvals are needed.</summary>
     public ValueTask<Outcome<ObjectHandle>> UnwrapAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber creation,
         MechanismCall mechanism,
@@ -123,7 +125,7 @@ public sealed class KeyRequests
     ) => UnwrapAsync(caller, session, creation, mechanism, unwrappingKey, wrapped, template, KeyTerms.None, cancel);
 
     public ValueTask<Outcome<ObjectHandle>> UnwrapAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber creation,
         MechanismCall mechanism,
@@ -138,7 +140,7 @@ public sealed class KeyRequests
         );
 
     public ValueTask<Outcome<ObjectHandle>> DeriveAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber creation,
         MechanismCall mechanism,
@@ -161,7 +163,7 @@ public sealed class KeyRequests
     /// it.
     /// </summary>
     public async ValueTask<Outcome<Encapsulation>> EncapsulateAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber creation,
         MechanismCall mechanism,
@@ -192,7 +194,7 @@ public sealed class KeyRequests
     }
 
     public ValueTask<Outcome<ObjectHandle>> DecapsulateAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber creation,
         MechanismCall mechanism,
@@ -206,28 +208,28 @@ public sealed class KeyRequests
         );
 
     /// <summary>Lets a crypto-user use a key. For the key's owner.</summary>
-    public async ValueTask<Outcome> ShareAsync(Caller caller, ObjectHandle key, string user, CancellationToken cancel)
+    public async ValueTask<Outcome> ShareAsync(CallingInstance caller, ObjectHandle key, string user, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
         return NoteShare(caller, who, AuditOperation.ShareKey, key, user, await _sharing.ShareAsync(caller, key, user, cancel).ConfigureAwait(false));
     }
 
     /// <summary>Ends a crypto-user's right to use a key. For the key's owner. The user's next request is refused, even in an open session.</summary>
-    public async ValueTask<Outcome> UnshareAsync(Caller caller, ObjectHandle key, string user, CancellationToken cancel)
+    public async ValueTask<Outcome> UnshareAsync(CallingInstance caller, ObjectHandle key, string user, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
         return NoteShare(caller, who, AuditOperation.UnshareKey, key, user, await _sharing.UnshareAsync(caller, key, user, cancel).ConfigureAwait(false));
     }
 
     /// <summary>Returns who owns and who may use a key. For every user who can see the key.</summary>
-    public Outcome<KeyInfo> GetInfo(Caller caller, ObjectHandle key) => _sharing.Describe(caller, key);
+    public Outcome<KeyInfo> GetInfo(CallingInstance caller, ObjectHandle key) => _sharing.Describe(caller, key);
 
     /// <summary>Returns a description of a key that the caller can see. It is JSON, to be signed.</summary>
     /// <param name="session">The session of the request.</param>
     /// <param name="handle">Handle of the key.</param>
     /// <param name="nonce">Chosen by the caller; may be empty.</param>
     /// <param name="version">Version of the software.</param>
-    public Outcome<byte[]> WriteStatement(Caller caller, SessionId session, ObjectHandle handle, ReadOnlySpan<byte> nonce, string version)
+    public Outcome<byte[]> WriteStatement(CallingInstance caller, SessionId session, ObjectHandle handle, ReadOnlySpan<byte> nonce, string version)
     {
         Outcome<Session> known = _sessions.Require(caller, session);
         Outcome<byte[]> statement = known.IsOk
@@ -252,7 +254,7 @@ public sealed class KeyRequests
         return statement;
     }
 
-    private Outcome NoteShare(Caller caller, AuditSubject who, AuditOperation operation, ObjectHandle key, string user, Outcome done)
+    private Outcome NoteShare(CallingInstance caller, AuditSubject who, AuditOperation operation, ObjectHandle key, string user, Outcome done)
     {
         string? known = _users.NameForAudit(user, Role.CryptoUser);
         _journal.Management(

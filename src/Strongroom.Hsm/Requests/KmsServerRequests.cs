@@ -3,14 +3,16 @@ using Strongroom.Audit.Records;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Sealing;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Requests;
 
 /// <summary>Enrols and withdraws the KMS servers that may use key tokens. For admins.</summary>
 public sealed class KmsServerRequests
@@ -41,14 +43,14 @@ public sealed class KmsServerRequests
         );
 
     /// <summary>Returns the enrolled servers by name. For admins.</summary>
-    public Outcome<IReadOnlyList<KmsServer>> List(Caller caller)
+    public Outcome<IReadOnlyList<EnrolledKmsServer>> List(CallingInstance caller)
     {
         Outcome permitted = Permissions.Check(_logins.Current(caller), Permission.ListKmsServers);
         return permitted.IsOk ? _state.Kms.Servers.Values.OrderBy(server => server.Name, StringComparer.Ordinal).ToArray() : permitted.Cause;
     }
 
     /// <summary>Returns the epochs of key tokens, oldest first. For admins.</summary>
-    public Outcome<IReadOnlyList<TokenEpochInfo>> ListEpochs(Caller caller)
+    public Outcome<IReadOnlyList<TokenEpochInfo>> ListEpochs(CallingInstance caller)
     {
         Outcome permitted = Permissions.Check(_logins.Current(caller), Permission.ListKmsServers);
         return permitted.IsOk
@@ -63,7 +65,7 @@ public sealed class KmsServerRequests
     public bool IsOnlyHolder(string hsm) => _epochs.IsOnlyHolder(hsm);
 
     /// <summary>Lets a KMS server use key tokens from its next request on.</summary>
-    public async ValueTask<Outcome> EnrolAsync(Caller caller, KmsServer server, CancellationToken cancel)
+    public async ValueTask<Outcome> EnrolAsync(CallingInstance caller, EnrolledKmsServer server, CancellationToken cancel)
     {
         Outcome done = await _enrolments
             .ChangeAsync(caller, AuditOperation.EnrolKmsServer, server.Name, Refusals.KmsServerName, server.Name, mandate =>
@@ -80,7 +82,7 @@ public sealed class KmsServerRequests
     }
 
     /// <summary>Withdraws a KMS server. Every HSM refuses its next request.</summary>
-    public ValueTask<Outcome> WithdrawAsync(Caller caller, string name, CancellationToken cancel) =>
+    public ValueTask<Outcome> WithdrawAsync(CallingInstance caller, string name, CancellationToken cancel) =>
         _enrolments.ChangeAsync(caller, AuditOperation.WithdrawKmsServer, name, Refusals.KmsServerName, name, mandate =>
             _committer.TryAsync(
                 mandate,
@@ -129,7 +131,7 @@ public sealed class KmsServerRequests
         return done.IsOk ? (ReadOnlyMemory<byte>)RepairApproval.Make(keys, statement) : done.Cause;
     }
 
-    private ValueTask<Outcome> WriteAsync(Mandate mandate, KmsServer server, CancellationToken cancel) =>
+    private ValueTask<Outcome> WriteAsync(Mandate mandate, EnrolledKmsServer server, CancellationToken cancel) =>
         _committer.TryAsync(
             mandate,
             view =>

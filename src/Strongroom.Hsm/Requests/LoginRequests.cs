@@ -4,12 +4,14 @@ using Strongroom.Crypto;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;
 using Strongroom.Metrics;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Requests;
 
 /// <summary>Instances of the client library, and their logins.</summary>
 public sealed class LoginRequests
@@ -58,7 +60,7 @@ public sealed class LoginRequests
             return Refusals.BadInstanceProof;
         }
 
-        Outcome<Caller> caller = _instances.Attach(instance);
+        Outcome<CallingInstance> caller = _instances.Attach(instance);
         if (!caller.IsOk)
         {
             return caller.Cause;
@@ -70,16 +72,22 @@ public sealed class LoginRequests
     }
 
     /// <summary>Reports that a connection of the instance has ended. After the last one, the instance's state is kept for a minute.</summary>
-    public void Detach(Caller caller) => _instances.Detach(caller);
+    public void Detach(CallingInstance caller) => _instances.Detach(caller);
 
     /// <summary>C_Login with "user:password". The password hash takes tens of milliseconds by design.</summary>
-    public ValueTask<Outcome<Ticket>> LoginAsync(Caller caller, LoginType type, ReadOnlyMemory<byte> pin, CancellationToken cancel) =>
+    public ValueTask<Outcome<Ticket>> LoginAsync(CallingInstance caller, LoginType type, ReadOnlyMemory<byte> pin, CancellationToken cancel) =>
         LoginAsync(caller, type, pin, 0, cancel);
 
     /// <summary>C_Login for a request with a number.</summary>
     /// <param name="request">The number of the request in its instance. If a client does not get the answer, it repeats the request with
     /// the same number. A wrong password is then counted only once.</param>
-    public async ValueTask<Outcome<Ticket>> LoginAsync(Caller caller, LoginType type, ReadOnlyMemory<byte> pin, ulong request, CancellationToken cancel)
+    public async ValueTask<Outcome<Ticket>> LoginAsync(
+        CallingInstance caller,
+        LoginType type,
+        ReadOnlyMemory<byte> pin,
+        ulong request,
+        CancellationToken cancel
+    )
     {
         Outcome<Ticket> done = await _loginService.LoginAsync(caller, type, pin, request, cancel).ConfigureAwait(false);
         NoteLogin(caller, type, pin, done.Rv);
@@ -91,7 +99,7 @@ public sealed class LoginRequests
     /// <param name="key">The key of the operation.</param>
     /// <param name="request">See <see cref="LoginAsync(Caller, LoginType, ReadOnlyMemory{byte}, ulong, CancellationToken)"/>.</param>
     public async ValueTask<Outcome> ConfirmUseAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         Use? use,
         ObjectHandle key,
@@ -111,11 +119,11 @@ public sealed class LoginRequests
     /// <summary>
     /// Returns a challenge of 32 bytes that a user signs to log in. It accepts any name, so that it does not reveal which users exist.
     /// </summary>
-    public Outcome<ReadOnlyMemory<byte>> BeginMfaLogin(Caller caller, LoginType type, string name) => _loginService.BeginMfaLogin(caller, type, name);
+    public Outcome<ReadOnlyMemory<byte>> BeginMfaLogin(CallingInstance caller, LoginType type, string name) => _loginService.BeginMfaLogin(caller, type, name);
 
     /// <summary>Logs in with "user:password" and a signature over a challenge of this instance.</summary>
     public async ValueTask<Outcome<Ticket>> LoginWithMfaAsync(
-        Caller caller,
+        CallingInstance caller,
         LoginType type,
         ReadOnlyMemory<byte> pin,
         ReadOnlyMemory<byte> challenge,
@@ -128,7 +136,7 @@ public sealed class LoginRequests
         return done;
     }
 
-    public Outcome Logout(Caller caller)
+    public Outcome Logout(CallingInstance caller)
     {
         AuditSubject who = caller.Subject;
         Outcome done = _loginService.Logout(caller);
@@ -144,17 +152,17 @@ public sealed class LoginRequests
         return done;
     }
 
-    public Outcome<Ticket> RenewTicket(Caller caller) => _loginService.Renew(caller);
+    public Outcome<Ticket> RenewTicket(CallingInstance caller) => _loginService.Renew(caller);
 
     /// <summary>
     /// Returns the cause to show for a refusal. If the refusal only says that nobody is logged in, this returns what ended the login.
     /// </summary>
-    public Cause Explain(Caller caller, Cause refusal) =>
+    public Cause Explain(CallingInstance caller, Cause refusal) =>
         refusal == Refusals.NotLoggedIn || refusal == Refusals.LoginEnded ? _logins.WhatEnded(caller) ?? refusal : refusal;
 
     /// <summary>C_SetPIN. Changes the logged-in user's own password. Other logins of the user end. This login needs a new ticket.</summary>
     public async ValueTask<Outcome> SetPinAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         ReadOnlyMemory<byte> oldPin,
         ReadOnlyMemory<byte> newPin,
@@ -188,14 +196,14 @@ public sealed class LoginRequests
             new Counter("strongroom_logins_total{result=\"refused\"}", (ulong)Interlocked.Read(ref _loginsRefused)),
         ];
 
-    private Outcome Resume(Caller caller, ReadOnlySpan<byte> ticket)
+    private Outcome Resume(CallingInstance caller, ReadOnlySpan<byte> ticket)
     {
         Outcome shown = _loginService.Show(caller, ticket);
         _journal.Session(caller.Subject, AuditOperation.ResumeLogin, default, shown.Rv);
         return shown;
     }
 
-    private void NoteLogin(Caller caller, LoginType type, ReadOnlyMemory<byte> pin, Rv result)
+    private void NoteLogin(CallingInstance caller, LoginType type, ReadOnlyMemory<byte> pin, Rv result)
     {
         Interlocked.Increment(ref result == Rv.Ok ? ref _loginsDone : ref _loginsRefused);
         Role role = type == LoginType.SecurityOfficer ? Role.Admin : Role.CryptoUser;

@@ -3,11 +3,12 @@ using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Mtls;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Requests;
 
 /// <summary>
 /// Decides which clients may connect. If the cluster enforces mTLS, clients need a certificate from a CA that is registered as trust
@@ -50,7 +51,7 @@ public sealed class MtlsRequests
     public bool IsEnforced => _state.IsMtlsEnforced;
 
     /// <summary>Returns whether clients need a certificate. For logged-in users.</summary>
-    public Outcome<bool> GetEnforcement(Caller caller)
+    public Outcome<bool> GetEnforcement(CallingInstance caller)
     {
         Outcome permitted = Permissions.Check(_logins.Current(caller), Permission.ReadMtlsEnforcement);
         return permitted.IsOk ? _state.IsMtlsEnforced : permitted.Cause;
@@ -59,7 +60,7 @@ public sealed class MtlsRequests
     /// <summary>Registers a trust anchor.</summary>
     /// <param name="read">Reads and checks its certificates. Called only if the caller may register them. PEM; issuing CA first, root
     /// last.</param>
-    public async ValueTask<Outcome<ClientTrustAnchor>> RegisterAnchorAsync(Caller caller, Func<Outcome<string>> read, CancellationToken cancel)
+    public async ValueTask<Outcome<ClientTrustAnchor>> RegisterAnchorAsync(CallingInstance caller, Func<Outcome<string>> read, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
         Outcome<ClientTrustAnchor> done = await _gate.RunAsync(caller, Permission.ChangeTrustAnchors, RegisterAsync).ConfigureAwait(false);
@@ -83,7 +84,7 @@ public sealed class MtlsRequests
     }
 
     /// <summary>Removes a trust anchor. Connections whose certificate depends on it end.</summary>
-    public async ValueTask<Outcome> DeregisterAnchorAsync(Caller caller, int reference, CancellationToken cancel)
+    public async ValueTask<Outcome> DeregisterAnchorAsync(CallingInstance caller, int reference, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
         Outcome done = await _gate
@@ -108,7 +109,7 @@ public sealed class MtlsRequests
     /// </summary>
     /// <param name="isEnforced">Whether clients need a certificate.</param>
     /// <param name="shown">The trust anchor of the caller's certificate; null if the connection has none.</param>
-    public async ValueTask<Outcome> SetEnforcementAsync(Caller caller, bool isEnforced, ClientTrustAnchor? shown, CancellationToken cancel)
+    public async ValueTask<Outcome> SetEnforcementAsync(CallingInstance caller, bool isEnforced, ClientTrustAnchor? shown, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
         Outcome done = await SetAsync().ConfigureAwait(false);

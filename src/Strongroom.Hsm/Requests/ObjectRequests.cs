@@ -6,11 +6,11 @@ using Strongroom.Hsm.Lifecycle;
 using Strongroom.Hsm.Lookup;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Operations;
-using Strongroom.Hsm.Requests;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Metrics;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Requests;
 
 /// <summary>Objects and their attributes: keys, certificates and data.</summary>
 public sealed class ObjectRequests
@@ -38,7 +38,7 @@ public sealed class ObjectRequests
     }
 
     public ValueTask<Outcome<ObjectHandle>> CreateAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber creation,
         RawAttribute[] template,
@@ -49,7 +49,7 @@ public sealed class ObjectRequests
         );
 
     public ValueTask<Outcome<ObjectHandle>> CopyAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         CreationNumber creation,
         ObjectHandle source,
@@ -60,7 +60,13 @@ public sealed class ObjectRequests
             _maker.CopyAsync(caller, session, creation, source, template, cancel)
         );
 
-    public async ValueTask<Outcome> DestroyAsync(Caller caller, SessionId session, CreationNumber creation, ObjectHandle handle, CancellationToken cancel)
+    public async ValueTask<Outcome> DestroyAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        ObjectHandle handle,
+        CancellationToken cancel
+    )
     {
         AuditSubject who = caller.Subject;
         Outcome<Session> known = _sessions.Require(caller, session);
@@ -80,20 +86,25 @@ public sealed class ObjectRequests
         return done;
     }
 
-    public Outcome<AttributeReading[]> GetAttributes(Caller caller, SessionId session, ObjectHandle handle, ReadOnlySpan<AttributeType> types)
+    public Outcome<AttributeReading[]> GetAttributes(CallingInstance caller, SessionId session, ObjectHandle handle, ReadOnlySpan<AttributeType> types)
     {
         Outcome<Session> known = _sessions.Require(caller, session);
         return known.IsOk ? _reader.Read(caller, handle, types) : known.Cause;
     }
 
-    public ValueTask<Outcome> SetAttributesAsync(Caller caller, SessionId session, ObjectHandle handle, RawAttribute[] template, CancellationToken cancel) =>
-        SetAttributesAsync(caller, session, handle, template, 0, cancel);
+    public ValueTask<Outcome> SetAttributesAsync(
+        CallingInstance caller,
+        SessionId session,
+        ObjectHandle handle,
+        RawAttribute[] template,
+        CancellationToken cancel
+    ) => SetAttributesAsync(caller, session, handle, template, 0, cancel);
 
     /// <summary>Sets attributes, for a request with a number.</summary>
     /// <param name="request">The number of the request in its instance. With it, a repeated request is recognised and not carried out
     /// again. 0: it has none.</param>
     public async ValueTask<Outcome> SetAttributesAsync(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         ObjectHandle handle,
         RawAttribute[] template,
@@ -124,7 +135,7 @@ public sealed class ObjectRequests
     }
 
     /// <returns>The size in bytes.</returns>
-    public Outcome<ulong> GetSize(Caller caller, SessionId session, ObjectHandle handle)
+    public Outcome<ulong> GetSize(CallingInstance caller, SessionId session, ObjectHandle handle)
     {
         Outcome<Session> known = _sessions.Require(caller, session);
         return known.IsOk ? _reader.SizeOf(caller, handle) : known.Cause;
@@ -134,7 +145,7 @@ public sealed class ObjectRequests
     /// <param name="after"><see cref="ObjectHandle.None"/>, or the last handle of the previous page.</param>
     /// <param name="limit">At most 4096.</param>
     /// <param name="keyTypes">Only keys of these types are returned; null: all types.</param>
-    public Outcome<FindPage> Find(Caller caller, SessionId session, RawAttribute[] template, ObjectHandle after, int limit, KeyType[]? keyTypes = null)
+    public Outcome<FindPage> Find(CallingInstance caller, SessionId session, RawAttribute[] template, ObjectHandle after, int limit, KeyType[]? keyTypes = null)
     {
         long began = Stopwatch.GetTimestamp();
         Outcome<Session> known = _sessions.Require(caller, session);
@@ -152,7 +163,7 @@ public sealed class ObjectRequests
     /// <param name="count">Whether to count all matches.</param>
     /// <param name="types">The attributes to read of each key.</param>
     public Outcome<KeySearchPage> SearchKeys(
-        Caller caller,
+        CallingInstance caller,
         SessionId session,
         ReadOnlySpan<QueryTerm> query,
         ObjectHandle after,

@@ -5,12 +5,13 @@ using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Requests;
 
 /// <summary>Approvals by several users (M of N).</summary>
 public sealed class QuorumRequests
@@ -46,7 +47,7 @@ public sealed class QuorumRequests
     /// </summary>
     /// <param name="key">The key, for services that concern a key; else None.</param>
     /// <returns>The approval data. Its SHA-256 is the token, which the approvers sign.</returns>
-    public Outcome<ReadOnlyMemory<byte>> GenerateToken(Caller caller, QuorumService service, ObjectHandle key)
+    public Outcome<ReadOnlyMemory<byte>> GenerateToken(CallingInstance caller, QuorumService service, ObjectHandle key)
     {
         AuditSubject who = caller.Subject;
         Outcome<ReadOnlyMemory<byte>> done = service switch
@@ -73,7 +74,7 @@ public sealed class QuorumRequests
 
     /// <summary>Generates a token for one operation, which its approvers see before they sign.</summary>
     /// <returns>The approval data: its SHA-256 is the token.</returns>
-    public Outcome<ReadOnlyMemory<byte>> GenerateToken(Caller caller, NamedOperation operation)
+    public Outcome<ReadOnlyMemory<byte>> GenerateToken(CallingInstance caller, NamedOperation operation)
     {
         AuditSubject who = caller.Subject;
         Outcome<ReadOnlyMemory<byte>> done = operation.Operation switch
@@ -109,7 +110,7 @@ public sealed class QuorumRequests
     }
 
     /// <summary>Submits the approvers' signatures over a token. Once there are enough, this login may do the operation once.</summary>
-    public Outcome ApproveToken(Caller caller, ReadOnlyMemory<byte> approvalData, IReadOnlyList<ApprovalSignature> signatures)
+    public Outcome ApproveToken(CallingInstance caller, ReadOnlyMemory<byte> approvalData, IReadOnlyList<ApprovalSignature> signatures)
     {
         AuditSubject who = caller.Subject;
         Outcome<IReadOnlyList<string>> done = _gate.Approve(caller, approvalData, signatures);
@@ -128,7 +129,7 @@ public sealed class QuorumRequests
     }
 
     /// <summary>Returns all valid tokens of this HSM.</summary>
-    public Outcome<IReadOnlyList<QuorumTokenInfo>> ListTokens(Caller caller)
+    public Outcome<IReadOnlyList<QuorumTokenInfo>> ListTokens(CallingInstance caller)
     {
         if (Permissions.Check(_logins.Current(caller), Permission.ListTokens) is { IsOk: false } refusal)
         {
@@ -151,7 +152,7 @@ public sealed class QuorumRequests
 
     /// <summary>Deletes tokens. For admins.</summary>
     /// <param name="all">True: the tokens of all users. False: only the admin's own.</param>
-    public Outcome DeleteTokens(Caller caller, bool all)
+    public Outcome DeleteTokens(CallingInstance caller, bool all)
     {
         AuditSubject who = caller.Subject;
         Login? login = _logins.Current(caller);
@@ -175,7 +176,7 @@ public sealed class QuorumRequests
     }
 
     /// <summary>Sets how many approvals a service of the admins needs; 1: none.</summary>
-    public async ValueTask<Outcome> SetValueAsync(Caller caller, QuorumService service, int value, CancellationToken cancel)
+    public async ValueTask<Outcome> SetValueAsync(CallingInstance caller, QuorumService service, int value, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
         Outcome done = await _gate
@@ -195,7 +196,7 @@ public sealed class QuorumRequests
     }
 
     /// <summary>Sets the time limits of quorum tokens; null means no change.</summary>
-    public async ValueTask<Outcome> SetTimeoutsAsync(Caller caller, TimeSpan? generated, TimeSpan? approved, CancellationToken cancel)
+    public async ValueTask<Outcome> SetTimeoutsAsync(CallingInstance caller, TimeSpan? generated, TimeSpan? approved, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
         Outcome done = await _gate
@@ -217,7 +218,7 @@ public sealed class QuorumRequests
 
     /// <summary>Starts the registration of a key for approvals.</summary>
     /// <returns>32 bytes. The user signs the SHA-256 of them.</returns>
-    public Outcome<ReadOnlyMemory<byte>> BeginKeyRegistration(Caller caller)
+    public Outcome<ReadOnlyMemory<byte>> BeginKeyRegistration(CallingInstance caller)
     {
         Login? login = _logins.Current(caller);
         Outcome permitted = Permissions.Check(login, Permission.RegisterQuorumKey);
@@ -231,7 +232,7 @@ public sealed class QuorumRequests
     /// <param name="challenge">From <see cref="BeginKeyRegistration"/>.</param>
     /// <param name="signature">Over the SHA-256 of the challenge, by the new key.</param>
     public async ValueTask<Outcome> RegisterKeyAsync(
-        Caller caller,
+        CallingInstance caller,
         ReadOnlyMemory<byte> key,
         ReadOnlyMemory<byte> challenge,
         ReadOnlyMemory<byte> signature,

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Requests;
 
 /// <summary>A user or a key that was exported for a clone of the cluster.</summary>
 /// <param name="Path">Path of its record, which is the same in both clusters.</param>

@@ -6,13 +6,15 @@ using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;
 using Strongroom.Store;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Sealing;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Requests;
 
 /// <summary>
 /// Copies users and keys from a cluster to its clone, or back. A clone was created from a backup, so both clusters have the key of the
@@ -36,7 +38,7 @@ public sealed class ReplicaRequests
         (_state, _keys, _sealedKeys, _committer, _gate, _journal) = (parts.State, parts.Keys, parts.SealedKeys, parts.Committer, parts.Gate, parts.Journal);
 
     /// <summary>Exports a user with the password. For admins.</summary>
-    public Outcome<Replica> SendUser(Caller caller, Role role, string name) =>
+    public Outcome<Replica> SendUser(CallingInstance caller, Role role, string name) =>
         Send(caller, ObjectHandle.None, () =>
             _state.Users.Find(role, name) is not { } user
                 ? Refusals.UserUnknown
@@ -44,7 +46,7 @@ public sealed class ReplicaRequests
         );
 
     /// <summary>Exports a token object. For admins, who can't use the key.</summary>
-    public Outcome<Replica> SendKey(Caller caller, ObjectHandle handle) => Send(caller, handle, () =>
+    public Outcome<Replica> SendKey(CallingInstance caller, ObjectHandle handle) => Send(caller, handle, () =>
         {
             if (handle.IsSession || !_state.Objects.TryGet(handle, out HsmObject? item))
             {
@@ -64,7 +66,7 @@ public sealed class ReplicaRequests
 
     /// <summary>Imports what the other cluster has exported. For admins.</summary>
     /// <returns>The handle of the key; None for a user.</returns>
-    public async ValueTask<Outcome<ObjectHandle>> ReceiveAsync(Caller caller, Replica sent, CancellationToken cancel)
+    public async ValueTask<Outcome<ObjectHandle>> ReceiveAsync(CallingInstance caller, Replica sent, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
         Outcome<ObjectHandle> done = await _gate.RunAsync(caller, Permission.Replicate, mandate => TakeAsync(mandate, sent, cancel)).ConfigureAwait(false);
@@ -82,7 +84,7 @@ public sealed class ReplicaRequests
         return done;
     }
 
-    private Outcome<Replica> Send(Caller caller, ObjectHandle handle, Func<Outcome<Replica>> read)
+    private Outcome<Replica> Send(CallingInstance caller, ObjectHandle handle, Func<Outcome<Replica>> read)
     {
         AuditSubject who = caller.Subject;
         Outcome<Mandate> permitted = _gate.Admit(caller, Permission.Replicate);

@@ -1,9 +1,11 @@
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Requests;
 
 /// <summary>Sessions, and the data that PKCS#11 needs about the token.</summary>
 public sealed class SessionRequests
@@ -21,7 +23,7 @@ public sealed class SessionRequests
         _sessions = parts.Sessions;
     }
 
-    public TokenInfo GetTokenInfo(Caller caller)
+    public TokenInfo GetTokenInfo(CallingInstance caller)
     {
         int readWrite = caller.Sessions.Keys.Count(session => session.IsReadWrite);
         TokenFlags flags =
@@ -49,7 +51,7 @@ public sealed class SessionRequests
         );
     }
 
-    public Outcome Open(Caller caller, SessionId session)
+    public Outcome Open(CallingInstance caller, SessionId session)
     {
         Outcome opened = _sessions.Require(caller, session).WithoutValue();
         _journal.Session(caller.Subject, AuditOperation.OpenSession, session, opened.Rv);
@@ -60,21 +62,21 @@ public sealed class SessionRequests
     /// Ends a session and its operations, and deletes its session objects. Closing the last session does not log out, because after a
     /// restart the HSM may not know all sessions. The client knows them.
     /// </summary>
-    public Outcome Close(Caller caller, SessionId session)
+    public Outcome Close(CallingInstance caller, SessionId session)
     {
         _sessions.Close(caller, session);
         _journal.Session(caller.Subject, AuditOperation.CloseSession, session, Rv.Ok);
         return Outcome.Ok;
     }
 
-    public Outcome CloseAll(Caller caller)
+    public Outcome CloseAll(CallingInstance caller)
     {
         _sessions.CloseAll(caller);
         _journal.Session(caller.Subject, AuditOperation.CloseSession, default, Rv.Ok);
         return Outcome.Ok;
     }
 
-    public Outcome<SessionState> GetState(Caller caller, SessionId session)
+    public Outcome<SessionState> GetState(CallingInstance caller, SessionId session)
     {
         Outcome<Session> known = _sessions.Require(caller, session);
         return known.IsOk ? _sessions.StateOf(caller, session) : known.Cause;

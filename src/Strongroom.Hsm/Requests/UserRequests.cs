@@ -3,11 +3,13 @@ using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;
 
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Requests;
 
 /// <summary>The cluster's users: their passwords and second factors.</summary>
 public sealed class UserRequests
@@ -34,10 +36,10 @@ public sealed class UserRequests
     }
 
     /// <summary>Sets the first admin's password. This needs the one-time code that was shown when the cluster was created.</summary>
-    public async ValueTask<Outcome> ActivateAsync(Caller caller, ReadOnlyMemory<byte> code, ReadOnlyMemory<byte> password, CancellationToken cancel) =>
+    public async ValueTask<Outcome> ActivateAsync(CallingInstance caller, ReadOnlyMemory<byte> code, ReadOnlyMemory<byte> password, CancellationToken cancel) =>
         NoteUser(caller, caller.Subject, AuditOperation.Activate, null, Role.None, await _accounts.ActivateAsync(code, password, cancel).ConfigureAwait(false));
 
-    public async ValueTask<Outcome> CreateAsync(Caller caller, string name, Role role, ReadOnlyMemory<byte> password, CancellationToken cancel)
+    public async ValueTask<Outcome> CreateAsync(CallingInstance caller, string name, Role role, ReadOnlyMemory<byte> password, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
         Outcome done = await _gate
@@ -52,7 +54,7 @@ public sealed class UserRequests
     }
 
     /// <summary>Deletes a user. Refused while the user owns keys, and for the last admin who could log in.</summary>
-    public async ValueTask<Outcome> DeleteAsync(Caller caller, string name, Role role, CancellationToken cancel)
+    public async ValueTask<Outcome> DeleteAsync(CallingInstance caller, string name, Role role, CancellationToken cancel)
     {
         (AuditSubject who, string? known) = (caller.Subject, _users.NameForAudit(name, role));
         Outcome done = await _gate
@@ -68,7 +70,7 @@ public sealed class UserRequests
 
     /// <summary>Deletes a crypto-user and gives its keys and other objects to another one.</summary>
     /// <returns>How many objects the new owner got.</returns>
-    public async ValueTask<Outcome<int>> DeleteAsync(Caller caller, string name, string newOwner, CancellationToken cancel)
+    public async ValueTask<Outcome<int>> DeleteAsync(CallingInstance caller, string name, string newOwner, CancellationToken cancel)
     {
         (AuditSubject who, string? known, string? heir) = (
             caller.Subject,
@@ -89,12 +91,12 @@ public sealed class UserRequests
     }
 
     /// <summary>By the user itself or an admin. Ends every login of that user, this one too, and unlocks.</summary>
-    public ValueTask<Outcome> ChangePasswordAsync(Caller caller, string name, Role role, ReadOnlyMemory<byte> password, CancellationToken cancel) =>
+    public ValueTask<Outcome> ChangePasswordAsync(CallingInstance caller, string name, Role role, ReadOnlyMemory<byte> password, CancellationToken cancel) =>
         ChangePasswordAsync(caller, name, role, password, KeyServices.None, cancel);
 
     /// <summary>Changes a password, and ends the use of the user's public key for the named functions.</summary>
     public async ValueTask<Outcome> ChangePasswordAsync(
-        Caller caller,
+        CallingInstance caller,
         string name,
         Role role,
         ReadOnlyMemory<byte> password,
@@ -121,7 +123,7 @@ public sealed class UserRequests
     /// <summary>
     /// C_InitPIN, for admins, with "user:password". Creates this crypto-user. If the user exists, sets this password and unlocks the user.
     /// </summary>
-    public ValueTask<Outcome> InitPinAsync(Caller caller, SessionId session, ReadOnlyMemory<byte> pin, CancellationToken cancel)
+    public ValueTask<Outcome> InitPinAsync(CallingInstance caller, SessionId session, ReadOnlyMemory<byte> pin, CancellationToken cancel)
     {
         Outcome<Session> known = _sessions.Require(caller, session);
         if (!known.IsOk)
@@ -139,12 +141,13 @@ public sealed class UserRequests
     }
 
     /// <summary>Returns a challenge of 32 bytes that a user signs to register a key as second factor. For the user and for admins.</summary>
-    public Outcome<ReadOnlyMemory<byte>> BeginMfaRegistration(Caller caller, string name, Role role) => _loginService.BeginMfaRegistration(caller, name, role);
+    public Outcome<ReadOnlyMemory<byte>> BeginMfaRegistration(CallingInstance caller, string name, Role role) =>
+        _loginService.BeginMfaRegistration(caller, name, role);
 
     /// <summary>
     /// Turns a user's second factor on or off. For the user and for admins. All logins of the user end, except for the caller's own.
     /// </summary>
-    public async ValueTask<Outcome> ChangeMfaAsync(Caller caller, string name, Role role, MfaChange change, CancellationToken cancel)
+    public async ValueTask<Outcome> ChangeMfaAsync(CallingInstance caller, string name, Role role, MfaChange change, CancellationToken cancel)
     {
         (AuditSubject who, string? known) = (caller.Subject, _users.NameForAudit(name, role));
         return NoteUser(
@@ -178,7 +181,7 @@ public sealed class UserRequests
         return new UserPage(users.GetRange(0, count), count < users.Count);
     }
 
-    private Outcome NoteUser(Caller caller, AuditSubject who, AuditOperation operation, string? user, Role role, Outcome done, string? detail = null)
+    private Outcome NoteUser(CallingInstance caller, AuditSubject who, AuditOperation operation, string? user, Role role, Outcome done, string? detail = null)
     {
         _journal.Management(
             caller,

@@ -1,3 +1,6 @@
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Mechanisms;
+
 namespace Strongroom.Hsm.Sessions;
 
 /// <summary>

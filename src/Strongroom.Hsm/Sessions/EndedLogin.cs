@@ -1,3 +1,5 @@
+using Strongroom.Hsm.Outcomes;
+
 namespace Strongroom.Hsm.Sessions;
 
 /// <summary>A login that ended without a logout. It is stored to tell the instance why nobody is logged in.</summary>

@@ -1,5 +1,7 @@
 using Strongroom.Files;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Sessions;
 
@@ -8,9 +10,9 @@ internal sealed class Instances(BootClock clock, SessionTable sessions, Budget b
 {
     // Guards the dictionary and the callers' connection counts. Held only for accesses to the dictionary.
     private readonly Lock _lock = new();
-    private readonly Dictionary<InstanceKey, Caller> _callers = [];
+    private readonly Dictionary<InstanceKey, CallingInstance> _callers = [];
 
-    public IReadOnlyList<Caller> All
+    public IReadOnlyList<CallingInstance> All
     {
         get
         {
@@ -22,19 +24,19 @@ internal sealed class Instances(BootClock clock, SessionTable sessions, Budget b
     }
 
     /// <summary>Adds a connection to an instance.</summary>
-    public Outcome<Caller> Attach(InstanceKey instance)
+    public Outcome<CallingInstance> Attach(InstanceKey instance)
     {
         Sweep();
         lock (_lock)
         {
-            if (!_callers.TryGetValue(instance, out Caller? caller))
+            if (!_callers.TryGetValue(instance, out CallingInstance? caller))
             {
                 if (_callers.Count >= SessionLimits.Instances)
                 {
                     return Refusals.TooManyInstances;
                 }
 
-                _callers.Add(instance, caller = new Caller(instance, budget));
+                _callers.Add(instance, caller = new CallingInstance(instance, budget));
             }
 
             caller.Connections++;
@@ -42,7 +44,7 @@ internal sealed class Instances(BootClock clock, SessionTable sessions, Budget b
         }
     }
 
-    public void Detach(Caller caller)
+    public void Detach(CallingInstance caller)
     {
         lock (_lock)
         {
@@ -54,7 +56,7 @@ internal sealed class Instances(BootClock clock, SessionTable sessions, Budget b
     /// <summary>Removes the instances that have had no connection for a minute.</summary>
     public void Sweep()
     {
-        List<Caller> gone = [];
+        List<CallingInstance> gone = [];
         lock (_lock)
         {
             TimeSpan now = clock.Now;
@@ -66,7 +68,7 @@ internal sealed class Instances(BootClock clock, SessionTable sessions, Budget b
     }
 
     /// <summary>Deletes the whole state of an instance: sessions, operations, session objects and login.</summary>
-    private void Clear(Caller caller)
+    private void Clear(CallingInstance caller)
     {
         sessions.CloseAll(caller);
         foreach (HsmObject item in caller.Objects.RemoveWhere(_ => true))

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Sessions;
 
 /// <summary>The type of a login, with the numbers of CK_USER_TYPE.</summary>
 public enum LoginType

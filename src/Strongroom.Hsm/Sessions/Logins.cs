@@ -1,6 +1,7 @@
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Time;
 
 namespace Strongroom.Hsm.Sessions;
@@ -9,7 +10,7 @@ namespace Strongroom.Hsm.Sessions;
 internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle> forgetKey, Action<string> notice)
 {
     /// <summary>Returns the login of an instance if it is still valid.</summary>
-    public Login? Current(Caller caller)
+    public Login? Current(CallingInstance caller)
     {
         if (caller.Login is not { } login)
         {
@@ -44,7 +45,7 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
         : null;
 
     /// <summary>Logs an instance in with the login of a ticket, if it is still valid. A locked user can't log in with a ticket.</summary>
-    public Outcome Resume(Caller caller, Login login)
+    public Outcome Resume(CallingInstance caller, Login login)
     {
         Cause? cause = EndOf(login) ?? (state.Users.Find(login.User) is { Locked: true } ? Refusals.LoginOfLockedUser : null);
         if (cause is not null)
@@ -58,14 +59,14 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
 
     /// <summary>Returns what ended the instance's last login; null if it was a logout, or if there was no login.</summary>
     /// <remarks>The cause is determined again, because a user is deleted in two steps, and the first one looks like a changed password.</remarks>
-    public Cause? WhatEnded(Caller caller) => caller.Ended is { } ended ? EndOf(ended.Login) ?? ended.Cause : null;
+    public Cause? WhatEnded(CallingInstance caller) => caller.Ended is { } ended ? EndOf(ended.Login) ?? ended.Cause : null;
 
     /// <summary>Logs an instance in, unless its login has changed meanwhile.</summary>
     /// <param name="caller">The instance.</param>
     /// <param name="login">The new login.</param>
     /// <param name="before">The login to replace; null if nobody is logged in.</param>
     /// <returns>False if another thread has logged in or out. Then nothing has changed.</returns>
-    public static bool Begin(Caller caller, Login login, Login? before = null)
+    public static bool Begin(CallingInstance caller, Login login, Login? before = null)
     {
         if (!caller.TryReplace(before, login))
         {
@@ -79,14 +80,14 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
     /// <summary>
     /// Logs out. Private session objects and open operations are deleted. Public session objects and sessions stay (PKCS#11 3.2, C_Logout).
     /// </summary>
-    public void End(Caller caller)
+    public void End(CallingInstance caller)
     {
         caller.Login = null;
         Clear(caller);
     }
 
     // Every connection of an instance presents the same ticket, so log this only once.
-    private void Note(Caller caller, Login login, Cause cause)
+    private void Note(CallingInstance caller, Login login, Cause cause)
     {
         bool isNew = caller.Ended?.Cause != cause;
         caller.Ended = new EndedLogin(login, cause);
@@ -96,7 +97,7 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
         }
     }
 
-    private void Clear(Caller caller)
+    private void Clear(CallingInstance caller)
     {
         caller.EndContextLogin();
         foreach (Session session in caller.Sessions.Values)

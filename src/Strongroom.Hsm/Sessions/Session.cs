@@ -1,3 +1,7 @@
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Outcomes;
+
 namespace Strongroom.Hsm.Sessions;
 
 /// <summary>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
 
 namespace Strongroom.Hsm.Sessions;

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Sessions;
 
 /// <summary>CK_STATE.</summary>
 public enum SessionState : ulong

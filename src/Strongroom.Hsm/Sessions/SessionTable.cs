@@ -1,4 +1,6 @@
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Sessions;
 
@@ -9,7 +11,7 @@ namespace Strongroom.Hsm.Sessions;
 internal sealed class SessionTable(Logins logins, Action<ObjectHandle> forgetKey)
 {
     /// <summary>Returns the session with this id. Opens it if necessary.</summary>
-    public Outcome<Session> Require(Caller caller, SessionId id)
+    public Outcome<Session> Require(CallingInstance caller, SessionId id)
     {
         if (caller.Sessions.TryGetValue(id, out Session? session))
         {
@@ -42,7 +44,7 @@ internal sealed class SessionTable(Logins logins, Action<ObjectHandle> forgetKey
     }
 
     /// <summary>Ends a session and its operations, and deletes the session objects that it created. Closing an unknown session succeeds.</summary>
-    public void Close(Caller caller, SessionId id)
+    public void Close(CallingInstance caller, SessionId id)
     {
         if (!caller.Sessions.TryRemove(id, out Session? session))
         {
@@ -58,7 +60,7 @@ internal sealed class SessionTable(Logins logins, Action<ObjectHandle> forgetKey
     }
 
     /// <summary>Ends all sessions of an instance, and its login.</summary>
-    public void CloseAll(Caller caller)
+    public void CloseAll(CallingInstance caller)
     {
         logins.End(caller);
         foreach (SessionId id in caller.Sessions.Keys)
@@ -67,7 +69,7 @@ internal sealed class SessionTable(Logins logins, Action<ObjectHandle> forgetKey
         }
     }
 
-    public SessionState StateOf(Caller caller, SessionId id) =>
+    public SessionState StateOf(CallingInstance caller, SessionId id) =>
         (logins.Current(caller)?.Role, id.IsReadWrite) switch
         {
             (Role.Admin, true) => SessionState.ReadWriteSo,

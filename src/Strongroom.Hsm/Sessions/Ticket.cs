@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Sessions;
 
 /// <summary>
 /// A login that a client can present again on a new connection. It is encrypted, so that only this cluster can read it. It is valid for one

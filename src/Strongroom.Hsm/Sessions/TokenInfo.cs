@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Sessions;
 
 /// <summary>The data for C_GetTokenInfo.</summary>
 /// <param name="Label">The token label, "hsm1" as in CloudHSM.</param>

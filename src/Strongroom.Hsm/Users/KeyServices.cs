@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Users;
 
 /// <summary>The functions for which a user's registered public key is used.</summary>
 [Flags]

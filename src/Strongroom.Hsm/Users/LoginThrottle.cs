@@ -1,4 +1,5 @@
 using Strongroom.Files;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Users;
 

@@ -1,3 +1,5 @@
+using Strongroom.Hsm.Outcomes;
+
 namespace Strongroom.Hsm.Users;
 
 /// <summary>The second factor of a login: a signature, none, or not required.</summary>

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Users;
 

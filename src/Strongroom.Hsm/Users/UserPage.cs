@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm;
+namespace Strongroom.Hsm.Users;
 
 /// <summary>One page of users, ordered by name.</summary>
 /// <param name="Users">At most 256.</param>

@@ -1,4 +1,6 @@
-namespace Strongroom.Hsm;
+using Strongroom.Hsm.Identifiers;
+
+namespace Strongroom.Hsm.Users;
 
 /// <summary>A user, as shown to every client.</summary>
 /// <param name="Name">Lower case, at most 31 characters of [a-z0-9_].</param>

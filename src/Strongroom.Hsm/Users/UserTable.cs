@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Users;
 

@@ -68,9 +68,9 @@ internal sealed class KmsStore : IAsyncDisposable
         CancellationToken cancel
     )
     {
-        var keys = new ClusterKeys(new ClusterId(cluster));
+        var keys = new ClusterKeys(new StoreClusterId(cluster));
         keys.Add(OnlyEpoch, metadataKey);
-        var server = new HsmId("kms");
+        var server = new StoreHsmId("kms");
         var damage = new DamagedRecords(Path.GetDirectoryName(folder)!);
         try
         {
@@ -234,7 +234,7 @@ internal sealed class KmsStore : IAsyncDisposable
         SharedRecords shared,
         ClusterKeys keys,
         SecretBuffer anchorKey,
-        HsmId server,
+        StoreHsmId server,
         DamagedRecords damage,
         TimeProvider time,
         CancellationToken cancel
@@ -306,7 +306,7 @@ internal sealed class KmsStore : IAsyncDisposable
     }
 
     // The folder gets its final name only when everything in it is durable.
-    private static async Task CreateAsync(string folder, ClusterKeys keys, SecretBuffer anchorKey, HsmId server, CancellationToken cancel)
+    private static async Task CreateAsync(string folder, ClusterKeys keys, SecretBuffer anchorKey, StoreHsmId server, CancellationToken cancel)
     {
         var draft = folder + ".new";
         if (Directory.Exists(draft))

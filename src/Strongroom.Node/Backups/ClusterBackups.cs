@@ -1,5 +1,5 @@
 using Strongroom.Audit;
-using Strongroom.Hsm;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Node.Birth;
 using Strongroom.Node.Life;
 using Strongroom.Node.State;
@@ -92,7 +92,7 @@ internal sealed class ClusterBackups(StateDirectory state, RootOfTrust trust, Ti
 
         ClusterIdentity.Discard(state);
         state.WriteText(ClusterIdentity.RestoredItem, path); // Write this first. Otherwise an interrupted restore would look like a damaged cluster.
-        var cluster = new ClusterId(reader.Header.Cluster);
+        var cluster = new StoreClusterId(reader.Header.Cluster);
         using var taken = ClusterIdentity.Import(state, root, identity, cluster, item => reader.Item(seal, item), clock.GetUtcNow());
         if (reader.Header.HasTokenKeys)
         {

@@ -14,7 +14,7 @@ namespace Strongroom.Node.Birth;
 /// </summary>
 /// <param name="Cluster">The id of the cluster.</param>
 /// <param name="Digests">The digests of the public files. Earlier versions wrote fewer of them.</param>
-internal sealed record BirthItem(ClusterId Cluster, IReadOnlyList<byte[]> Digests)
+internal sealed record BirthItem(StoreClusterId Cluster, IReadOnlyList<byte[]> Digests)
 {
     public const string Name = "cluster.sealed";
 
@@ -42,7 +42,7 @@ internal sealed record BirthItem(ClusterId Cluster, IReadOnlyList<byte[]> Digest
     public bool IsWhole => Digests.Count == PublicFiles.Length;
 
     /// <summary>Writes the item with the digests of the current public files.</summary>
-    public static void Write(StateDirectory state, RootKey root, ClusterId cluster) =>
+    public static void Write(StateDirectory state, RootKey root, StoreClusterId cluster) =>
         state.WriteSealed(root, Name, [FormatVersion, .. PublicFiles.SelectMany(file => DigestOf(state, file)), .. Encoding.ASCII.GetBytes(cluster.Value)]);
 
     /// <exception cref="StateException">The item is missing or was changed.</exception>
@@ -62,7 +62,7 @@ internal sealed record BirthItem(ClusterId Cluster, IReadOnlyList<byte[]> Digest
             digests[i] = item.Span.Slice(1 + (i * DigestSize), DigestSize).ToArray();
         }
 
-        return new BirthItem(new ClusterId(Encoding.ASCII.GetString(item.Span[(1 + (count * DigestSize))..])), digests);
+        return new BirthItem(new StoreClusterId(Encoding.ASCII.GetString(item.Span[(1 + (count * DigestSize))..])), digests);
     }
 
     /// <summary>Checks that the public files are those that this HSM wrote.</summary>

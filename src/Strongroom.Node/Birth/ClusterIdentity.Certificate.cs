@@ -1,7 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Strongroom.Crypto;
-using Strongroom.Hsm;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Node.State;
 using Strongroom.Node.Trust;
 using Strongroom.Store;

@@ -42,7 +42,7 @@ internal sealed partial class ClusterIdentity : IDisposable
     // Replaced only under the lock. Any thread can read it.
     private volatile ClusterTlsKey _tlsKey;
 
-    private ClusterIdentity(StateDirectory state, RootKey root, ClusterId cluster, ClusterTlsKey tlsKey, ClusterKeys keys)
+    private ClusterIdentity(StateDirectory state, RootKey root, StoreClusterId cluster, ClusterTlsKey tlsKey, ClusterKeys keys)
     {
         _state = state;
         _root = root;
@@ -52,7 +52,7 @@ internal sealed partial class ClusterIdentity : IDisposable
     }
 
     /// <summary>The cluster's id, cluster-….</summary>
-    public ClusterId Cluster { get; }
+    public StoreClusterId Cluster { get; }
 
     /// <summary>The cluster keys, one for each epoch.</summary>
     public ClusterKeys Keys { get; }
@@ -113,7 +113,7 @@ internal sealed partial class ClusterIdentity : IDisposable
         name.AddOrganizationalUnitName(cluster);
         name.AddOrganizationName("Strongroom");
         CertifyAsHsm(state, identity, name.Build(), tlsKey, now);
-        return new ClusterIdentity(state, root, new ClusterId(cluster), tlsKey, EpochKeyItem.Read(state, root, new ClusterId(cluster)));
+        return new ClusterIdentity(state, root, new StoreClusterId(cluster), tlsKey, EpochKeyItem.Read(state, root, new StoreClusterId(cluster)));
     }
 
     /// <summary>Completes the creation. From now on, the HSM opens the cluster when it starts.</summary>
@@ -165,7 +165,7 @@ internal sealed partial class ClusterIdentity : IDisposable
         StateDirectory state,
         RootKey root,
         HardwareIdentity identity,
-        ClusterId cluster,
+        StoreClusterId cluster,
         Func<string, SecretBuffer> read,
         DateTimeOffset now
     )

@@ -51,13 +51,13 @@ internal static class EpochKeyItem
 
     /// <summary>Reads the keys from a state directory.</summary>
     /// <exception cref="StateException">The item is missing or was changed.</exception>
-    public static ClusterKeys Read(StateDirectory state, RootKey root, ClusterId cluster) => Read(state.ReadSealed(root, Name), cluster, state.File(Name));
+    public static ClusterKeys Read(StateDirectory state, RootKey root, StoreClusterId cluster) => Read(state.ReadSealed(root, Name), cluster, state.File(Name));
 
     /// <summary>Reads the keys from their stored format.</summary>
     /// <param name="kept">The stored keys. This method disposes them.</param>
     /// <param name="cluster">The id of the cluster.</param>
     /// <param name="path">The path of the item, for error messages.</param>
-    public static ClusterKeys Read(SecretBuffer kept, ClusterId cluster, string path)
+    public static ClusterKeys Read(SecretBuffer kept, StoreClusterId cluster, string path)
     {
         using var record = kept;
         if (record.Length == 0 || record.Length % EntrySize != 0)

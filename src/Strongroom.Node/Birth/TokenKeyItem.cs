@@ -1,5 +1,5 @@
 using Strongroom.Crypto;
-using Strongroom.Hsm;
+using Strongroom.Hsm.KeyTokens;
 using Strongroom.Node.State;
 using Strongroom.Node.Trust;
 

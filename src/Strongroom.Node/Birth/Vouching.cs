@@ -1,4 +1,6 @@
 using Strongroom.Hsm;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Node.Birth;
 

@@ -1,5 +1,5 @@
 using System.Buffers;
-using Strongroom.Hsm;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Node.Life;
 using Strongroom.Wire;
 

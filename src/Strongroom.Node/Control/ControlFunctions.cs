@@ -1,4 +1,5 @@
-using Strongroom.Hsm;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Node.Backups;
 using Strongroom.Node.Data;
 using Strongroom.Wire;

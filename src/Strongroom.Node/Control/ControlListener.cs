@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Logging;
-using Strongroom.Hsm;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Node.Birth;
 using Strongroom.Node.Data;
 using Strongroom.Node.Life;

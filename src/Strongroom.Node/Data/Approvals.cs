@@ -1,8 +1,11 @@
-using Strongroom.Hsm;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Quorum;
 using Strongroom.Wire;
-using ApprovedOperation = Strongroom.Hsm.ApprovedOperation;
-using QuorumService = Strongroom.Hsm.QuorumService;
-using Role = Strongroom.Hsm.Role;
+using ApprovedOperation = Strongroom.Hsm.Quorum.ApprovedOperation;
+using QuorumService = Strongroom.Hsm.Cluster.QuorumService;
+using Role = Strongroom.Hsm.Identifiers.Role;
 
 namespace Strongroom.Node.Data;
 

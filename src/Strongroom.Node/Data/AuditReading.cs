@@ -1,6 +1,6 @@
 using Strongroom.Audit;
-using Strongroom.Hsm;
 using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Wire;
 
 namespace Strongroom.Node.Data;

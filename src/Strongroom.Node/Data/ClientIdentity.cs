@@ -1,4 +1,4 @@
-using Strongroom.Hsm;
+using Strongroom.Hsm.Cluster;
 
 namespace Strongroom.Node.Data;
 

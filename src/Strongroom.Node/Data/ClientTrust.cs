@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Hsm;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Node.Birth;
 
 namespace Strongroom.Node.Data;

@@ -4,8 +4,10 @@ using System.IO.Pipelines;
 using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
-using Strongroom.Hsm;
 using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Requests;
 using Strongroom.Wire;
 
 namespace Strongroom.Node.Data;

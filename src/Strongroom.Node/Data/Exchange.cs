@@ -2,6 +2,9 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Strongroom.Hsm;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
 using Strongroom.Wire;
 
 namespace Strongroom.Node.Data;
@@ -24,7 +27,7 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
     public Module Module => Peer.Module;
 
     /// <summary>The application's instance. Throws an exception before Attach.</summary>
-    public Caller Caller => Peer.Caller ?? throw new WireFormatException($"{Head.Function} before Attach");
+    public CallingInstance Caller => Peer.Caller ?? throw new WireFormatException($"{Head.Function} before Attach");
 
     /// <summary>Reads the request.</summary>
     public FrameReader Reader { get; } = new();

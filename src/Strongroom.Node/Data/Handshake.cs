@@ -1,5 +1,6 @@
 using Strongroom.Crypto;
-using Strongroom.Hsm;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Wire;
 
 namespace Strongroom.Node.Data;

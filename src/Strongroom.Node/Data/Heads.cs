@@ -1,4 +1,4 @@
-using Strongroom.Hsm;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Node.Birth;
 using Strongroom.Wire;
 

@@ -1,5 +1,7 @@
 using System.Runtime.InteropServices;
-using Strongroom.Hsm;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Wire;
 
 namespace Strongroom.Node.Data;
@@ -14,7 +16,7 @@ internal static class KeySearches
         // AttributeType and QueryOperator are enums based on ulong, so the numbers can be converted directly.
         var types = MemoryMarshal.Cast<ulong, AttributeType>(request.Types.AsSpan());
         var query = Array.ConvertAll(request.Query, term => new QueryTerm(
-            (Hsm.QueryOperator)term.Operator,
+            (Hsm.Objects.QueryOperator)term.Operator,
             (AttributeType)(term.Type ?? ulong.MaxValue),
             term.Value ?? default
         ));

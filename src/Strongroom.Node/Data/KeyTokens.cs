@@ -1,4 +1,6 @@
-using Strongroom.Hsm;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Wire;
 
 namespace Strongroom.Node.Data;
@@ -86,13 +88,13 @@ internal static class KeyTokens
     {
         var call = Call(request.Request, request.Key);
         return !call.IsOk ? call.Cause
-            : request.Use is < (ulong)Hsm.Use.Encrypt or > (ulong)Hsm.Use.Decapsulate ? BadUse
+            : request.Use is < (ulong)Hsm.Mechanisms.Use.Encrypt or > (ulong)Hsm.Mechanisms.Use.Decapsulate ? BadUse
             : exchange
                 .Module.KeyTokens.Use(
                     exchange.Caller,
                     call.Value,
                     request.Token,
-                    (Hsm.Use)request.Use,
+                    (Hsm.Mechanisms.Use)request.Use,
                     request.Algorithm,
                     request.IsDigest,
                     request.Data,

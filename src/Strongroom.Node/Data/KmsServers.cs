@@ -1,4 +1,6 @@
-using Strongroom.Hsm;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Wire;
 
 namespace Strongroom.Node.Data;
@@ -15,7 +17,7 @@ internal static class KmsServers
             ? KeyLength
             : (
                 await exchange
-                    .Module.KmsServers.EnrolAsync(exchange.Caller, new KmsServer(request.Name, new InstanceKey(request.PublicKey.Span)), cancel)
+                    .Module.KmsServers.EnrolAsync(exchange.Caller, new EnrolledKmsServer(request.Name, new InstanceKey(request.PublicKey.Span)), cancel)
                     .ConfigureAwait(false)
             ).With(new EnrolKmsServerReply());
 

@@ -1,4 +1,6 @@
-using Strongroom.Hsm;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
 using Strongroom.Wire;
 
 namespace Strongroom.Node.Data;
@@ -27,7 +29,7 @@ internal static class Logins
                 .Module.Logins.ConfirmUseAsync(
                     exchange.Caller,
                     new SessionId(request.Session),
-                    request.Use == 0 ? null : (Hsm.Use)request.Use,
+                    request.Use == 0 ? null : (Hsm.Mechanisms.Use)request.Use,
                     new ObjectHandle(request.Key),
                     request.Pin,
                     exchange.Head.Id,

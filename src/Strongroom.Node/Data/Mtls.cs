@@ -1,5 +1,6 @@
 using System.Text;
-using Strongroom.Hsm;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Requests;
 using Strongroom.Node.Birth;
 using Strongroom.Wire;
 

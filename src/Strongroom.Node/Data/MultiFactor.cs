@@ -1,6 +1,9 @@
-using Strongroom.Hsm;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
 using Strongroom.Wire;
-using Role = Strongroom.Hsm.Role;
+using Role = Strongroom.Hsm.Identifiers.Role;
 
 namespace Strongroom.Node.Data;
 

@@ -1,4 +1,5 @@
-using Strongroom.Hsm;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Wire;
 
 namespace Strongroom.Node.Data;
@@ -145,9 +146,9 @@ internal static class Operations
     public static Outcome<SeedRandomReply> SeedRandom(Exchange exchange, SeedRandomRequest request) =>
         exchange.Module.Crypto.SeedRandom(exchange.Caller, request.Seed.Span).With(new SeedRandomReply());
 
-    private static bool TryUse(ulong number, out Hsm.Use use)
+    private static bool TryUse(ulong number, out Hsm.Mechanisms.Use use)
     {
-        use = (Hsm.Use)number;
-        return number is >= (ulong)Hsm.Use.Encrypt and <= (ulong)Hsm.Use.Decapsulate;
+        use = (Hsm.Mechanisms.Use)number;
+        return number is >= (ulong)Hsm.Mechanisms.Use.Encrypt and <= (ulong)Hsm.Mechanisms.Use.Decapsulate;
     }
 }

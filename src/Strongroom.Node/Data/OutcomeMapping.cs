@@ -1,4 +1,4 @@
-using Strongroom.Hsm;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Node.Data;
 

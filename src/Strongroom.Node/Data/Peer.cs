@@ -1,4 +1,7 @@
 using Strongroom.Hsm;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Node.Data;
 
@@ -33,7 +36,7 @@ internal sealed class Peer(ServingHsm hsm, string address, string host)
     public byte[]? Challenge { get; set; }
 
     /// <summary>The instance, after it has proved its key. The reading loop sets it before it reads any later request.</summary>
-    public Caller? Caller { get; set; }
+    public CallingInstance? Caller { get; set; }
 
     /// <summary>A handler sets this to end the connection after its reply. It contains the reason.</summary>
     public string? Ending { get; set; }

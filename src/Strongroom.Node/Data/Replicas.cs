@@ -1,4 +1,6 @@
-using Strongroom.Hsm;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Requests;
 using Strongroom.Wire;
 
 namespace Strongroom.Node.Data;
@@ -10,7 +12,7 @@ internal static class Replicas
     {
         var sent =
             request.Key == 0
-                ? exchange.Module.Replicas.SendUser(exchange.Caller, (Strongroom.Hsm.Role)request.Role, request.User)
+                ? exchange.Module.Replicas.SendUser(exchange.Caller, (Strongroom.Hsm.Identifiers.Role)request.Role, request.User)
                 : exchange.Module.Replicas.SendKey(exchange.Caller, new ObjectHandle(request.Key));
         return sent.IsOk ? new SendReplicaReply(sent.Value.Path, sent.Value.Content) : sent.Cause;
     }

@@ -2,8 +2,8 @@ using System.Buffers;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
-using Strongroom.Hsm;
 using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Sessions;
 using Strongroom.Wire;
 
 namespace Strongroom.Node.Data;
@@ -43,7 +43,7 @@ internal sealed class Replies(ConnectionContext connection, Peer peer, Connectio
     /// <exception cref="AuditFailedException">The events can't be logged. The replies are not sent, and the connection ends.</exception>
     /// <exception cref="TimeoutException">The client does not read its replies. The connection ends.</exception>
     /// <exception cref="IOException">The client has closed the connection.</exception>
-    public async ValueTask SendAsync(Caller? tellsOfEventsOf)
+    public async ValueTask SendAsync(CallingInstance? tellsOfEventsOf)
     {
         await SettleAuditAsync(tellsOfEventsOf).ConfigureAwait(false);
         await FlushAsync().ConfigureAwait(false);
@@ -82,7 +82,7 @@ internal sealed class Replies(ConnectionContext connection, Peer peer, Connectio
     public void Dispose() => _turn.Dispose();
 
     // Waits until the events are logged. If they can't be logged, the connection ends without sending the replies.
-    private async ValueTask SettleAuditAsync(Caller? tellsOfEventsOf)
+    private async ValueTask SettleAuditAsync(CallingInstance? tellsOfEventsOf)
     {
         try
         {

@@ -1,4 +1,4 @@
-using Strongroom.Hsm;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Wire;
 
 namespace Strongroom.Node.Data;

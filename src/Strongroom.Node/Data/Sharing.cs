@@ -1,4 +1,6 @@
-using Strongroom.Hsm;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Lifecycle;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Wire;
 
 namespace Strongroom.Node.Data;

@@ -1,5 +1,6 @@
-using Strongroom.Hsm;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Objects;
 using Strongroom.Wire;
 
 namespace Strongroom.Node.Data;

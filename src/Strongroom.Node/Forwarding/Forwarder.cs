@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Strongroom.Audit;
 using Strongroom.Audit.Following;
-using Strongroom.Hsm;
 using Strongroom.Metrics;
 using Strongroom.Node.State;
 

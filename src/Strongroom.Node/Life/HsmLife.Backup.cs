@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Audit;
 using Strongroom.Crypto;
-using Strongroom.Hsm;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Node.Backups;
 using Strongroom.Node.Birth;
 using Strongroom.Node.State;

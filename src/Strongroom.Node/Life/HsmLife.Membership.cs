@@ -1,8 +1,10 @@
 using System.Formats.Cbor;
 using Strongroom.Audit;
 using Strongroom.Crypto;
-using Strongroom.Hsm;
 using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Node.Backups;
 using Strongroom.Node.Birth;
 using Strongroom.Node.Membership;
@@ -93,7 +95,7 @@ internal sealed partial class HsmLife
                 using var wrapping = MemberKey.Open(_state, _root!);
                 using var keys = KeyEnvelope.TryOpen(wrapping, MemberAdmission.Purpose(given.Cluster, given.Hsm), given.Envelope)
                     ?? throw new BirthException("the keys in the admission are not for this HSM");
-                var cluster = new ClusterId(given.Cluster);
+                var cluster = new StoreClusterId(given.Cluster);
                 var certificate = await RefuseIfAwayAsync(ReadCertificateAsync(cluster, keys, cancel)).ConfigureAwait(false);
 
                 ClusterIdentity.Discard(_state);
@@ -288,7 +290,7 @@ internal sealed partial class HsmLife
         }
     }
 
-    private async Task<JoinedCertificate> ReadCertificateAsync(ClusterId cluster, SecretBuffer keys, CancellationToken cancel)
+    private async Task<JoinedCertificate> ReadCertificateAsync(StoreClusterId cluster, SecretBuffer keys, CancellationToken cancel)
     {
         using var opened = EpochKeyItem.Read(SecretBuffer.CopyOf(keys.Span), cluster, "the admission");
         var store = await _store.OpenAsync(cancel).ConfigureAwait(false);

@@ -4,6 +4,8 @@ using Strongroom.Audit;
 using Strongroom.Crypto;
 using Strongroom.Hsm;
 using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Membership;
 using Strongroom.Node.Birth;
 using Strongroom.Node.Forwarding;
 using Strongroom.Node.Membership;
@@ -100,7 +102,7 @@ internal sealed class OpenCluster : IAsyncDisposable
         {
             var store = await CreateStoreAsync(new ClusterStore(state), token).ConfigureAwait(false);
             await SealedStore.CreateAsync(store, identity.Keys, token).ConfigureAwait(false);
-            var anchor = Anchor.Create(state.File(AnchorItem), anchorKey, identity.Cluster, new HsmId(state.Hsm.Hsm));
+            var anchor = Anchor.Create(state.File(AnchorItem), anchorKey, identity.Cluster, new StoreHsmId(state.Hsm.Hsm));
             return opened = await SealedStore.OpenAsync(store, identity.Keys, anchor, consumer, token).ConfigureAwait(false);
         }
     }
@@ -294,18 +296,18 @@ internal sealed class OpenCluster : IAsyncDisposable
     }
 
     /// <summary>Creates the anchor of an HSM that joins a cluster.</summary>
-    public static void RememberHead(StateDirectory state, RootKey root, ClusterId cluster, HeadPosition position, HeadHash hash)
+    public static void RememberHead(StateDirectory state, RootKey root, StoreClusterId cluster, HeadPosition position, HeadHash hash)
     {
         state.Remove(AnchorItem, StoreAcceptance.Item); // These may exist if joining was interrupted.
         using var anchorKey = root.Derive(AnchorItem);
-        Anchor.CreateAt(state.File(AnchorItem), anchorKey, cluster, new HsmId(state.Hsm.Hsm), position, hash).Dispose();
+        Anchor.CreateAt(state.File(AnchorItem), anchorKey, cluster, new StoreHsmId(state.Hsm.Hsm), position, hash).Dispose();
     }
 
     /// <summary>Removes the anchor and any acceptance, so that this HSM can no longer open its cluster.</summary>
     public static void Forget(StateDirectory state) => state.Remove(AnchorItem, StoreAcceptance.Item);
 
     // Returns the member record of this HSM.
-    private static Member Self(StateDirectory state, RootKey root, HardwareIdentity hardware, ClusterId cluster, DateTimeOffset now)
+    private static Member Self(StateDirectory state, RootKey root, HardwareIdentity hardware, StoreClusterId cluster, DateTimeOffset now)
     {
         using var wrapping = MemberKey.Open(state, root);
         var self = new Member(state.Hsm.Hsm, hardware.PublicKey, wrapping.ReadPoint(), state.Hsm.Address, state.Hsm.DataEndPoint.Port, state.Hsm.Zone, now);
@@ -346,7 +348,7 @@ internal sealed class OpenCluster : IAsyncDisposable
     public static async Task FillAsync(
         StateDirectory state,
         RootKey root,
-        ClusterId cluster,
+        StoreClusterId cluster,
         IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages,
         ulong epoch,
         CancellationToken cancel
@@ -360,7 +362,7 @@ internal sealed class OpenCluster : IAsyncDisposable
         }
 
         using var anchorKey = root.Derive(AnchorItem);
-        Anchor.CreateForBackup(state.File(AnchorItem), anchorKey, cluster, new HsmId(state.Hsm.Hsm), epoch).Dispose();
+        Anchor.CreateForBackup(state.File(AnchorItem), anchorKey, cluster, new StoreHsmId(state.Hsm.Hsm), epoch).Dispose();
     }
 
     public async ValueTask DisposeAsync()
@@ -383,7 +385,7 @@ internal sealed class OpenCluster : IAsyncDisposable
     )
     {
         using var anchorKey = root.Derive(AnchorItem);
-        var anchor = Anchor.Open(state.File(AnchorItem), anchorKey, identity.Cluster, new HsmId(state.Hsm.Hsm));
+        var anchor = Anchor.Open(state.File(AnchorItem), anchorKey, identity.Cluster, new StoreHsmId(state.Hsm.Hsm));
         IStore store;
         try
         {

@@ -1,6 +1,9 @@
 using System.Formats.Cbor;
 using Strongroom.Audit;
 using Strongroom.Hsm;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Node.Birth;
 using Strongroom.Node.State;
 using Strongroom.Node.Trust;

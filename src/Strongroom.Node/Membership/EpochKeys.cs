@@ -1,5 +1,5 @@
 using Strongroom.Crypto;
-using Strongroom.Hsm;
+using Strongroom.Hsm.Membership;
 using Strongroom.Node.Birth;
 using Strongroom.Node.State;
 using Strongroom.Node.Trust;

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Hsm;
+using Strongroom.Hsm.Membership;
 using Strongroom.Node.Birth;
 using Strongroom.Store;
 using Strongroom.Store.Heads;

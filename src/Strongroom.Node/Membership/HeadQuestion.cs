@@ -3,7 +3,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using Strongroom.Client;
 using Strongroom.Crypto;
-using Strongroom.Hsm;
+using Strongroom.Hsm.Membership;
 using Strongroom.Node.Birth;
 using Strongroom.Store.Heads;
 using Strongroom.Wire;

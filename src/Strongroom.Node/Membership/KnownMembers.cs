@@ -1,5 +1,5 @@
 using System.Formats.Cbor;
-using Strongroom.Hsm;
+using Strongroom.Hsm.Membership;
 using Strongroom.Node.State;
 using Strongroom.Node.Trust;
 

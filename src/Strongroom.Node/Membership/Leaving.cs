@@ -1,4 +1,6 @@
 using Strongroom.Hsm;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Node.Birth;
 
 namespace Strongroom.Node.Membership;

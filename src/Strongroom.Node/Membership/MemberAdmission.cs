@@ -1,7 +1,9 @@
 using System.Buffers.Binary;
 using System.Formats.Cbor;
 using Strongroom.Crypto;
-using Strongroom.Hsm;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Requests;
 using Strongroom.Node.Birth;
 using Strongroom.Store.Heads;
 using Strongroom.Store.Sealing;

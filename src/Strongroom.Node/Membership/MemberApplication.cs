@@ -1,6 +1,6 @@
 using System.Formats.Cbor;
 using Strongroom.Crypto;
-using Strongroom.Hsm;
+using Strongroom.Hsm.Membership;
 using Strongroom.Node.Birth;
 using Strongroom.Node.State;
 using Strongroom.Node.Trust;

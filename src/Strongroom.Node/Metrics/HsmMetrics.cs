@@ -1,4 +1,3 @@
-using Strongroom.Hsm;
 using Strongroom.Metrics;
 using Strongroom.Node.Backups;
 using Strongroom.Node.Birth;

@@ -1,9 +1,10 @@
 using System.Net;
 using System.Text.Json;
-using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Ceremony;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Endpoint;
+using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Pool;
 using Strongroom.ControlPlane.Regions;
 using Strongroom.ControlPlane.Status;

@@ -1,5 +1,5 @@
 using Strongroom.Client;
-using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Users;
 using Strongroom.Server.Terminal;
 using Strongroom.Wire;
 

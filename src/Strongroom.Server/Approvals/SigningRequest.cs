@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Strongroom.Client;
-using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Users;
 using Strongroom.Server.Terminal;
 
 namespace Strongroom.Server.Approvals;

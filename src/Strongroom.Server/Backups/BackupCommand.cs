@@ -4,6 +4,7 @@ using System.Text.Json;
 using Strongroom.Aws.Signatures;
 using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Backups;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Regions;
 using Strongroom.Server.Clusters;

@@ -1,5 +1,6 @@
 using Strongroom.Client;
 using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Kms;
 using Strongroom.Server.Terminal;

@@ -1,5 +1,4 @@
 using System.Text;
-using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.Server.Terminal;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Strongroom.Client;
-using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Clusters;
+using Strongroom.ControlPlane.Users;
 using Strongroom.Server.Terminal;
 using Strongroom.Wire;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
-using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.Files;
 using Strongroom.Server.Terminal;

@@ -1,9 +1,11 @@
 using System.CommandLine;
 using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Backups;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Kms;
 using Strongroom.ControlPlane.Status;
+using Strongroom.ControlPlane.Users;
 using Strongroom.Server.Terminal;
 
 namespace Strongroom.Server.Clusters;

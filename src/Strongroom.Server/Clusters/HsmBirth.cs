@@ -1,5 +1,7 @@
 using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Hsms;
 using Strongroom.Server.Status;
 using Strongroom.Server.Supervision;
 using Strongroom.Server.Terminal;

@@ -1,5 +1,6 @@
-using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Status;
 using Strongroom.Server.Terminal;
 using Strongroom.Wire;

@@ -1,6 +1,9 @@
 using System.CommandLine;
 using System.Net;
 using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Clusters;
+using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Status;
 using Strongroom.Server.Supervision;
 using Strongroom.Server.Terminal;

@@ -1,4 +1,3 @@
-using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.Server.Terminal;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
-using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Clusters;
+using Strongroom.ControlPlane.Users;
 using Strongroom.Server.Terminal;
 using Strongroom.Wire;
 
@@ -39,7 +40,7 @@ internal static class UserCommands
             "Create a user; by an admin.",
             "strongroom cluster create-user --name app --role crypto-user",
             CreateAsync,
-            [.. actor, Name, UserRole, PasswordFile, Approval.File]
+            [.. actor, Name, UserRole, PasswordFile, ApprovalPrompt.File]
         );
         yield return CommandLineOptions.Command(
             "list-users",
@@ -55,14 +56,14 @@ internal static class UserCommands
             "Delete a user that owns no keys, or give the keys to --new-owner; by an admin.",
             "strongroom cluster delete-user --name app --role crypto-user",
             DeleteAsync,
-            [.. actor, Name, UserRole, NewOwner, Approval.File]
+            [.. actor, Name, UserRole, NewOwner, ApprovalPrompt.File]
         );
         yield return CommandLineOptions.Command(
             "change-password",
             "Set a user's password, which ends its logins; by an admin, or by the user (--as).",
             "strongroom cluster change-password --name app --role crypto-user",
             ChangePasswordAsync,
-            [.. actor, Name, UserRole, PasswordFile, Approval.File]
+            [.. actor, Name, UserRole, PasswordFile, ApprovalPrompt.File]
         );
     }
 
@@ -71,7 +72,7 @@ internal static class UserCommands
         await using var users = await LoginAsync(parsed, cancel).ConfigureAwait(false);
         var (name, role) = (parsed.GetValue(Name)!, parsed.GetValue(UserRole)!);
         var password = SecretInput.Read(parsed.GetValue(PasswordFile), $"New password of {name}", confirm: true);
-        await Approval
+        await ApprovalPrompt
             .RunAsync(
                 parsed,
                 users.Approvals,
@@ -90,7 +91,7 @@ internal static class UserCommands
         var (name, role) = (parsed.GetValue(Name)!, parsed.GetValue(UserRole)!);
         if (parsed.GetValue(NewOwner) is not { } newOwner)
         {
-            await Approval
+            await ApprovalPrompt
                 .RunAsync(
                     parsed,
                     users.Approvals,
@@ -109,7 +110,7 @@ internal static class UserCommands
         }
 
         var given = 0L;
-        await Approval
+        await ApprovalPrompt
             .RunAsync(
                 parsed,
                 users.Approvals,
@@ -127,7 +128,7 @@ internal static class UserCommands
         await using var users = await LoginAsync(parsed, cancel).ConfigureAwait(false);
         var (name, role) = (parsed.GetValue(Name)!, parsed.GetValue(UserRole)!);
         var password = SecretInput.Read(parsed.GetValue(PasswordFile), $"New password of {name}", confirm: true);
-        await Approval
+        await ApprovalPrompt
             .RunAsync(
                 parsed,
                 users.Approvals,

@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using Strongroom.Client;
-using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Clusters;
+using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Users;
 using Strongroom.Server.Approvals;
 using Strongroom.Server.Terminal;
 using Strongroom.Wire;

@@ -1,7 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
-using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Hsms;
 using Strongroom.Kms.Stores;
 
 namespace Strongroom.Server.Kms;

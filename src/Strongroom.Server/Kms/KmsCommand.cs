@@ -3,11 +3,12 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
 using Strongroom.Client;
-using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Endpoint;
 using Strongroom.ControlPlane.Kms;
 using Strongroom.ControlPlane.Supervision;
+using Strongroom.ControlPlane.Users;
 using Strongroom.Kms;
 using Strongroom.Kms.Stores;
 using Strongroom.Server.Clusters;
@@ -43,7 +44,7 @@ internal static class KmsCommand
                     "Let this deployment's KMS make and use its keys in a cluster.",
                     "strongroom kms create --cluster cluster-abcdefghijk",
                     CreateAsync,
-                    [.. admin, Approval.File]
+                    [.. admin, ApprovalPrompt.File]
                 ),
                 KmsSeedCommand.Create(),
                 CommandLineOptions.Command(
@@ -65,7 +66,7 @@ internal static class KmsCommand
                     "Cut a KMS server off from a cluster: its next request is refused.",
                     "strongroom kms withdraw --name kms-0123abcd",
                     WithdrawAsync,
-                    [.. admin, Name, Approval.File]
+                    [.. admin, Name, ApprovalPrompt.File]
                 ),
             },
             "strongroom kms create"
@@ -89,7 +90,7 @@ internal static class KmsCommand
         string target,
         Func<Task> change,
         CancellationToken cancel
-    ) => Approval.RunAsync(parsed, new AdminApprovals(admin, QuorumService.Cluster), new ApprovedChange(operation, target), change, cancel);
+    ) => ApprovalPrompt.RunAsync(parsed, new AdminApprovals(admin, QuorumService.Cluster), new ApprovedChange(operation, target), change, cancel);
 
     /// <summary>Returns what the KMS needs to serve. Returns null if the deployment has no KMS or no endpoint.</summary>
     public static async Task<KmsSetup?> SetupAsync(Layout layout, CancellationToken cancel)

@@ -78,7 +78,7 @@ internal static class KmsPartnerCommands
                         "Allow keys to be sent to a deployment and taken from it.",
                         "strongroom kms partner add --name paris --address paris.address",
                         AddAsync,
-                        [.. Actor.Options, Name, Address, Approval.File]
+                        [.. Actor.Options, Name, Address, ApprovalPrompt.File]
                     ),
                     CommandLineOptions.Command(
                         "list",
@@ -92,7 +92,7 @@ internal static class KmsPartnerCommands
                         "Send no more keys there, and take none. Keys that were sent stay.",
                         "strongroom kms partner remove --name paris",
                         RemoveAsync,
-                        [.. Actor.Options, Known, Approval.File]
+                        [.. Actor.Options, Known, ApprovalPrompt.File]
                     ),
                 },
                 "strongroom kms partner list"

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Strongroom.Aws.Identities;
-using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Endpoint;
 using Strongroom.ControlPlane.Kms;

@@ -1,7 +1,8 @@
 using Strongroom.Client;
-using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Kms;
+using Strongroom.ControlPlane.Users;
 using Strongroom.Server.Terminal;
 using Strongroom.Wire;
 

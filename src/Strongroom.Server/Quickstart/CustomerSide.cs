@@ -1,8 +1,9 @@
 using System.Text;
 using Strongroom.Client;
-using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Kms;
+using Strongroom.ControlPlane.Users;
 using Strongroom.Server.Clusters;
 using Strongroom.Server.Terminal;
 using Strongroom.Wire;

@@ -1,8 +1,10 @@
 using System.CommandLine;
 using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Endpoint;
 using Strongroom.ControlPlane.Etcd;
+using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Supervision;
 using Strongroom.Server.Clusters;
 using Strongroom.Server.Endpoint;

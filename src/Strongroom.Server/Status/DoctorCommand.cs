@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Backups;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Kms;
 using Strongroom.ControlPlane.Status;
 using Strongroom.Server.Supervision;

@@ -1,5 +1,5 @@
-using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Endpoint;
+using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Status;
 
 namespace Strongroom.Server.Status;

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
-using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Status;
 using Strongroom.Server.Supervision;
 using Strongroom.Server.Terminal;

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Etcd;
 
 namespace Strongroom.Server.Stores;

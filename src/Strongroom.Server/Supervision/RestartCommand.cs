@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Status;
 using Strongroom.ControlPlane.Supervision;

@@ -1,6 +1,8 @@
 using System.Text.Json.Serialization;
-using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Backups;
+using Strongroom.ControlPlane.Clusters;
+using Strongroom.ControlPlane.Hsms;
+using Strongroom.ControlPlane.Users;
 using Strongroom.Server.Iam;
 using Strongroom.Server.Status;
 using Strongroom.Server.Usage;

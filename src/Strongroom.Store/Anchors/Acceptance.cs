@@ -57,7 +57,7 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
     }
 
     /// <summary>The line whose SHA-256 an admin with a second factor signs. No other signed data has this form.</summary>
-    public string Statement(ClusterId cluster) =>
+    public string Statement(StoreClusterId cluster) =>
         $"accept store of {cluster.Value}: {Head}, head {Hex(HeadHash)}, after {(IsOfBackup ? "a restored backup" : $"{Anchor}, head {Hex(AnchorHash)}")}{(Damaged.Length == 0 ? "" : $", without {DamagedPaths.Count} damaged records, SHA-256 {Hex(HeadHash.Of(Encoding.UTF8.GetBytes(Damaged)))}")}";
 
     public byte[] Encode()

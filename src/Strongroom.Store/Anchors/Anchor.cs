@@ -19,7 +19,7 @@ public sealed class Anchor : IDisposable
     private const ulong OnlyEpoch = 1; // the anchor's key comes from the root of trust, not from the cluster keys, and has no epochs
 
     private readonly string _path;
-    private readonly HsmId _hsm;
+    private readonly StoreHsmId _hsm;
     private readonly SafeFileHandle _file;
     private readonly FileIdentity _identity;
     private readonly ClusterKeys _keys;
@@ -32,7 +32,7 @@ public sealed class Anchor : IDisposable
     // The HSM that reported the remembered head; null if this HSM has seen it itself. Guarded by _lock.
     private string? _witness;
 
-    private Anchor(string path, SafeFileHandle file, SecretBuffer key, ClusterId cluster, HsmId hsm)
+    private Anchor(string path, SafeFileHandle file, SecretBuffer key, StoreClusterId cluster, StoreHsmId hsm)
     {
         (_path, _file, _hsm) = (path, file, hsm);
         _identity = LinuxFile.Stat(file).Identity;
@@ -44,7 +44,7 @@ public sealed class Anchor : IDisposable
     /// <summary>Creates the file without a remembered head.</summary>
     /// <param name="key">256 bits from the root of trust; copied.</param>
     /// <exception cref="IOException">The file exists already.</exception>
-    public static Anchor Create(string path, SecretBuffer key, ClusterId cluster, HsmId hsm)
+    public static Anchor Create(string path, SecretBuffer key, StoreClusterId cluster, StoreHsmId hsm)
     {
         var anchor = new Anchor(path, File.OpenHandle(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite), key, cluster, hsm);
         LinuxFile.MakePrivate(anchor._file, path);
@@ -63,7 +63,7 @@ public sealed class Anchor : IDisposable
     /// </summary>
     /// <param name="epoch">Epoch of the restored head.</param>
     /// <exception cref="IOException">The file exists already.</exception>
-    public static Anchor CreateForBackup(string path, SecretBuffer key, ClusterId cluster, HsmId hsm, ulong epoch)
+    public static Anchor CreateForBackup(string path, SecretBuffer key, StoreClusterId cluster, StoreHsmId hsm, ulong epoch)
     {
         var anchor = Create(path, key, cluster, hsm);
         anchor.Advance(new(epoch, ulong.MaxValue), default);
@@ -72,7 +72,7 @@ public sealed class Anchor : IDisposable
 
     /// <summary>Creates the file of an HSM that joins a cluster. It remembers the head that a member of the cluster reported.</summary>
     /// <exception cref="IOException">The file exists already.</exception>
-    public static Anchor CreateAt(string path, SecretBuffer key, ClusterId cluster, HsmId hsm, HeadPosition position, HeadHash hash)
+    public static Anchor CreateAt(string path, SecretBuffer key, StoreClusterId cluster, StoreHsmId hsm, HeadPosition position, HeadHash hash)
     {
         var anchor = Create(path, key, cluster, hsm);
         anchor.Advance(position, hash);
@@ -80,7 +80,7 @@ public sealed class Anchor : IDisposable
     }
 
     /// <exception cref="StoreDamagedException">The file is missing or was changed.</exception>
-    public static Anchor Open(string path, SecretBuffer key, ClusterId cluster, HsmId hsm)
+    public static Anchor Open(string path, SecretBuffer key, StoreClusterId cluster, StoreHsmId hsm)
     {
         if (!File.Exists(path))
         {

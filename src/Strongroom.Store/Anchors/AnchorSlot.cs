@@ -20,7 +20,7 @@ internal readonly record struct AnchorSlot(ulong Count, HeadPosition Position, H
     private const ulong Format = 1;
 
     /// <exception cref="FormatException">The slot was changed.</exception>
-    public static AnchorSlot Read(ReadOnlySpan<byte> bytes, int index, Sealer sealer, HsmId hsm)
+    public static AnchorSlot Read(ReadOnlySpan<byte> bytes, int index, Sealer sealer, StoreHsmId hsm)
     {
         int length = BinaryPrimitives.ReadUInt16BigEndian(bytes);
         if (length > SectorLength - 2 || bytes[(2 + length)..].ContainsAnyExcept((byte)0))
@@ -47,7 +47,7 @@ internal readonly record struct AnchorSlot(ulong Count, HeadPosition Position, H
         }
     }
 
-    public byte[] Write(int index, Sealer sealer, HsmId hsm)
+    public byte[] Write(int index, Sealer sealer, StoreHsmId hsm)
     {
         Span<byte> hash = stackalloc byte[HeadHash.Length];
         Head.Write(hash);

@@ -10,7 +10,7 @@ namespace Strongroom.Store.Sealing;
 /// A subkey is HKDF-SHA-256 (RFC 5869) of the epoch's key. The salt is the cluster's id. The info is "strongroom v1" 0 purpose 0 epoch (8
 /// bytes, big-endian) writer (16 bytes; zero if there is none).
 /// </summary>
-public sealed class ClusterKeys(ClusterId cluster) : IDisposable
+public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
 {
     /// <summary>Length of a cluster key and of every subkey, in bytes.</summary>
     public const int KeyLength = 32;
@@ -19,7 +19,7 @@ public sealed class ClusterKeys(ClusterId cluster) : IDisposable
     private readonly ConcurrentDictionary<ulong, SecretBuffer> _epochs = new();
     private ulong _currentEpoch;
 
-    public ClusterId Cluster { get; } = cluster;
+    public StoreClusterId Cluster { get; } = cluster;
 
     /// <summary>The epoch that encrypts new records. It is the highest one that was added; 0 before the first.</summary>
     public ulong CurrentEpoch => Volatile.Read(ref _currentEpoch);

@@ -123,7 +123,7 @@ public sealed class ExportTests
 
     [Fact]
     public void Every_return_value_of_the_HSM_has_its_name() =>
-        Assert.All(Enum.GetValues<Hsm.Rv>(), rv => Assert.StartsWith("CKR_", StandardNames.OfResult((uint)rv), StringComparison.Ordinal));
+        Assert.All(Enum.GetValues<Hsm.Outcomes.Rv>(), rv => Assert.StartsWith("CKR_", StandardNames.OfResult((uint)rv), StringComparison.Ordinal));
 
     private static EventRecord Event(AuditOperation operation) =>
         new(1, AuditTime.FromMicroseconds(1_513_717_276_962_174), operation, 1, 0, 0, null, null, null, null, null, "");

@@ -1,7 +1,8 @@
 using Strongroom.Audit.Records;
-using Strongroom.Hsm;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Audit.Tests.Log;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Strongroom.Files;
-using Strongroom.Hsm;
 using Strongroom.Hsm.Audit;
 
 namespace Strongroom.Audit.Tests.Log;

@@ -1,4 +1,9 @@
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Tests.Cluster;
+using Strongroom.Hsm.Users;
 
 namespace Strongroom.Hsm.Tests.Authentication;
 

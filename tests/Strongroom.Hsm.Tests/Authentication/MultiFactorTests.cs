@@ -1,6 +1,12 @@
 using System.Security.Cryptography;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Tests.Cluster;
 using Strongroom.Hsm.Tests.Quorum;
+using Strongroom.Hsm.Users;
 
 namespace Strongroom.Hsm.Tests.Authentication;
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Mechanisms;
 
 namespace Strongroom.Hsm.Tests.Cluster;
 

@@ -1,4 +1,5 @@
 using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Tests.Cluster;
 

@@ -1,7 +1,10 @@
 using System.Collections.Concurrent;
 using System.Text;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.KeyTokens;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Time;
 using Strongroom.Hsm.Users;
@@ -30,7 +33,7 @@ internal sealed class TestHsm : IAsyncDisposable
 
     public static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    public ClusterKeys Keys { get; } = new(new ClusterId(ClusterName));
+    public ClusterKeys Keys { get; } = new(new StoreClusterId(ClusterName));
 
     public TestClock Clock { get; } = new();
 
@@ -154,7 +157,7 @@ internal sealed class TestHsm : IAsyncDisposable
     public async Task WriteElsewhereAsync(params Change[] changes)
     {
         string path = Path.Combine(_folder, Path.GetRandomFileName());
-        var anchor = Anchor.Create(path, _anchorKey, new ClusterId(ClusterName), new HsmId("hsm-otherothero"));
+        var anchor = Anchor.Create(path, _anchorKey, new StoreClusterId(ClusterName), new StoreHsmId("hsm-otherothero"));
         await using SealedStore store = await SealedStore.OpenAsync(
             await SqliteStore.OpenAsync(Database, new(), Cancel),
             Keys,
@@ -184,8 +187,8 @@ internal sealed class TestHsm : IAsyncDisposable
     {
         string path = Path.Combine(_folder, "anchor");
         Anchor anchor = File.Exists(path)
-            ? Anchor.Open(path, _anchorKey, new ClusterId(ClusterName), new HsmId(HsmName))
-            : Anchor.Create(path, _anchorKey, new ClusterId(ClusterName), new HsmId(HsmName));
+            ? Anchor.Open(path, _anchorKey, new StoreClusterId(ClusterName), new StoreHsmId(HsmName))
+            : Anchor.Create(path, _anchorKey, new StoreClusterId(ClusterName), new StoreHsmId(HsmName));
         return _store = await SealedStore.OpenAsync(
             new FailingStore(await SqliteStore.OpenAsync(Database, new(), cancel), () => DiskIsFull, () => StoreIsAway, MeanwhileAsync),
             Keys,

@@ -1,5 +1,8 @@
 using System.Text;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.Tests.Cluster;
 
@@ -20,7 +23,7 @@ internal sealed class TestInstance
 
     public InstanceKey Key { get; }
 
-    public Caller Caller { get; private set; } = null!;
+    public CallingInstance Caller { get; private set; } = null!;
 
     public SessionId ReadWrite { get; private set; }
 

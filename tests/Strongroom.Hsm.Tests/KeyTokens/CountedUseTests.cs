@@ -1,4 +1,6 @@
 using System.Buffers;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Tests.Cluster;
 using static Strongroom.Hsm.Tests.KeyTokens.KmsHsm;
 

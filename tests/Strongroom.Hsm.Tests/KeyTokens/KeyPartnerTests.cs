@@ -1,9 +1,13 @@
 using System.Buffers;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.KeyPartners;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Tests.Cluster;
 using static Strongroom.Hsm.Tests.KeyTokens.KmsHsm;
 

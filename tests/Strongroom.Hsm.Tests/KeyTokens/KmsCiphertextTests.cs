@@ -1,6 +1,8 @@
 using Strongroom.Crypto;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.KeyTokens;
+using Strongroom.Hsm.Objects;
 
 namespace Strongroom.Hsm.Tests.KeyTokens;
 

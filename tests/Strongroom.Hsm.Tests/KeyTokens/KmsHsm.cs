@@ -1,3 +1,7 @@
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Tests.Cluster;
 
 namespace Strongroom.Hsm.Tests.KeyTokens;
@@ -19,7 +23,10 @@ internal static class KmsHsm
     public static async Task<TestInstance> EnrolAsync(TestHsm hsm, string name)
     {
         TestInstance server = hsm.Nobody();
-        Assert.Equal(Outcome.Ok, await hsm.Module.KmsServers.EnrolAsync((await hsm.AdminAsync()).Caller, new KmsServer(name, server.Key), TestHsm.Cancel));
+        Assert.Equal(
+            Outcome.Ok,
+            await hsm.Module.KmsServers.EnrolAsync((await hsm.AdminAsync()).Caller, new EnrolledKmsServer(name, server.Key), TestHsm.Cancel)
+        );
         return server;
     }
 

@@ -1,8 +1,12 @@
 using System.Buffers;
 using System.Security.Cryptography;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Tests.Mechanisms;
 
 namespace Strongroom.Hsm.Tests.Keys;

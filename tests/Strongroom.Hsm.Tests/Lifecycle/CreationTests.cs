@@ -1,7 +1,9 @@
 using System.Text;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Tests.Cluster;
 using Strongroom.Hsm.Time;

@@ -1,7 +1,10 @@
 using System.Buffers;
 using System.Formats.Cbor;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Lifecycle;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Tests.Cluster;
 
 namespace Strongroom.Hsm.Tests.Lifecycle;

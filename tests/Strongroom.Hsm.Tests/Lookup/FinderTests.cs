@@ -1,7 +1,9 @@
 using Strongroom.Files;
 using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Lookup;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Tests.Cluster;
@@ -101,7 +103,7 @@ public sealed class FinderTests
 
         public Finder Finder { get; }
 
-        public Caller Caller { get; } = new(default, new Budget());
+        public CallingInstance Caller { get; } = new(default, new Budget());
 
         public static Template Query(params RawAttribute[] attributes) => Template.Decode(attributes).Value;
     }

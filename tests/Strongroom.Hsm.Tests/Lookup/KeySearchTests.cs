@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Tests.Cluster;
 

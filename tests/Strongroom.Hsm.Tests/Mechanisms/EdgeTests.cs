@@ -1,7 +1,13 @@
 using System.Security.Cryptography;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Mechanisms.Aes;
+using Strongroom.Hsm.Mechanisms.Rsa;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Tests.Mechanisms;
 

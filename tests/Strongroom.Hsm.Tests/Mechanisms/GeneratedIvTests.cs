@@ -1,5 +1,8 @@
 using System.Buffers;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Tests.Mechanisms;
 

@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Security.Cryptography;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Tests.Mechanisms;
 

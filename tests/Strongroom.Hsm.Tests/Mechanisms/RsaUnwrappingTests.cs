@@ -1,8 +1,11 @@
 using System.Buffers;
 using System.Security.Cryptography;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Tests.Mechanisms;
 

@@ -1,7 +1,13 @@
 using System.Buffers;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Mechanisms.Aes;
+using Strongroom.Hsm.Mechanisms.PostQuantum;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Tests.Mechanisms;
 

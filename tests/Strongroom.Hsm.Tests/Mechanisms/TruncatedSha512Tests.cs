@@ -1,5 +1,7 @@
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Mechanisms.Sha;
+using Strongroom.Hsm.Objects;
 
 namespace Strongroom.Hsm.Tests.Mechanisms;
 

@@ -1,3 +1,5 @@
+using Strongroom.Hsm.Objects;
+
 namespace Strongroom.Hsm.Tests.Objects;
 
 /// <summary>

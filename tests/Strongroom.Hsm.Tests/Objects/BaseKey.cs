@@ -1,4 +1,8 @@
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Lifecycle;
 using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Tests.Cluster;
 
 namespace Strongroom.Hsm.Tests.Objects;

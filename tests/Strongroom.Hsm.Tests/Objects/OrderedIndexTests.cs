@@ -1,4 +1,5 @@
 using CsCheck;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
 
 namespace Strongroom.Hsm.Tests.Objects;

@@ -1,5 +1,10 @@
 using System.Buffers;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Operations;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Tests.Cluster;
 using Strongroom.Metrics;
 

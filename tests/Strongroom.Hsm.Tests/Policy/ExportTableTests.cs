@@ -1,4 +1,7 @@
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Kms;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Tests.Cluster;
 
@@ -210,8 +213,8 @@ public sealed class ExportTableTests
             Assert.Equal(callers, all.Where(caller => Permissions.CheckRole(world.Logins.Current(world[caller]), permission).IsOk));
 
             // A KMS server is not a user, and has only one permission.
-            Assert.Equal(permission == Permission.UseKeyTokens, Permissions.Check(new KmsServer("kms", default), permission).IsOk);
-            Assert.Equal(callers.Contains("nobody"), Permissions.Check((KmsServer?)null, permission).IsOk);
+            Assert.Equal(permission == Permission.UseKeyTokens, Permissions.Check(new EnrolledKmsServer("kms", default), permission).IsOk);
+            Assert.Equal(callers.Contains("nobody"), Permissions.Check((EnrolledKmsServer?)null, permission).IsOk);
         }
     }
 

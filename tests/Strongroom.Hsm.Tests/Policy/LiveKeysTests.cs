@@ -1,4 +1,5 @@
 using Strongroom.Crypto;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Policy;

@@ -1,4 +1,8 @@
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Requests;
 using Strongroom.Hsm.Tests.Cluster;
 using Strongroom.Hsm.Tests.KeyTokens;
 using Strongroom.Hsm.Tests.Quorum;

@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Tests.Policy;
 
@@ -41,7 +43,7 @@ internal sealed partial record Mutant(string File, int Line, int Start, int End,
         "Policy/Standings.cs",
         "Policy/TrustedWrapping.cs",
         "Policy/OracleGuard.cs",
-        "Quorum/Approval.cs",
+        "Quorum/TakenApproval.cs",
         "Quorum/ApprovalToken.cs",
         "Quorum/ApprovalTokens.cs",
     ];

@@ -1,5 +1,6 @@
 using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Policy;
@@ -19,13 +20,13 @@ namespace Strongroom.Hsm.Tests.Policy;
 /// </summary>
 internal sealed class PolicyWorld : IDisposable
 {
-    private readonly ClusterKeys _keys = new(new ClusterId(TestHsm.ClusterName));
+    private readonly ClusterKeys _keys = new(new StoreClusterId(TestHsm.ClusterName));
     private readonly LiveKeys _live = new(64);
     private readonly SealedKeys _sealed;
     private readonly ClusterView _state;
     private readonly UserTable _users;
     private readonly TokenObjects _objects;
-    private readonly Dictionary<string, Caller> _callers = [];
+    private readonly Dictionary<string, CallingInstance> _callers = [];
     private ulong _handles;
 
     public PolicyWorld()
@@ -38,7 +39,7 @@ internal sealed class PolicyWorld : IDisposable
         Tokens = new ApprovalTokens(TestHsm.ClusterName, TestHsm.HsmName, Logins, BootClock);
         Gate = new QuorumGate(_state, Logins, Tokens);
         Ring = new KeyRing(_objects, Logins, Gate, new TrustedWrapping(() => Settings), _sealed, _live);
-        _callers["nobody"] = new Caller(default, new Budget());
+        _callers["nobody"] = new CallingInstance(default, new Budget());
         AddUser("admin", 1, Role.Admin);
         AddUser("appliance", 2, Role.ApplianceUser);
         AddUser("owner", 3, Role.CryptoUser);
@@ -60,7 +61,7 @@ internal sealed class PolicyWorld : IDisposable
 
     public Logins Logins { get; }
 
-    public Caller this[string caller] => _callers[caller];
+    public CallingInstance this[string caller] => _callers[caller];
 
     /// <summary>A key of "owner", shared with "shared".</summary>
     public HsmObject AddKey(ObjectClass objectClass, ObjectFlags flags, params RawAttribute[] attributes)
@@ -130,7 +131,7 @@ internal sealed class PolicyWorld : IDisposable
     private void AddUser(string name, ulong id, Role role)
     {
         _users.Put(new UserRecord(new UserId(id), name, role, default, id));
-        var caller = new Caller(default, new Budget());
+        var caller = new CallingInstance(default, new Budget());
         Logins.Begin(caller, new Login(new UserId(id), name, role, id, default));
         _callers[name] = caller;
     }

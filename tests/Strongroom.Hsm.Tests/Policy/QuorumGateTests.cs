@@ -1,4 +1,8 @@
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Tests.Quorum;
 
 namespace Strongroom.Hsm.Tests.Policy;
@@ -85,7 +89,7 @@ public sealed class QuorumGateTests
 
     private static bool Use(PolicyWorld world, HsmObject key)
     {
-        Outcome<Hsm.Policy.KeyLease> lease = world.Ring.Use(key.Handle, Hsm.Use.Sign, world["owner"], 1);
+        Outcome<Hsm.Policy.KeyLease> lease = world.Ring.Use(key.Handle, Hsm.Mechanisms.Use.Sign, world["owner"], 1);
         if (lease.IsOk)
         {
             lease.Value.Dispose();

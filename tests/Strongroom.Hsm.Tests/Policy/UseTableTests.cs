@@ -1,4 +1,7 @@
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Tests.Cluster;
 

@@ -1,3 +1,6 @@
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Tests.Policy;
@@ -14,7 +17,7 @@ public sealed class ApprovalTokensTests
     {
         using var world = new PolicyWorld();
         Issue(world);
-        Approval approval = Take(world)!;
+        TakenApproval approval = Take(world)!;
         Assert.Null(Take(world));
         approval.End(Refusals.UserExists);
         Assert.NotNull(Take(world));
@@ -39,7 +42,7 @@ public sealed class ApprovalTokensTests
     {
         using var world = new PolicyWorld();
         Issue(world);
-        Approval approval = Take(world)!;
+        TakenApproval approval = Take(world)!;
         world.Tokens.Delete(null);
         approval.End(Refusals.UserExists);
         Assert.Empty(world.Tokens.List());
@@ -63,7 +66,7 @@ public sealed class ApprovalTokensTests
     public void Token_is_accepted_only_when_approved_and_unexpired_for_its_service_key_and_login()
     {
         using var world = new PolicyWorld();
-        (Caller owner, Caller shared, ObjectHandle key) = (world["owner"], world["shared"], new ObjectHandle(1));
+        (CallingInstance owner, CallingInstance shared, ObjectHandle key) = (world["owner"], world["shared"], new ObjectHandle(1));
         ApprovalToken token = world.Tokens.Issue(owner, owner.Login!, QuorumService.KeyUsage, key, Lifetime).Value;
         world.Tokens.Note(token, [(new UserId(3), default)], isEnough: false, Lifetime);
         Assert.False(Take(owner, owner.Login, QuorumService.KeyUsage, key, isGood: true));
@@ -79,8 +82,8 @@ public sealed class ApprovalTokensTests
         Assert.Null(world.Tokens.Find(owner, shared.Login!, token.ApprovalData));
         Assert.True(Take(owner, owner.Login, QuorumService.KeyUsage, key, isGood: true));
 
-        bool Take(Caller caller, Login? login, QuorumService service, ObjectHandle handle, bool isGood) =>
-            world.Tokens.Take(caller, login, service, handle, _ => isGood, judgeOnly: false, out Approval? _);
+        bool Take(CallingInstance caller, Login? login, QuorumService service, ObjectHandle handle, bool isGood) =>
+            world.Tokens.Take(caller, login, service, handle, _ => isGood, judgeOnly: false, out TakenApproval? _);
     }
 
     [Fact]
@@ -129,13 +132,21 @@ public sealed class ApprovalTokensTests
 
     private static void Issue(PolicyWorld world)
     {
-        Caller admin = world["admin"];
+        CallingInstance admin = world["admin"];
         world.Tokens.Note(world.Tokens.Issue(admin, admin.Login!, QuorumService.User, ObjectHandle.None, Lifetime).Value, [], isEnough: true, Lifetime);
     }
 
-    private static Approval? Take(PolicyWorld world)
+    private static TakenApproval? Take(PolicyWorld world)
     {
-        world.Tokens.Take(world["admin"], world["admin"].Login!, QuorumService.User, ObjectHandle.None, _ => true, judgeOnly: false, out Approval? approval);
+        world.Tokens.Take(
+            world["admin"],
+            world["admin"].Login!,
+            QuorumService.User,
+            ObjectHandle.None,
+            _ => true,
+            judgeOnly: false,
+            out TakenApproval? approval
+        );
         return approval;
     }
 }

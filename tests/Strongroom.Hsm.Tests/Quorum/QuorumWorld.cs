@@ -1,4 +1,10 @@
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Tests.Cluster;
 
 namespace Strongroom.Hsm.Tests.Quorum;

@@ -1,3 +1,5 @@
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Tests.Cluster;
 
 namespace Strongroom.Hsm.Tests.Sessions;

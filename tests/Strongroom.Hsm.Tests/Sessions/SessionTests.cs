@@ -1,4 +1,8 @@
 using System.Buffers;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Tests.Cluster;
 
@@ -120,7 +124,7 @@ public sealed class SessionTests
     {
         await using TestHsm hsm = await TestHsm.StartAsync("alice");
         TestInstance alice = await hsm.UserAsync("alice");
-        Caller first = alice.Caller;
+        CallingInstance first = alice.Caller;
         hsm.Module.Logins.Detach(alice.Caller);
         hsm.BootClock.Uptime += TimeSpan.FromSeconds(50);
         Assert.True(alice.Attach(hsm.Module).LoggedIn);

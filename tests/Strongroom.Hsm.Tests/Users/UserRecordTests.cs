@@ -1,4 +1,5 @@
 using System.Formats.Cbor;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Time;
 using Strongroom.Hsm.Users;
 

@@ -1,10 +1,14 @@
 using Strongroom.Client;
-using Strongroom.Hsm;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Quorum;
 using Strongroom.Wire;
 using ApprovedOperation = Strongroom.Wire.ApprovedOperation;
 using QuorumService = Strongroom.Wire.QuorumService;
 using Role = Strongroom.Wire.Role;
-using Use = Strongroom.Hsm.Use;
+using Use = Strongroom.Hsm.Mechanisms.Use;
 
 namespace Strongroom.Node.Data;
 

@@ -1,5 +1,6 @@
 using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Hsms;
 using Strongroom.Server.Backups;
 using Strongroom.Store;
 using ClusterId = Strongroom.ControlPlane.ClusterId;

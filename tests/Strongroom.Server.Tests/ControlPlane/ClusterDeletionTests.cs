@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Regions;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Hsms;
 
 namespace Strongroom.Server.Tests.ControlPlane;
 

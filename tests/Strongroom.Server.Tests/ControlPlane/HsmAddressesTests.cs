@@ -1,6 +1,7 @@
 using System.Net;
 using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Hsms;
 
 namespace Strongroom.Server.Tests.ControlPlane;
 

@@ -1,5 +1,6 @@
 using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Hsms;
 
 namespace Strongroom.Server.Tests.ControlPlane;
 

@@ -4,7 +4,9 @@ using Strongroom.Client;
 using Strongroom.ControlPlane.Api.Records;
 using Strongroom.ControlPlane.Backups;
 using Strongroom.ControlPlane.Ceremony;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Supervision;
 using Strongroom.Wire;
 

@@ -1,5 +1,7 @@
 using Strongroom.Client;
 using Strongroom.ControlPlane.Api.Records;
+using Strongroom.ControlPlane.Clusters;
+using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Pool;
 using Strongroom.Wire;
 

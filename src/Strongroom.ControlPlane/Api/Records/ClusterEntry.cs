@@ -1,4 +1,5 @@
 using Strongroom.Aws;
+using Strongroom.ControlPlane.Deployment;
 
 namespace Strongroom.ControlPlane.Api.Records;
 

@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // CKM_AES_CBC_ENCRYPT_DATA, PKCS#11 3.2, 6.28, with CK_AES_CBC_ENCRYPT_DATA_PARAMS.
 public sealed class AesCbcEncryptData : AesEncryptDataMechanism

@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // CKM_AES_CBC_PAD, PKCS#11 3.2, 6.13.6. It can wrap secret and private keys only in NON_FIPS clusters, because SP 800-38F 3.1 approves only
 // authenticated key wrapping.

@@ -1,8 +1,10 @@
 using System.Buffers;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // CKM_AES_CCM, PKCS#11 3.2, 6.13.11; SP 800-38C. The parameter contains the length of the plaintext. For decryption it may also be the
 // length of ciphertext and tag, because callers use both. The caller's nonce of 7 to 13 bytes is used unchanged, so the caller must never

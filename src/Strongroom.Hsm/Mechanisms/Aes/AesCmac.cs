@@ -1,7 +1,8 @@
 using Strongroom.Crypto;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // CKM_AES_CMAC, PKCS#11 3.2, 6.14.3; SP 800-38B. The result has 16 bytes.
 public class AesCmac : MacMechanism

@@ -1,9 +1,11 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // CKM_AES_CTR, PKCS#11 3.2, 6.13.7; SP 800-38A 6.5. The parameter contains the first counter block, and how many of its last bits are the
 // counter. As the standard requires, data is refused if it is so long that the counter would overflow.

@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // CKM_AES_ECB, PKCS#11 3.2, 6.13.4. The input must consist of whole blocks. Programs use it to build other modes. It can't wrap keys,
 // because equal blocks give equal ciphertexts.

@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // CKM_AES_ECB_ENCRYPT_DATA, PKCS#11 3.2, 6.28, with CK_KEY_DERIVATION_STRING_DATA.
 public sealed class AesEcbEncryptData : AesEncryptDataMechanism

@@ -1,7 +1,10 @@
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Aes;
 
 /// <summary>
 /// The family of derivations by encryption (PKCS#11 3.2, 6.28). The base key encrypts the caller's data, which must consist of whole
@@ -18,7 +21,7 @@ public abstract class AesEncryptDataMechanism : Mechanism
 
     public sealed override KeySizes KeySizes => KeySizes.Aes;
 
-    public sealed override Approval Approval => Approval.None;
+    public sealed override FipsApproval Approval => FipsApproval.None;
 
     public sealed override ParameterShape Shape => ParameterShape.EncryptData;
 

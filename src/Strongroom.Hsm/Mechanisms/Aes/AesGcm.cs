@@ -1,8 +1,10 @@
 using System.Buffers;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // CKM_AES_GCM, PKCS#11 3.2, 6.13.10; SP 800-38D. GcmTag defines the allowed lengths of the tag.
 // If the IV has 12 zero bytes, the HSM generates one (8.2.2) and returns it, in both modes. CloudHSM's programs always do this. If the HSM

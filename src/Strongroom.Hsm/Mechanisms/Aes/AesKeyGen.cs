@@ -1,4 +1,6 @@
-namespace Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Objects;
+
+namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // CKM_AES_KEY_GEN, PKCS#11 3.2, 6.13.3. The key has 16, 24 or 32 bytes.
 public sealed class AesKeyGen : SecretKeyGeneration

@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // CKM_AES_KEY_WRAP_KWP, PKCS#11 3.2, 6.15; SP 800-38F KWP, RFC 5649. The input can have any length except 0.
 public class AesKeyWrapKwp : AesKeyWrapMechanism

@@ -1,9 +1,10 @@
 using System.Buffers;
 using System.Security.Cryptography;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // CKM_AES_KEY_WRAP_PAD, PKCS#11 2.40, 2.12: PKCS#7 padding to blocks of 8 bytes, followed by SP 800-38F KW. The input can have any length.
 // Some other software uses this number for RFC 5649, which is CKM_AES_KEY_WRAP_KWP here.

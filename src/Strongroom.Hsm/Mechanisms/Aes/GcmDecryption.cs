@@ -1,7 +1,8 @@
 using System.Buffers;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // AES-GCM decryption in parts. No plaintext is returned before the tag is verified (SP 800-38D 7.2), so input of up to 1 MiB is buffered.
 // Longer input must be sent twice. The first pass verifies the tag, and stores only a digest of each piece. In the second pass the caller

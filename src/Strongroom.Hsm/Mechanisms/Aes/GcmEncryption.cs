@@ -1,7 +1,8 @@
 using System.Buffers;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // AES-GCM encryption in parts, for input of any length. The ciphertext of each part is returned at once.
 internal sealed class GcmEncryption : Operation

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Security.Cryptography;
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // One pass over a long ciphertext, which consists of the IV (if it is part of the ciphertext), the body and the tag. The first pass
 // verifies the tag and stores digests. The second pass compares them and returns the plaintext.

@@ -1,4 +1,7 @@
-namespace Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Outcomes;
+
+namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // The allowed lengths of the GCM tag (SP 800-38D, 5.2.1.2). Tags of 32 and 64 bits are only for uses with a limited number of calls
 // (appendix C). The HSM does not count calls, so FIPS mode refuses these tags.

@@ -1,6 +1,7 @@
 using Strongroom.Crypto;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // The IV of a message (PKCS#11 3.2, CK_GENERATOR_FUNCTION). The caller provides it, or the HSM generates it at random: either the whole IV,
 // or the part after the bits that the caller fixes. Counters are refused, because a counter would start again after a restart or on another

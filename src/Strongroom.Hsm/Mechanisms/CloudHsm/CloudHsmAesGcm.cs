@@ -1,8 +1,11 @@
 using System.Buffers;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Mechanisms.Aes;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.CloudHsm;
 
 // CKM_CLOUDHSM_AES_GCM, CloudHSM's vendor mechanism. The HSM generates the 96-bit IV (SP 800-38D 8.2.2) and writes it in front of the
 // ciphertext. Decryption reads it there. The parameter has no IV.

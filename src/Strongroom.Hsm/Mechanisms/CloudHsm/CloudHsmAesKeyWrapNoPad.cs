@@ -1,4 +1,6 @@
-namespace Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Mechanisms.Aes;
+
+namespace Strongroom.Hsm.Mechanisms.CloudHsm;
 
 // CKM_CLOUDHSM_AES_KEY_WRAP_NO_PAD, CloudHSM's number for RFC 3394.
 public sealed class CloudHsmAesKeyWrapNoPad : AesKeyWrap

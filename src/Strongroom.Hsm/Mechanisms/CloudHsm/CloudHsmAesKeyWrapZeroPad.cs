@@ -1,4 +1,6 @@
-namespace Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Mechanisms.Aes;
+
+namespace Strongroom.Hsm.Mechanisms.CloudHsm;
 
 // CKM_CLOUDHSM_AES_KEY_WRAP_ZERO_PAD, CloudHSM's number for RFC 5649.
 public sealed class CloudHsmAesKeyWrapZeroPad : AesKeyWrapKwp

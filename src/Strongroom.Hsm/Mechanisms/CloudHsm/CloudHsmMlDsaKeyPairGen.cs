@@ -1,4 +1,6 @@
-namespace Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Mechanisms.PostQuantum;
+
+namespace Strongroom.Hsm.Mechanisms.CloudHsm;
 
 // CKM_CLOUDHSM_ML_DSA_KEY_PAIR_GEN, CloudHSM's number for the standard mechanism. The parameter set is in CKA_PARAMETER_SET, as in the
 // standard.

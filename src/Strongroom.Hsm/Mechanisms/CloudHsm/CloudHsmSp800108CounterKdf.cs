@@ -1,4 +1,7 @@
-namespace Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Mechanisms.Secret;
+using Strongroom.Hsm.Objects;
+
+namespace Strongroom.Hsm.Mechanisms.CloudHsm;
 
 // CKM_CLOUDHSM_SP800_108_COUNTER_KDF: SP 800-108 4.1 with the structures of CloudHSM's header, whose data types differ from those of the
 // standard. All numbers are big-endian.

@@ -1,6 +1,7 @@
 using Strongroom.Crypto;
+using Strongroom.Hsm.Objects;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Des3;
 
 // CKM_DES3_ECB, PKCS#11 3.2, 6.16.4; SP 800-67. In FIPS mode it only decrypts (SP 800-131A 2).
 public sealed class Des3Ecb : BlockCipherMechanism
@@ -9,7 +10,7 @@ public sealed class Des3Ecb : BlockCipherMechanism
 
     public override string Name => "CKM_DES3_ECB";
 
-    public override Approval Approval => Approval.Legacy;
+    public override FipsApproval Approval => FipsApproval.Legacy;
 
     protected override KeyType KeyType => KeyType.Des3;
 

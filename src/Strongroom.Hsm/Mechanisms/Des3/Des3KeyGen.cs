@@ -1,8 +1,11 @@
 using System.Numerics;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Des3;
 
 // CKM_DES3_KEY_GEN, PKCS#11 3.2, 6.16.3. The key has 24 random bytes, each with odd parity (SP 800-67 2). Only in NON_FIPS clusters.
 public sealed class Des3KeyGen : Mechanism
@@ -17,7 +20,7 @@ public sealed class Des3KeyGen : Mechanism
 
     public override KeySizes KeySizes => KeySizes.Des3;
 
-    public override Approval Approval => Approval.None;
+    public override FipsApproval Approval => FipsApproval.None;
 
     public override KeyType? GeneratedType => KeyType.Des3;
 

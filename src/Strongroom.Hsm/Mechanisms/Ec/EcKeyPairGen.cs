@@ -1,7 +1,11 @@
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Ec;
 
 // CKM_EC_KEY_PAIR_GEN, PKCS#11 3.2, 6.3.9; FIPS 186-5 A.2. CKA_EC_PARAMS contains the object identifier of the curve.
 public sealed class EcKeyPairGen : Mechanism

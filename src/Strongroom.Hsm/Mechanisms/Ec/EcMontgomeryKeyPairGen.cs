@@ -1,4 +1,6 @@
-namespace Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Objects;
+
+namespace Strongroom.Hsm.Mechanisms.Ec;
 
 // CKM_EC_MONTGOMERY_KEY_PAIR_GEN, PKCS#11 3.2, 6.3.10; RFC 7748. Generates X25519 keys. SP 800-56A does not approve them.
 public sealed class EcMontgomeryKeyPairGen : RawKeyPairGeneration
@@ -7,7 +9,7 @@ public sealed class EcMontgomeryKeyPairGen : RawKeyPairGeneration
 
     public override string Name => "CKM_EC_MONTGOMERY_KEY_PAIR_GEN";
 
-    public override Approval Approval => Approval.None;
+    public override FipsApproval Approval => FipsApproval.None;
 
     public override KeyType? GeneratedType => KeyType.EcMontgomery;
 }

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Ec;
 
 // CKM_ECDH1_COFACTOR_DERIVE, PKCS#11 3.2, 6.3.18. All supported curves have the cofactor 1, so the result is the same as that of
 // CKM_ECDH1_DERIVE.

@@ -1,7 +1,11 @@
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Ec;
 
 // CKM_ECDH1_DERIVE, PKCS#11 3.2, 6.3.17; SP 800-56A 5.7.1.2. With CKD_NULL the key is the end of the shared x coordinate. Otherwise it is
 // derived with the function of X9.63 and any hash function. A public point that is not on the key's curve is refused, and for X25519 (RFC

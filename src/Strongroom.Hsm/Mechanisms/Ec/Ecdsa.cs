@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Ec;
 
 // CKM_ECDSA, PKCS#11 3.2, 6.3.11; FIPS 186-5 6 without hashing. The input is a hash. If it is longer than the curve's order, only its
 // leftmost bits are used.

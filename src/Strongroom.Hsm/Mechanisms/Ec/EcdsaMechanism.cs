@@ -1,7 +1,10 @@
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Ec;
 
 /// <summary>
 /// The family of ECDSA (FIPS 186-5 6). A signature is r followed by s, each as long as the curve's order. In FIPS mode, a hash that the

@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Ec;
 
 // CKM_ECDSA_SHA224, PKCS#11 3.2, 6.3.12; FIPS 186-5 6 with SHA-224.
 public sealed class EcdsaSha224 : EcdsaMechanism

@@ -1,8 +1,11 @@
 using System.Buffers;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Ec;
 
 // CKM_EDDSA, PKCS#11 3.2, 6.3.16; FIPS 186-5 7, RFC 8032 5.1. Without a parameter, or with an empty one, it is Ed25519. With phFlag it is
 // Ed25519ph, with only a context it is Ed25519ctx. The last two are only available in NON_FIPS clusters.

@@ -1,7 +1,10 @@
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Ec;
 
 /// <summary>
 /// The family of key pair generations for curves whose keys have 32 bytes. CKA_EC_PARAMS must name the curve, although each mechanism has

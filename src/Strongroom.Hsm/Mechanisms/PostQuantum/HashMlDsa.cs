@@ -1,8 +1,10 @@
 using System.Buffers;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 
 // CKM_HASH_ML_DSA, PKCS#11 3.2, 6.67.6; FIPS 204 5.4. The input is a hash, and the parameter names the hash function.
 public sealed class HashMlDsa : MlDsaMechanism

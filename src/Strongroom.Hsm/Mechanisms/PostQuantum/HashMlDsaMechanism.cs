@@ -1,8 +1,10 @@
 using System.Buffers;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 
 /// <summary>
 /// The family of HashML-DSA mechanisms in which the HSM computes the hash (PKCS#11 3.2, 6.67.7; FIPS 204 5.4). The input can be in one

@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 
 // CKM_HASH_ML_DSA_SHA256, PKCS#11 3.2, 6.67.7; FIPS 204 5.4 with a hash of FIPS 180-4.
 public sealed class HashMlDsaSha256 : HashMlDsaMechanism

@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 
 // CKM_HASH_ML_DSA_SHA3_256, PKCS#11 3.2, 6.67.7; FIPS 204 5.4 with SHA3-256.
 public sealed class HashMlDsaSha3_256 : HashMlDsaMechanism

@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 
 // CKM_HASH_ML_DSA_SHAKE256, PKCS#11 3.2, 6.67.7; FIPS 204 5.4 with a function of FIPS 202, with 64 bytes of output.
 public sealed class HashMlDsaShake256 : HashMlDsaMechanism

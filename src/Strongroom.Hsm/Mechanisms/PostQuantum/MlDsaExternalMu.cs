@@ -1,8 +1,10 @@
 using System.Buffers;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 
 // CKM_SR_ML_DSA_EXTERNAL_MU, our own mechanism, because PKCS#11 3.2 has none for this. The input is the message representative μ of FIPS
 // 204 6.2. It has 64 bytes, which the caller has computed from public key, context and message. So the context in the parameter must be

@@ -1,8 +1,11 @@
 using System.Buffers;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 
 /// <summary>
 /// The family of ML-DSA signatures (FIPS 204 5). The optional parameter contains a context of at most 255 bytes, and whether signing uses

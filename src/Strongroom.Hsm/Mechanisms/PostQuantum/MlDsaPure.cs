@@ -1,8 +1,10 @@
 using System.Buffers;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 
 // CKM_ML_DSA, PKCS#11 3.2, 6.67.5; FIPS 204 5.2 and 5.3. Signs the message itself, not its hash. The message can be in one part, or in
 // parts of any length.

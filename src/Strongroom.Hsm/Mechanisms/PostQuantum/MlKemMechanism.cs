@@ -1,7 +1,9 @@
 using Strongroom.Crypto;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 
 // CKM_ML_KEM, PKCS#11 3.2, 6.68.5; FIPS 203 7.2 and 7.3. The public key encapsulates a new secret of 32 bytes, and the private key recovers
 // it. An invalid ciphertext gives a random key that nobody else knows. BouncyCastle computes it.

@@ -1,7 +1,10 @@
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 
 /// <summary>The family of key pair generations for ML-DSA and ML-KEM. Both keys are computed from a random seed.</summary>
 public abstract class PostQuantumKeyPairGeneration : Mechanism

@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // CK_RSA_PKCS_OAEP_PARAMS, which is also a part of CK_RSA_AES_KEY_WRAP_PARAMS. The hash function and that of the mask generation function
 // can differ. SHA-1 is approved for both, because OAEP does not depend on collision resistance.

@@ -1,8 +1,11 @@
 using System.Buffers;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // CKM_RSA_AES_KEY_WRAP, PKCS#11 3.2, 6.1.22. The output is a new AES key encrypted with RSA-OAEP, followed by the key to wrap, which is
 // wrapped with that AES key (SP 800-38F KWP). So an RSA key can wrap keys of any length.

@@ -1,8 +1,10 @@
 using System.Buffers;
 using Strongroom.Crypto;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // The common part of all RSA mechanisms that encrypt. Public keys encrypt and wrap, private keys decrypt and unwrap. Every error in a
 // ciphertext of the correct length gives the same refusal.

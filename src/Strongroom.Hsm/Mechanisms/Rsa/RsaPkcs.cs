@@ -1,8 +1,11 @@
 using System.Buffers;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // CKM_RSA_PKCS, PKCS#11 3.2, 6.1.6. For signatures it is RFC 8017 8.2 without hashing: the input is the DigestInfo from the caller, at
 // least 11 bytes shorter than the modulus.

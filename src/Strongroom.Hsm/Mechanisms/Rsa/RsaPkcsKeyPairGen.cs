@@ -1,7 +1,11 @@
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // CKM_RSA_PKCS_KEY_PAIR_GEN, PKCS#11 3.2, 6.1.4; FIPS 186-5 A.1. The key has 2048 to 4096 bits in steps of 256, or 8192. The exponent must
 // be odd and at least 65537, which is the default.

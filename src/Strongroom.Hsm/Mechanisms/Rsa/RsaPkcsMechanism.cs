@@ -1,7 +1,8 @@
 using Strongroom.Crypto;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 /// <summary>The family of RSASSA-PKCS1-v1_5 (RFC 8017 8.2).</summary>
 public abstract class RsaPkcsMechanism : SignatureMechanism

@@ -1,8 +1,11 @@
 using System.Buffers;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // CKM_RSA_PKCS_OAEP, PKCS#11 3.2, 6.1.9; RFC 8017 7.1, with a label.
 public sealed class RsaPkcsOaep : Mechanism

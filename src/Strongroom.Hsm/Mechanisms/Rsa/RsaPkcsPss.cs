@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // CKM_RSA_PKCS_PSS, PKCS#11 3.2, 6.1.10; RFC 8017 8.1 without hashing. The input is a hash, whose length must fit the hash function in the
 // parameter.

@@ -1,7 +1,10 @@
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 /// <summary>
 /// The family of RSASSA-PSS (RFC 8017 8.1). The parameter contains hash function, mask generation function and length of the salt. In FIPS

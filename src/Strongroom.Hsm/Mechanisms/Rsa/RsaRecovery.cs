@@ -1,8 +1,10 @@
 using System.Buffers;
 using Strongroom.Crypto;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // Signatures with message recovery (PKCS#11 3.2, 5.14.5 and 5.16.5). Signing is the same as without recovery. The public key returns the
 // signed data instead of comparing it.

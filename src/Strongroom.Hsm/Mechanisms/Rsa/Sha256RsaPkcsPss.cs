@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // CKM_SHA256_RSA_PKCS_PSS, PKCS#11 3.2, 6.1.14; RFC 8017 8.1 with SHA-256. The parameter must name the same hash function.
 public sealed class Sha256RsaPkcsPss : RsaPssMechanism

@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // CKM_SHA384_RSA_PKCS, PKCS#11 3.2, 6.1.13; RFC 8017 8.2 with SHA-384.
 public sealed class Sha384RsaPkcs : RsaPkcsMechanism

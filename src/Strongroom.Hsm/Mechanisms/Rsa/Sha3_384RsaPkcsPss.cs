@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // CKM_SHA3_384_RSA_PKCS_PSS, PKCS#11 3.2, 6.1.14; RFC 8017 8.1 with SHA3-384. The parameter must name the same hash function.
 public sealed class Sha3_384RsaPkcsPss : RsaPssMechanism

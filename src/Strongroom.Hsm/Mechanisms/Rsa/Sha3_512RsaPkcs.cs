@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // CKM_SHA3_512_RSA_PKCS, PKCS#11 3.2, 6.1.13; RFC 8017 8.2 with SHA3-512.
 public sealed class Sha3_512RsaPkcs : RsaPkcsMechanism

@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // CKM_SHA512_RSA_PKCS, PKCS#11 3.2, 6.1.13; RFC 8017 8.2 with SHA-512.
 public sealed class Sha512RsaPkcs : RsaPkcsMechanism

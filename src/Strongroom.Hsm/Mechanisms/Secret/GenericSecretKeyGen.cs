@@ -1,4 +1,6 @@
-namespace Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Objects;
+
+namespace Strongroom.Hsm.Mechanisms.Secret;
 
 // CKM_GENERIC_SECRET_KEY_GEN, PKCS#11 3.2, 6.10.3. The key has 1 to 800 bytes. In FIPS mode it has at least 14 bytes, which are the 112
 // bits that an HMAC key needs.

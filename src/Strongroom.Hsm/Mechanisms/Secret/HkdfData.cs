@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Secret;
 
 // CKM_HKDF_DATA, PKCS#11 3.2, 6.62.4. Like CKM_HKDF_DERIVE, but the result is a data object that its owner can read.
 public sealed class HkdfData : HkdfDerive

@@ -1,7 +1,11 @@
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Secret;
 
 // CKM_HKDF_DERIVE, PKCS#11 3.2, 6.62; RFC 5869, SP 800-56C: extraction, expansion, or both, with any hash function. The salt is absent,
 // data, or another secret key, which must also allow derivation.

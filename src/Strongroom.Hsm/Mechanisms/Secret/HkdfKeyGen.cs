@@ -1,4 +1,6 @@
-namespace Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Objects;
+
+namespace Strongroom.Hsm.Mechanisms.Secret;
 
 // CKM_HKDF_KEY_GEN, PKCS#11 3.2, 6.62. Generates a random key that can only be used for HKDF.
 public sealed class HkdfKeyGen : SecretKeyGeneration

@@ -1,7 +1,11 @@
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Secret;
 
 // CKM_PKCS5_PBKD2, PKCS#11 3.2, 6.31; RFC 8018 5.2. C_GenerateKey derives a key from a password; the template contains the key type. In
 // FIPS mode SP 800-132 5 applies: the salt needs at least 16 bytes, the key at least 14, and there must be at least 1000 iterations. The

@@ -1,4 +1,4 @@
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Secret;
 
 // CKM_SP800_108_FEEDBACK_KDF, PKCS#11 3.2, 6.42.4; SP 800-108 4.2. For the first block, the parameter's initial value is used as the
 // previous block. It may be empty.

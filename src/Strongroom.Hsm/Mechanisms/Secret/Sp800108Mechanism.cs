@@ -1,8 +1,11 @@
 using System.Buffers.Binary;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Secret;
 
 /// <summary>
 /// The family of SP 800-108 derivations (PKCS#11 3.2, 6.42). libcrypto computes blocks of a pseudo-random function (HMAC or AES-CMAC). Its

@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Sha;
 
 // CKM_SHA224, PKCS#11 3.2, 6.19; FIPS 180-4.
 public sealed class Sha224 : DigestMechanism

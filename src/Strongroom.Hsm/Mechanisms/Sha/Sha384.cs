@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Sha;
 
 // CKM_SHA384, PKCS#11 3.2, 6.21; FIPS 180-4.
 public sealed class Sha384 : DigestMechanism

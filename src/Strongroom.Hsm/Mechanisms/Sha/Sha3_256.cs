@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
 
-namespace Strongroom.Hsm.Mechanisms;
+namespace Strongroom.Hsm.Mechanisms.Sha;
 
 // CKM_SHA3_256, PKCS#11 3.2, 6.21; FIPS 202.
 public sealed class Sha3_256 : DigestMechanism

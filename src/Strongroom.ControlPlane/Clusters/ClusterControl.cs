@@ -1,0 +1,321 @@
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Client;
+using Strongroom.ControlPlane.Backups;
+using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Hsms;
+using Strongroom.ControlPlane.Kms;
+using Strongroom.Wire;
+
+namespace Strongroom.ControlPlane.Clusters;
+
+/// <summary>
+/// Creates, initializes, describes and backs up clusters. Every client of the control plane uses this class. It sends requests to HSMs over their control
+/// sockets, on which keys can't be used. For a cluster's users, it connects to the same port as any application.
+/// </summary>
+public sealed class ClusterControl(Layout layout)
+{
+    /// <summary>Finds the cluster with this <paramref name="id"/>, or the only cluster if there is no id.</summary>
+    public DeployedCluster Find(string? id)
+    {
+        var clusters = DeploymentFile.Read(layout).Clusters;
+        var named = id is null ? clusters : [.. clusters.Where(cluster => cluster.Cluster == ClusterId.Parse(id).Value)];
+        return named switch
+        {
+            [var only] => only,
+            [] when id is null => throw new ControlPlaneException($"There is no cluster in {layout.Root}.", Problem.NoCluster),
+            [] => throw new ControlPlaneException(
+                $"There is no cluster {id} in {layout.Root}; it has: {string.Join(", ", clusters.Select(cluster => cluster.Cluster))}."
+            ),
+            _ => throw new ControlPlaneException(
+                $"There are several clusters in {layout.Root}: {string.Join(", ", clusters.Select(cluster => cluster.Cluster))}.",
+                Problem.SeveralClusters
+            ),
+        };
+    }
+
+    public HsmRecord[] Hsms(DeployedCluster cluster) => [.. DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)];
+
+    /// <summary>
+    /// The root of trust of a cluster's HSMs. A new HSM uses the same one, unless its creator chooses another. It is a passphrase if any of the HSMs has one,
+    /// because a key in a file next to the data would open what the passphrase protects.
+    /// </summary>
+    /// <returns>file or passphrase.</returns>
+    public string RootOfTrust(DeployedCluster cluster)
+    {
+        const string InFile = "file";
+        return Hsms(cluster).Select(hsm => hsm.RootOfTrust).FirstOrDefault(root => root != InFile) ?? InFile;
+    }
+
+    /// <summary>Returns a new cluster. strongroom.json lists it only after its first HSM was created.</summary>
+    public static DeployedCluster New(string mode) => new(ClusterId.New().Value, mode, TimeProvider.System.GetUtcNow());
+
+    /// <summary>Creates the cluster on its first HSM, which must be running, blank and certified. This HSM generates the cluster's keys.</summary>
+    /// <returns>The cluster with its activation code. Nobody can get this code again.</returns>
+    public async Task<ClusterBirth> BearAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var hsm = FirstHsm(cluster);
+        await using var control = Control(hsm);
+        return new ClusterBirth(cluster.Cluster, hsm.Hsm, await control.CreateClusterAsync(cluster.Cluster, cluster.Mode, cancel).ConfigureAwait(false));
+    }
+
+    /// <summary>Returns a cluster that comes from a backup. It is new here, unless an interrupted restore has already added it.</summary>
+    public DeployedCluster Adopt(string id, string mode) =>
+        DeploymentFile.Read(layout).Clusters.FirstOrDefault(cluster => cluster.Cluster == id) ?? new DeployedCluster(id, mode, TimeProvider.System.GetUtcNow());
+
+    /// <summary>Writes a backup of a cluster.</summary>
+    /// <param name="cluster">An initialized cluster.</param>
+    /// <param name="file">The absolute path of the backup's file.</param>
+    /// <param name="withKms">Whether to include the KMS whose keys the cluster makes, if the deployment has one.</param>
+    /// <param name="report">Receives the progress regularly: how many records are copied, and how many keys the cluster has.</param>
+    /// <param name="cancel">Stops waiting.</param>
+    public async Task<BackupDescription> BackupAsync(DeployedCluster cluster, string file, bool withKms, Action<string>? report, CancellationToken cancel)
+    {
+        var hsm = await ServingHsmAsync(cluster, except: null, cancel).ConfigureAwait(false);
+        await using var control = Control(hsm);
+        var backup = WriteBackupAsync(control, cluster, file, withKms, cancel);
+        while (report is not null && await Task.WhenAny(backup, Task.Delay(TimeSpan.FromMilliseconds(500), cancel)).ConfigureAwait(false) != backup)
+        {
+            var counters = (await DescribeHsmAsync(hsm, cancel).ConfigureAwait(false)).Counters.ToDictionary(counter => counter.Name, counter => counter.Value);
+            report(
+                $"backing up: {counters.GetValueOrDefault("strongroom_copied_records")} records; the cluster has {counters.GetValueOrDefault("strongroom_keys")} keys"
+            );
+        }
+
+        return await backup.ConfigureAwait(false);
+    }
+
+    /// <summary>Sends the admins' decision about a store to an HSM that does not serve this store.</summary>
+    public async Task<AcceptStoreReply> AcceptStoreAsync(HsmRecord hsm, WireAdminWord[] words, CancellationToken cancel)
+    {
+        await using var control = Control(hsm);
+        return await control.AcceptStoreAsync(words, cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Sends the admins' approval of a repair of the cluster's KMS to any HSM that serves. Returns what proves the approval to the KMS.</summary>
+    public async Task<ReadOnlyMemory<byte>> ApproveRepairAsync(DeployedCluster cluster, string statement, WireAdminWord[] words, CancellationToken cancel)
+    {
+        await using var control = Control(await ServingHsmAsync(cluster, except: null, cancel).ConfigureAwait(false));
+        return await control.ApproveRepairAsync(statement, words, cancel).ConfigureAwait(false);
+    }
+
+    public async Task<DescribeHsmReply> DescribeHsmAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        await using var control = Control(hsm);
+        return await control.DescribeAsync(cancel).ConfigureAwait(false);
+    }
+
+    public async Task<GetCertificatesReply> GetCertificatesAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        await using var control = Control(await ServingHsmAsync(cluster, except: null, cancel).ConfigureAwait(false));
+        return await control.GetCertificatesAsync(cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Initializes the cluster with the customer's CA. The HSM checks both certificates. If it accepts them, the CA is stored for the cluster's clients.
+    /// </summary>
+    /// <param name="cluster">An UNINITIALIZED cluster.</param>
+    /// <param name="signedCert">The cluster's certificate in PEM, signed by the customer's CA.</param>
+    /// <param name="trustAnchor">The certificates of this CA in PEM, at most 4. The issuing CA is the first.</param>
+    /// <param name="cancel">Stops waiting.</param>
+    public async Task InitializeAsync(DeployedCluster cluster, string signedCert, string trustAnchor, CancellationToken cancel)
+    {
+        await using var control = Control(FirstHsm(cluster));
+        await control.InitializeAsync(signedCert, trustAnchor, cancel).ConfigureAwait(false);
+        KeepTrust(cluster, trustAnchor);
+    }
+
+    /// <summary>Sets the first admin's password with the activation code.</summary>
+    public async Task ActivateAsync(DeployedCluster cluster, ReadOnlyMemory<byte> code, ReadOnlyMemory<byte> password, CancellationToken cancel)
+    {
+        await using var client = await ConnectAsync(cluster, cancel).ConfigureAwait(false);
+        await client.ActivateAsync(code, password, cancel).ConfigureAwait(false);
+    }
+
+    public async Task<ClusterDescription> DescribeAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var states = new List<HsmState>();
+        var hsms = new List<HsmDescription>();
+        foreach (var (hsm, asked) in Ask(Hsms(cluster), cancel))
+        {
+            var (state, cause) = await asked.ConfigureAwait(false);
+            states.Add(state);
+            var serves = state is HsmState.Uninitialized or HsmState.Initialized or HsmState.Active;
+            hsms.Add(
+                new HsmDescription(
+                    hsm.Hsm,
+                    serves ? "ACTIVE"
+                        : state == HsmState.Blank ? "CREATE_IN_PROGRESS"
+                        : "DEGRADED",
+                    cause,
+                    hsm.Address,
+                    hsm.Zone
+                )
+            );
+        }
+
+        if (states.Any(state => state is HsmState.Active) && new ClusterStore(layout, cluster).IsEtcd)
+        {
+            hsms.AddRange(
+                await new RemoteHsms(await ClientOptionsAsync(cluster, cancel).ConfigureAwait(false))
+                    .DescribeAsync(hsms.Select(hsm => hsm.Hsm).ToHashSet(), cancel)
+                    .ConfigureAwait(false)
+            );
+        }
+
+        return new ClusterDescription(cluster.Cluster, ApiState(states), cluster.Mode, cluster.Created, [.. hsms]);
+    }
+
+    /// <summary>Returns a client for the cluster that is not connected yet. It accepts no other server than the cluster itself.</summary>
+    public async Task<HsmClient> ConnectAsync(DeployedCluster cluster, CancellationToken cancel) =>
+        new(await ClientOptionsAsync(cluster, cancel).ConfigureAwait(false));
+
+    /// <summary>The file with the customer's CA with which the cluster was initialized.</summary>
+    public string TrustAnchorFile(DeployedCluster cluster) => Path.Combine(layout.Cluster(ClusterId.Parse(cluster.Cluster)), "customerCA.crt");
+
+    /// <summary>The path of the HSM's control socket, which is for the administrator of the host.</summary>
+    public string ControlSocket(HsmRecord hsm) => layout.ControlSocket(HsmId.Parse(hsm.Hsm));
+
+    /// <summary>Stores the customer's CA for the deployment's own clients.</summary>
+    public void KeepTrust(DeployedCluster cluster, string trustAnchor) => PrivateFile.Write(TrustAnchorFile(cluster), trustAnchor, PrivateFile.Everyone);
+
+    /// <summary>Returns an HSM of the cluster that serves applications. If none serves, returns the first HSM, whose own answer says why.</summary>
+    /// <param name="cluster">The cluster.</param>
+    /// <param name="except">The id of an HSM that must not be returned; null if there is none.</param>
+    /// <param name="cancel">Stops waiting.</param>
+    public async Task<HsmRecord> ServingHsmAsync(DeployedCluster cluster, string? except, CancellationToken cancel)
+    {
+        HsmRecord[] hsms = [.. Hsms(cluster).Where(hsm => hsm.Hsm != except)];
+        foreach (var (hsm, asked) in Ask(hsms.Length > 1 ? hsms : [], cancel))
+        {
+            if ((await asked.ConfigureAwait(false)).State is HsmState.Active or HsmState.Initialized)
+            {
+                return hsm;
+            }
+        }
+
+        return hsms is [var first, ..] ? first
+            : except is null ? throw new ControlPlaneException($"{cluster.Cluster} has no HSM.", Problem.NoHsm, cluster.Cluster)
+            : throw new ControlPlaneException($"{except} is the only HSM of {cluster.Cluster}.", Problem.NoHsm, cluster.Cluster);
+    }
+
+    /// <summary>Describes the cluster's HSMs on other machines, as far as the HSMs of this machine know them.</summary>
+    public async Task<HsmDescription[]> DescribeElsewhereAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var places = KnownCluster.ElsewhereOf(layout, Hsms(cluster));
+        try
+        {
+            return places.Length == 0
+                ? []
+                : await new RemoteHsms(await ClientOptionsAsync(cluster, cancel).ConfigureAwait(false)).DescribeAsync(places, cancel).ConfigureAwait(false);
+        }
+        catch (Exception unknown) when (unknown is ControlPlaneException or HsmRefusedException or HsmUnreachableException)
+        {
+            return [.. places.Select(place => new HsmDescription(place.Hsm, "DEGRADED", unknown.Message, place.Address, place.Zone))];
+        }
+    }
+
+    /// <summary>
+    /// How clients connect to the cluster. They use the HSMs of this machine, or those of other machines if none here answers. They trust the CA that the HSMs
+    /// report now, because admins may have changed it since the last call.
+    /// </summary>
+    public async Task<HsmClientOptions> ClientOptionsAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var (certificates, endPoints) = await FindAsync(cluster, cancel).ConfigureAwait(false);
+        var isKept = File.Exists(TrustAnchorFile(cluster)); // not if the cluster's initialization was interrupted
+        if (certificates.ClusterCertificate.Length == 0 || (certificates.TrustAnchor.Length == 0 && !isKept))
+        {
+            throw new ControlPlaneException(
+                $"{cluster.Cluster} is not initialised yet: it has no certificate of yours.",
+                Problem.NotInitialized,
+                cluster.Cluster
+            );
+        }
+
+        if (
+            certificates.TrustAnchor.Length > 0
+            && (!isKept || await File.ReadAllTextAsync(TrustAnchorFile(cluster), cancel).ConfigureAwait(false) != certificates.TrustAnchor)
+        )
+        {
+            KeepTrust(cluster, certificates.TrustAnchor);
+        }
+
+        using var parsed = X509Certificate2.CreateFromPem(certificates.ClusterCertificate);
+        return new HsmClientOptions
+        {
+            ClusterId = cluster.Cluster,
+            Hsms = endPoints,
+            Trust = ClusterTrust.FromFile(TrustAnchorFile(cluster), ClusterTrust.KeySha256(parsed)),
+            ClientCertificate = ClientConfiguration.CertificateFor(layout, cluster.Cluster),
+            ReadClientCertificate = () => ClientConfiguration.CertificateFor(layout, cluster.Cluster),
+            Application = "strongroom",
+        };
+    }
+
+    /// <summary>
+    /// Like <see cref="GetCertificatesAsync"/>, but if the cluster has HSMs on other machines, this also works while no HSM of this machine answers.
+    /// </summary>
+    public async Task<GetCertificatesReply> FindCertificatesAsync(DeployedCluster cluster, CancellationToken cancel) =>
+        (await FindAsync(cluster, cancel).ConfigureAwait(false)).Certificates;
+
+    private async Task<(GetCertificatesReply Certificates, IPEndPoint[] Hsms)> FindAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var here = Hsms(cluster);
+        try
+        {
+            return (
+                await GetCertificatesAsync(cluster, cancel).ConfigureAwait(false),
+                [.. here.Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), HsmAddress.Port))]
+            );
+        }
+        catch (Exception away) when (away is HsmRefusedException or HsmUnreachableException && KnownCluster.Find(layout, here) is { } known)
+        {
+            return (known.Certificates, [.. known.EndPoints]);
+        }
+    }
+
+    private async Task<BackupDescription> WriteBackupAsync(ControlClient control, DeployedCluster cluster, string file, bool withKms, CancellationToken cancel)
+    {
+        if (withKms && new KmsInBackups(layout).Find(cluster) is var (store, files))
+        {
+            var both = await control.BackupAsync(file, store, files, cancel).ConfigureAwait(false);
+            return new BackupDescription(cluster.Cluster, file, both.Bytes, both.Records, both.Epoch, both.Sequence, both.KmsRecords);
+        }
+
+        var made = await control.BackupAsync(file, cancel).ConfigureAwait(false);
+        return new BackupDescription(cluster.Cluster, file, made.Bytes, made.Records, made.Epoch, made.Sequence);
+    }
+
+    private ControlClient Control(HsmRecord hsm) => new(ControlSocket(hsm));
+
+    private HsmRecord FirstHsm(DeployedCluster cluster) =>
+        Hsms(cluster) is [var first, ..] ? first : throw new ControlPlaneException($"{cluster.Cluster} has no HSM.", Problem.NoHsm, cluster.Cluster);
+
+    // All HSMs are asked at the same time, because each one that hangs takes several seconds.
+    private (HsmRecord Hsm, Task<(HsmState State, string Cause)> Asked)[] Ask(HsmRecord[] hsms, CancellationToken cancel) =>
+        [.. hsms.Select(hsm => (hsm, StateAsync(hsm, cancel)))];
+
+    private async Task<(HsmState State, string Cause)> StateAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        try
+        {
+            var described = await DescribeHsmAsync(hsm, cancel).ConfigureAwait(false);
+            return ((HsmState)described.State, described.Cause);
+        }
+        catch (HsmUnreachableException unreachable)
+        {
+            return (HsmState.Failed, unreachable.Message);
+        }
+    }
+
+    private static string ApiState(IReadOnlyList<HsmState> states) =>
+        states switch
+        {
+            [] => "UNINITIALIZED",
+            _ when states.All(state => state == HsmState.Active) => "ACTIVE",
+            _ when states.Any(state => state is HsmState.Failed or HsmState.Sealed or HsmState.Unaccepted) => "DEGRADED",
+            _ when states.Any(state => state == HsmState.Initialized) => "INITIALIZED",
+            _ when states.Any(state => state == HsmState.Uninitialized) => "UNINITIALIZED",
+            _ => "CREATE_IN_PROGRESS",
+        };
+}

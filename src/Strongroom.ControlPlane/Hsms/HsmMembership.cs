@@ -1,0 +1,219 @@
+using Strongroom.Client;
+using Strongroom.ControlPlane.Backups;
+using Strongroom.ControlPlane.Ceremony;
+using Strongroom.ControlPlane.Clusters;
+using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Supervision;
+using Strongroom.Wire;
+
+namespace Strongroom.ControlPlane.Hsms;
+
+/// <summary>Joins HSMs of DIR to an existing cluster, and removes them from it. Each step can be repeated after an interruption.</summary>
+public sealed class HsmMembership(Layout layout)
+{
+    // Return values of PKCS#11. ArgumentsBad means that an HSM does not know the named HSM. FunctionNotSupported means that it does not know the request.
+    private const ulong ArgumentsBad = 0x7,
+        FunctionNotSupported = 0x54;
+    private readonly ClusterControl _clusters = new(layout);
+
+    /// <summary>Has a member admit a running, certified HSM. The new HSM then opens the cluster's store and serves.</summary>
+    /// <param name="cluster">An initialized cluster.</param>
+    /// <param name="hsm">The new HSM.</param>
+    /// <param name="ceremony">The folder of the roots that certified both HSMs.</param>
+    /// <param name="words">The admins' approvals. None is needed if the cluster's setting auto-join is on.</param>
+    /// <param name="cancel">Stops waiting.</param>
+    public async Task JoinAsync(DeployedCluster cluster, HsmRecord hsm, string ceremony, WireAdminWord[] words, CancellationToken cancel)
+    {
+        var member = await _clusters.ServingHsmAsync(cluster, except: hsm.Hsm, cancel).ConfigureAwait(false);
+        await using var joining = new ControlClient(_clusters.ControlSocket(hsm));
+        await using var admitting = new ControlClient(_clusters.ControlSocket(member));
+        var application = await joining.RequestMembershipAsync(cluster.Cluster, cancel).ConfigureAwait(false);
+        var admission = await admitting
+            .AdmitHsmAsync(
+                application,
+                await RootAsync(RootKind.Owner).ConfigureAwait(false),
+                await RootAsync(RootKind.Manufacturer).ConfigureAwait(false),
+                words,
+                cancel
+            )
+            .ConfigureAwait(false);
+        await joining.JoinAsync(admission, cancel).ConfigureAwait(false);
+        ClientFiles.FollowHsms(layout, cluster);
+
+        Task<string> RootAsync(RootKind kind) => File.ReadAllTextAsync(CeremonyRoots.RootCertificateFile(ceremony, kind), cancel);
+    }
+
+    /// <summary>
+    /// Removes an HSM from its cluster. First, another member releases it, which requires the admins' approval. Then the HSM destroys its keys, the other HSMs
+    /// delete it from the cluster, and its directory is deleted. The HSMs refuse this if no other HSM would have the keys.
+    /// </summary>
+    /// <param name="cluster">The HSM's cluster.</param>
+    /// <param name="hsm">The HSM.</param>
+    /// <param name="words">The admins' approvals. None is needed if the setting auto-join is on.</param>
+    /// <param name="cancel">Stops waiting.</param>
+    /// <exception cref="HsmRefusedException">An HSM refused. The HSM was not removed.</exception>
+    public async Task<Removal> RemoveAsync(DeployedCluster cluster, HsmRecord hsm, WireAdminWord[] words, CancellationToken cancel)
+    {
+        if (_clusters.Hsms(cluster).All(known => known.Hsm == hsm.Hsm))
+        {
+            throw new ControlPlaneException($"{hsm.Hsm} is the only HSM that {cluster.Cluster} has on this machine.", Problem.LastHsm, cluster.Cluster);
+        }
+
+        await using var remaining = await RemainingAsync(cluster, hsm.Hsm, cancel).ConfigureAwait(false);
+        if (!await ReleaseAsync(remaining, cluster, hsm.Hsm, words, cancel).ConfigureAwait(false))
+        {
+            await ForgetAsync(cluster, hsm.Hsm, cancel).ConfigureAwait(false);
+            return Removal.NeverJoined;
+        }
+
+        new RootKeyCopies(layout).KeepUsed([hsm]);
+        var receipt = await EraseAsync(hsm, cancel).ConfigureAwait(false);
+        await remaining.WithdrawHsmAsync(hsm.Hsm, receipt, words, cancel).ConfigureAwait(false);
+        if (receipt is null)
+        {
+            KeepAuditLog(HsmId.Parse(hsm.Hsm));
+        }
+
+        await ForgetAsync(cluster, hsm.Hsm, cancel).ConfigureAwait(false);
+        return receipt is null ? Removal.Lost : Removal.Erased;
+    }
+
+    // The log of a lost HSM is kept, because nobody could export it.
+    private void KeepAuditLog(HsmId hsm)
+    {
+        var log = Path.Combine(layout.Hsm(hsm), "audit");
+        if (Directory.Exists(log) && !Directory.Exists(layout.LostAudit(hsm)))
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(layout.LostAudit(hsm))!, PrivateFile.OwnerOnlyDirectory);
+            Directory.Move(log, layout.LostAudit(hsm));
+        }
+    }
+
+    /// <summary>Removes an HSM on another machine from the cluster.</summary>
+    /// <param name="cluster">The HSM's cluster.</param>
+    /// <param name="hsm">The HSM's id.</param>
+    /// <param name="erase">Makes the HSM destroy its keys, as <see cref="LeaveAsync"/> does on that machine, and returns its receipt. If null, nobody can prove
+    /// that the keys are destroyed, and the cluster begins a new epoch.</param>
+    /// <param name="words">The admins' approvals.</param>
+    /// <param name="cancel">Stops waiting.</param>
+    public async Task RemoveRemoteAsync(
+        DeployedCluster cluster,
+        string hsm,
+        Func<Task<ReadOnlyMemory<byte>>>? erase,
+        WireAdminWord[] words,
+        CancellationToken cancel
+    )
+    {
+        await using var remaining = await RemainingAsync(cluster, hsm, cancel).ConfigureAwait(false);
+        // If the HSM was on this machine and its removal was interrupted, its folder is still here.
+        var isLeftHere = Directory.Exists(layout.Hsm(HsmId.Parse(hsm)));
+        if (await ReleaseAsync(remaining, cluster, hsm, words, cancel).ConfigureAwait(false))
+        {
+            await remaining
+                .WithdrawHsmAsync(hsm, erase is null ? (ReadOnlyMemory<byte>?)null : await erase().ConfigureAwait(false), words, cancel)
+                .ConfigureAwait(false);
+        }
+        else if (!isLeftHere)
+        {
+            throw new ControlPlaneException($"{cluster.Cluster} has no HSM {hsm}.");
+        }
+
+        if (isLeftHere)
+        {
+            await ForgetAsync(cluster, hsm, cancel).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>On the machine of an HSM that must leave the cluster: makes the HSM destroy its keys.</summary>
+    /// <returns>The receipt for the other HSMs.</returns>
+    /// <exception cref="ControlPlaneException">The HSM does not answer, or can't use its keys.</exception>
+    /// <exception cref="HsmRefusedException">The HSM stays in the cluster, for example because no other HSM would have the cluster's keys.</exception>
+    public async Task<ReadOnlyMemory<byte>> LeaveAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(hsm);
+        return await EraseAsync(hsm, cancel).ConfigureAwait(false)
+            ?? throw new ControlPlaneException($"{hsm.Hsm} does not serve, so nobody can prove that its keys are destroyed.");
+    }
+
+    /// <summary>Stops an HSM that is not a member of the cluster, and deletes its directory.</summary>
+    public async Task ForgetAsync(DeployedCluster cluster, string hsm, CancellationToken cancel)
+    {
+        DeploymentFile.Change(layout, deployment => deployment with { Hsms = [.. deployment.Hsms.Where(known => known.Hsm != hsm)] });
+        await new SupervisorControl(layout).DropAsync([hsm], cancel).ConfigureAwait(false);
+        if (Directory.Exists(layout.Hsm(HsmId.Parse(hsm))))
+        {
+            Directory.Delete(layout.Hsm(HsmId.Parse(hsm)), recursive: true);
+        }
+
+        ClientFiles.FollowHsms(layout, cluster);
+    }
+
+    // Connects to a member that stays in the cluster.
+    private async Task<ControlClient> RemainingAsync(DeployedCluster cluster, string leaving, CancellationToken cancel)
+    {
+        var member = await _clusters.ServingHsmAsync(cluster, except: leaving, cancel).ConfigureAwait(false);
+        var state = (HsmState)(await _clusters.DescribeHsmAsync(member, cancel).ConfigureAwait(false)).State;
+        return state is HsmState.Active or HsmState.Initialized
+            ? new ControlClient(_clusters.ControlSocket(member))
+            : throw new ControlPlaneException(
+                $"{leaving} stays, because no other HSM of {cluster.Cluster} serves on this machine now: {member.Hsm} is {state.ToString().ToLowerInvariant()}.",
+                Problem.NoOtherHsmServes,
+                cluster.Cluster
+            );
+    }
+
+    // Returns whether the cluster knows the HSM. It may not know an HSM whose creation was interrupted.
+    private async Task<bool> ReleaseAsync(ControlClient remaining, DeployedCluster cluster, string hsm, WireAdminWord[] words, CancellationToken cancel)
+    {
+        try
+        {
+            await remaining.ReleaseHsmAsync(hsm, words, cancel).ConfigureAwait(false);
+            return true;
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == ArgumentsBad)
+        {
+            // The return value can also have other causes. An HSM that the cluster does not know is deleted, so ask the cluster for its members first.
+            await using var client = await _clusters.ConnectAsync(cluster, cancel).ConfigureAwait(false);
+            var members = (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel).ConfigureAwait(false)).Hsms;
+            if (members.Any(member => member.Hsm == hsm))
+            {
+                throw;
+            }
+
+            return false;
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == FunctionNotSupported)
+        {
+            throw new ControlPlaneException(
+                $"{hsm} stays: the cluster's other HSMs run an older version, which can't make sure that one of them keeps the keys. Restart them first with `strongroom hsm restart`.",
+                inner: refusal
+            );
+        }
+    }
+
+    // The HSM stores its receipt in its directory, because it can't sign another one. Returns null if the HSM can't prove anything, because it does not run or
+    // can't open its keys.
+    private async Task<ReadOnlyMemory<byte>?> EraseAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        var kept = Path.Combine(layout.Hsm(HsmId.Parse(hsm.Hsm)), "erased.receipt");
+        try
+        {
+            await using var leaving = new ControlClient(_clusters.ControlSocket(hsm));
+            if (!File.Exists(kept) && (HsmState)(await leaving.DescribeAsync(cancel).ConfigureAwait(false)).State is HsmState.Active or HsmState.Initialized)
+            {
+                var receipt = await leaving.EraseAsync(hsm.Hsm, cancel).ConfigureAwait(false);
+                if (!File.Exists(kept))
+                {
+                    await File.WriteAllBytesAsync(kept, receipt.ToArray(), cancel).ConfigureAwait(false); // HSMs of earlier releases don't store it
+                }
+            }
+        }
+        catch (HsmUnreachableException)
+        {
+            // Even so, the HSM may have destroyed its keys and stored the receipt.
+        }
+
+        // Without the cast, null would become an empty receipt.
+        return File.Exists(kept) ? await File.ReadAllBytesAsync(kept, cancel).ConfigureAwait(false) : (ReadOnlyMemory<byte>?)null;
+    }
+}

@@ -1,0 +1,14 @@
+namespace Strongroom.ControlPlane.Hsms;
+
+/// <summary>How an HSM left its cluster.</summary>
+public enum Removal
+{
+    /// <summary>The HSM has proved that its keys are destroyed.</summary>
+    Erased,
+
+    /// <summary>The HSM could not prove this. So the cluster has begun a new epoch, and this HSM never gets the new epoch's key.</summary>
+    Lost,
+
+    /// <summary>The HSM was still being created, and never had the cluster's keys.</summary>
+    NeverJoined,
+}

@@ -1,0 +1,8 @@
+using Strongroom.Hsm.Identifiers;
+
+namespace Strongroom.Hsm.Kms;
+
+/// <summary>A KMS server that an admin has enrolled. It may use key tokens in this cluster, and nothing else.</summary>
+/// <param name="Name">The name that the admin has chosen.</param>
+/// <param name="Key">The instance key that the server must prove on each connection.</param>
+public sealed record EnrolledKmsServer(string Name, InstanceKey Key);

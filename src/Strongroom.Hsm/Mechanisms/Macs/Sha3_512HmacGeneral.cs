@@ -1,0 +1,18 @@
+using Strongroom.Crypto;
+using Strongroom.Hsm.Objects;
+
+namespace Strongroom.Hsm.Mechanisms.Macs;
+
+// CKM_SHA3_512_HMAC_GENERAL, PKCS#11 3.2, 6.21; FIPS 198-1. The parameter states the length of the result.
+public sealed class Sha3_512HmacGeneral : HmacMechanism
+{
+    public override ulong Number => 0x2D2;
+
+    public override string Name => "CKM_SHA3_512_HMAC_GENERAL";
+
+    protected override DigestAlgorithm Hash => DigestAlgorithm.Sha3_512;
+
+    protected override KeyType OwnKeyType => KeyType.Sha3_512Hmac;
+
+    protected override bool IsGeneral => true;
+}

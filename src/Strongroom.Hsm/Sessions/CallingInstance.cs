@@ -1,0 +1,151 @@
+using System.Collections.Concurrent;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Objects;
+
+namespace Strongroom.Hsm.Sessions;
+
+/// <summary>
+/// The state of an instance in this HSM: its login, sessions, session objects and open operations. All connections of the instance share
+/// it.
+/// </summary>
+public sealed class CallingInstance
+{
+    private const int ForAnyUse = 1,
+        ForSingleCall = 2;
+
+    // Written by login and logout, which hold LoginGate. Read by every request.
+    private volatile Login? _login;
+    private volatile EndedLogin? _ended;
+    private int _contextLogins;
+    private volatile string _address = "";
+    private volatile Named? _named; // if two threads create it at the same time, the only effect is an additional line in the log
+    private long _mustBeDurable;
+
+    internal CallingInstance(InstanceKey instance, Budget budget)
+    {
+        Instance = instance;
+        Budget = budget;
+        Objects = new SessionObjects(budget.Objects);
+    }
+
+    /// <summary>The public key that identifies the instance.</summary>
+    public InstanceKey Instance { get; }
+
+    /// <summary>Allows one login, logout or change of login at a time.</summary>
+    internal SemaphoreSlim LoginGate { get; } = new(1, 1);
+
+    internal ConcurrentDictionary<SessionId, Session> Sessions { get; } = new();
+
+    internal SessionObjects Objects { get; }
+
+    /// <summary>Challenges that the instance has not answered yet.</summary>
+    internal Challenges Challenges { get; } = new();
+
+    /// <summary>The limits for all instances together.</summary>
+    internal Budget Budget { get; }
+
+    internal RecentCreations Creations { get; } = new(RecentCreations.Kept, SessionLimits.RecentCreations);
+
+    /// <summary>The ciphertexts of the instance's newest encapsulations.</summary>
+    internal RecentCiphertexts Ciphertexts { get; } = new();
+
+    /// <summary>Number of connections of this instance. Changed by <see cref="Instances"/>, guarded by its lock.</summary>
+    internal int Connections { get; set; }
+
+    /// <summary>When the last connection ended, by the boot clock. Only valid while there is no connection.</summary>
+    internal TimeSpan LeftAt { get; set; }
+
+    /// <summary>The login of the instance. Use <see cref="Logins.Current"/> to check whether it is still valid.</summary>
+    internal Login? Login
+    {
+        get => _login;
+        set => _login = value;
+    }
+
+    /// <summary>The enrolled KMS server to which the instance belongs; null if there was none at its last request for key tokens.</summary>
+    internal EnrolledKmsServer? Server { get; set; }
+
+    /// <summary>The last login, if it ended without a logout. Null after the next login.</summary>
+    internal EndedLogin? Ended
+    {
+        get => _ended;
+        set => _ended = value;
+    }
+
+    /// <summary>Removes this login, unless it was already replaced.</summary>
+    internal bool TryRemove(Login login) => TryReplace(login, null);
+
+    /// <summary>Replaces a login, or no login, unless it has changed meanwhile.</summary>
+    internal bool TryReplace(Login? before, Login? after) => ReferenceEquals(Interlocked.CompareExchange(ref _login, after, before), before);
+
+    /// <summary>The address of the instance's newest connection, for the audit log.</summary>
+    internal string Address
+    {
+        get => _address;
+        set => _address = _address == value ? _address : value;
+    }
+
+    /// <summary>The acting user and the address, for the audit log.</summary>
+    internal AuditSubject Subject
+    {
+        get
+        {
+            (Login? login, string address, EnrolledKmsServer? server) = (_login, _address, Server);
+            if (_named is { } known && ReferenceEquals(known.Login, login) && ReferenceEquals(known.Address, address) && ReferenceEquals(known.Server, server))
+            {
+                return known.Subject;
+            }
+
+            (string name, Role role) =
+                login is not null ? (login.Name, login.Role)
+                : server is not null ? (server.Name, Role.KmsServer)
+                : ("", Role.None);
+            var named = new Named(login, address, server, new AuditSubject(name, role, Instance, address));
+            _named = named;
+            return named.Subject;
+        }
+    }
+
+    /// <summary>The position up to which the audit log must be durable before this instance gets another reply.</summary>
+    internal long MustBeDurable => Volatile.Read(ref _mustBeDurable);
+
+    /// <summary>Advances <see cref="MustBeDurable"/>.</summary>
+    internal void AuditedUpTo(long ordinal)
+    {
+        for (long seen = MustBeDurable; seen < ordinal; )
+        {
+            long found = Interlocked.CompareExchange(ref _mustBeDurable, ordinal, seen);
+            if (found == seen)
+            {
+                return;
+            }
+
+            seen = found;
+        }
+    }
+
+    /// <summary>
+    /// Records a context-specific login that was made outside an operation. It is for the next use of a CKA_ALWAYS_AUTHENTICATE key.
+    /// </summary>
+    /// <param name="ofAnyKind">Whether it is also valid for an operation with a C_…Init function. Programs of earlier releases need this,
+    /// because they do not say which operation they confirm.</param>
+    internal void GrantContextLogin(bool ofAnyKind) => Volatile.Write(ref _contextLogins, ofAnyKind ? ForAnyUse : ForSingleCall);
+
+    /// <summary>Takes the context-specific login that confirms this use. It can't be used again.</summary>
+    internal bool TakeContextLogin(SessionId session, Use use, ObjectHandle key) =>
+        (Sessions.TryGetValue(session, out Session? known) && known.ContextLogins.Take(use, key))
+        || (
+            use is Use.Wrap or Use.Unwrap or Use.Derive or Use.Encapsulate or Use.Decapsulate
+                ? Interlocked.Exchange(ref _contextLogins, 0) != 0
+                : Interlocked.CompareExchange(ref _contextLogins, 0, ForAnyUse) == ForAnyUse
+        );
+
+    /// <summary>Ends the context-specific login when the user logs out.</summary>
+    internal void EndContextLogin() => Volatile.Write(ref _contextLogins, 0);
+
+    private sealed record Named(Login? Login, string Address, EnrolledKmsServer? Server, AuditSubject Subject);
+
+    public override string ToString() => Instance.ToString()[..16];
+}
