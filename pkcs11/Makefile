@@ -2,16 +2,22 @@
 #                 build/provider/cloudhsm.so, the OpenSSL provider
 # make test       its tests, against mock servers, and against an HSM where $STRONGROOM_PKCS11_CONFIG names one
 # make SAN=address,undefined test (or thread)   the same under sanitizers, in build/SAN
+# make CC=aarch64-linux-gnu-gcc OPENSSL_ROOT=FOLDER OUT=FOLDER   for another processor; OPENSSL_ROOT has its unpacked libssl-dev
 # make valgrind   those of them that run under valgrind in a minute
 CC ?= gcc
 SAN ?=
 OUT := build$(if $(SAN),/$(SAN))
 CFLAGS ?= -O2 -g
+MACHINE := $(shell $(CC) -dumpmachine)
+OBJCOPY := $(shell $(CC) -print-prog-name=objcopy)
+OPENSSL_HEADERS := $(if $(OPENSSL_ROOT),-isystem "$(OPENSSL_ROOT)/usr/include" -isystem "$(OPENSSL_ROOT)/usr/include/$(MACHINE)")
+OPENSSL_FOLDER := $(if $(OPENSSL_ROOT),$(OPENSSL_ROOT)/usr/lib/$(MACHINE)/,$(dir $(shell $(CC) -print-file-name=libcrypto.a)))
+# char is signed on x86-64 and unsigned on ARM. With -fsigned-char, the sanitizers and the fuzzer check the code that runs on both.
 STRICT := -std=c11 -D_GNU_SOURCE -Wall -Wextra -Werror -Wshadow -Wstrict-prototypes -fvisibility=hidden -fPIC \
-  -fstack-protector-strong -fno-plt -MMD -MP
+  -fsigned-char -fstack-protector-strong -fno-plt -MMD -MP
 SANITIZE := $(if $(SAN),-fsanitize=$(SAN) -fno-sanitize-recover=all -fno-omit-frame-pointer -O1)
 # The library is the same whatever folder it is built in.
-ALL_CFLAGS := $(STRICT) -ffile-prefix-map="$(CURDIR)"=/strongroom/pkcs11 $(CFLAGS) $(SANITIZE) -Iinclude -Isrc
+ALL_CFLAGS := $(STRICT) -ffile-prefix-map="$(CURDIR)"=/strongroom/pkcs11 $(CFLAGS) $(SANITIZE) -Iinclude -Isrc $(OPENSSL_HEADERS)
 
 SOURCES := $(wildcard src/*.c)
 OBJECTS := $(SOURCES:src/%.c=$(OUT)/%.o)
@@ -25,8 +31,8 @@ LINK := -shared -Wl,--version-script=src/exports.map -Wl,--exclude-libs,ALL -Wl,
 
 # libcrypto.a may need further archives. Debian 13's needs zlib and zstd for compression. The file libcrypto.pc next to
 # it lists them.
-OPENSSL_NEEDS := $(shell sed -n 's/^Libs.private: //p' $(dir $(shell $(CC) -print-file-name=libcrypto.a))pkgconfig/libcrypto.pc 2>/dev/null)
-ARCHIVES := -l:libssl.a -l:libcrypto.a $(patsubst -l%,-l:lib%.a,$(filter-out -ldl -lpthread -pthread,$(OPENSSL_NEEDS)))
+OPENSSL_NEEDS := $(shell sed -n 's/^Libs.private: //p' "$(OPENSSL_FOLDER)pkgconfig/libcrypto.pc" 2>/dev/null)
+ARCHIVES := -L"$(OPENSSL_FOLDER)" -l:libssl.a -l:libcrypto.a $(patsubst -l%,-l:lib%.a,$(filter-out -ldl -lpthread -pthread,$(OPENSSL_NEEDS)))
 OPENSSL := $(ARCHIVES) -ldl -lpthread
 
 # The engine is linked to the host's libcrypto, which has the same symbol names as the copy inside the core. So the core
@@ -50,10 +56,10 @@ $(LIBRARY): $(OBJECTS) $(if $(SAN),,$(OLD_GLIBC)) src/exports.map
 
 $(OUT)/core.o: $(filter-out $(OUT)/usual_config.o,$(OBJECTS))
 	$(CC) -r -nostdlib -o $@ $^ $(ARCHIVES)
-	objcopy --wildcard $(CORE_NAMES:%=--keep-global-symbol='%') $@
+	$(OBJCOPY) --wildcard $(CORE_NAMES:%=--keep-global-symbol='%') $@
 
 $(ENGINE): $(ENGINE_OBJECTS) $(OUT)/core.o $(if $(SAN),,$(OLD_GLIBC)) engine/exports.map
-	$(CC) $(SANITIZE) $(subst src/exports.map,engine/exports.map,$(LINK)) -o $@ $(ENGINE_OBJECTS) $(OUT)/core.o $(LINK_OLD_GLIBC) -lcrypto -ldl -lpthread
+	$(CC) $(SANITIZE) $(subst src/exports.map,engine/exports.map,$(LINK)) -o $@ $(ENGINE_OBJECTS) $(OUT)/core.o $(LINK_OLD_GLIBC) -L"$(OPENSSL_FOLDER)" -lcrypto -ldl -lpthread
 
 $(PROVIDER): $(PROVIDER_OBJECTS) $(OUT)/core.o $(if $(SAN),,$(OLD_GLIBC)) provider/exports.map
 	mkdir -p $(@D)

@@ -7,6 +7,8 @@ OLD_libpthread.so.0 := pthread_getspecific pthread_key_create pthread_key_delete
   pthread_rwlock_init pthread_rwlock_rdlock pthread_rwlock_unlock pthread_rwlock_wrlock pthread_rwlockattr_destroy pthread_rwlockattr_init \
   pthread_rwlockattr_setkind_np
 OLD_libdl.so.2 := dladdr dlclose dlerror dlopen dlsym
+# The old version number is that of the first glibc for the processor.
+OLD_VERSION := $(if $(filter aarch64-%,$(MACHINE)),GLIBC_2.17,GLIBC_2.2.5)
 OLD_GLIBC := $(OUT)/glibc/libpthread.so.0 $(OUT)/glibc/libdl.so.2 $(OUT)/glibc/stat.o
 
 LINK_OLD_GLIBC := $(if $(SAN),,-Wl,--push-state$(comma)--no-as-needed $(OLD_GLIBC) -Wl$(comma)--pop-state)
@@ -14,7 +16,7 @@ LINK_OLD_GLIBC := $(if $(SAN),,-Wl,--push-state$(comma)--no-as-needed $(OLD_GLIB
 $(OUT)/glibc/%: glibc/glibc.mk | $(OUT)
 	@mkdir -p $(@D)
 	printf 'void %s(void) {}\n' $(OLD_$*) >$@.c
-	echo 'GLIBC_2.2.5 { *; };' >$@.map
+	echo '$(OLD_VERSION) { *; };' >$@.map
 	$(CC) -shared -nostdlib -fno-builtin -w -Wl,-soname,$* -Wl,--version-script=$@.map -o $@ $@.c
 
 $(OUT)/glibc/stat.o: glibc/stat.c | $(OUT)

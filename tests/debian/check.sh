@@ -9,6 +9,15 @@ check() {
     if "$@"; then passed=$((passed + 1)); else failed=$((failed + 1)); echo "FAIL $what"; fi
 }
 
+# commands PAGE HEADING N: the Nth block of commands below a heading of the manual
+commands() {
+    awk -v heading="$2" -v wanted="$3" '
+        /^#+ / && !code { found = index($0, heading) > 0 }
+        found && /^```sh$/ { code = ++block == wanted; next }
+        /^```$/ { code = 0 }
+        found && code' "$(dirname "${BASH_SOURCE[0]}")/../../docs/$1.md" | grep . || { echo "docs/$1.md has no block $3 of commands below \"$2\"" >&2; return 1; }
+}
+
 finish() {
     echo "$passed passed, $failed failed"
     [ "$failed" -eq 0 ]

@@ -15,8 +15,35 @@ require_namespaces() {
     "${own[@]}" mount -t tmpfs tmpfs /mnt || skip "this machine does not let root make namespaces and mount file systems"
 }
 
+# apt_in ROOT ARGUMENT…: runs apt-get with new lists in an installed system
+apt_in() {
+    local dated
+    cp -L /etc/resolv.conf "$1/etc/resolv.conf"
+    # The mirror may be a copy of an earlier day. Then this machine's apt is configured to accept that.
+    eval "$(apt-config shell dated Acquire::Check-Valid-Until)"
+    "${own[@]}" --mount-proc chroot "$1" sh -c 'apt-get -o Acquire::Retries=5 -o "Acquire::Check-Valid-Until=$0" update && apt-get -o Acquire::Retries=5 --yes --no-install-recommends "$@"' "${dated:-true}" "${@:2}" 9>&-
+}
+
+# A copy of bookworm in which pkcs11-tool, openssl and their libraries are those for arm64. Its other programs need no emulation.
+add_arm64() {
+    local system=$root/artifacts/bookworm-arm64 packages=(opensc:arm64 opensc-pkcs11:arm64 openssl:arm64)
+    [ "$(dpkg --print-architecture)" = amd64 ] || skip "the other suites test this machine's own architecture"
+    install_system bookworm
+    exec 9>"$system.lock"
+    flock 9
+    [ "$(cat "$system/packages" 2>/dev/null)" != "${packages[*]}" ] || return 0
+    rm -rf "$system" && mkdir -p "$system"
+    cp -a "$root/artifacts/bookworm/root" "$system/root"
+    install "$(command -v qemu-aarch64-static)" "$system/root/usr/bin"
+    chroot "$system/root" dpkg --add-architecture arm64
+    apt_in "$system/root" install "${packages[@]}"
+    rm -rf "$system"/root/var/{cache/apt,lib/apt/lists}/*
+    echo "${packages[*]}" >"$system/packages"
+}
+
 # install_system RELEASE: once; the system is in artifacts/RELEASE/root
 install_system() (
+    [ "$1" != bookworm-arm64 ] || { add_arm64; return; }
     system=$root/artifacts/$1
     case $1 in
         trixie) packages=$(printf '%s\n' "${to_build[@]##*=}" "${to_link[@]##*=}" "${to_show[@]##*=}" | sort -u | paste -sd,) ;; # as ./strongroom quickstart
@@ -24,6 +51,7 @@ install_system() (
         sid | experimental) packages=openssl ;; # experimental: sid, with OpenSSL from experimental
         *) packages=opensc,openssl ;; # what users of an old system have
     esac
+    mkdir -p "$root/artifacts"
     exec 9>"$system.lock"
     flock 9
     [ "$(cat "$system/packages" 2>/dev/null)" != "$packages" ] || return 0
@@ -33,10 +61,7 @@ install_system() (
     "${own[@]}" --mount-proc debootstrap --variant=minbase --include="$packages" "${1/experimental/sid}" "$system/root" "$mirror" 9>&-
     if [ "$1" = experimental ]; then
         echo "deb $mirror experimental main" >"$system/root/etc/apt/sources.list.d/experimental.list"
-        cp -L /etc/resolv.conf "$system/root/etc/resolv.conf"
-        # The mirror may be a copy of an earlier day. Then this machine's apt is configured to accept that.
-        eval "$(apt-config shell dated Acquire::Check-Valid-Until)"
-        "${own[@]}" --mount-proc chroot "$system/root" sh -c 'apt-get -o "Acquire::Check-Valid-Until=$1" update && apt-get install --yes --no-install-recommends --target-release experimental openssl' sh "${dated:-true}" 9>&-
+        apt_in "$system/root" install --target-release experimental openssl
     fi
     rm -rf "$system"/root/var/{cache/apt,lib/apt/lists}/*
     echo "$packages" >"$system/packages"

@@ -5,15 +5,6 @@ dir=/var/lib/strongroom
 secret="correct horse battery staple"
 other="another passphrase"
 
-# commands PAGE HEADING N: the Nth block of commands below a heading of the manual
-commands() {
-    awk -v heading="$2" -v wanted="$3" '
-        /^#+ / && !code { found = index($0, heading) > 0 }
-        found && /^```sh$/ { code = ++block == wanted; next }
-        /^```$/ { code = 0 }
-        found && code' "$root/docs/$1.md" | grep . || { echo "docs/$1.md has no block $3 of commands below \"$2\"" >&2; return 1; }
-}
-
 typing() { # typing SECRET COMMANDS: as root on a terminal, in the folder of the packages
     "$root/tests/debian/typed" "$1" bash -c 'inside bash -euxc "cd /srv/packages; $1"' bash "$2"
 }

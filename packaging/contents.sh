@@ -1,0 +1,88 @@
+# Sourced by ./package: which files each package contains. The functions fill the folder $tree with the programs in $built.
+lib=/usr/lib/strongroom
+texts=$work/texts
+client_names=(cloudhsm-cli configure-cli configure-pkcs11 configure-dyn configure-openssl-provider)
+
+# begin NAME: starts an empty package
+begin() { tree=$work/$1 && rm -rf "$tree" && mkdir "$tree"; }
+
+# put MODE FILE… FOLDER: copies files into the package
+put() { install -D -m "$1" -t "$tree${*: -1}" "${@:2:$#-2}"; }
+
+# link TARGET PATH
+link() { mkdir -p "$tree${2%/*}" && ln -s "$1" "$tree$2"; }
+
+# The texts are the same for all architectures. This machine's programs print them.
+generate_texts() {
+    local name shell
+    mkdir -p "$texts"/{bin,man,docs,bash,zsh,fish}
+    ln -s "$programs/strongroom" "$texts/bin/strongroom"
+    for name in "${client_names[@]}"; do ln -s "$programs/cloudhsm-cli" "$texts/bin/$name"; done
+    for name in strongroom "${client_names[@]}"; do packaging/manual-page "$texts/bin/$name" "$version" | gzip -9 --no-name >"$texts/man/$name.1.gz"; done
+    for name in strongroom cloudhsm-cli; do
+        for shell in bash zsh fish; do "$texts/bin/$name" completion $shell >"$texts/$shell/$name"; done
+    done
+    packaging/copyright "${assets[@]}" >"$texts/copyright"
+    # The README and the manual are installed in one folder.
+    sed 's|](docs/|](|g' README.md >"$texts/README.md"
+    for name in docs/*.md; do sed 's|](\.\./README|](README|g; s|](\.\./monitoring|](monitoring|g' "$name" >"$texts/$name"; done
+}
+
+documents() { put 644 "$texts/copyright" "$texts/README.md" "/usr/share/doc/$1"; }
+
+# completions PROGRAM FOLDER: FOLDER is as for client_files
+completions() {
+    put 644 "$texts/bash/$1" /usr/share/bash-completion/completions
+    install -D -m 644 "$texts/zsh/$1" "$tree/usr/share/zsh/$2/_$1"
+    install -D -m 644 "$texts/fish/$1" "$tree/usr/share/fish/vendor_completions.d/$1.fish"
+}
+
+# library_files FOLDER: FOLDER is where the system's OpenSSL has its modules
+library_files() {
+    put 644 "$built/libstrongroom_pkcs11.so" "$lib"
+    put 644 "$built/engines/cloudhsm.so" "$lib/engines"
+    put 644 "$built/providers/cloudhsm.so" "$lib/providers"
+    put 644 packaging/strongroom.module /usr/share/p11-kit/modules
+    put 644 pkcs11/include/strongroom_vendor.h /usr/include
+    link "$lib/engines/cloudhsm.so" "$1/engines-3/cloudhsm.so"
+    link "$lib/providers/cloudhsm.so" "$1/ossl-modules/cloudhsm.so"
+    documents strongroom-pkcs11
+}
+
+# client_files FOLDER: FOLDER is where packages put completions in /usr/share/zsh
+client_files() {
+    local name
+    put 755 "$built/cloudhsm-cli" "$lib"
+    for name in "${client_names[@]}"; do
+        link "$lib/cloudhsm-cli" "/usr/bin/$name"
+        put 644 "$texts/man/$name.1.gz" /usr/share/man/man1
+    done
+    completions cloudhsm-cli "$1"
+    documents strongroom-client
+}
+
+server_files() {
+    put 755 "$built/strongroom" "$built/strongroom-hsm" "$lib"
+    put 644 "$built/libe_sqlite3.so" "$lib"
+    link "$lib/strongroom" /usr/bin/strongroom
+    put 644 packaging/strongroom.service packaging/strongroom@.service /usr/lib/systemd/system
+    put 644 monitoring/* /usr/share/strongroom/monitoring
+    put 644 "$texts"/docs/*.md /usr/share/doc/strongroom
+    link ../../strongroom/monitoring /usr/share/doc/strongroom/monitoring
+    put 644 "$texts/man/strongroom.1.gz" /usr/share/man/man1
+    completions strongroom vendor-completions
+    documents strongroom
+}
+
+# All of it in one folder, which runs from any place.
+portable_files() {
+    put 755 "$built"/{strongroom,strongroom-hsm,cloudhsm-cli} /
+    put 644 "$built"/{libstrongroom_pkcs11.so,libe_sqlite3.so} "$texts/copyright" /
+    put 644 "$built/engines/cloudhsm.so" /engines
+    put 644 "$built/providers/cloudhsm.so" /providers
+    put 644 packaging/strongroom.service packaging/strongroom@.service /systemd
+    put 644 "$texts"/docs/*.md "$texts/README.md" /docs
+    put 644 "$texts"/man/* /man/man1
+    put 644 monitoring/* /monitoring
+    link ../monitoring /docs/monitoring
+}

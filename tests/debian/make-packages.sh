@@ -1,0 +1,8 @@
+#!/usr/bin/env bash
+# Runs ./package for the tests, with a signing key that is deleted afterwards. Only the long tests compile the programs for arm64.
+set -euo pipefail
+GNUPGHOME=$(mktemp -d /tmp/sr-gpg-XXXXXX)
+export GNUPGHOME
+trap 'gpgconf --kill gpg-agent; rm -rf "$GNUPGHOME"' EXIT
+gpg --batch --quiet --passphrase '' --quick-generate-key "Strongroom test key <test@example.com>" ed25519 sign never
+"$(dirname "${BASH_SOURCE[0]}")/../../package" --repository test@example.com --arm64-libraries ${STRONGROOM_SOAK:+--arm64}
