@@ -48,7 +48,7 @@ END
     find "$tree" -exec touch --no-dereference --date="@$SOURCE_DATE_EPOCH" {} +
     rpmbuild -bb --quiet --target "${processors[$architecture]}-linux" --buildroot "$tree" --dbpath "$work/rpm/db" \
         --define "_topdir $work/rpm" --define "_rpmdir $folder" --define '_rpmfilename %%{NAME}-%%{VERSION}-%%{RELEASE}.%%{ARCH}.rpm' \
-        --define '_binary_payload w2.xzdio' --define '_build_id_links none' --define '_buildhost strongroom' \
+        --define '_binary_payload w4.gzdio' --define '_build_id_links none' --define '_buildhost strongroom' \
         --define 'use_source_date_epoch_as_buildtime 1' "$work/spec" >"$work/rpm.log" 2>&1 ||
         { cat "$work/rpm.log" >&2; fail "the RPM package $1 was not made"; }
 }

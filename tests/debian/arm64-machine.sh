@@ -13,8 +13,8 @@ unshare --user --map-root-user --mount mount -t binfmt_misc binfmt_misc $rules |
 coproc owner { exec unshare --user sh -c 'echo created; read -r _'; }
 read -r _ <&"${owner[0]}"
 echo "0 0 65536" | tee "/proc/$owner_PID/uid_map" >"/proc/$owner_PID/gid_map"
-# container=lxc: debootstrap then creates no device files, which a user namespace forbids.
-container=lxc nsenter --user --target "$owner_PID" unshare --mount bash -euc '
+# A user namespace forbids device files, which debootstrap omits for lxc, and the attributes that overlays use by default.
+container=lxc OVERLAY_OPTIONS=userxattr nsenter --user --target "$owner_PID" unshare --mount bash -euc '
     mount -t binfmt_misc binfmt_misc "$0"
     cat /usr/lib/binfmt.d/qemu-aarch64.conf >"$0/register"
     exec "$@"' $rules "$@"

@@ -43,8 +43,8 @@ start() {
 }
 
 kms_is_healthy() {
-    printf 'GET /healthz HTTP/1.0\r\n\r\n' |
-        openssl s_client -quiet -connect "$address:2226" -verify_hostname strongroom.strongroom.svc -verify_return_error -CAfile "$dir/client/endpoint-ca.crt" 2>&1 | grep "^HTTP/1.1 200"
+    grep "^HTTP/1.1 200" <(printf 'GET /healthz HTTP/1.0\r\n\r\n' |
+        openssl s_client -quiet -connect "$address:2226" -verify_hostname strongroom.strongroom.svc -verify_return_error -CAfile "$dir/client/endpoint-ca.crt" 2>&1)
 }
 
 client() { # as another pod does

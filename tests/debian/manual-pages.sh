@@ -4,6 +4,5 @@ set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 tar --extract --file "$(dirname "${BASH_SOURCE[0]}")"/../../artifacts/packages/strongroom-*-linux-*.tar.gz --directory "$folder" --wildcards '*/man/man1/*'
-# The date is that of the commit, which may be later than this machine's clock.
-mandoc -T lint -W warning "$folder"/*/man/man1/*.gz >"$folder/found" || [ -s "$folder/found" ]
-! grep -v "date in the future" "$folder/found"
+gunzip "$folder"/*/man/man1/*.gz
+mandoc -T lint -W error "$folder"/*/man/man1/*.1

@@ -10,6 +10,8 @@ as_owner() { runuser -u strongroom -- "$@"; }
 token() { as_owner bash -c '. /var/lib/strongroom/env && cd /tmp && pkcs11-tool --module /usr/lib/strongroom/libstrongroom_pkcs11.so --login --pin "$STRONGROOM_PIN" "$@"' bash "$@"; }
 sign() { token --sign --mechanism ECDSA-SHA256 --id 42 --input-file /etc/hostname --output-file /tmp/signature; }
 
+hsm_process() { grep -lsx strongroom-hsm /proc/[0-9]*/comm; }
+
 upgrade() { # a later version of each package, with the same files
     local package tree=/tmp/later
     for package in strongroom-pkcs11 strongroom-client strongroom; do
@@ -17,9 +19,9 @@ upgrade() { # a later version of each package, with the same files
             dpkg-deb --root-owner-group -Znone --build "$tree" "/tmp/$package.deb" >/dev/null || return 1
     done
     local hsm supervisor
-    hsm=$(pgrep -x strongroom-hsm) supervisor=$(cat "$dir/supervisor.pid")
+    hsm=$(hsm_process) supervisor=$(cat "$dir/supervisor.pid")
     # `up` replaces the supervisor and the servers; the HSM goes on until it is restarted.
-    dpkg -i /tmp/strongroom*.deb && sign && as_owner strongroom up --dir "$dir" && [ "$hsm" = "$(pgrep -x strongroom-hsm)" ] && [ "$supervisor" != "$(cat "$dir/supervisor.pid")" ] && sign && as_owner strongroom stop --dir "$dir" && as_owner strongroom up --dir "$dir" && sign
+    dpkg -i /tmp/strongroom*.deb && sign && as_owner strongroom up --dir "$dir" && [ -n "$hsm" ] && [ "$hsm" = "$(hsm_process)" ] && [ "$supervisor" != "$(cat "$dir/supervisor.pid")" ] && sign && as_owner strongroom stop --dir "$dir" && as_owner strongroom up --dir "$dir" && sign
 }
 
 removed() {

@@ -16,7 +16,7 @@ dotnet=$(dirname "$(readlink -f "$(command -v dotnet)")")
     shift 2
     mount -t tmpfs tmpfs /mnt
     mkdir /mnt/changed /mnt/work /mnt/root
-    mount -t overlay overlay -o "lowerdir=$system,upperdir=/mnt/changed,workdir=/mnt/work" /mnt/root
+    mount -t overlay overlay -o "lowerdir=$system,upperdir=/mnt/changed,workdir=/mnt/work${OVERLAY_OPTIONS:+,$OVERLAY_OPTIONS}" /mnt/root
     cd /mnt/root
     mount -t proc proc proc
     mount --rbind /dev dev
