@@ -41,10 +41,14 @@ to_build=(gcc=gcc make=make '/usr/lib*/*/libcrypto.a=libssl-dev' '/usr/include/o
 # Debian 13's libcrypto.a, which compresses, is linked with these.
 to_link=('/usr/lib*/*/libz.a=zlib1g-dev' '/usr/lib*/*/libzstd.a=libzstd-dev')
 to_show=(pkcs11-tool=opensc openssl=openssl)
+to_package=(dpkg-deb=dpkg rpmbuild=rpm readelf=binutils python3=python3)
+to_sign=(apt-ftparchive=apt-utils gpg=gpg gpg-agent=gpg-agent)
+# To cross-compile the packages for arm64.
+to_cross=(aarch64-linux-gnu-gcc=gcc-aarch64-linux-gnu '/usr/aarch64-linux-gnu/include/stdio.h=libc6-dev-arm64-cross')
 to_test=(nginx=nginx-light '/usr/sbin/apache2=apache2-bin' ab=apache2-utils h2load=nghttp2-client '/usr/lib/*/engines-3/pkcs11.so=libengine-pkcs11-openssl' clang=clang '/usr/lib/llvm-*/lib/clang/*/lib/linux/libclang_rt.fuzzer*=libclang-rt-14-dev' llvm-cov=llvm
     valgrind=valgrind setsid=util-linux ip=iproute2 nft=nftables cryptsetup=cryptsetup-bin script=bsdutils zsh=zsh fish=fish curl=curl jarsigner=openjdk-17-jdk-headless ssh-keygen=openssh-client '/usr/sbin/sshd=openssh-server' p11tool=gnutls-bin modutil=libnss3-tools
     etcd=etcd-server etcdctl=etcd-client promtool=prometheus '/usr/sbin/rsyslogd=rsyslog' '/usr/lib/*/rsyslog/lmnsd_ossl.so=rsyslog-openssl'
-    debootstrap=debootstrap systemd-analyze=systemd dpkg-deb=dpkg osslsigncode=osslsigncode keymgr=knot ods-hsmutil=libhsm-bin pki=strongswan-pki
+    qemu-aarch64-static=qemu-user-static mandoc=mandoc debootstrap=debootstrap systemd-analyze=systemd dpkg-deb=dpkg osslsigncode=osslsigncode keymgr=knot ods-hsmutil=libhsm-bin pki=strongswan-pki
     p11-kit=p11-kit '/usr/lib/*/pkcs11/p11-kit-client.so=p11-kit-modules' haproxy=haproxy softhsm2-util=softhsm2 '/usr/lib/python3/dist-packages/PyKCS11=python3-pykcs11' psql=postgresql-client '/usr/lib/postgresql/*/bin/initdb=postgresql'
     '/usr/sbin/mariadbd=mariadb-server' '/usr/lib/mysql/plugin/hashicorp_key_management.so=mariadb-plugin-hashicorp-key-management'
     '/usr/bin/aws=awscli' node=nodejs npm=npm '/usr/lib/*/libmongocrypt.so.0=libmongocrypt0' '/usr/lib/python3/dist-packages/boto3=python3-boto3' '/usr/lib/python3/dist-packages/psycopg2=python3-psycopg2' '/usr/lib/python3/dist-packages/cryptography=python3-cryptography'

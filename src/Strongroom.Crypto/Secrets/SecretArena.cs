@@ -16,7 +16,6 @@ public static unsafe partial class SecretArena
 
     private const int Smallest = 32;
     private const int Orders = 18; // 32 bytes … 4 MiB
-    private const int GuardPage = 4096;
     private const byte Interior = 0xFF;
     private const byte FreeFlag = 0x80;
 
@@ -167,13 +166,14 @@ public static unsafe partial class SecretArena
             PrivateAnonymous = 0x22,
             DontFork = 10,
             DontDump = 16;
-        var whole = mmap(null, Size + 2 * GuardPage, ProtectNone, PrivateAnonymous, -1, 0);
+        var guardPage = Environment.SystemPageSize; // 4, 16 or 64 KiB on ARM
+        var whole = mmap(null, (nuint)(Size + 2 * guardPage), ProtectNone, PrivateAnonymous, -1, 0);
         if ((nint)whole == -1)
         {
             throw new CryptoException($"The secret arena could not be mapped: {Marshal.GetLastPInvokeErrorMessage()}");
         }
 
-        var arena = whole + GuardPage;
+        var arena = whole + guardPage;
         if (mprotect(arena, Size, ProtectReadWrite) != 0 || madvise(arena, Size, DontDump) != 0 || madvise(arena, Size, DontFork) != 0)
         {
             throw new CryptoException($"The secret arena could not be protected: {Marshal.GetLastPInvokeErrorMessage()}");
