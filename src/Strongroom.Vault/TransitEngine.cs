@@ -8,13 +8,29 @@ namespace Strongroom.Vault;
 /// Vault's transit engine with KMS keys. The name of a key is its alias, with or without alias/, its id or its ARN. The context becomes the
 /// encryption context.
 /// </summary>
-/// <param name="ask">calls the KMS as the client's user</param>
-/// <param name="account">the account of the client's user</param>
-internal sealed class TransitEngine(Func<string, JsonObject, Task<JsonObject>> ask, string account)
+internal sealed class TransitEngine(TransitKeys keys)
 {
     public const string KeyType = "aes256-gcm96";
-    private const string Prefix = "vault:v1:";
-    private readonly TransitKeys _keys = new(ask, account);
+
+    // Vault's other paths below transit/, and below transit/keys/NAME/.
+    private static readonly string[] OtherOperations =
+    [
+        "sign",
+        "verify",
+        "hmac",
+        "cmac",
+        "hash",
+        "random",
+        "backup",
+        "restore",
+        "byok-export",
+        "wrapping_key",
+        "cache-config",
+        "config",
+        "derivedkeys",
+        "datakeys",
+    ];
+    private static readonly string[] OtherKeyOperations = ["trim", "import", "import_version", "csr", "set-certificate", "soft-delete-restore"];
 
     /// <summary>Answers POST and PUT.</summary>
     /// <param name="route">path after /v1/transit/; the name of a key can contain slashes</param>
@@ -25,7 +41,7 @@ internal sealed class TransitEngine(Func<string, JsonObject, Task<JsonObject>> a
             ["datakey", var kind and ("plaintext" or "wrapped"), _, ..] => await DrawAsync(KeyName.Of(route[2..]), request, kind == "plaintext")
                 .ConfigureAwait(false),
             ["encrypt", _, ..] => await Batch
-                .AnswerAsync(request, TransitRequest.Encrypt, item => EncryptAsync(KeyName.Of(route[1..]), item))
+                .AnswerAsync(request, TransitRequest.Encrypt, item => CreateAndEncryptAsync(KeyName.Of(route[1..]), item))
                 .ConfigureAwait(false),
             ["decrypt", _, ..] => await Batch
                 .AnswerAsync(request, TransitRequest.Decrypt, item => DecryptAsync(KeyName.Of(route[1..]), item))
@@ -35,7 +51,11 @@ internal sealed class TransitEngine(Func<string, JsonObject, Task<JsonObject>> a
                 .ConfigureAwait(false),
 
             // The path after the name could be an operation of Vault, such as /rotate, so the name can't contain slashes here.
-            ["keys", var name] => await _keys.CreateAsync(KeyName.Of([name]), request).ConfigureAwait(false),
+            ["keys", var name] => await keys.CreateAsync(KeyName.Of([name]), request).ConfigureAwait(false),
+            ["keys", _, .., "rotate"] => await keys.RotateAsync(KeyName.Of(route[1..^1]), request).ConfigureAwait(false),
+            ["keys", _, .., "config"] => await keys.ConfigureAsync(KeyName.Of(route[1..^1]), request).ConfigureAwait(false),
+            ["keys", _, .., var operation] when OtherKeyOperations.Contains(operation) => throw Unsupported($"keys/NAME/{operation}"),
+            [var operation, ..] when OtherOperations.Contains(operation) => throw Unsupported(operation),
             _ => throw VaultRefusal.NotFound,
         };
 
@@ -43,9 +63,10 @@ internal sealed class TransitEngine(Func<string, JsonObject, Task<JsonObject>> a
     public async Task<JsonObject> ReadAsync(string[] route) =>
         route switch
         {
-            ["keys"] => new JsonObject { ["keys"] = await _keys.ListAsync().ConfigureAwait(false) },
-            ["keys", ..] => await _keys.DescribeAsync(KeyName.Of(route[1..])).ConfigureAwait(false),
+            ["keys"] => new JsonObject { ["keys"] = await keys.ListAsync().ConfigureAwait(false) },
+            ["keys", ..] => await keys.DescribeAsync(KeyName.Of(route[1..])).ConfigureAwait(false),
             ["export", ..] => throw Parameters.Invalid("key is not exportable: it never leaves the HSMs"),
+            [var operation, ..] when OtherOperations.Contains(operation) => throw Unsupported(operation),
             _ => throw VaultRefusal.NotFound,
         };
 
@@ -58,8 +79,8 @@ internal sealed class TransitEngine(Func<string, JsonObject, Task<JsonObject>> a
             ["NumberOfBytes"] = bits is 128 or 256 or 512 ? bits / 8 : throw Parameters.Invalid("invalid bit length"),
             ["EncryptionContext"] = ContextBinding.Of(request).Current,
         };
-        var made = await _keys.UseAsync(key, reveal ? "GenerateDataKey" : "GenerateDataKeyWithoutPlaintext", input, request).ConfigureAwait(false);
-        var answer = Encrypted(made["CiphertextBlob"]!.GetValue<string>());
+        var made = await keys.UseAsync(key, reveal ? "GenerateDataKey" : "GenerateDataKeyWithoutPlaintext", input, request).ConfigureAwait(false);
+        var answer = Encrypted(made, null, request);
         if (reveal)
         {
             answer["plaintext"] = made["Plaintext"]!.DeepClone();
@@ -68,67 +89,80 @@ internal sealed class TransitEngine(Func<string, JsonObject, Task<JsonObject>> a
         return new VaultAnswer(StatusCodes.Status200OK, answer);
     }
 
-    private async Task<JsonObject> EncryptAsync(KeyName key, JsonObject item)
+    // As in Vault, the first encryption creates a missing key if the user may create keys. With a context, that key is derived.
+    private async Task<JsonObject> CreateAndEncryptAsync(KeyName key, JsonObject item)
     {
-        var (plaintext, context) = (
-            item.Text("plaintext") is null ? throw Parameters.Invalid("missing plaintext to encrypt") : item.Base64("plaintext") ?? [],
-            ContextBinding.Of(item).Current
-        );
-        if (plaintext.Length is > 0 and <= SealedValue.LongestDirect)
+        var plaintext = item["plaintext"] is null ? throw Parameters.Invalid("missing plaintext to encrypt") : item.Base64("plaintext") ?? [];
+        if (plaintext.Length > VaultBody.LongestValue)
         {
-            return Encrypted(
-                (
-                    await _keys
-                        .UseAsync(key, "Encrypt", new JsonObject { ["Plaintext"] = Convert.ToBase64String(plaintext), ["EncryptionContext"] = context }, item)
-                        .ConfigureAwait(false)
-                )["CiphertextBlob"]!.GetValue<string>()
-            );
+            throw Parameters.Invalid($"plaintext has more than {VaultBody.LongestValue >> 20} MiB");
         }
 
-        var drawn = await _keys
-            .UseAsync(key, "GenerateDataKey", new JsonObject { ["KeySpec"] = "AES_256", ["EncryptionContext"] = context }, item)
+        try
+        {
+            return await EncryptAsync(key, item, plaintext).ConfigureAwait(false);
+        }
+        catch (AwsException missing) when (missing.Code == TransitKeys.NotFound && !key.IsOfKms)
+        {
+            if (!await keys.TryCreateAsync(key, ContextBinding.HasContext(item)).ConfigureAwait(false))
+            {
+                throw;
+            }
+        }
+
+        return await EncryptAsync(key, item, plaintext).ConfigureAwait(false);
+    }
+
+    private async Task<JsonObject> EncryptAsync(KeyName key, JsonObject item, byte[] plaintext)
+    {
+        var context = ContextBinding.Of(item).Current;
+        if (plaintext.Length is > 0 and <= SealedValue.LongestDirect)
+        {
+            var input = new JsonObject { ["Plaintext"] = Convert.ToBase64String(plaintext), ["EncryptionContext"] = context };
+            return Encrypted(await keys.UseAsync(key, "Encrypt", input, item).ConfigureAwait(false), null, item);
+        }
+
+        var drawn = await keys.UseAsync(key, "GenerateDataKey", new JsonObject { ["KeySpec"] = "AES_256", ["EncryptionContext"] = context }, item)
             .ConfigureAwait(false);
-        return Encrypted(Convert.ToBase64String(SealedValue.Seal(drawn.Blob("CiphertextBlob")!, drawn.Blob("Plaintext")!, plaintext).Write()));
+        return Encrypted(drawn, SealedValue.Seal(drawn.Blob("CiphertextBlob")!, drawn.Blob("Plaintext")!, plaintext), item);
     }
 
     private async Task<JsonObject> DecryptAsync(KeyName key, JsonObject item)
     {
-        var ciphertext = Ciphertext(item);
-        var value = SealedValue.Read(ciphertext);
+        var ciphertext = TransitCiphertext.Read(item);
         var opened = await BoundAsync(item, context =>
-                _keys.UseAsync(
+                keys.UseAsync(
                     key,
                     "Decrypt",
-                    new JsonObject { ["CiphertextBlob"] = Convert.ToBase64String(value?.Key ?? ciphertext), ["EncryptionContext"] = context },
+                    new JsonObject { ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.OfKms), ["EncryptionContext"] = context },
                     item
                 )
             )
             .ConfigureAwait(false);
+        CheckVersion(ciphertext);
         return new JsonObject
         {
-            ["plaintext"] = value is null ? opened["Plaintext"]!.DeepClone() : Convert.ToBase64String(value.Open(opened.Blob("Plaintext")!)),
+            ["plaintext"] = ciphertext.Value is { } value ? Convert.ToBase64String(value.Open(opened.Blob("Plaintext")!)) : opened["Plaintext"]!.DeepClone(),
         };
     }
 
     private async Task<JsonObject> RewrapAsync(KeyName key, JsonObject item)
     {
-        var ciphertext = Ciphertext(item);
-        var value = SealedValue.Read(ciphertext);
-        var made = await BoundAsync(item, context => _keys.UseAsync(
+        var ciphertext = TransitCiphertext.Read(item);
+        var made = await BoundAsync(item, context => keys.UseAsync(
                     key,
                     "ReEncrypt",
                     new JsonObject
                     {
-                        ["CiphertextBlob"] = Convert.ToBase64String(value?.Key ?? ciphertext),
+                        ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.OfKms),
                         ["SourceEncryptionContext"] = context,
                         ["DestinationEncryptionContext"] = ContextBinding.Of(item).Current,
                     },
                     item
                 ))
             .ConfigureAwait(false);
-        return Encrypted(
-            value is null ? made["CiphertextBlob"]!.GetValue<string>() : Convert.ToBase64String((value with { Key = made.Blob("CiphertextBlob")! }).Write())
-        );
+        CheckVersion(ciphertext);
+        return Encrypted(made, ciphertext.Value, item);
     }
 
     // An earlier release used other encryption contexts for some contexts, so try both.
@@ -152,18 +186,30 @@ internal sealed class TransitEngine(Func<string, JsonObject, Task<JsonObject>> a
         }
     }
 
-    private static JsonObject Encrypted(string ciphertext) => new() { ["ciphertext"] = Prefix + ciphertext, ["key_version"] = 1 };
-
-    /// <exception cref="VaultRefusal">The ciphertext was not made by this engine.</exception>
-    private static byte[] Ciphertext(JsonObject item)
+    // The KMS always encrypts with the latest version. A request for a version is checked afterwards, because a rotation can happen at any time.
+    private JsonObject Encrypted(JsonObject made, SealedValue? value, JsonObject request)
     {
-        var text =
-            item.Text("ciphertext") is { } given && given.StartsWith(Prefix, StringComparison.Ordinal)
-                ? given[Prefix.Length..]
-                : throw Parameters.Invalid("invalid ciphertext: no prefix");
-        var bytes = new byte[text.Length];
-        return Convert.TryFromBase64String(text, bytes, out var length)
-            ? bytes[..length]
-            : throw Parameters.Invalid("invalid ciphertext: could not decode base64");
+        var ofKms = made.Blob("CiphertextBlob")!;
+        var version = keys.VersionOf(ofKms);
+        return request.Number(TransitRequest.KeyVersion) switch
+        {
+            { } wanted when wanted > version => throw Parameters.Invalid("requested version for encryption is higher than the latest key version"),
+            { } wanted when wanted != 0 && wanted < version => throw Parameters.Invalid(
+                "requested version for encryption is less than the minimum encryption key version"
+            ),
+            _ => new TransitCiphertext(version, ofKms, value).ToAnswer(),
+        };
     }
+
+    // Earlier releases wrote version 1 into every ciphertext.
+    private void CheckVersion(TransitCiphertext ciphertext)
+    {
+        if (ciphertext.Version != 1 && ciphertext.Version != keys.VersionOf(ciphertext.OfKms))
+        {
+            throw Parameters.Invalid($"invalid ciphertext: it was not encrypted with version {ciphertext.Version} of the key");
+        }
+    }
+
+    private static VaultRefusal Unsupported(string operation) =>
+        new(StatusCodes.Status404NotFound, $"unsupported path: transit/{operation} is not supported here");
 }

@@ -1,5 +1,5 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws;
 
@@ -8,14 +8,15 @@ namespace Strongroom.Vault;
 /// <summary>The keys of Vault's transit engine: KMS keys with aliases.</summary>
 /// <param name="ask">calls the KMS as the client's user</param>
 /// <param name="account">the account of the client's user</param>
-internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObject>> ask, string account)
+/// <param name="region">the region of the keys</param>
+/// <param name="versions">numbers the materials of keys</param>
+internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObject>> ask, string account, string region, IKeyVersions versions)
 {
-    private const string Alias = "alias/",
-        NotFound = "NotFoundException",
-        Derived = " (derived)";
+    public const string NotFound = "NotFoundException";
+    private const string Derived = " (derived)";
 
-    // Programs that start at the same time all try to create their key.
-    private static readonly SemaphoreSlim Creating = new(1, 1);
+    /// <summary>Returns the version of the key that has encrypted a ciphertext of the KMS.</summary>
+    public int VersionOf(byte[] ciphertext) => versions.VersionOf(region, ciphertext);
 
     /// <summary>Uses a key.</summary>
     /// <param name="key">name of the key</param>
@@ -62,7 +63,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
             page = await ask("ListAliases", new JsonObject { ["Marker"] = marker?.DeepClone() }).ConfigureAwait(false);
             foreach (var alias in page["Aliases"]!.AsArray().Where(alias => alias!["TargetKeyId"] is not null))
             {
-                names.Add((JsonNode)alias!["AliasName"]!.GetValue<string>()[Alias.Length..]);
+                names.Add((JsonNode)KeyName.OfAlias(alias!["AliasName"]!.GetValue<string>()));
             }
         }
 
@@ -72,14 +73,19 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     public async Task<JsonObject> DescribeAsync(KeyName name)
     {
         var key = await FindAsync(name).ConfigureAwait(false);
+        var id = key["KeyId"]!.GetValue<string>();
+        var dates = versions.DatesOf(region, id) is { Count: > 0 } known
+            ? known.Select(date => date.ToUnixTimeSeconds()).ToArray()
+            : [(long)key["CreationDate"]!.GetValue<double>()];
         return new JsonObject
         {
             ["name"] = name.Text,
             ["type"] = TransitEngine.KeyType,
-            ["keys"] = new JsonObject { ["1"] = (long)key["CreationDate"]!.GetValue<double>() },
-            ["latest_version"] = 1,
+            ["keys"] = new JsonObject(dates.Select((date, index) => KeyValuePair.Create((index + 1).ToString(CultureInfo.InvariantCulture), (JsonNode?)date))),
+            ["latest_version"] = dates.Length,
+            [RotationPeriod.Name] = (versions.RotationDaysOf(region, id) ?? 0) * RotationPeriod.SecondsOfDay,
             ["min_decryption_version"] = 1,
-            ["min_encryption_version"] = 0,
+            ["min_encryption_version"] = dates.Length > 1 ? dates.Length : 0,
             ["min_available_version"] = 0,
             ["deletion_allowed"] = false,
             ["derived"] = IsDerived(key),
@@ -92,89 +98,42 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
         };
     }
 
-    /// <summary>Creates a key if it does not exist. Vault's clients request this before each use, to be sure that the key exists.</summary>
-    public async Task<VaultAnswer> CreateAsync(KeyName name, JsonObject request)
+    public async Task<VaultAnswer> RotateAsync(KeyName name, JsonObject request)
     {
-        TransitRequest.CreateKey.Check(request);
-        var isDerived = request.Flag("derived");
-        if (!await ExistsAsync(name).ConfigureAwait(false))
-        {
-            await Creating.WaitAsync().ConfigureAwait(false);
-            try
-            {
-                if (!await ExistsAsync(name).ConfigureAwait(false))
-                {
-                    await CreateAsync(name, isDerived).ConfigureAwait(false);
-                }
-            }
-            finally
-            {
-                Creating.Release();
-            }
-        }
-
-        // Vault gives the same answer if the key exists with other settings.
-        return isDerived && !await IsDerivedAsync(name).ConfigureAwait(false)
-            ? new VaultAnswer(StatusCodes.Status200OK, await DescribeAsync(name).ConfigureAwait(false))
-            {
-                Warning = $"key {name.Text} already existed, and does not demand a context",
-            }
-            : new VaultAnswer(StatusCodes.Status204NoContent, null);
+        TransitRequest.Rotate.Check(request);
+        var key = await FindAsync(name).ConfigureAwait(false);
+        await ask("RotateKeyOnDemand", new JsonObject { ["KeyId"] = key["KeyId"]!.DeepClone() }).ConfigureAwait(false);
+        return new VaultAnswer(StatusCodes.Status200OK, await DescribeAsync(name).ConfigureAwait(false));
     }
 
-    private async Task CreateAsync(KeyName name, bool isDerived)
+    /// <summary>Changes the period of automatic rotation. Other settings are accepted only with values that are true already.</summary>
+    public async Task<VaultAnswer> ConfigureAsync(KeyName name, JsonObject request)
     {
-        if (name.NewAlias is not { } alias || !AliasName().IsMatch(alias))
+        TransitRequest.Configure.Check(request);
+        var days = RotationPeriod.DaysOf(request);
+        var key = (await FindAsync(name).ConfigureAwait(false))["KeyId"]!.GetValue<string>();
+        if (request.Number("min_decryption_version") > 1)
         {
-            throw Parameters.Invalid($"'{name.Text}' can't be the name of a new key here: use only letters, digits and / _ -");
+            throw Parameters.Invalid("min_decryption_version is not supported here: all versions of a key can decrypt");
         }
 
-        var input = new JsonObject { ["Description"] = $"transit/{name.Text}{(isDerived ? Derived : "")}", ["Policy"] = isDerived ? PolicyOfDerived() : null };
-        var made = (await ask("CreateKey", input).ConfigureAwait(false))["KeyMetadata"]!["KeyId"]!;
-        try
+        if (request.Number("min_encryption_version") > Math.Max(1, versions.DatesOf(region, key).Count))
         {
-            await ask("CreateAlias", new JsonObject { ["AliasName"] = alias, ["TargetKeyId"] = made.DeepClone() }).ConfigureAwait(false);
+            throw Parameters.Invalid("min_encryption_version is higher than the latest key version");
         }
-        catch (AwsException refusal)
-        {
-            await RemoveAsync(made).ConfigureAwait(false);
-            if (refusal.Code != "AlreadyExistsException")
-            {
-                throw;
-            }
 
-            // Another server has created the key meanwhile.
+        if (days is { } period && period != (versions.RotationDaysOf(region, key) ?? 0))
+        {
+            await SetRotationAsync(key, period).ConfigureAwait(false);
         }
+
+        return new VaultAnswer(StatusCodes.Status200OK, await DescribeAsync(name).ConfigureAwait(false));
     }
 
-    // With this policy, the KMS refuses every use without a context, on every server and also for clients of its own API. Associated data
-    // is not a context.
-    private string PolicyOfDerived() =>
-        $$"""
-            {
-              "Version": "2012-10-17",
-              "Statement": [
-                { "Sid": "Enable IAM User Permissions", "Effect": "Allow", "Principal": { "AWS": "arn:aws:iam::{{account}}:root" }, "Action": "kms:*", "Resource": "*" },
-                {
-                  "Sid": "Demand a context", "Effect": "Deny", "Principal": "*", "Action": [ "kms:Encrypt", "kms:Decrypt", "kms:ReEncrypt*", "kms:GenerateDataKey*" ], "Resource": "*",
-                  "Condition": { "ForAllValues:StringEquals": { "kms:EncryptionContextKeys": "associated_data" } }
-                }
-              ]
-            }
-            """;
-
-    // Deletes a key that has no alias, because nobody could find it.
-    private async Task RemoveAsync(JsonNode key)
-    {
-        try
-        {
-            await ask("ScheduleKeyDeletion", new JsonObject { ["KeyId"] = key.DeepClone(), ["PendingWindowInDays"] = 7 }).ConfigureAwait(false);
-        }
-        catch (AwsException)
-        {
-            // The user may create keys, but not delete them.
-        }
-    }
+    private Task<JsonObject> SetRotationAsync(string key, int days) =>
+        days == 0
+            ? ask("DisableKeyRotation", new JsonObject { ["KeyId"] = key })
+            : ask("EnableKeyRotation", new JsonObject { ["KeyId"] = key, ["RotationPeriodInDays"] = days });
 
     private async Task<JsonNode> FindAsync(KeyName key) =>
         (await AskAsync(key, name => ask("DescribeKey", new JsonObject { ["KeyId"] = name })).ConfigureAwait(false))["KeyMetadata"]!;
@@ -223,7 +182,4 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
 
         return await ask(key.Candidates[^1]).ConfigureAwait(false);
     }
-
-    [GeneratedRegex("^alias/[A-Za-z0-9/_-]+$")]
-    private static partial Regex AliasName();
 }

@@ -10,17 +10,16 @@ namespace Strongroom.Vault;
 /// <param name="Refused">other parameters that Vault knows; they are refused</param>
 internal sealed record TransitRequest(string[] Used, string[] Refused)
 {
-    private const string KeyVersion = "key_version",
-        Type = "type";
+    public const string KeyVersion = "key_version";
+    private const string Type = "type";
 
     public static TransitRequest CreateKey { get; } =
         new(
-            [Type, "derived"],
+            [Type, "derived", RotationPeriod.Name],
             [
                 "convergent_encryption",
                 "exportable",
                 "allow_plaintext_backup",
-                "auto_rotate_period",
                 "key_size",
                 "context",
                 "managed_key_name",
@@ -31,7 +30,11 @@ internal sealed record TransitRequest(string[] Used, string[] Refused)
             ]
         );
 
-    public static TransitRequest DataKey { get; } = new(["bits", "context", "associated_data"], ["nonce"]);
+    public static TransitRequest Rotate { get; } = new([], ["managed_key_name", "managed_key_id"]);
+
+    public static TransitRequest Configure { get; } = new([RotationPeriod.Name], ["deletion_allowed", "exportable", "allow_plaintext_backup"]);
+
+    public static TransitRequest DataKey { get; } = new(["bits", "context", "associated_data", KeyVersion], ["nonce"]);
 
     public static TransitRequest Encrypt { get; } = new(["plaintext", "context", "associated_data", KeyVersion, Type], ["nonce", "convergent_encryption"]);
 
@@ -39,30 +42,19 @@ internal sealed record TransitRequest(string[] Used, string[] Refused)
 
     public static TransitRequest Rewrap { get; } = new(["ciphertext", "context", "associated_data", KeyVersion], ["nonce"]);
 
-    /// <exception cref="VaultRefusal">A parameter is not supported here.</exception>
-    public void Check(JsonObject request)
-    {
-        CheckAll(request);
-
-        // The KMS finds older key material by itself, so every key has only version 1 here.
-        if (Used.Contains(KeyVersion) && request.Number(KeyVersion) > 1)
-        {
-            throw Parameters.Invalid("requested version for encryption is higher than the latest key version");
-        }
-    }
-
     /// <summary>Checks the parameters outside the items of a batch.</summary>
     /// <exception cref="VaultRefusal">A parameter is not supported here, or belongs into each item of the batch.</exception>
     public void CheckBatch(JsonObject request)
     {
-        CheckAll(request);
+        Check(request);
         if (Used.FirstOrDefault(name => name != Type && request.Asks(name)) is { } misplaced)
         {
             throw Parameters.Invalid($"{misplaced} has no effect outside batch_input: put it into each item of the batch");
         }
     }
 
-    private void CheckAll(JsonObject request)
+    /// <exception cref="VaultRefusal">A parameter is not supported here.</exception>
+    public void Check(JsonObject request)
     {
         if (Array.Find(Refused, request.Asks) is { } refused)
         {

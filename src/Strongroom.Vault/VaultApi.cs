@@ -11,12 +11,12 @@ using Strongroom.Aws.Serving;
 namespace Strongroom.Vault;
 
 /// <summary>Answers Vault's clients: a token stands for a user, and each request becomes one of that user's to the KMS, which decides.</summary>
-internal sealed class VaultApi(VaultFile file, UserCalls kms, CachedCheck<Trouble?> health, ILogger log)
+internal sealed class VaultApi(VaultFile file, UserCalls kms, IKeyVersions versions, CachedCheck<Trouble?> health, ILogger log)
 {
     // Ceph sends this header twice, and a proxy may combine both in one line. A token contains no comma.
     private const string TokenHeader = "X-Vault-Token";
     private const string Bearer = "Bearer ";
-    private const int Depth = 8;
+    private const string NoDeletion = "unsupported operation: DELETE. To delete a key, run aws kms schedule-key-deletion";
 
     // If a client sends one of these headers, it relies on its effect, for example that the answer is wrapped in a token for one use, or
     // that namespaces have separate keys. So these requests are refused.
@@ -26,7 +26,8 @@ internal sealed class VaultApi(VaultFile file, UserCalls kms, CachedCheck<Troubl
     {
         try
         {
-            var answer = await AskAsync(http, call).ConfigureAwait(false);
+            using var body = new VaultBody(http);
+            var answer = await AskAsync(http, body, call).ConfigureAwait(false);
             await WriteAsync(http, answer.Status, answer.Data).ConfigureAwait(false);
         }
         catch (VaultRefusal refusal)
@@ -59,14 +60,14 @@ internal sealed class VaultApi(VaultFile file, UserCalls kms, CachedCheck<Troubl
         }
     }
 
-    private async Task<VaultAnswer> AskAsync(HttpContext http, ServedCall call)
+    private async Task<VaultAnswer> AskAsync(HttpContext http, VaultBody body, ServedCall call)
     {
         // A slash at the end has no meaning. In the name of a key, a slash may be written as %2F.
         var route = (http.Request.Path.Value ?? "").Trim('/').Split('/').Select(part => part.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase)).ToArray();
         var isReading = HttpMethods.IsGet(http.Request.Method) || HttpMethods.IsHead(http.Request.Method) || http.Request.Method == "LIST";
         if (!isReading && !HttpMethods.IsPost(http.Request.Method) && !HttpMethods.IsPut(http.Request.Method))
         {
-            throw new VaultRefusal(StatusCodes.Status405MethodNotAllowed, "unsupported operation");
+            throw new VaultRefusal(StatusCodes.Status405MethodNotAllowed, HttpMethods.IsDelete(http.Request.Method) ? NoDeletion : "unsupported operation");
         }
 
         if (route is ["v1", "sys", "health"])
@@ -94,11 +95,11 @@ internal sealed class VaultApi(VaultFile file, UserCalls kms, CachedCheck<Troubl
             return kms.AskAsync(token.UserId, operation, input, origin, http.RequestAborted);
         }
 
-        var (transit, secrets) = (new TransitEngine(Ask, kms.AccountOf(token.UserId)), new SecretEngine(file, Ask));
+        var (transit, secrets) = (new TransitEngine(new TransitKeys(Ask, kms.AccountOf(token.UserId), record.Region, versions)), new SecretEngine(file, Ask));
         if (!isReading)
         {
             var changed = route is ["v1", "transit", .. var work]
-                ? await transit.ChangeAsync(work, await ReadAsync(http).ConfigureAwait(false)).ConfigureAwait(false)
+                ? await transit.ChangeAsync(work, await body.ReadAsync().ConfigureAwait(false)).ConfigureAwait(false)
                 : throw VaultRefusal.NotFound;
             return changed.Data is null ? changed : changed with { Data = Wrap(changed.Data, changed.Warning) };
         }
@@ -186,16 +187,6 @@ internal sealed class VaultApi(VaultFile file, UserCalls kms, CachedCheck<Troubl
         }
 
         return found ?? throw new VaultRefusal(StatusCodes.Status403Forbidden, "permission denied");
-    }
-
-    private static async Task<JsonObject> ReadAsync(HttpContext http)
-    {
-        var body = await RequestBody.ReadAsync(http.Request).ConfigureAwait(false)
-            ?? throw new VaultRefusal(StatusCodes.Status413PayloadTooLarge, "http: request body too large");
-        return body.Length == 0
-            ? []
-            : JsonNode.Parse(body, documentOptions: new JsonDocumentOptions { MaxDepth = Depth, AllowDuplicateProperties = false }) as JsonObject
-                ?? throw new JsonException();
     }
 
     private static JsonObject Wrap(JsonObject data, string? warning = null)

@@ -18,6 +18,9 @@ public sealed class VaultServer(VaultFile file, string endpoint, IAwsApi kms, IL
 {
     private readonly ILogger _log = loggers.CreateLogger("vault");
 
+    /// <summary>The versions of the KMS's keys.</summary>
+    public required IKeyVersions Versions { get; init; }
+
     /// <summary>Whether it is serving now.</summary>
     public ServingState State { get; } = new();
 
@@ -40,7 +43,7 @@ public sealed class VaultServer(VaultFile file, string endpoint, IAwsApi kms, IL
         using var identities = new IdentityStore(endpoint);
         using var certificate = X509Certificate2.CreateFromPemFile(Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"));
         var health = WatchedServer.Check(FindTroubleAsync, time);
-        var api = new VaultApi(file, new UserCalls(identities, kms, time), health, _log);
+        var api = new VaultApi(file, new UserCalls(identities, kms, time), Versions, health, _log);
         var watched = new WatchedServer("vault", calls ?? new CallCounters(), health, api.AnswerAsync);
         await using var application = WebServer.Create(
             IPEndPoint.Parse(record.Listens),

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>Vault's transit engine: each parameter and header has an effect, or is refused by name.</summary>
-public sealed class TransitTests(VaultWorld vault) : IClassFixture<VaultWorld>
+public sealed partial class TransitTests(VaultWorld vault) : IClassFixture<VaultWorld>
 {
     // Contexts and associated data, under which something is encrypted, and others that must not open it.
     [Theory]

@@ -134,7 +134,7 @@ public sealed class VaultTests(VaultWorld vault) : IClassFixture<VaultWorld>
         Assert.Equal(204, (await vault.SendAsync("owner", "POST", "transit/keys/new", """{"type":"aes256-gcm96","exportable":false}""")).Status);
         Assert.Equal(400, (await vault.SendAsync("owner", "POST", "transit/keys/other", """{"exportable":true}""")).Status);
         Assert.Equal(400, (await vault.SendAsync("owner", "POST", "transit/keys/no%20name", "{}")).Status);
-        Assert.Equal(404, (await vault.SendAsync("owner", "POST", "transit/keys/new/rotate", "{}")).Status);
+        Assert.Equal(404, (await vault.SendAsync("owner", "POST", "transit/keys/new/unknown", "{}")).Status);
         Assert.Equal(405, (await vault.SendAsync("owner", "DELETE", "transit/keys/other", null)).Status);
         Assert.Equal(before + 1, await EnabledKeysAsync());
     }
@@ -165,7 +165,7 @@ public sealed class VaultTests(VaultWorld vault) : IClassFixture<VaultWorld>
             ("store", "POST", "transit/encrypt/store", """{"batch_input":[]}""", 400),
             ("store", "POST", "transit/encrypt/store", """{"batch_input":["YQ=="]}""", 400),
             ("store", "POST", "transit/encrypt/store", """{"a":[[[[[[[[[[1]]]]]]]]]]}""", 400),
-            ("store", "POST", "transit/encrypt/store", new string(' ', 1 << 20), 413),
+            ("store", "POST", "transit/encrypt/store", $$"""{"batch_input":[{{string.Join(',', new int[600_000])}}]}""", 413),
             ("store", "POST", "transit/encrypt/store", "{}", 400),
             ("store", "POST", "transit/encrypt/store", "no json", 400),
             ("store", "POST", "transit/datakey/plaintext/store", """{"bits":7}""", 400),
@@ -180,7 +180,8 @@ public sealed class VaultTests(VaultWorld vault) : IClassFixture<VaultWorld>
         foreach (var (token, method, path, body, status) in cases)
         {
             var (found, answer) = await vault.SendAsync(token, method, path, body);
-            Assert.Equal((path, body?.Trim(), status), (path, body?.Trim(), found));
+            var shown = body is { Length: > 100 } ? body[..100] : body;
+            Assert.Equal((path, shown, status), (path, shown, found));
             Assert.Single(answer["errors"]!.AsArray());
         }
 

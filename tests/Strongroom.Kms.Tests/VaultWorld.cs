@@ -66,7 +66,10 @@ public sealed class VaultWorld : IAsyncLifetime
             tokens,
             [new VaultSecret("db", "1", "alias/store", null, DateTimeOffset.UtcNow)]
         ));
-        _serving = new VaultServer(File, Kms.Folder, new Doubtful(this), NullLoggerFactory.Instance, TimeProvider.System).RunAsync(_stop.Token);
+        _serving = new VaultServer(File, Kms.Folder, new Doubtful(this), NullLoggerFactory.Instance, TimeProvider.System)
+        {
+            Versions = Kms.Kms.Versions,
+        }.RunAsync(_stop.Token);
         Key = await Kms.KeyAsync();
         await AliasAsync("store");
         await KmsWorld.WaitAsync(async () => (await AskAsync("GET", "sys/health")).Status == 200);
@@ -96,6 +99,7 @@ public sealed class VaultWorld : IAsyncLifetime
     /// <param name="body">null: none</param>
     /// <param name="isBearer">whether the token is in the header Authorization</param>
     /// <param name="header">one more header and its value</param>
+    /// <param name="isChunked">whether the body is sent without its length</param>
     /// <returns>status 0: nobody listens</returns>
     internal async Task<(int Status, JsonObject Answer)> SendAsync(
         string token,
@@ -103,13 +107,15 @@ public sealed class VaultWorld : IAsyncLifetime
         string path,
         string? body,
         bool isBearer = false,
-        (string Name, string Value)? header = null
+        (string Name, string Value)? header = null,
+        bool isChunked = false
     )
     {
         using var request = new HttpRequestMessage(new HttpMethod(method), $"https://{_address}:8200/v1/{path}")
         {
             Content = body is null ? null : new StringContent(body),
         };
+        request.Headers.TransferEncodingChunked = isChunked;
         if (header is { } more)
         {
             request.Headers.Add(more.Name, more.Value);

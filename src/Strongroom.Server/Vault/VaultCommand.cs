@@ -12,6 +12,7 @@ using Strongroom.Aws.Serving;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Endpoint;
 using Strongroom.ControlPlane.Supervision;
+using Strongroom.Kms;
 using Strongroom.Server.Endpoint;
 using Strongroom.Server.Iam;
 using Strongroom.Server.Terminal;
@@ -113,8 +114,8 @@ internal static partial class VaultCommand
         );
 
     /// <summary>The server for Vault's clients. It runs as soon as there is something to serve.</summary>
-    public static VaultServer Server(Layout layout, IAwsApi kms, ILoggerFactory loggers, CallCounters calls) =>
-        new(FileOf(layout), new EndpointFiles(layout).Folder, kms, loggers, TimeProvider.System, calls);
+    public static VaultServer Server(Layout layout, KmsServer kms, ILoggerFactory loggers, CallCounters calls) =>
+        new(FileOf(layout), new EndpointFiles(layout).Folder, kms, loggers, TimeProvider.System, calls) { Versions = kms.Versions };
 
     private static VaultFile FileOf(Layout layout) => new(Path.Combine(layout.Root, "vault"));
 

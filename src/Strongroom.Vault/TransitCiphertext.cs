@@ -1,0 +1,44 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+
+namespace Strongroom.Vault;
+
+/// <summary>A ciphertext as Vault's clients have it: vault:v, the version of the key, a colon, and the bytes in base64.</summary>
+/// <param name="Version">the version in the text</param>
+/// <param name="OfKms">the ciphertext of the KMS: the value itself, or the data key of <paramref name="Value"/></param>
+/// <param name="Value">null if the KMS has encrypted the value directly</param>
+internal sealed record TransitCiphertext(int Version, byte[] OfKms, SealedValue? Value)
+{
+    private const string Prefix = "vault:v";
+
+    /// <exception cref="VaultRefusal">The request has no ciphertext of this engine.</exception>
+    public static TransitCiphertext Read(JsonObject item)
+    {
+        var text =
+            item.Text("ciphertext") is { } given && given.StartsWith(Prefix, StringComparison.Ordinal)
+                ? given.AsSpan(Prefix.Length)
+                : throw Parameters.Invalid("invalid ciphertext: no prefix");
+        var colon = text.IndexOf(':');
+        if (colon < 0 || !int.TryParse(text[..colon], NumberStyles.None, CultureInfo.InvariantCulture, out var version))
+        {
+            throw Parameters.Invalid("invalid ciphertext: version number could not be decoded");
+        }
+
+        var bytes = new byte[text.Length / 4 * 3];
+        if (!Convert.TryFromBase64Chars(text[(colon + 1)..], bytes, out var length))
+        {
+            throw Parameters.Invalid("invalid ciphertext: could not decode base64");
+        }
+
+        var value = SealedValue.Read(bytes.AsSpan(0, length));
+        return new TransitCiphertext(version, value?.Key ?? bytes[..length], value);
+    }
+
+    /// <summary>Returns the members of an answer that contains this ciphertext.</summary>
+    public JsonObject ToAnswer() =>
+        new()
+        {
+            ["ciphertext"] = string.Concat($"{Prefix}{Version}:", Convert.ToBase64String(Value is null ? OfKms : (Value with { Key = OfKms }).Write())),
+            ["key_version"] = Version,
+        };
+}

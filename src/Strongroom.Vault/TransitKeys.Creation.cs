@@ -1,0 +1,133 @@
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Strongroom.Aws;
+
+namespace Strongroom.Vault;
+
+// Creates keys. The alias is created last, so other clients never see a key that is incomplete.
+internal sealed partial class TransitKeys
+{
+    // Programs that start at the same time all try to create their key.
+    private static readonly SemaphoreSlim Creating = new(1, 1);
+
+    /// <summary>Creates a key if it does not exist. Vault's clients request this before each use, to be sure that the key exists.</summary>
+    public async Task<VaultAnswer> CreateAsync(KeyName name, JsonObject request)
+    {
+        TransitRequest.CreateKey.Check(request);
+        var (isDerived, days) = (request.Flag("derived"), RotationPeriod.DaysOf(request) ?? 0);
+        await EnsureAsync(name, isDerived, days).ConfigureAwait(false);
+        if (!isDerived && days == 0)
+        {
+            return new VaultAnswer(StatusCodes.Status204NoContent, null);
+        }
+
+        // Vault gives the same answer if the key exists with other settings.
+        var key = await DescribeAsync(name).ConfigureAwait(false);
+        var difference =
+            isDerived && !key["derived"]!.GetValue<bool>() ? "does not demand a context"
+            : days != 0 && key[RotationPeriod.Name]!.GetValue<int>() != days * RotationPeriod.SecondsOfDay ? $"has another {RotationPeriod.Name}"
+            : null;
+        return difference is null
+            ? new VaultAnswer(StatusCodes.Status204NoContent, null)
+            : new VaultAnswer(StatusCodes.Status200OK, key) { Warning = $"key {name.Text} already existed, and {difference}" };
+    }
+
+    /// <summary>Creates a key for its first encryption.</summary>
+    /// <returns>false if the user may not create keys, or no key can have this name</returns>
+    public async Task<bool> TryCreateAsync(KeyName name, bool isDerived)
+    {
+        if (name.NewAlias is null)
+        {
+            return false;
+        }
+
+        try
+        {
+            await EnsureAsync(name, isDerived, days: 0).ConfigureAwait(false);
+            return true;
+        }
+        catch (AwsException refusal) when (refusal.Code == "AccessDeniedException")
+        {
+            return false;
+        }
+    }
+
+    private async Task EnsureAsync(KeyName name, bool isDerived, int days)
+    {
+        if (await ExistsAsync(name).ConfigureAwait(false))
+        {
+            return;
+        }
+
+        await Creating.WaitAsync().ConfigureAwait(false);
+        try
+        {
+            if (!await ExistsAsync(name).ConfigureAwait(false))
+            {
+                await CreateAsync(name, isDerived, days).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            Creating.Release();
+        }
+    }
+
+    private async Task CreateAsync(KeyName name, bool isDerived, int days)
+    {
+        var alias = name.NewAlias
+            ?? throw Parameters.Invalid(
+                $"'{name.Text}' can't be the name of a new key here: use at most 240 letters, digits, _ and -, with either dots or slashes"
+            );
+        var input = new JsonObject { ["Description"] = $"transit/{name.Text}{(isDerived ? Derived : "")}", ["Policy"] = isDerived ? PolicyOfDerived() : null };
+        var made = (await ask("CreateKey", input).ConfigureAwait(false))["KeyMetadata"]!["KeyId"]!;
+        try
+        {
+            if (days > 0)
+            {
+                await SetRotationAsync(made.GetValue<string>(), days).ConfigureAwait(false);
+            }
+
+            await ask("CreateAlias", new JsonObject { ["AliasName"] = alias, ["TargetKeyId"] = made.DeepClone() }).ConfigureAwait(false);
+        }
+        catch (AwsException refusal)
+        {
+            await RemoveAsync(made).ConfigureAwait(false);
+            if (refusal.Code != "AlreadyExistsException")
+            {
+                throw;
+            }
+
+            // Another server has created the key meanwhile.
+        }
+    }
+
+    // With this policy, the KMS refuses every use without a context, on every server and also for clients of its own API. Associated data
+    // is not a context.
+    private string PolicyOfDerived() =>
+        $$"""
+            {
+              "Version": "2012-10-17",
+              "Statement": [
+                { "Sid": "Enable IAM User Permissions", "Effect": "Allow", "Principal": { "AWS": "arn:aws:iam::{{account}}:root" }, "Action": "kms:*", "Resource": "*" },
+                {
+                  "Sid": "Demand a context", "Effect": "Deny", "Principal": "*", "Action": [ "kms:Encrypt", "kms:Decrypt", "kms:ReEncrypt*", "kms:GenerateDataKey*" ], "Resource": "*",
+                  "Condition": { "ForAllValues:StringEquals": { "kms:EncryptionContextKeys": "associated_data" } }
+                }
+              ]
+            }
+            """;
+
+    // Deletes a key that has no alias, because nobody could find it.
+    private async Task RemoveAsync(JsonNode key)
+    {
+        try
+        {
+            await ask("ScheduleKeyDeletion", new JsonObject { ["KeyId"] = key.DeepClone(), ["PendingWindowInDays"] = 7 }).ConfigureAwait(false);
+        }
+        catch (AwsException)
+        {
+            // The user may create keys, but not delete them.
+        }
+    }
+}
