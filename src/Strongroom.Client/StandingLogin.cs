@@ -17,9 +17,11 @@ public sealed class StandingLogin : IAsyncDisposable
 {
     private const ulong ClassAttribute = 0x0,
         LabelAttribute = 0x3,
+        LengthAttribute = 0x161,
         SecretKey = 4;
     private const ulong FunctionNotSupported = 0x54,
         KeyHandleInvalid = 0x60,
+        KeySizeRange = 0x62,
         ObjectHandleInvalid = 0x82,
         PinIncorrect = 0xA0,
         PinLocked = 0xA4,
@@ -38,6 +40,9 @@ public sealed class StandingLogin : IAsyncDisposable
     private readonly string _user;
     private readonly byte[] _password;
     private readonly ConcurrentDictionary<string, (ulong Handle, long Since)> _handles = new(StringComparer.Ordinal);
+
+    // For each label, the handle of the key that has the required size. The size of a key never changes.
+    private readonly ConcurrentDictionary<string, ulong> _sized = new(StringComparer.Ordinal);
     private readonly SemaphoreSlim _opening = new(1, 1);
     private readonly SemaphoreSlim _entering = new(1, 1);
 
@@ -56,6 +61,9 @@ public sealed class StandingLogin : IAsyncDisposable
     /// Whether to ignore keys that other users share with this user. Such keys can have any label, even that of one of the user's own keys.
     /// </summary>
     public bool UsesOwnKeysOnly { get; init; }
+
+    /// <summary>The size in bytes that a key must have to encrypt. Keys of other sizes can still decrypt. Null: any size.</summary>
+    public int? EncryptionKeySize { get; init; }
 
     /// <summary>Decides when a label is looked up again.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
@@ -188,6 +196,11 @@ public sealed class StandingLogin : IAsyncDisposable
 
             try
             {
+                if (use == Use.Encrypt && EncryptionKeySize is { } size && _sized.GetValueOrDefault(label) != handle)
+                {
+                    await RequireSizeAsync(label, handle, size, cancel).ConfigureAwait(false);
+                }
+
                 return await AskAsync(
                         session =>
                             request is { } id
@@ -232,6 +245,15 @@ public sealed class StandingLogin : IAsyncDisposable
 
     private static WireAttribute[] SecretKeys(string label) =>
         [new(ClassAttribute, BitConverter.GetBytes(SecretKey)), new(LabelAttribute, Encoding.UTF8.GetBytes(label))];
+
+    private async Task RequireSizeAsync(string label, ulong key, int size, CancellationToken cancel)
+    {
+        var found = await AskAsync(session => session.GetAttributesAsync(key, [LengthAttribute], cancel), cancel).ConfigureAwait(false);
+        _sized[label] =
+            found[0].Value is { Length: sizeof(ulong) } length && BitConverter.ToUInt64(length.Span) == (ulong)size
+                ? key
+                : throw new HsmRefusedException("Perform", KeySizeRange, $"{label} is not a key of {8 * size} bits");
+    }
 
     // The HSMs store user names in lower case.
     private async Task<bool> IsOwnAsync(ulong key, CancellationToken cancel)

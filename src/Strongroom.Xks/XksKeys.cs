@@ -11,6 +11,9 @@ namespace Strongroom.Xks;
 /// <param name="user">the user whose keys are used</param>
 internal sealed class XksKeys(StandingLogin hsms, string user)
 {
+    /// <summary>In bytes. The specification allows only AES-256.</summary>
+    public const int KeySize = 32;
+
     private const ulong Token = 0x1,
         KeyType = 0x100,
         Encrypts = 0x104,
@@ -23,6 +26,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         TagBits = 128;
     private const ulong EncryptedDataInvalid = 0x40,
         EncryptedDataLength = 0x41,
+        KeySizeRange = 0x62,
         KeyTypeInconsistent = 0x63,
         FunctionNotPermitted = 0x68,
         PinIncorrect = 0xA0,
@@ -30,7 +34,6 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         TemplateInconsistent = 0xD1;
     private const int IvSize = 12,
         TagSize = 16,
-        KeySize = 32,
         LongestMetadata = 20;
     private static readonly byte[] No = [0],
         Yes = [1];
@@ -210,7 +213,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
                     "InvalidCiphertextException",
                     "The ciphertext can't be decrypted with this key and this additional data."
                 ),
-                FunctionNotPermitted or KeyTypeInconsistent => new XksRefusal(400, "InvalidKeyUsageException", refusal.Cause),
+                FunctionNotPermitted or KeyTypeInconsistent or KeySizeRange => new XksRefusal(400, "InvalidKeyUsageException", refusal.Cause),
                 PinIncorrect or PinLocked => XksRefusal.Internal(
                     $"{user} can't log in to the cluster any more: {refusal.Cause}. Run `strongroom xks serve` with the new password."
                 ),

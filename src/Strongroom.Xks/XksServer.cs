@@ -1,10 +1,10 @@
 using System.Net;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
 using Strongroom.Client;
+using Strongroom.Xks.Tls;
 
 namespace Strongroom.Xks;
 
@@ -77,10 +77,14 @@ public sealed class XksServer(
         {
             Application = "strongroom-xks",
             ReachWithin = ReachWithin,
+            StopsWhenCertificateIsRefused = true,
             AnswerWithin = AnswerWithin,
             Connections = Math.Max(1, Environment.ProcessorCount / 4),
         };
-        await using var login = new StandingLogin(new HsmClient(options), record.User, Encoding.UTF8.GetBytes(record.Password));
+        await using var login = new StandingLogin(new HsmClient(options), record.User, Encoding.UTF8.GetBytes(record.Password))
+        {
+            EncryptionKeySize = XksKeys.KeySize,
+        };
         var certificate = new ServedCertificate(record.Certificate, record.CertificateKey);
         _ = certificate.Current;
         var keys = new XksKeys(login, record.User);
@@ -94,12 +98,16 @@ public sealed class XksServer(
 
         var api = new XksApi(file, keys, _log, time);
         var watched = new WatchedServer("xks", _calls, WatchedServer.Check(FindTroubleAsync, time), api.AnswerAsync);
-        await using var application = WebServer.Create(
-            IPEndPoint.Parse(record.Listens),
-            https => Secure(https, record, certificate),
-            watched.AnswerAsync,
-            loggers
-        );
+        var listens = IPEndPoint.Parse(record.Listens);
+        await using var application = record.ClientAuthority is { } authority
+            ? WebServer.Create(
+                listens,
+                tls: null,
+                watched.AnswerAsync,
+                loggers,
+                connections: new MutualTls(certificate, new ClientCheck(authority, record.ClientName, _log)).ServeAsync
+            )
+            : WebServer.Create(listens, https => Secure(https, certificate), watched.AnswerAsync, loggers);
         _keys = keys;
         try
         {
@@ -123,37 +131,9 @@ public sealed class XksServer(
         return true;
     }
 
-    private void Secure(HttpsConnectionAdapterOptions https, XksRecord record, ServedCertificate certificate)
+    private static void Secure(HttpsConnectionAdapterOptions https, ServedCertificate certificate)
     {
         https.ServerCertificate = certificate.Current.TargetCertificate;
         https.OnAuthenticate = (_, tls) => tls.ServerCertificateContext = certificate.Current;
-        if (record.ClientAuthority is not { } authority)
-        {
-            return;
-        }
-
-        https.ClientCertificateMode = ClientCertificateMode.RequireCertificate;
-        https.ClientCertificateValidation = (client, sent, _) =>
-        {
-            using var built = new X509Chain();
-            built.ChainPolicy.DisableCertificateDownloads = true;
-
-            // AWS sends the intermediate certificates together with its certificate.
-            built.ChainPolicy.ExtraStore.AddRange(sent?.ChainPolicy.ExtraStore ?? []);
-            built.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-            built.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-            built.ChainPolicy.CustomTrustStore.ImportFromPemFile(authority);
-            var cause =
-                !built.Build(client) ? string.Join(", ", built.ChainStatus.Select(status => status.Status))
-                : record.ClientName is { } name && client.GetNameInfo(X509NameType.SimpleName, forIssuer: false) != name ? $"its name is not {name}"
-                : null;
-            if (cause is not null)
-            {
-                // The client only notices that the connection ends, so the cause is logged here.
-                _log.ClientRefused(client.Subject, cause);
-            }
-
-            return cause is null;
-        };
     }
 }

@@ -15,7 +15,7 @@ using Strongroom.Xks;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>External key stores: our KMS asks our external key store proxy, which asks a cluster of its own. Each side follows AWS's specification.</summary>
-public sealed class ProxyStoreTests : IAsyncLifetime
+public sealed partial class ProxyStoreTests : IAsyncLifetime
 {
     private const string KeyPath = "/tenant/kms/xks/v1",
         User = "xks_user",
@@ -58,7 +58,7 @@ public sealed class ProxyStoreTests : IAsyncLifetime
             _folder.File("server.key"),
             User,
             Password,
-            [new XksStore(KeyPath, [First], ["ext-1", "ext-2", "short", "twice", "missing"], [])]
+            [new XksStore(KeyPath, [First], ["ext-1", "ext-2", "short", "twice", "missing", "encrypts", "decrypts", "neither"], [])]
         ));
         _serving = new XksServer(_file, (_, _) => Task.FromResult(_owner.Options), NullLoggerFactory.Instance, TimeProvider.System).RunAsync(_stop.Token);
         _world.Proxies = new ProxyNetwork(new Dictionary<string, IPEndPoint> { [_address.ToString()] = new(_address, 8443) }, _folder.File("ca.crt"))
@@ -258,10 +258,16 @@ public sealed class ProxyStoreTests : IAsyncLifetime
         Assert.Equal((status, name), (found, answer["errorName"]?.GetValue<string>()));
     }
 
-    private async Task<(int Status, JsonObject Answer)> AskAsync(string path, JsonObject request, XksCredential? credential = null, string? certificate = null)
+    private async Task<(int Status, JsonObject Answer)> AskAsync(
+        string path,
+        JsonObject request,
+        XksCredential? credential = null,
+        string? certificate = null,
+        string prefix = KeyPath
+    )
     {
         credential ??= First;
-        var target = new Uri($"https://{_address}:8443{KeyPath}/{path}");
+        var target = new Uri($"https://{_address}:8443{prefix}/{path}");
         var body = Encoding.UTF8.GetBytes(request.ToJsonString());
         var date = ClientSignature.Date(DateTimeOffset.UtcNow);
         using var http = new HttpClient(
@@ -329,19 +335,24 @@ public sealed class ProxyStoreTests : IAsyncLifetime
             await admin.CreateUserAsync(User, Role.CryptoUser, Encoding.UTF8.GetBytes(Password));
         }
 
+        await AddKeysAsync("ext-1", "ext-2", "short", "secret", "twice", "twice", "encrypts", "decrypts", "neither");
+    }
+
+    private async Task AddKeysAsync(params string[] labels)
+    {
         await using var client = new HsmClient(_owner.Options);
         await client.LoginAsync(UserType.User, User, Encoding.UTF8.GetBytes(Password));
         await using var session = await client.OpenSessionAsync(readWrite: true);
-        foreach (var (label, size) in ((string, ulong)[])[("ext-1", 32), ("ext-2", 32), ("short", 16), ("secret", 32), ("twice", 32), ("twice", 32)])
+        foreach (var label in labels)
         {
             await session.GenerateKeyAsync(
                 new WireMechanism(0x1080, 0),
                 [
                     new(1, new byte[] { 1 }),
                     new(3, Encoding.UTF8.GetBytes(label)),
-                    new(0x161, BitConverter.GetBytes(size)),
-                    new(0x104, new byte[] { 1 }),
-                    new(0x105, new byte[] { 1 }),
+                    new(0x161, BitConverter.GetBytes(label == "short" ? 16UL : 32UL)),
+                    new(0x104, BitConverter.GetBytes(label is not ("decrypts" or "neither"))),
+                    new(0x105, BitConverter.GetBytes(label is not ("encrypts" or "neither"))),
                 ]
             );
         }
