@@ -87,7 +87,11 @@ public sealed partial class HsmClient : IAsyncDisposable
                 isRepeated = true;
             }
             catch (HsmUnreachableException e)
-                when (_options.TriesAgain && (!e.MayHaveTakenEffect || ProtocolRepeats.MayRepeat(TRequest.Function)) && !giveUp.IsOver)
+                when (_options.TriesAgain
+                    && !e.IsCertificateRefused
+                    && (!e.MayHaveTakenEffect || ProtocolRepeats.MayRepeat(TRequest.Function))
+                    && !giveUp.IsOver
+                )
             {
                 // The next round looks for an HSM that answers.
             }

@@ -69,6 +69,12 @@ public sealed record HsmClientOptions
     /// </summary>
     public bool TriesAgain { get; init; } = true;
 
+    /// <summary>
+    /// Whether a call fails at once if the HSMs refuse the client's certificate, or require one that the client does not have. If false,
+    /// the call tries again like after any other failure, so that it succeeds if the certificate is renewed meanwhile.
+    /// </summary>
+    public bool StopsWhenCertificateIsRefused { get; init; }
+
     /// <summary>How long a call looks for an HSM that answers, including all attempts.</summary>
     public TimeSpan ReachWithin { get; init; } = TimeSpan.FromSeconds(30);
 

@@ -12,4 +12,10 @@ public sealed class HsmUnreachableException : Exception
 
     /// <summary>True if the request had been sent before the connection broke.</summary>
     public bool MayHaveTakenEffect { get; }
+
+    /// <summary>
+    /// True if an HSM asked for a client certificate and then closed the connection. Set only with
+    /// <see cref="HsmClientOptions.StopsWhenCertificateIsRefused"/>.
+    /// </summary>
+    public bool IsCertificateRefused { get; init; }
 }

@@ -25,6 +25,15 @@ public sealed class ClusterStoreTests(KmsWorld world, TestHsm customer) : IClass
         await ConnectAsync(store);
         await ConnectAsync(store); // which is so already
 
+        // A connected store can only be renamed.
+        foreach (var (member, result) in ((string, string)[])[("KeyStorePassword", "CustomKeyStoreInvalidStateException"), ("NewCustomKeyStoreName", "OK")])
+        {
+            Assert.Equal(
+                result,
+                (await world.CallAsync("UpdateCustomKeyStore", new JsonObject { ["CustomKeyStoreId"] = store, [member] = "connected" })).Result
+            );
+        }
+
         // Nobody but the KMS knows the new password.
         await Assert.ThrowsAsync<HsmRefusedException>(() => LogInAsync(Password));
 
@@ -260,6 +269,12 @@ public sealed class ClusterStoreTests(KmsWorld world, TestHsm customer) : IClass
         await SetPasswordAsync("anotherpassword");
         await FailsAsync("INVALID_CREDENTIALS");
         Assert.Equal("CustomKeyStoreInvalidStateException", (await world.CallAsync("ConnectCustomKeyStore", Named(store))).Result);
+        foreach (var member in (string[])["KeyStorePassword", "NewCustomKeyStoreName"])
+        {
+            var update = new JsonObject { ["CustomKeyStoreId"] = store, [member] = "anotherpassword" };
+            Assert.Equal("CustomKeyStoreInvalidStateException", (await world.CallAsync("UpdateCustomKeyStore", update)).Result);
+        }
+
         for (var wrong = 0; wrong < 5; wrong++)
         {
             await Assert.ThrowsAsync<HsmRefusedException>(() => LogInAsync("wrongpassword"));

@@ -40,6 +40,12 @@ internal sealed class FakeProxy : IAsyncDisposable
     /// <summary>For each request: its path, the operation of KMS that it is for, and the access key that signed it.</summary>
     public ConcurrentQueue<(string Path, string Operation, string Signer)> Requests { get; } = [];
 
+    /// <summary>The awsPrincipalArn of each request about a key.</summary>
+    public ConcurrentQueue<string> Principals { get; } = [];
+
+    /// <summary>Bytes that it appends to each ciphertext and plaintext, as a broken proxy might.</summary>
+    public byte[] Padding { get; set; } = [];
+
     public static async Task<FakeProxy> StartAsync(TestAuthority authority)
     {
         var proxy = new FakeProxy(new IPEndPoint(TestHsm.RandomLoopback(), 8443), authority);
@@ -69,6 +75,11 @@ internal sealed class FakeProxy : IAsyncDisposable
 
         var request = (await JsonNode.ParseAsync(http.Request.Body, cancellationToken: http.RequestAborted))!;
         var path = http.Request.Path.Value!;
+        if (request["requestMetadata"]!["awsPrincipalArn"] is { } principal)
+        {
+            Principals.Enqueue(principal.GetValue<string>());
+        }
+
         Requests.Enqueue(
             (
                 path,
@@ -102,10 +113,13 @@ internal sealed class FakeProxy : IAsyncDisposable
                     ["keyUsage"] = new JsonArray("ENCRYPT", "DECRYPT", "WRAP"),
                     ["keyStatus"] = "ENABLED",
                 },
-                "encrypt" => Encrypted(Bytes(request, "plaintext"), Bytes(request, "additionalAuthenticatedData")),
+                "encrypt" => Encrypted([.. Bytes(request, "plaintext"), .. Padding], Bytes(request, "additionalAuthenticatedData")),
                 _ => new JsonObject
                 {
-                    ["plaintext"] = Bytes(request, "ciphertextMetadata").Length == Metadata.Length ? request["ciphertext"]!.DeepClone() : null,
+                    ["plaintext"] =
+                        Bytes(request, "ciphertextMetadata").Length == Metadata.Length
+                            ? Convert.ToBase64String([.. Bytes(request, "ciphertext"), .. Padding])
+                            : null,
                 },
             }
         );

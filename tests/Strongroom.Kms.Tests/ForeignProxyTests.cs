@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
+using Strongroom.Kms.Stores;
 using Strongroom.Node;
 
 namespace Strongroom.Kms.Tests;
@@ -154,6 +155,38 @@ public sealed class ForeignProxyTests(KmsWorld world) : IAsyncLifetime
         // A request whose answer was lost is sent again.
         Assert.Equal(store, Id(await CreateAsync("vpc", "/vpc/kms/xks/v1", "vpc.example", Service)));
         Assert.Equal("XKS_PROXY_NOT_REACHABLE", await FailureOfAsync(store));
+    }
+
+    [Fact]
+    public async Task Proxy_sees_the_role_of_a_session_and_must_keep_the_length_of_the_data()
+    {
+        var store = Id(await CreateAsync("roles", "/roles/kms/xks/v1"));
+        var session = await world.AddRoleAsync("proxy-user", """{"Statement":{"Effect":"Allow","Action":"kms:*","Resource":"*"}}""");
+        var role = $"arn:aws:iam::{world.Account}:role/proxy-user";
+        await world.ConnectAsync(world.Stranger, store);
+        var policy =
+            $$"""{"Statement":{"Effect":"Allow","Principal":{"AWS":["{{role}}","arn:aws:iam::{{world.OtherAccount}}:root"]},"Action":"kms:*","Resource":"*"} }""";
+        var made = await CallAsync(
+            "CreateKey",
+            new()
+            {
+                ["Origin"] = "EXTERNAL_KEY_STORE",
+                ["CustomKeyStoreId"] = store,
+                ["XksKeyId"] = "key",
+                ["Policy"] = policy,
+            }
+        );
+        var key = made.Ok["KeyMetadata"]!["Arn"]!.GetValue<string>();
+        var encrypted = (await world.CallAsync(session, "Encrypt", new() { ["KeyId"] = key, ["Plaintext"] = "aGk=" })).Ok["CiphertextBlob"]!;
+        Assert.Contains(role, _proxy.Principals);
+        Assert.DoesNotContain(_proxy.Principals, principal => principal.Contains("assumed-role", StringComparison.Ordinal));
+
+        _proxy.Padding = [0];
+        foreach (var refused in (Answer[])[await EncryptAsync(key), await CallAsync("Decrypt", new() { ["CiphertextBlob"] = encrypted.DeepClone() })])
+        {
+            Assert.Equal(KeyState, refused.Result);
+            Assert.EndsWith(new ProxyRefusal(ProxyRefusal.Malformed, "").Row.Text, refused.Message, StringComparison.Ordinal);
+        }
     }
 
     private static string Id(Answer created) => created.Ok["CustomKeyStoreId"]!.GetValue<string>();

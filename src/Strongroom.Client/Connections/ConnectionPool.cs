@@ -201,6 +201,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     private async Task<(Connection Connection, int Moves)> SearchAsync(Deadline giveUp, CancellationToken cancel)
     {
         var pause = FirstPause;
+        var wasRefused = false;
         var within = _connector.Hellos.Patience(FirstHandshakeWithin);
         while (true)
         {
@@ -225,19 +226,22 @@ internal sealed class ConnectionPool : IAsyncDisposable
                 }
                 catch (Exception e) when (e is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
                 {
-                    last = last is null or HsmUnreachableException ? e : last;
+                    last = last is null or HsmUnreachableException { IsCertificateRefused: false } ? e : last;
                 }
 
                 tried.Add(hsm);
                 Lose(hsm);
             }
 
-            // Waiting does not help if a server is not part of this cluster or refuses this client.
-            if (last is not HsmUnreachableException || !_options.TriesAgain || giveUp.Left < pause)
+            // Waiting does not help if a server is not part of this cluster or refuses this client. An HSM that is just stopping looks like
+            // one that refuses the certificate, but only once.
+            var isRefused = last is HsmUnreachableException { IsCertificateRefused: true };
+            if (last is not HsmUnreachableException || (isRefused && wasRefused) || !_options.TriesAgain || giveUp.Left < pause)
             {
                 throw last ?? new HsmUnreachableException($"{_options.ClusterId ?? "the cluster"}: no HSM is configured", mayHaveTakenEffect: false);
             }
 
+            wasRefused = isRefused;
             await Task.Delay(pause, cancel).ConfigureAwait(false);
             pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
             within = within * 3 < HandshakeWithin ? within * 3 : HandshakeWithin;

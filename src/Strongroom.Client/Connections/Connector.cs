@@ -43,12 +43,28 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
     public async Task<(Connection Connection, string Id)> OpenAsync(KnownHsm hsm, TimeSpan within, CancellationToken cancel)
     {
         var begun = Stopwatch.GetTimestamp();
-        var connection = await ConnectAsync(hsm, within, cancel).ConfigureAwait(false);
+        var mayBeRefused = false;
+        var connection = await ConnectAsync(hsm, within, options.StopsWhenCertificateIsRefused ? () => mayBeRefused = true : null, cancel)
+            .ConfigureAwait(false);
         try
         {
             var hello = await HelloAsync(connection, hsm.EndPoint, within, cancel).ConfigureAwait(false);
+            mayBeRefused = false;
             Hellos.Note(Stopwatch.GetElapsedTime(begun));
             return (connection, await AttachAsync(connection, hello, within, cancel).ConfigureAwait(false));
+        }
+        catch (HsmUnreachableException closed) when (mayBeRefused && closed.InnerException is not TimeoutException)
+        {
+            // In TLS 1.3 the client's handshake ends before the server checks the certificate. So a refusal shows only here.
+            await connection.DisposeAsync().ConfigureAwait(false);
+            throw new HsmUnreachableException(
+                $"{hsm.EndPoint} accepts only clients with a certificate under one of the cluster's trust anchors (mTLS)",
+                mayHaveTakenEffect: false,
+                closed
+            )
+            {
+                IsCertificateRefused = true,
+            };
         }
         catch
         {
@@ -63,7 +79,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         try
         {
             var begun = Stopwatch.GetTimestamp();
-            var connection = await ConnectAsync(hsm, within, CancellationToken.None).ConfigureAwait(false);
+            var connection = await ConnectAsync(hsm, within, null, CancellationToken.None).ConfigureAwait(false);
             await using (connection.ConfigureAwait(false))
             {
                 _ = await HelloAsync(connection, hsm.EndPoint, within, CancellationToken.None).ConfigureAwait(false);
@@ -79,12 +95,14 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
 
     public void Dispose() => _key.Dispose();
 
-    private async Task<Connection> ConnectAsync(KnownHsm hsm, TimeSpan within, CancellationToken cancel)
+    private async Task<Connection> ConnectAsync(KnownHsm hsm, TimeSpan within, Action? askedForCertificate, CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(within);
         var certificate = options.ReadClientCertificate is { } read ? read() : options.ClientCertificate;
-        var stream = await SecureStream.OpenAsync(hsm.EndPoint, options.ClusterId, options.Trust, certificate, cancel, deadline.Token).ConfigureAwait(false);
+        var stream = await SecureStream
+            .OpenAsync(hsm.EndPoint, options.ClusterId, options.Trust, certificate, cancel, deadline.Token, askedForCertificate)
+            .ConfigureAwait(false);
         return new Connection(stream, hsm.EndPoint.ToString(), _seen, options.HasOwnThreads) { Hsm = hsm };
     }
 

@@ -17,6 +17,7 @@ internal static class SecureStream
     /// <param name="client">The client's certificate, or null.</param>
     /// <param name="cancel">The caller's cancellation.</param>
     /// <param name="deadline">Cancelled together with <paramref name="cancel"/>, or when the time is over.</param>
+    /// <param name="asked">Called if the HSM asks for a client certificate.</param>
     /// <exception cref="HsmUnreachableException">The HSM does not answer.</exception>
     /// <exception cref="HsmNotTrustedException">The server does not belong to this cluster.</exception>
     public static async Task<SslStream> OpenAsync(
@@ -25,7 +26,8 @@ internal static class SecureStream
         ClusterTrust trust,
         SslStreamCertificateContext? client,
         CancellationToken cancel,
-        CancellationToken deadline
+        CancellationToken deadline,
+        Action? asked = null
     )
     {
         var socket = new Socket(hsm.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
@@ -43,6 +45,7 @@ internal static class SecureStream
                         EnabledSslProtocols = SslProtocols.Tls13,
                         ApplicationProtocols = [new SslApplicationProtocol(ProtocolLimits.Alpn)],
                         ClientCertificateContext = client,
+                        LocalCertificateSelectionCallback = client is null && asked is not null ? NoCertificate : null,
 
                         // Without this policy, .NET would trust the machine's roots and download certificates from URLs in the server's
                         // certificate.
@@ -52,6 +55,11 @@ internal static class SecureStream
                     deadline
                 )
                 .ConfigureAwait(false);
+            if (secure.IsMutuallyAuthenticated)
+            {
+                asked?.Invoke();
+            }
+
             return secure;
         }
         catch (Exception e) when (e is SocketException or IOException or AuthenticationException or OperationCanceledException)
@@ -66,6 +74,17 @@ internal static class SecureStream
             throw refused is null
                 ? new HsmUnreachableException($"{hsm}: {e.Message}", mayHaveTakenEffect: false, e)
                 : new HsmNotTrustedException($"{hsm} is not {cluster ?? "a cluster of this customer"}: {refused}", e);
+        }
+
+        // .NET also calls this before the handshake. Then the server's certificate is not known yet.
+        X509Certificate? NoCertificate(object sender, string host, X509CertificateCollection own, X509Certificate? server, string[] issuers)
+        {
+            if (server is not null)
+            {
+                asked!();
+            }
+
+            return null;
         }
     }
 }

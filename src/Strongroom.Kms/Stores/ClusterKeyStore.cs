@@ -152,6 +152,12 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
                 _ => new AwsException("KMSInvalidStateException", $"{subject} can't be used: its CloudHSM cluster refused: {refusal.Cause}."),
             };
         }
+        catch (HsmUnreachableException refusal) when (refusal.IsCertificateRefused)
+        {
+            // SDKs do not retry after this error. The next connection reads the certificate again.
+            _isLost = true;
+            throw new AwsException("KMSInvalidStateException", $"{subject} can't be used: {ClusterLogin.CertificateRefused(refusal)}");
+        }
         catch (Exception lost) when (lost is HsmUnreachableException or HsmNotTrustedException)
         {
             _isLost = true;

@@ -73,14 +73,19 @@ internal static class ClusterLogin
         }
         catch (HsmUnreachableException unreachable)
         {
-            throw new StoreFailure("NETWORK_ERRORS", unreachable.Message);
+            throw new StoreFailure("NETWORK_ERRORS", unreachable.IsCertificateRefused ? CertificateRefused(unreachable) : unreachable.Message);
         }
     }
+
+    /// <summary>Returns the cause and the remedy for a cluster that refuses the KMS's client certificate.</summary>
+    public static string CertificateRefused(HsmUnreachableException refusal) =>
+        $"{refusal.Message}. Name such a certificate in kms.json as cluster_client_certificate, and its key as cluster_client_key.";
 
     internal static HsmClientOptions Options(HsmClientOptions hsms) =>
         hsms with
         {
             Application = Application,
+            StopsWhenCertificateIsRefused = true,
             ReachWithin = Shorter(hsms.ReachWithin),
             AnswerWithin = Shorter(hsms.AnswerWithin),
         };

@@ -69,11 +69,12 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
             Bytes(key, answer, "ciphertext"),
             Bytes(key, answer, "initializationVector"),
             Bytes(key, answer, "authenticationTag"),
-            answer.ContainsKey("ciphertextMetadata") ? Bytes(key, answer, "ciphertextMetadata") : []
+            answer["ciphertextMetadata"] is not null ? Bytes(key, answer, "ciphertextMetadata") : []
         );
         var whole = SHA256.HashData([.. context, .. metadata, .. iv, .. ciphertext, .. tag]);
         return
             iv.Length is 12 or 16
+            && ciphertext.Length == inner.Length
             && tag.Length == TagSize
             && metadata.Length <= LongestPart
             && CryptographicOperations.FixedTimeEquals(whole, Bytes(key, answer, "ciphertextDataIntegrityValue"))
@@ -87,7 +88,7 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
                     .. tag,
                     .. ciphertext,
                 ]
-            : throw Refusal(key, new ProxyRefusal(ProxyRefusal.Malformed, "the ciphertext is not whole"));
+            : throw Refusal(key, new ProxyRefusal(ProxyRefusal.Malformed, "a part of the ciphertext has a wrong length, or its integrity value is wrong"));
     }
 
     public async Task<ReadOnlyMemory<byte>> DecryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> ciphertext, CancellationToken cancel)
@@ -110,7 +111,9 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
         }
 
         var inner = Bytes(key, await AskAsync(key, "decrypt", context, request, cancel).ConfigureAwait(false), "plaintext");
-        return await fleet.DecryptAsync(key, context, inner, cancel).ConfigureAwait(false);
+        return inner.Length == rest.Length
+            ? await fleet.DecryptAsync(key, context, inner, cancel).ConfigureAwait(false)
+            : throw Refusal(key, new ProxyRefusal(ProxyRefusal.Malformed, "the plaintext does not have the length of the ciphertext"));
     }
 
     public Task<ReadOnlyMemory<byte>> DrawAsync(int length, CancellationToken cancel) =>
@@ -141,7 +144,7 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
 
     private async Task<JsonObject> AskAsync(KeyFleet.Sealed key, string operation, byte[] context, JsonObject request, CancellationToken cancel)
     {
-        request["requestMetadata"] = Metadata(key.Call.RequestId, key.Call.Caller.Arn, key.Call.Operation, key.Key.Arn);
+        request["requestMetadata"] = Metadata(key.Call.RequestId, key.Call.Caller.PrincipalArn, key.Call.Operation, key.Key.Arn);
         request["encryptionAlgorithm"] = "AES_GCM";
         if (context.Length > 0)
         {

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 
@@ -42,13 +41,7 @@ public sealed record ProxyNetwork(IReadOnlyDictionary<string, IPEndPoint> Addres
 
         if (Client is var (certificate, key))
         {
-            var chain = new X509Certificate2Collection();
-            chain.ImportFromPemFile(certificate);
-            handler.SslOptions.ClientCertificateContext = SslStreamCertificateContext.Create(
-                X509Certificate2.CreateFromPemFile(certificate, key),
-                chain,
-                offline: true
-            );
+            handler.SslOptions.ClientCertificateContext = ClientCertificateFiles.Read(certificate, key);
         }
 
         return handler;

@@ -62,7 +62,7 @@ internal static class StoreKeys
                     parts,
                     key with
                     {
-                        Materials = [await store.BeginKeyAsync(call.RequestId, call.Caller.Arn, key, cancel).ConfigureAwait(false)],
+                        Materials = [await store.BeginKeyAsync(call.RequestId, call.Caller.PrincipalArn, key, cancel).ConfigureAwait(false)],
                     },
                     cancel
                 )
@@ -87,7 +87,7 @@ internal static class StoreKeys
             .ConfigureAwait(false);
         try
         {
-            await store.BeginKeyAsync(call.RequestId, call.Caller.Arn, key, cancel).ConfigureAwait(false);
+            await store.BeginKeyAsync(call.RequestId, call.Caller.PrincipalArn, key, cancel).ConfigureAwait(false);
         }
         catch (AwsException refusal) when (refusal.Code != KmsErrors.UnavailableCode)
         {

@@ -79,9 +79,10 @@ internal sealed class StoreSetup(KmsParts parts)
         var store = StoreOperations.Require(parts, call);
         CheckMembers(call, store.Type, []);
         var changed = store with { Name = call.Input.OptionalText("NewCustomKeyStoreName") ?? store.Name };
-        if (store.Cluster is { } cluster && (call.Input.ContainsKey("CloudHsmClusterId") || call.Input.ContainsKey("KeyStorePassword")))
+        var needsDisconnection = OfCluster.Any(call.Input.ContainsKey);
+        RequireState(store, needsDisconnection);
+        if (store.Cluster is { } cluster && needsDisconnection)
         {
-            MustBeDisconnected(store);
             var found = await FindAsync(call.Input.OptionalText("CloudHsmClusterId") ?? cluster.Id, cancel).ConfigureAwait(false);
             changed = changed with
             {
@@ -102,16 +103,12 @@ internal sealed class StoreSetup(KmsParts parts)
         else if (store.Proxy is { } proxy && call.Input.Any(member => member.Key.StartsWith("XksProxy", StringComparison.Ordinal)))
         {
             var read = ReadProxy(call, proxy);
-            if (
+            needsDisconnection =
                 read.Endpoint != proxy.Endpoint
                 || read.Connectivity != proxy.Connectivity
                 || read.VpcService != proxy.VpcService
-                || read.VpcOwner != proxy.VpcOwner
-            )
-            {
-                MustBeDisconnected(store);
-            }
-
+                || read.VpcOwner != proxy.VpcOwner;
+            RequireState(store, needsDisconnection);
             changed = changed with { Proxy = await CheckedAsync(call, read, store.State, cancel).ConfigureAwait(false) };
         }
 
@@ -121,17 +118,14 @@ internal sealed class StoreSetup(KmsParts parts)
                 set =>
                 {
                     var newest = set.Store(store.Place) ?? throw StoreOperations.NotFound(store.Id);
-                    if (changed.Cluster != store.Cluster)
-                    {
-                        MustBeDisconnected(newest);
-                    }
+                    RequireState(newest, needsDisconnection);
 
-                    // Changes that a connection in the background has written meanwhile are kept.
+                    // Changes that a connection or another update has written meanwhile are kept.
                     var next = newest with
                     {
-                        Name = changed.Name,
+                        Name = changed.Name == store.Name ? newest.Name : changed.Name,
                         Cluster = changed.Cluster == store.Cluster ? newest.Cluster : changed.Cluster,
-                        Proxy = changed.Proxy,
+                        Proxy = changed.Proxy == store.Proxy ? newest.Proxy : changed.Proxy,
                     };
                     CheckUnique(set.State, next);
                     set.Put(next);
@@ -156,9 +150,10 @@ internal sealed class StoreSetup(KmsParts parts)
         }
     }
 
-    private static void MustBeDisconnected(StoreRecord store)
+    // As in AWS, a connected store can get another name, proxy path and proxy credential. A store that has failed or is being connected can't change.
+    private static void RequireState(StoreRecord store, bool needsDisconnection)
     {
-        if (store.State is not (StoreRecord.Disconnected or StoreRecord.Failed))
+        if (store.State != StoreRecord.Disconnected && (needsDisconnection || store.State != StoreRecord.Connected))
         {
             throw StoreOperations.State(store, "must be disconnected before this can be changed");
         }

@@ -1,0 +1,11 @@
+using Strongroom.ControlPlane.Deployment;
+
+namespace Strongroom.ControlPlane.Api.Records;
+
+/// <summary>The clusters that the CloudHSM API lists. Unlike strongroom.json, it also lists clusters that have no HSM.</summary>
+public static class ListedClusters
+{
+    /// <exception cref="ControlPlaneException">The API's records can't be read.</exception>
+    public static bool Contains(Layout layout, string cluster) =>
+        ApiFile.ReadFrom(layout).Clusters.Any(entry => entry.Cluster == cluster && entry is { IsDeleting: false, Deleted: null });
+}
