@@ -51,6 +51,12 @@ internal sealed class DraftFile : IDisposable
             Dispose();
             throw new VolumeException($"{target} can't have {size >> 30} GiB: its file system does not allow files of that size.", "Choose a smaller --size.");
         }
+        catch (IOException refusal)
+        {
+            // File systems without sparse files, such as exFAT, need all the space now.
+            Dispose();
+            throw new VolumeException($"{target} can't have {size >> 20} MiB: {refusal.Message}", "Choose a smaller --size, or another disk.");
+        }
 
         HasRoom = new DriveInfo(System.IO.Path.GetDirectoryName(System.IO.Path.GetFullPath(Path))!).AvailableFreeSpace >= size;
     }

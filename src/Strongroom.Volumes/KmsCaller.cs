@@ -10,14 +10,19 @@ namespace Strongroom.Volumes;
 /// <summary>Sends the requests that a volume needs to a KMS, which can be ours or AWS's.</summary>
 public sealed class KmsCaller(KmsAccess access) : IDisposable
 {
+    // As in the standard retry mode of AWS's SDKs.
+    private const int Attempts = 3;
     private readonly KmsConnection _kms = new(access);
+
+    /// <summary>The longest pause before the second attempt. It doubles for each further attempt.</summary>
+    public TimeSpan FirstPause { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Generates a data key. Its plaintext is not returned.</summary>
     /// <returns>ARN of the KMS key, and the data key that is encrypted with it</returns>
     internal async Task<(string Key, byte[] Encrypted)> DrawAsync(string key, int length, string volume, CancellationToken cancel)
     {
         var answer = Parse(
-            await _kms.CallAsync(
+            await CallAsync(
                     "GenerateDataKeyWithoutPlaintext",
                     new JsonObject
                     {
@@ -36,7 +41,7 @@ public sealed class KmsCaller(KmsAccess access) : IDisposable
     /// <returns>the plaintext; clear it after use</returns>
     internal async Task<byte[]> DecryptAsync(VolumeHeader volume, CancellationToken cancel)
     {
-        var answer = await _kms.CallAsync(
+        var answer = await CallAsync(
                 "Decrypt",
                 new JsonObject
                 {
@@ -68,7 +73,7 @@ public sealed class KmsCaller(KmsAccess access) : IDisposable
             ["DestinationKeyId"] = key,
             ["DestinationEncryptionContext"] = Context(copy),
         };
-        var answer = Parse(await _kms.CallAsync("ReEncrypt", input, cancel).ConfigureAwait(false));
+        var answer = Parse(await CallAsync("ReEncrypt", input, cancel).ConfigureAwait(false));
         return (answer["KeyId"]!.GetValue<string>(), Convert.FromBase64String(answer["CiphertextBlob"]!.GetValue<string>()));
     }
 
@@ -79,14 +84,31 @@ public sealed class KmsCaller(KmsAccess access) : IDisposable
         var input = new JsonObject
         {
             ["KeyId"] = volume.Key,
+            ["Name"] = volume.Id, // a repeated request with a name creates no second grant
             ["GranteePrincipal"] = grantee,
             ["Operations"] = new JsonArray("Decrypt"),
             ["Constraints"] = new JsonObject { ["EncryptionContextEquals"] = Context(volume.Id) },
         };
-        return Parse(await _kms.CallAsync("CreateGrant", input, cancel).ConfigureAwait(false))["GrantId"]!.GetValue<string>();
+        return Parse(await CallAsync("CreateGrant", input, cancel).ConfigureAwait(false))["GrantId"]!.GetValue<string>();
     }
 
     public void Dispose() => _kms.Dispose();
+
+    // All requests of this class can be repeated safely. The pauses are random, so that machines that start together do not retry together.
+    private async Task<byte[]> CallAsync(string operation, JsonObject input, CancellationToken cancel)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await _kms.CallAsync(operation, input, cancel).ConfigureAwait(false);
+            }
+            catch (KmsClientException failed) when (failed.IsTransient && attempt < Attempts)
+            {
+                await Task.Delay(FirstPause * (1 << (attempt - 1)) * (RandomNumberGenerator.GetInt32(50, 101) / 100.0), cancel).ConfigureAwait(false);
+            }
+        }
+    }
 
     // The same encryption context as for EBS, so that existing policies and grants for EBS also work.
     private static JsonObject Context(string volume) => new() { ["aws:ebs:id"] = volume };

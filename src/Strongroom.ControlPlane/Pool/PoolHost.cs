@@ -24,7 +24,7 @@ public sealed record PoolHost(string Address, string Zone, string[] Reach, strin
     /// <exception cref="ControlPlaneException">The command failed, or the machine can't be reached.</exception>
     public async Task<string> RunAsync(string line, string input, CancellationToken cancel)
     {
-        var start = new ProcessStartInfo(Reach[0], [.. Reach[1..], line])
+        var start = new ProcessStartInfo(Reach[0], [.. BatchMode(), .. Reach[1..], line])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -48,8 +48,7 @@ public sealed record PoolHost(string Address, string Zone, string[] Reach, strin
             {
                 var output = process.StandardOutput.ReadToEndAsync(deadline.Token);
                 var errors = process.StandardError.ReadToEndAsync(deadline.Token);
-                await process.StandardInput.WriteAsync(input.AsMemory(), deadline.Token).ConfigureAwait(false);
-                process.StandardInput.Close();
+                await SendAsync(process, input, deadline.Token).ConfigureAwait(false);
                 await process.WaitForExitAsync(deadline.Token).ConfigureAwait(false);
                 return process.ExitCode == 0
                     ? await output.ConfigureAwait(false)
@@ -68,4 +67,24 @@ public sealed record PoolHost(string Address, string Zone, string[] Reach, strin
             }
         }
     }
+
+    private static async Task SendAsync(Process process, string input, CancellationToken cancel)
+    {
+        try
+        {
+            await process.StandardInput.WriteAsync(input.AsMemory(), cancel).ConfigureAwait(false);
+            process.StandardInput.Close();
+        }
+        catch (IOException)
+        {
+            // The program has ended before it read its input. Its exit code and message say why.
+        }
+    }
+
+    // Without this option, ssh asks at the terminal for a password or about an unknown host key. That would work for `host add`, but the
+    // server that uses the machine later has no terminal.
+    private string[] BatchMode() =>
+        Path.GetFileName(Reach[0]) == "ssh" && !Reach.Any(word => word.Contains("BatchMode", StringComparison.OrdinalIgnoreCase))
+            ? ["-o", "BatchMode=yes"]
+            : [];
 }

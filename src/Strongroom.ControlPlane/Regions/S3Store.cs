@@ -1,3 +1,4 @@
+using System.Net;
 using Amazon.Runtime;
 using Amazon.Runtime.CredentialManagement;
 using Amazon.S3;
@@ -74,9 +75,49 @@ internal sealed class S3Store : IRegionStore
             return true;
         });
 
-    public Task DeleteAsync(string name, CancellationToken cancel) => AskAsync(() => _client.DeleteObjectAsync(_bucket, _prefix + name, cancel));
+    // In a bucket with versions, deleting a name only hides its content behind a delete marker. A deleted backup must be gone, because it contains keys.
+    public Task DeleteAsync(string name, CancellationToken cancel) =>
+        AskAsync(async () =>
+        {
+            var deleted = await _client.DeleteObjectAsync(_bucket, _prefix + name, cancel).ConfigureAwait(false);
+            if (string.Equals(deleted.DeleteMarker, "true", StringComparison.OrdinalIgnoreCase))
+            {
+                await DeleteVersionsAsync(_prefix + name, cancel).ConfigureAwait(false);
+            }
+
+            return true;
+        });
 
     public void Dispose() => _client.Dispose();
+
+    private async Task DeleteVersionsAsync(string key, CancellationToken cancel)
+    {
+        try
+        {
+            var versions = new List<S3ObjectVersion>();
+            var request = new ListVersionsRequest { BucketName = _bucket, Prefix = key };
+            ListVersionsResponse page;
+            do
+            {
+                page = await _client.ListVersionsAsync(request, cancel).ConfigureAwait(false);
+                versions.AddRange((page.Versions ?? []).Where(version => version.Key == key));
+                (request.KeyMarker, request.VersionIdMarker) = (page.NextKeyMarker, page.NextVersionIdMarker);
+            } while (page.IsTruncated == true);
+
+            // The markers go last. Otherwise an interruption would make an old version visible again.
+            foreach (var version in versions.OrderBy(version => version.IsDeleteMarker == true))
+            {
+                await _client.DeleteObjectAsync(_bucket, key, version.VersionId, cancel).ConfigureAwait(false);
+            }
+        }
+        catch (AmazonS3Exception refusal) when (refusal.StatusCode == HttpStatusCode.Forbidden)
+        {
+            throw new IOException(
+                $"s3://{_bucket}/{key} still has old versions: {refusal.Message.TrimEnd('.')}. Allow s3:ListBucketVersions and s3:DeleteObjectVersion, or wait until the object lock ends.",
+                refusal
+            );
+        }
+    }
 
     private async Task<T> AskAsync<T>(Func<Task<T>> ask)
     {
@@ -91,10 +132,12 @@ internal sealed class S3Store : IRegionStore
     }
 
     // Reads the credentials from a file of the AWS CLI. The file is read each time the store is opened, so new credentials need no command.
-    private static BasicAWSCredentials Credentials(string file) =>
+    private static AWSCredentials Credentials(string file) =>
         File.Exists(file)
         && new SharedCredentialsFile(file).TryGetProfile("default", out var profile)
         && profile.Options is { AccessKey: { } id, SecretKey: { } secret }
-            ? new BasicAWSCredentials(id, secret)
+            ? profile.Options.Token is { Length: > 0 } token
+                ? new SessionAWSCredentials(id, secret, token)
+                : new BasicAWSCredentials(id, secret)
             : throw new IOException($"{file} has no access key. It needs the lines [default], aws_access_key_id = …, aws_secret_access_key = …");
 }
