@@ -68,7 +68,7 @@ static CK_RV read_gcm(struct reading *r) {
   if (r->from->ulParameterLen == sizeof(CK_GCM_WRAP_PARAMS)) return read_gcm_wrap(r);
   STRUCTURE(CK_GCM_PARAMS, p);
   SET(r->out->bits, p.ulTagBits);
-  if (p.ulIvBits != 0 && p.ulIvBits != p.ulIvLen * 8) return bad("ulIvBits is not ulIvLen * 8");
+  // ulIvBits is ignored, because the standard tells programs to set only ulIvLen. Some put the length in bytes there.
   CK_RV rv = CKR_OK;
   // CloudHSM also accepts a parameter without an IV buffer. The HSM then generates the IV and puts it before the
   // ciphertext.
@@ -148,6 +148,9 @@ static CK_RV read_hkdf(struct reading *r) {
   STRUCTURE(CK_HKDF_PARAMS, p);
   SET(r->out->bits, (p.bExtract ? 1u : 0u) | (p.bExpand ? 2u : 0u));
   SET(r->out->hash, p.prfHashMechanism);
+  // The standard ignores the salt without bExtract and the info without bExpand, so programs need not set them.
+  if (!p.bExtract) p.ulSaltType = CKF_HKDF_SALT_NULL;
+  if (!p.bExpand) p.ulInfoLen = 0;
   SET(r->out->mgf, p.ulSaltType);
   if (p.ulSaltType == CKF_HKDF_SALT_KEY) SET(r->out->length, p.hSaltKey);
   CK_RV rv = CKR_OK;

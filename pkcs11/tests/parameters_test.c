@@ -61,6 +61,25 @@ static void A_mechanism_without_a_parameter_ignores_the_pointer(void) {
   sr_arena_free(&arena);
 }
 
+static void Fields_that_the_standard_ignores_can_have_any_value(void) {
+  sr_arena arena = {0};
+  sr_mechanism out;
+  CK_BYTE iv[12] = {1};
+  CK_GCM_PARAMS gcm = {iv, sizeof iv, 12, NULL, 0, 128};
+  CHECK_EQUAL(read_shape(SR_SHAPE_GCM, &gcm, sizeof gcm, &arena, &out), CKR_OK);
+  CHECK_EQUAL(out.iv.size, 12);
+  const CK_ULONG salt_types[] = {0, CKF_HKDF_SALT_DATA, CKF_HKDF_SALT_KEY};
+  for (int i = 0; i < 3; i++) {
+    CK_HKDF_PARAMS expand = {CK_FALSE, CK_TRUE, CKM_SHA256, salt_types[i], (void *)unreadable, 99, 77, iv, 12};
+    CHECK_EQUAL(read_shape(SR_SHAPE_HKDF, &expand, sizeof expand, &arena, &out), CKR_OK);
+    CHECK(out.mgf.value == CKF_HKDF_SALT_NULL && !out.iv.present && !out.length.present && out.aad.size == 12);
+  }
+  CK_HKDF_PARAMS extract = {CK_TRUE, CK_FALSE, CKM_SHA256, CKF_HKDF_SALT_DATA, iv, 12, 77, (void *)unreadable, 99};
+  CHECK_EQUAL(read_shape(SR_SHAPE_HKDF, &extract, sizeof extract, &arena, &out), CKR_OK);
+  CHECK(out.iv.size == 12 && !out.aad.present);
+  sr_arena_free(&arena);
+}
+
 // CK_PKCS5_PBKD2_PARAMS2 has the length of the password. The older structure, which has the same size, has a pointer to
 // the length there. The library accepts both.
 static void Both_structures_of_PBKDF2_give_the_same_password(void) {
@@ -154,6 +173,7 @@ int main(void) {
   sr_log_open(NULL, SR_LOG_OFF, SR_LOG_NEVER);  // refusals are expected
   RUN(Every_shape_checks_the_size_of_its_parameter);
   RUN(A_mechanism_without_a_parameter_ignores_the_pointer);
+  RUN(Fields_that_the_standard_ignores_can_have_any_value);
   RUN(Both_structures_of_PBKDF2_give_the_same_password);
   RUN(Parameters_are_read_into_the_fields_of_the_protocol);
   RUN(Templates_are_limited_in_depth_and_size);

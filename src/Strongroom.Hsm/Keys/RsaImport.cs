@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
@@ -6,11 +7,14 @@ using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Keys;
 
-// Imports RSA keys from templates (PKCS#11 3.2, 6.1.2 and 6.1.3). A private key needs all eight numbers, because signing without its
-// factors would be four times slower.
+// Imports RSA keys from templates (PKCS#11 3.2, 6.1.2 and 6.1.3). A private key needs only n, e and d. The other five numbers are
+// computed if they are missing, because signing without them would be four times slower.
 internal static class RsaImport
 {
     private const int LongestNumber = 1024;
+
+    // Modulus, public exponent and private exponent.
+    private const int Required = 3;
 
     /// <summary>Whether CloudHSM supports this size: 2048 to 4096 in steps of 256, and 8192.</summary>
     /// <param name="bits">Length of the modulus, in bits.</param>
@@ -60,7 +64,12 @@ internal static class RsaImport
                 var attribute = RsaKey.Numbers[index].Attribute;
                 if (!template.TryFind(attribute, out var value))
                 {
-                    return KeyRefusals.ComponentMissing.On(attribute);
+                    if (index < Required)
+                    {
+                        return KeyRefusals.ComponentMissing.On(attribute);
+                    }
+
+                    continue;
                 }
 
                 var significant = value.TrimStart((byte)0);
@@ -92,6 +101,11 @@ internal static class RsaImport
         if ((numbers[0].Span[0] & 1) == 0)
         {
             return KeyRefusals.ComponentInvalid.On(AttributeType.Modulus);
+        }
+
+        if (Array.Exists(numbers, number => number is null) && !TryComplete(numbers, isLargerFirst: true) && !TryComplete(numbers, isLargerFirst: false))
+        {
+            return KeyRefusals.Inconsistent;
         }
 
         EvpKey key;
@@ -127,6 +141,35 @@ internal static class RsaImport
         }
 
         return new RsaKey(objectClass, key);
+    }
+
+    // Adds the missing numbers. Those that the template contains must be equal to the computed ones.
+    private static bool TryComplete(SecretBuffer?[] numbers, bool isLargerFirst)
+    {
+        if (RsaFactors.Recover(numbers[0]!.Span, numbers[1]!.Span, numbers[2]!.Span, isLargerFirst) is not { } computed)
+        {
+            return false;
+        }
+
+        var isSame = true;
+        for (var index = 0; index < computed.Length; index++)
+        {
+            isSame &= numbers[Required + index] is not { } given || CryptographicOperations.FixedTimeEquals(given.Span, computed[index].Span);
+        }
+
+        for (var index = 0; index < computed.Length; index++)
+        {
+            if (isSame && numbers[Required + index] is null)
+            {
+                numbers[Required + index] = computed[index];
+            }
+            else
+            {
+                computed[index].Dispose();
+            }
+        }
+
+        return isSame;
     }
 
     private static ulong Smallest(ClusterMode mode) => mode == ClusterMode.Fips ? SmallestApprovedExponent : 3;

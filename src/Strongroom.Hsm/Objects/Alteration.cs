@@ -10,7 +10,9 @@ internal static class Alteration
 {
     /// <summary>C_SetAttributeValue by the owner of the object. The owner may set CKA_TRUSTED to false, but not to true (PKCS#11 3.2, 4.8).</summary>
     public static Outcome<HsmObject> Set(HsmObject item, Template template) =>
-        item.Has(ObjectFlags.Modifiable) ? Apply(item, template, change => change is not (Mutability.Never or Mutability.InCopy)) : Refusals.NotModifiable;
+        !item.Has(ObjectFlags.Modifiable) ? Refusals.NotModifiable
+        : item.Has(ObjectFlags.Trusted) && RefuseChangeOfTrusted(item, template) is { } refusal ? refusal
+        : Apply(item, template, change => change is not (Mutability.Never or Mutability.InCopy));
 
     /// <summary>C_SetAttributeValue by an admin, who may only set CKA_TRUSTED.</summary>
     public static Outcome<HsmObject> SetByAdmin(HsmObject item, Template template) =>
@@ -27,6 +29,33 @@ internal static class Alteration
         return !item.Has(ObjectFlags.Modifiable) && RefuseNewUse(item, template) is { } refusal
             ? refusal
             : Apply(item with { Flags = item.Flags & ~ObjectFlags.Trusted, SharedWith = [] }, template, change => change != Mutability.Never);
+    }
+
+    // A trusted certificate can't be modified (PKCS#11 3.2, 4.6.2). A trusted key keeps the templates that the admin has seen, because they
+    // protect the keys that it wraps. To change either, the owner gives up the trust.
+    private static Cause? RefuseChangeOfTrusted(HsmObject item, Template template)
+    {
+        if ((template.Given & ~template.Set & ObjectFlags.Trusted) != 0)
+        {
+            return null;
+        }
+
+        foreach (AttributeType type in template.Types)
+        {
+            if (
+                item.Class == ObjectClass.Certificate
+                || (
+                    type is AttributeType.WrapTemplate or AttributeType.UnwrapTemplate
+                    && item.Attributes.TryGet(type, out ReadOnlyMemory<byte> value)
+                    && !value.Span.SequenceEqual(template.Values[type].Span)
+                )
+            )
+            {
+                return Refusals.AttributeReadOnly.On(type);
+            }
+        }
+
+        return null;
     }
 
     // Checks the copy of an object that can't be modified (PKCS#11 3.2, C_CopyObject: only attributes that "can ordinarily be modified").

@@ -141,6 +141,7 @@ internal sealed class CheckedTemplate
             _ => rule.Default,
         };
 
-    private static bool IsComputed(AttributeType type) =>
-        type is AttributeType.Class or AttributeType.KeyType or AttributeType.ModulusBits or AttributeType.CheckValue or AttributeType.ValueLen;
+    private bool IsComputed(AttributeType type) =>
+        type is AttributeType.Class or AttributeType.KeyType or AttributeType.ModulusBits or AttributeType.CheckValue or AttributeType.ValueLen
+        || (type == AttributeType.PublicKeyInfo && KeyType is not null);
 }

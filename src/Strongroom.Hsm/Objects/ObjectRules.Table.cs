@@ -35,7 +35,7 @@ internal static partial class ObjectRules
             new(AttributeType.Local, Given.Never, Given.Never, Given.Never, Mutability.Never),
             new(AttributeType.KeyGenMechanism, Given.Never, Given.Never, Given.Never, Mutability.Never),
             new(AttributeType.AllowedMechanisms, May, May, May, Mutability.Never),
-            new(AttributeType.CheckValue, May, Contradicts, May, Mutability.Never),
+            new(AttributeType.CheckValue, May, May, May, Mutability.Never),
         ];
 
     private static AttributeRule[] PublicKey =>
@@ -47,7 +47,7 @@ internal static partial class ObjectRules
             new(AttributeType.Wrap, May, May, Contradicts, Freely),
             new(AttributeType.Trusted, May, May, Contradicts, ByAdmin),
             new(AttributeType.WrapTemplate, May, May, Contradicts, Freely),
-            new(AttributeType.PublicKeyInfo, Given.Never, Given.Never, Contradicts, Mutability.Never),
+            new(AttributeType.PublicKeyInfo, May, Given.Never, Contradicts, Mutability.Never),
             new(AttributeType.Encapsulate, May, May, Contradicts, Freely),
             new(AttributeType.EncapsulateTemplate, May, May, Contradicts, Freely),
         ];
@@ -72,7 +72,7 @@ internal static partial class ObjectRules
             new(AttributeType.Sign, May, May, May, Freely),
             new(AttributeType.SignRecover, May, May, May, Freely),
             new(AttributeType.AlwaysAuthenticate, May, May, May, OnlyToTrue),
-            new(AttributeType.PublicKeyInfo, Given.Never, Given.Never, Given.Never, Mutability.Never),
+            new(AttributeType.PublicKeyInfo, May, Given.Never, May, Mutability.Never),
             new(AttributeType.Decapsulate, May, May, May, Freely),
             new(AttributeType.DecapsulateTemplate, May, May, May, Freely),
         ];
@@ -102,11 +102,11 @@ internal static partial class ObjectRules
             new(AttributeType.Modulus, Must, Contradicts, Contradicts, Mutability.Never),
             new(AttributeType.PublicExponent, Must, Contradicts, Contradicts, Mutability.Never),
             new(AttributeType.PrivateExponent, Must, Contradicts, Contradicts, Mutability.Never, Secret: true),
-            new(AttributeType.Prime1, Must, Contradicts, Contradicts, Mutability.Never, Secret: true),
-            new(AttributeType.Prime2, Must, Contradicts, Contradicts, Mutability.Never, Secret: true),
-            new(AttributeType.Exponent1, Must, Contradicts, Contradicts, Mutability.Never, Secret: true),
-            new(AttributeType.Exponent2, Must, Contradicts, Contradicts, Mutability.Never, Secret: true),
-            new(AttributeType.Coefficient, Must, Contradicts, Contradicts, Mutability.Never, Secret: true),
+            new(AttributeType.Prime1, May, Contradicts, Contradicts, Mutability.Never, Secret: true),
+            new(AttributeType.Prime2, May, Contradicts, Contradicts, Mutability.Never, Secret: true),
+            new(AttributeType.Exponent1, May, Contradicts, Contradicts, Mutability.Never, Secret: true),
+            new(AttributeType.Exponent2, May, Contradicts, Contradicts, Mutability.Never, Secret: true),
+            new(AttributeType.Coefficient, May, Contradicts, Contradicts, Mutability.Never, Secret: true),
         ];
 
     private static AttributeRule[] EcPublic =>

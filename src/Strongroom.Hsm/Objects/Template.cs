@@ -6,7 +6,7 @@ using Strongroom.Hsm.Outcomes;
 namespace Strongroom.Hsm.Objects;
 
 /// <summary>
-/// A decoded template of a caller. All its attributes are known, have a valid length and occur only once. The values of secret components
+/// A decoded template of a caller. All its attributes are known, have a valid length and only one value. The values of secret components
 /// are slices of the request's frame, which the listener clears. They are never copied here.
 /// </summary>
 internal sealed class Template
@@ -44,7 +44,7 @@ internal sealed class Template
 
     /// <summary>Decodes a template as the client sent it.</summary>
     /// <returns>CKR_ATTRIBUTE_TYPE_INVALID for an unknown attribute. CKR_ATTRIBUTE_VALUE_INVALID for a value with a wrong length or form.
-    /// CKR_TEMPLATE_INCONSISTENT if an attribute occurs twice.</returns>
+    /// CKR_TEMPLATE_INCONSISTENT if an attribute has two values.</returns>
     public static Outcome<Template> Decode(ReadOnlySpan<RawAttribute> attributes) => Decode(attributes, nested: false);
 
     /// <summary>Decodes the template of a new object. Only such a template can contain CKA_SR_DEFAULT_USES.</summary>
@@ -121,6 +121,12 @@ internal sealed class Template
 
             if (types.Contains(raw.Type))
             {
+                // PKCS#11 3.2, 4.1.1 recommends ignoring an attribute that is repeated with the same value.
+                if (IsRepeated(attributes, raw))
+                {
+                    continue;
+                }
+
                 return Refusals.AttributeTwice.On(raw.Type);
             }
 
@@ -134,6 +140,25 @@ internal sealed class Template
         template.Types = types;
         return template;
     }
+
+    private static bool IsRepeated(ReadOnlySpan<RawAttribute> attributes, RawAttribute again)
+    {
+        foreach (RawAttribute first in attributes)
+        {
+            if (first.Type == again.Type)
+            {
+                return IsSame(first, again);
+            }
+        }
+
+        return false;
+    }
+
+    private static bool IsSame(RawAttribute one, RawAttribute other) =>
+        one.Type == other.Type
+        && one.Value.Span.SequenceEqual(other.Value.Span)
+        && one.Nested?.Length == other.Nested?.Length
+        && (one.Nested is null || one.Nested.Zip(other.Nested!, IsSame).All(same => same));
 
     private bool TryTake(AttributeKinds.Row row, in RawAttribute raw, bool nested, [NotNullWhen(false)] out Cause? refusal)
     {

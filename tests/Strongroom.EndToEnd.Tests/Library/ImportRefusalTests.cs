@@ -16,7 +16,7 @@ public sealed class ImportRefusalTests(QuickstartDeployment deployment) : Suite(
     private static readonly byte[] OrderOfP256 = Convert.FromHexString("FFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551");
 
     [Fact]
-    public void An_rsa_key_with_any_number_changed_or_missing_is_refused()
+    public void An_rsa_key_is_refused_with_a_changed_number_or_without_n_e_or_d()
     {
         using var rsa = RSA.Create(2048);
         var numbers = Numbers(rsa.ExportParameters(includePrivateParameters: true));
@@ -30,7 +30,10 @@ public sealed class ImportRefusalTests(QuickstartDeployment deployment) : Suite(
                 AttributeValueInvalid,
                 Create(Ck.PrivateKey, Ck.Rsa, [.. numbers.Where(one => one.Type != number.Type), CkAttribute.Of(number.Type, changed)])
             );
-            Assert.Equal(TemplateIncomplete, Create(Ck.PrivateKey, Ck.Rsa, [.. numbers.Where(one => one.Type != number.Type)]));
+            Assert.Equal(
+                number.Type < Cka.Prime1 ? TemplateIncomplete : Ck.Ok,
+                Create(Ck.PrivateKey, Ck.Rsa, [.. numbers.Where(one => one.Type != number.Type)])
+            );
         }
 
         Assert.Equal(before, Token.CountObjects());

@@ -258,7 +258,7 @@ public sealed class MechanismRefusalTests(QuickstartDeployment deployment) : Sui
         (string What, CkAttribute[] More, ulong[] Codes)[] impossible =
         [
             ("an unknown attribute", [new(0x7777, [1])], [AttributeTypeInvalid]),
-            ("an attribute twice", [new(3, [1]), new(3, [1])], [TemplateInconsistent]),
+            ("an attribute with two values", [new(3, [1]), new(3, [2])], [TemplateInconsistent]),
             ("a boolean of two bytes", [new(Cka.Token, [0, 0])], [AttributeValueInvalid]),
             ("a boolean that is 2", [new(0x170, [2])], [AttributeValueInvalid]),
             ("a date of five bytes", [new(0x110, [1, 2, 3, 4, 5])], [AttributeValueInvalid]),

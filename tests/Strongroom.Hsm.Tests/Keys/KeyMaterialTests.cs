@@ -159,8 +159,7 @@ public sealed class KeyMaterialTests
 
     [Theory]
     [InlineData("rsa private", AttributeType.PrivateExponent)]
-    [InlineData("rsa private", AttributeType.Prime2)]
-    [InlineData("rsa private", AttributeType.Coefficient)]
+    [InlineData("rsa private", AttributeType.Modulus)]
     [InlineData("rsa public", AttributeType.PublicExponent)]
     [InlineData("p256 private", AttributeType.Value)]
     [InlineData("p256 private", AttributeType.EcParams)]

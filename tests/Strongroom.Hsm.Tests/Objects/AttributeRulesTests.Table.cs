@@ -53,7 +53,7 @@ public sealed partial class AttributeRulesTests
         Wrap                o o . . f    footnote 8
         Trusted             r r . . n    footnote 10: an admin's alone
         WrapTemplate        o o . . f    CloudHSM: changeable
-        PublicKeyInfo       r r . . n    computed
+        PublicKeyInfo       o r . . n    computed; accepted if it is empty or matches the key
         Encapsulate         o o . . f    footnote 8
         EncapsulateTemplate o o . . f
         """;
@@ -75,7 +75,7 @@ public sealed partial class AttributeRulesTests
         Sign                o o o . f    footnote 8
         SignRecover         o o o . f    footnote 8
         AlwaysAuthenticate  o o o . t
-        PublicKeyInfo       r r r . n    computed
+        PublicKeyInfo       o r o . n    computed; accepted if it is empty or matches the key
         Decapsulate         o o o . f    footnote 8
         DecapsulateTemplate o o o . f
         """;
@@ -171,11 +171,11 @@ public sealed partial class AttributeRulesTests
             Modulus             M x x . n    footnote 1, 4, 6
             PublicExponent      M x x . n    footnote 1, 4, 6
             PrivateExponent     M x x . n    footnote 1, 4, 6
-            Prime1              M x x . n    footnote 4, 6; this HSM needs all eight numbers, because RSA without them is slow and hard to blind
-            Prime2              M x x . n    footnote 4, 6
-            Exponent1           M x x . n    footnote 4, 6
-            Exponent2           M x x . n    footnote 4, 6
-            Coefficient         M x x . n    footnote 4, 6
+            Prime1              o x x . n    footnote 4, 6; computed if it is missing, like the next four
+            Prime2              o x x . n    footnote 4, 6
+            Exponent1           o x x . n    footnote 4, 6
+            Exponent2           o x x . n    footnote 4, 6
+            Coefficient         o x x . n    footnote 4, 6
             ModulusBits         x x x . x    CloudHSM: an unusable key
             Verify              x x x . x
             """

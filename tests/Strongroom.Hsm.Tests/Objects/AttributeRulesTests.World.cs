@@ -120,6 +120,7 @@ public sealed partial class AttributeRulesTests
                     or AttributeType.DeriveTemplate
                     or AttributeType.EncapsulateTemplate
                     or AttributeType.DecapsulateTemplate => type.Is(AttributeType.Extractable.Is(true)),
+                    AttributeType.PublicKeyInfo => type.Is(Templates.Empty),
                     AttributeType.PublicExponent => type.Is([1, 0, 1]),
                     AttributeType.EcParams => Kind.Class == ObjectClass.PrivateKey && Kind.Type is not (KeyType.Rsa or KeyType.MlDsa or KeyType.MlKem)
                         ? Generation.Public[0]
@@ -142,7 +143,6 @@ public sealed partial class AttributeRulesTests
                     or AttributeType.Application
                     or AttributeType.ObjectId
                     or AttributeType.UniqueId
-                    or AttributeType.PublicKeyInfo
                     or AttributeType.Url => type.Is([3]),
                     AttributeType.Extractable or AttributeType.Modifiable or AttributeType.Copyable => type.Is(false),
                     _ => type.Is(true),

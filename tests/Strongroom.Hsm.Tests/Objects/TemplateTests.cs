@@ -9,7 +9,7 @@ namespace Strongroom.Hsm.Tests.Objects;
 public sealed class TemplateTests
 {
     [Fact]
-    public void Template_accepts_each_known_attribute_once_and_only_with_a_valid_length()
+    public void Template_accepts_each_known_attribute_with_one_value_of_a_valid_length()
     {
         Assert.Equal(Rv.AttributeTypeInvalid, Decode(((AttributeType)0x80001234).Is(true)));
         Assert.Equal(Rv.AttributeValueInvalid, Decode(AttributeType.Token.Is(Templates.Empty)));
@@ -25,7 +25,13 @@ public sealed class TemplateTests
         Assert.Equal(Rv.AttributeValueInvalid, Decode(AttributeType.Label.Is(AttributeType.Token.Is(true))));
         Assert.Equal(Rv.AttributeValueInvalid, Decode(AttributeType.WrapTemplate.Is(AttributeType.UnwrapTemplate.Is(AttributeType.Token.Is(true)))));
         Assert.Equal(Rv.Ok, Decode(AttributeType.WrapTemplate.Is(AttributeType.Token.Is(true))));
-        Assert.Equal(Rv.TemplateInconsistent, Decode(AttributeType.Label.Is("a"), AttributeType.Label.Is("a")));
+        Assert.Equal(Rv.TemplateInconsistent, Decode(AttributeType.Label.Is("a"), AttributeType.Label.Is("b")));
+        Assert.Equal(Rv.Ok, Decode(AttributeType.Label.Is("a"), AttributeType.Token.Is(true), AttributeType.Label.Is("a"), AttributeType.Token.Is(true)));
+        Assert.Equal(Rv.Ok, Decode(AttributeType.WrapTemplate.Is(AttributeType.Token.Is(true)), AttributeType.WrapTemplate.Is(AttributeType.Token.Is(true))));
+        Assert.Equal(
+            Rv.TemplateInconsistent,
+            Decode(AttributeType.WrapTemplate.Is(AttributeType.Token.Is(true)), AttributeType.WrapTemplate.Is(AttributeType.Token.Is(false)))
+        );
         Assert.Equal(Rv.TemplateInconsistent, Decode([.. Enumerable.Repeat(AttributeType.Label.Is("a"), 129)]));
 
         static Rv Decode(params RawAttribute[] raw) => Template.Decode(raw).Rv;
