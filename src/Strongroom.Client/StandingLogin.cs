@@ -109,10 +109,14 @@ public sealed class StandingLogin : IAsyncDisposable
         var found = await AskAsync(session => session.FindAsync(template, cancel), cancel).ConfigureAwait(false);
 
         // Without a login the HSM returns no private objects, and does not report that they are missing. So check the login if nothing was
-        // found.
-        return found.Count == 0 && await LogInAsync(cancel).ConfigureAwait(false)
-            ? await AskAsync(session => session.FindAsync(template, cancel), cancel).ConfigureAwait(false)
-            : found;
+        // found. Search again even if the login exists now, because another call may have logged in after the first search.
+        if (found.Count > 0)
+        {
+            return found;
+        }
+
+        await LogInAsync(cancel).ConfigureAwait(false);
+        return await AskAsync(session => session.FindAsync(template, cancel), cancel).ConfigureAwait(false);
     }
 
     /// <summary>Returns the handles of the user's own secret keys with a label.</summary>
@@ -269,8 +273,7 @@ public sealed class StandingLogin : IAsyncDisposable
         }
     }
 
-    // Returns false if the instance was already logged in.
-    private async Task<bool> LogInAsync(CancellationToken cancel)
+    private async Task LogInAsync(CancellationToken cancel)
     {
         await _entering.WaitAsync(cancel).ConfigureAwait(false);
         try
@@ -281,11 +284,10 @@ public sealed class StandingLogin : IAsyncDisposable
             }
 
             await _client.LoginAsync(UserType.User, _user, _password, cancel).ConfigureAwait(false);
-            return true;
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == AlreadyLoggedIn)
         {
-            return false;
+            // Another call has logged in, or the login has not ended.
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is PinIncorrect or PinLocked)
         {

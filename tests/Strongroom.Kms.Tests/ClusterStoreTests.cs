@@ -202,6 +202,25 @@ public sealed class ClusterStoreTests(KmsWorld world, TestHsm customer) : IClass
         await session.DestroyObjectAsync(foreign, cancel);
     }
 
+    [Fact]
+    public async Task Calls_that_arrive_together_before_the_login_all_find_their_key()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        await SetPasswordAsync();
+        await using (var client = await LogInAsync(Password))
+        await using (var session = await client.OpenSessionAsync(readWrite: true, cancel))
+        {
+            await session.GenerateKeyAsync(
+                new WireMechanism(0x1080, 0),
+                [new(0x1, new byte[] { 1 }), new(0x3, "together"u8.ToArray()), new(0x161, BitConverter.GetBytes(32UL))],
+                cancel
+            );
+        }
+
+        await using var login = ClusterLogin.Keep(customer.Options, Password);
+        Assert.All(await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => login.FindOneAsync("together", cancel))), key => Assert.NotNull(key));
+    }
+
     /// <summary>Its key for TLS tells it from others, and can be exchanged.</summary>
     [Fact]
     public async Task A_cluster_with_another_key_is_the_same()
