@@ -6,23 +6,24 @@ using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Mechanisms;
 
-/// <summary>The family of hash functions.</summary>
-public abstract class DigestMechanism : Mechanism
+/// <summary>The hash functions (PKCS#11 3.2, 6.18 to 6.23; FIPS 180-4 and FIPS 202).</summary>
+public sealed class DigestMechanism(ulong number, string name, DigestAlgorithm hash) : Mechanism
 {
-    public sealed override MechanismFlags Flags => MechanismFlags.Digest;
+    public override ulong Number => number;
 
-    public sealed override KeySizes KeySizes => KeySizes.None;
+    public override string Name => name;
 
-    public sealed override bool Multipart => true;
+    public override MechanismFlags Flags => MechanismFlags.Digest;
 
-    public sealed override FipsApproval Approval => Hash.ApprovedForSigning ? FipsApproval.Full : FipsApproval.Legacy;
+    public override KeySizes KeySizes => KeySizes.None;
 
-    /// <summary>The hash function.</summary>
-    protected abstract DigestAlgorithm Hash { get; }
+    public override bool Multipart => true;
 
-    protected sealed override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) => new(Hash.Size, 0, 1, 0);
+    public override FipsApproval Approval => hash.ApprovedForSigning ? FipsApproval.Full : FipsApproval.Legacy;
 
-    protected sealed override Outcome<DrawnIv> PerformChecked(
+    protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) => new(hash.Size, 0, 1, 0);
+
+    protected override Outcome<DrawnIv> PerformChecked(
         Use use,
         in MechanismCall call,
         KeyMaterial? key,
@@ -32,12 +33,12 @@ public abstract class DigestMechanism : Mechanism
         IBufferWriter<byte> output
     )
     {
-        Digest.Compute(Hash, data, output.Take(Hash.Size));
-        output.Advance(Hash.Size);
+        Digest.Compute(hash, data, output.Take(hash.Size));
+        output.Advance(hash.Size);
         return DrawnIv.None;
     }
 
-    protected sealed override Outcome<Operation> BeginChecked(Use use, in MechanismCall call, KeyMaterial? key, ClusterMode mode) => new DigestOperation(Hash);
+    protected override Outcome<Operation> BeginChecked(Use use, in MechanismCall call, KeyMaterial? key, ClusterMode mode) => new DigestOperation(hash);
 
     private sealed class DigestOperation(DigestAlgorithm algorithm) : Operation
     {

@@ -6,27 +6,30 @@ using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Mechanisms;
 
-/// <summary>The family of HMACs (FIPS 198-1). In FIPS mode, a key that creates new HMACs must have at least 112 bits (SP 800-131A 10).</summary>
-public abstract class HmacMechanism : MacMechanism
+/// <summary>
+/// The HMACs (PKCS#11 3.2, 6.18 to 6.23; FIPS 198-1). Each accepts its own key type and CKK_GENERIC_SECRET. The parameter of a _GENERAL
+/// mechanism states the length of the result. In FIPS mode, a key that creates new HMACs must have at least 112 bits (SP 800-131A 10).
+/// </summary>
+public sealed class HmacMechanism(ulong number, string name, DigestAlgorithm hash, KeyType ownKeyType, bool isGeneral = false) : MacMechanism
 {
-    public sealed override KeySizes KeySizes => KeySizes.Secret;
+    public override ulong Number => number;
 
-    /// <summary>The hash function.</summary>
-    protected abstract DigestAlgorithm Hash { get; }
+    public override string Name => name;
 
-    /// <summary>The key type for this hash function. The mechanism accepts it, and also CKK_GENERIC_SECRET.</summary>
-    protected abstract KeyType OwnKeyType { get; }
+    public override KeySizes KeySizes => KeySizes.Secret;
 
     /// <summary>The hash function, if a derivation can use this mechanism as its pseudo-random function; null for a _GENERAL mechanism.</summary>
-    internal DigestAlgorithm? PseudoRandomFunction => IsGeneral ? null : Hash;
+    internal DigestAlgorithm? PseudoRandomFunction => IsGeneral ? null : hash;
 
-    protected sealed override int FullSize => Hash.Size;
+    protected override bool IsGeneral => isGeneral;
 
-    protected sealed override MacStream Start(SecretKey key) => MacStream.Hmac(Hash, key.Value);
+    protected override int FullSize => hash.Size;
 
-    protected sealed override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
-        objectClass == ObjectClass.SecretKey && (type == KeyType.GenericSecret || type == OwnKeyType);
+    protected override MacStream Start(SecretKey key) => MacStream.Hmac(hash, key.Value);
 
-    protected sealed override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
+    protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
+        objectClass == ObjectClass.SecretKey && (type == KeyType.GenericSecret || type == ownKeyType);
+
+    protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
         mode == ClusterMode.Fips && use == Use.Sign && key.Bits < FewestApprovedBits ? MechanismRefusals.KeySize : base.CheckCall(use, call, key, mode);
 }

@@ -1,6 +1,5 @@
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Mechanisms.Sha;
 using Strongroom.Hsm.Objects;
 
 namespace Strongroom.Hsm.Tests.Mechanisms;

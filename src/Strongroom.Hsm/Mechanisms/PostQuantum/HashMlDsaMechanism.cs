@@ -10,17 +10,18 @@ namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 /// The family of HashML-DSA mechanisms in which the HSM computes the hash (PKCS#11 3.2, 6.67.7; FIPS 204 5.4). The input can be in one
 /// part, or in parts of any length.
 /// </summary>
-public abstract class HashMlDsaMechanism : MlDsaMechanism
+public sealed class HashMlDsaMechanism(ulong number, string name, DigestAlgorithm hash) : MlDsaMechanism
 {
-    public sealed override bool Multipart => true;
+    public override ulong Number => number;
 
-    /// <summary>The hash function.</summary>
-    protected abstract DigestAlgorithm Hash { get; }
+    public override string Name => name;
 
-    protected sealed override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
-        base.CheckCall(use, call, key, mode) is { IsOk: false } refused ? refused : CheckHash(use, Hash, key, mode);
+    public override bool Multipart => true;
 
-    protected sealed override Outcome<DrawnIv> PerformChecked(
+    protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
+        base.CheckCall(use, call, key, mode) is { IsOk: false } refused ? refused : CheckHash(use, hash, key, mode);
+
+    protected override Outcome<DrawnIv> PerformChecked(
         Use use,
         in MechanismCall call,
         KeyMaterial? key,
@@ -31,16 +32,16 @@ public abstract class HashMlDsaMechanism : MlDsaMechanism
     )
     {
         Span<byte> digest = stackalloc byte[DigestAlgorithm.MaxSize];
-        Digest.Compute(Hash, data, digest);
-        return WorkOnHash(use, call, (PostQuantumKey)key!, Hash, digest[..Hash.Size], signature, output);
+        Digest.Compute(hash, data, digest);
+        return WorkOnHash(use, call, (PostQuantumKey)key!, hash, digest[..Hash.Size], signature, output);
     }
 
-    protected sealed override Outcome<Operation> BeginChecked(Use use, in MechanismCall call, KeyMaterial? key, ClusterMode mode)
+    protected override Outcome<Operation> BeginChecked(Use use, in MechanismCall call, KeyMaterial? key, ClusterMode mode)
     {
         // The parameter is in the request's memory, which is freed before the operation ends. So copy it.
         var kept = call with { Iv = call.Iv.GetValueOrDefault().ToArray() };
-        return new HashedOperation(key!, Hash, (held, digest, signature, output) =>
-            WorkOnHash(use, kept, (PostQuantumKey)held, Hash, digest, signature, output).WithoutValue()
+        return new HashedOperation(key!, hash, (held, digest, signature, output) =>
+            WorkOnHash(use, kept, (PostQuantumKey)held, hash, digest, signature, output).WithoutValue()
         );
     }
 }
