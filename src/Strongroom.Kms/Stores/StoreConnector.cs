@@ -9,7 +9,7 @@ namespace Strongroom.Kms.Stores;
 /// Connects custom key stores in the background, because this can take seconds, and checks the connected stores. If a server stops
 /// while it connects a store, it continues when it starts again. If servers share the records, another server continues instead.
 /// </summary>
-internal sealed class StoreConnector(KmsStore records, KeyStores stores, ICustomerClusters clusters, ILogger log) : IDisposable
+internal sealed class StoreConnector(KmsStore records, StoreConnections stores, ICustomerClusters clusters, ILogger log) : IDisposable
 {
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
 

@@ -179,7 +179,7 @@ internal sealed class StoreSetup(KmsParts parts)
             throw new AwsException("CloudHsmClusterNotActiveException", $"CloudHSM cluster {id} is not active: initialize and activate it first.");
         }
 
-        KeyStores.RequireZones(id, cluster);
+        StoreConnections.RequireZones(id, cluster);
         return (id, cluster);
     }
 

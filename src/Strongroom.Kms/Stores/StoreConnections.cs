@@ -11,7 +11,7 @@ namespace Strongroom.Kms.Stores;
 /// store's record. If the settings change, the connection is replaced. So all servers that share the records use the same stores, and
 /// a new password or credential that was set on one server applies to all.
 /// </summary>
-internal sealed class KeyStores(KmsStore records, KeyFleet fleet, ICustomerClusters clusters, ProxyNetwork network) : IAsyncDisposable
+internal sealed class StoreConnections(KmsStore records, KeyFleet fleet, ICustomerClusters clusters, ProxyNetwork network) : IAsyncDisposable
 {
     // A new key must immediately survive the loss of an HSM.
     private const int ZonesForNewKeys = 2;

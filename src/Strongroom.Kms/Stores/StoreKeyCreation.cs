@@ -5,7 +5,7 @@ using Strongroom.Kms.Records;
 namespace Strongroom.Kms.Stores;
 
 /// <summary>New keys of custom key stores: checks whether a store can have them, and creates them.</summary>
-internal static class StoreKeys
+internal static class StoreKeyCreation
 {
     /// <summary>The maximum time to create a key. No client waits longer. An unfinished key is deleted afterwards.</summary>
     public static readonly TimeSpan MadeWithin = TimeSpan.FromHours(1);
