@@ -1,6 +1,7 @@
 using System.Formats.Cbor;
 using System.Globalization;
 using Strongroom.Hsm.Identifiers;
+using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Objects;
 
@@ -23,6 +24,16 @@ internal static class ObjectRecord
 
     public static ObjectHandle HandleOf(string path) =>
         new(ulong.Parse(path.AsSpan(Prefix.Length), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture));
+
+    /// <summary>
+    /// Returns the change that stores an object. Call it before the commit, so that other writers need not wait for the encoding. The record
+    /// is decoded again, so this HSM keeps exactly the object that the other HSMs read.
+    /// </summary>
+    public static Change Prepare(HsmObject item)
+    {
+        (string path, byte[] content) = (PathOf(item.Handle), Write(item));
+        return Change.Put(path, content) with { Prepared = Read(path, 0, content) };
+    }
 
     public static byte[] Write(HsmObject item)
     {

@@ -185,7 +185,11 @@ public sealed partial class AttributeRulesTests
             Given =
             [
                 .. Kind
-                    .Rows.Where(row => row.Create == 'M' || row.Type is AttributeType.Seed or AttributeType.Value && row.Create == 'o')
+                    .Rows.Where(row =>
+                        row.Create == 'M'
+                        || row.Type is AttributeType.Seed or AttributeType.Value or (>= AttributeType.Prime1 and <= AttributeType.Coefficient)
+                            && row.Create == 'o'
+                    )
                     .Select(row => new RawAttribute(row.Type, hsm.Read(Alice, one, row.Type).Value)),
             ];
             if (Kind.Class != ObjectClass.PublicKey)
