@@ -33,7 +33,7 @@ public sealed class HashMlDsaMechanism(ulong number, string name, DigestAlgorith
     {
         Span<byte> digest = stackalloc byte[DigestAlgorithm.MaxSize];
         Digest.Compute(hash, data, digest);
-        return WorkOnHash(use, call, (PostQuantumKey)key!, hash, digest[..Hash.Size], signature, output);
+        return WorkOnHash(use, call, (PostQuantumKey)key!, hash, digest[..hash.Size], signature, output);
     }
 
     protected override Outcome<Operation> BeginChecked(Use use, in MechanismCall call, KeyMaterial? key, ClusterMode mode)
