@@ -13,7 +13,7 @@ namespace Strongroom.Kms;
 internal sealed record KmsParts(
     KmsStore Store,
     KeyFleet Fleet,
-    KeyStores Stores,
+    StoreConnections Stores,
     StoreConnector Connector,
     KeyAccess Access,
     LastUses Uses,
@@ -24,7 +24,7 @@ internal sealed record KmsParts(
     public KmsState State => Store.State;
 
     /// <summary>Encrypts and decrypts with symmetric keys.</summary>
-    public StoredKeys Keys { get; } = new(Fleet, Stores);
+    public SymmetricEncryption Keys { get; } = new(Fleet, Stores);
 
     /// <summary>The key's current material, which encrypts and signs, for one request.</summary>
     public static KeyFleet.Sealed Current(AwsCall call, KnownKey key) => new(call, key.Record, key.Record.Current!);

@@ -10,6 +10,7 @@ using Strongroom.Kms.Access;
 using Strongroom.Kms.Attestation;
 using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Records;
+using Strongroom.Kms.Rotation;
 using Strongroom.Kms.Seeds;
 using Strongroom.Kms.Stores;
 using Strongroom.Kms.Trail;
@@ -44,6 +45,9 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     private volatile bool _isAbsent;
 
     public ServiceModel Model => ServiceModel.Kms;
+
+    /// <summary>The versions of keys, for Vault's clients.</summary>
+    public KeyVersions Versions { get; } = new();
 
     /// <summary>Whether the KMS serves. The text says how many keys it has, or why it does not serve.</summary>
     public (bool IsServing, string Text) Status =>
@@ -166,7 +170,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         await using var store = await KmsStore
             .OpenAsync(Path.Combine(known.Folder, "records"), known.Shared, known.Hsms.ClusterId!, metadataKey, anchorKey, time, stop)
             .ConfigureAwait(false);
-        await using var stores = new KeyStores(store, fleet, known.Clusters, known.Proxies);
+        await using var stores = new StoreConnections(store, fleet, known.Clusters, known.Proxies);
         using var connector = new StoreConnector(store, stores, known.Clusters, log);
         var parts = new KmsParts(store, fleet, stores, connector, new KeyAccess(store.State), new LastUses(time), time, passed);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -177,6 +181,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
             known.Seed is null ? Task.CompletedTask : new Seeding(parts, known.Seed, log).RunAsync(ending.Token),
             known.Shared is null ? Task.CompletedTask : new IdentityExchange(store, known.Shared, log).RunAsync(ending.Token)
         );
+        Versions.Follow(store.State);
         log.Serves(known.Hsms.ClusterId!, store.State.Keys.Count());
         if (LoggedSecrets.Advise(store.State.Stores) is { } advice)
         {

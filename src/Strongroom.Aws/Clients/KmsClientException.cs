@@ -6,4 +6,7 @@ namespace Strongroom.Aws.Clients;
 public sealed class KmsClientException(string message, string? remedy = null) : Exception(message)
 {
     public string? Remedy { get; } = remedy;
+
+    /// <summary>Whether the same request may succeed a moment later. AWS's SDKs retry after such failures.</summary>
+    public bool IsTransient { get; init; }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -69,11 +70,14 @@ public sealed class KmsConnection : IDisposable
         }
         catch (HttpRequestException failed)
         {
-            throw new KmsClientException($"The KMS at {_access.Endpoint} does not answer: {failed.InnerException?.Message ?? failed.Message}");
+            throw new KmsClientException($"The KMS at {_access.Endpoint} does not answer: {failed.InnerException?.Message ?? failed.Message}")
+            {
+                IsTransient = failed.InnerException is not AuthenticationException,
+            };
         }
         catch (TaskCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw new KmsClientException($"The KMS at {_access.Endpoint} did not answer {operation} within {Within.TotalSeconds:0} s.");
+            throw new KmsClientException($"The KMS at {_access.Endpoint} did not answer {operation} within {Within.TotalSeconds:0} s.") { IsTransient = true };
         }
     }
 
@@ -81,17 +85,23 @@ public sealed class KmsConnection : IDisposable
 
     private static KmsClientException Refusal(string operation, HttpStatusCode status, byte[] answer)
     {
+        var isTransient = status is HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError;
         try
         {
             var error = JsonNode.Parse(answer)!.AsObject();
             var message = (error["message"] ?? error["Message"])?.GetValue<string>() ?? "";
-            return new KmsClientException(
-                $"The KMS refused {operation}: {error["__type"]?.GetValue<string>().Split('#')[^1]}{(message.Length > 0 ? ": " : "")}{message}"
-            );
+            var code = error["__type"]?.GetValue<string>().Split('#')[^1];
+            return new KmsClientException($"The KMS refused {operation}: {code}{(message.Length > 0 ? ": " : "")}{message}")
+            {
+                IsTransient = isTransient || code == "ThrottlingException",
+            };
         }
         catch (Exception other) when (other is JsonException or InvalidOperationException or NullReferenceException)
         {
-            return new KmsClientException($"The server at the KMS's address is not a KMS: it answered {operation} with HTTP status {(int)status}.");
+            return new KmsClientException($"The server at the KMS's address is not a KMS: it answered {operation} with HTTP status {(int)status}.")
+            {
+                IsTransient = isTransient,
+            };
         }
     }
 }

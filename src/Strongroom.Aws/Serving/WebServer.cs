@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -21,12 +22,14 @@ public static class WebServer
     /// <param name="answer">Handles each request.</param>
     /// <param name="loggers">Creates the loggers.</param>
     /// <param name="socket">A socket that is already bound to <paramref name="endPoint"/>. Null: the server binds its own.</param>
+    /// <param name="connections">Sees each connection before HTTP does, for a server with its own TLS. Null: none.</param>
     public static WebApplication Create(
         IPEndPoint endPoint,
         Action<HttpsConnectionAdapterOptions>? tls,
         RequestDelegate answer,
         ILoggerFactory loggers,
-        Socket? socket = null
+        Socket? socket = null,
+        Func<ConnectionContext, ConnectionDelegate, Task>? connections = null
     )
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -56,6 +59,11 @@ public static class WebServer
                 options.Listen(endPoint, listen =>
                 {
                     listen.Protocols = HttpProtocols.Http1;
+                    if (connections is not null)
+                    {
+                        listen.Use(next => connection => connections(connection, next));
+                    }
+
                     if (tls is not null)
                     {
                         listen.UseHttps(https =>

@@ -31,6 +31,12 @@ public sealed record KmsRecord(
     /// <summary>A PEM file with the private key of this certificate.</summary>
     public string? ProxyClientKey { get; init; }
 
+    /// <summary>A PEM file with the client certificate for the clusters of custom key stores. Null: the certificate of this machine's clients, if any.</summary>
+    public string? ClusterClientCertificate { get; init; }
+
+    /// <summary>A PEM file with the private key of this certificate.</summary>
+    public string? ClusterClientKey { get; init; }
+
     /// <summary>
     /// A PEM file with the CAs that certify the hardware under attested programs. If null, answers are never encrypted for attested programs.
     /// </summary>

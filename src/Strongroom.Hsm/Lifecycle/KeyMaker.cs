@@ -30,7 +30,7 @@ internal sealed partial class KeyMaker(KeyRing ring, ObjectKeeper keeper, KeySha
         return made.IsOk ? made.Value.First : made.Cause;
     }
 
-    // Slow operations (generating an RSA key, or checking an imported one) do not run on the caller's thread.
+    // Generating an RSA key blocks the calling thread for seconds. The listener therefore runs these requests outside its reading loop.
     private async ValueTask<Outcome<RecentCreations.Result>> MakeAsync(
         CallingInstance caller,
         SessionId session,
@@ -62,7 +62,7 @@ internal sealed partial class KeyMaker(KeyRing ring, ObjectKeeper keeper, KeySha
             return Refusals.QuorumValue;
         }
 
-        Outcome<NewObject[]> made = await Task.Run(() => MakeWithinArena(make), cancel).ConfigureAwait(false);
+        Outcome<NewObject[]> made = MakeWithinArena(make);
         if (!made.IsOk)
         {
             return made.Cause;

@@ -112,6 +112,16 @@ internal sealed class NewObject : IDisposable
         var rules = ObjectRules.Of(template.Class, template.KeyType)!;
         foreach (RawAttribute told in material.PublicAttributes())
         {
+            if (
+                told.Type == AttributeType.PublicKeyInfo
+                && template.Source.TryGet(told.Type, out ReadOnlyMemory<byte> info)
+                && !info.IsEmpty
+                && !info.Span.SequenceEqual(told.Value.Span)
+            )
+            {
+                return Refusals.AttributeContradictsKey.On(told.Type);
+            }
+
             if (!rules.ContainsKey(told.Type) || told.Type is AttributeType.PublicKeyInfo or AttributeType.ModulusBits)
             {
                 continue;

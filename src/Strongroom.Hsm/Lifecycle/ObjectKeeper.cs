@@ -286,6 +286,7 @@ internal sealed class ObjectKeeper(
         CancellationToken cancel
     )
     {
+        Change[] changes = [.. items.Select(ObjectRecord.Prepare)];
         return await committer
             .TryAsync<RecentCreations.Result>(
                 view =>
@@ -314,10 +315,7 @@ internal sealed class ObjectKeeper(
                     }
 
                     return isGood
-                        ? Proposal.Write<Outcome<RecentCreations.Result>>(
-                            result,
-                            [.. items.Select(item => Change.Put(ObjectRecord.PathOf(item.Handle), ObjectRecord.Write(item)))]
-                        )
+                        ? Proposal.Write<Outcome<RecentCreations.Result>>(result, changes)
                         : Proposal.Refuse<Outcome<RecentCreations.Result>>(Refusals.LoginEnded);
                 },
                 cancel

@@ -24,7 +24,7 @@ internal sealed class KeyCreation(KmsParts parts)
         }
 
         // This comes after the permission checks, so that callers who can't create keys learn nothing about the key stores.
-        key = KeyPolicies.Apply(call, StoreKeys.Check(parts, call, key));
+        key = KeyPolicies.Apply(call, StoreKeyCreation.Check(parts, call, key));
         return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(await MakeAsync(call, key, cancel).ConfigureAwait(false), parts.State) };
     }
 
@@ -79,7 +79,7 @@ internal sealed class KeyCreation(KmsParts parts)
 
         if (key.Store is not null)
         {
-            return await StoreKeys.MakeAsync(parts, call, key, cancel).ConfigureAwait(false);
+            return await StoreKeyCreation.MakeAsync(parts, call, key, cancel).ConfigureAwait(false);
         }
 
         return await parts

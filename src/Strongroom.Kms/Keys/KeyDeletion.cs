@@ -97,7 +97,7 @@ internal sealed class KeyDeletion(KmsParts parts)
 
     /// <summary>Whether a key's waiting period is over. Then its deletion can no longer be cancelled.</summary>
     public static bool IsOver(KeyRecord key, PassedTime passed) =>
-        key is { Deletion: { } end, DeletionWait: { } days } && passed.IsOver(end, key.IsUnmade ? StoreKeys.MadeWithin : TimeSpan.FromDays(days));
+        key is { Deletion: { } end, DeletionWait: { } days } && passed.IsOver(end, key.IsUnmade ? StoreKeyCreation.MadeWithin : TimeSpan.FromDays(days));
 
     /// <summary>Whether this record is the last one of a key in the KMS's own HSMs. A multi-Region key has one record for each region.</summary>
     public static bool IsLast(KeyRecord key, KmsState state) =>

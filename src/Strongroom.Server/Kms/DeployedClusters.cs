@@ -1,8 +1,10 @@
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
+using Strongroom.ControlPlane.Api.Records;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Hsms;
+using Strongroom.ControlPlane.Kms;
 using Strongroom.Kms.Stores;
 
 namespace Strongroom.Server.Kms;
@@ -15,7 +17,7 @@ internal sealed class DeployedClusters(Layout layout) : ICustomerClusters
         var control = new ClusterControl(layout);
         if (DeploymentFile.Read(layout).Clusters.FirstOrDefault(known => known.Cluster == id) is not { } cluster)
         {
-            return null;
+            return ListedClusters.Contains(layout, id) ? new CustomerCluster(IsActive: false, [], "", "", null) : null;
         }
 
         var described = await control.DescribeAsync(cluster, cancel).ConfigureAwait(false);
@@ -28,6 +30,11 @@ internal sealed class DeployedClusters(Layout layout) : ICustomerClusters
         }
 
         var hsms = await control.ClientOptionsAsync(cluster, cancel).ConfigureAwait(false);
+        if (new KmsFiles(layout).Read() is { ClusterClientCertificate: { } own } kms)
+        {
+            hsms = hsms with { ClientCertificate = ClientCertificateFiles.Read(own, kms.ClusterClientKey), ReadClientCertificate = null };
+        }
+
         using var certificate = X509Certificate2.CreateFromPem((await control.FindCertificatesAsync(cluster, cancel).ConfigureAwait(false)).ClusterCertificate);
         var trustAnchor = await File.ReadAllTextAsync(control.TrustAnchorFile(cluster), cancel).ConfigureAwait(false);
         return new CustomerCluster(IsActive: true, zones, trustAnchor, ClusterTrust.KeySha256(certificate), hsms);

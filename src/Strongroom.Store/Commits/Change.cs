@@ -11,6 +11,12 @@ public readonly record struct Change(string Path, ReadOnlyMemory<byte>? Content)
     /// </summary>
     public ulong? Epoch { get; init; }
 
+    /// <summary>
+    /// The result of <see cref="IRecordConsumer.Prepare"/> for the content, if the writer already has it. Then the committer, for which all
+    /// writers wait, need not decode the content.
+    /// </summary>
+    public object? Prepared { get; init; }
+
     public static Change Put(string path, ReadOnlyMemory<byte> content) => new(path, content);
 
     public static Change Delete(string path) => new(path, null);

@@ -33,7 +33,7 @@ internal sealed record SealedBatch(IReadOnlyList<SealedChange> Records, Head Hea
                 sum += tag;
                 count += old is null ? 1UL : 0;
                 operations.Add(StoreOperation.Put(change.Path, bytes));
-                records.Add(new(new(change.Path, position.Sequence, content, Preparation.Run(consumer, change.Path, content)), tag));
+                records.Add(new(new(change.Path, position.Sequence, content, change.Prepared ?? Preparation.Run(consumer, change.Path, content)), tag));
             }
             else
             {
