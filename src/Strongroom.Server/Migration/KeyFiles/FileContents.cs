@@ -1,0 +1,193 @@
+using System.Formats.Asn1;
+using System.Security.Cryptography;
+using System.Security.Cryptography.Pkcs;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Strongroom.ControlPlane.Deployment;
+using Strongroom.Files;
+using Strongroom.Server.Terminal;
+
+namespace Strongroom.Server.Migration.KeyFiles;
+
+/// <summary>The private keys and certificates of several files. What can't be read goes into the report.</summary>
+internal sealed class FileContents(string? passphraseFile, MigrationReport report) : IDisposable
+{
+    private const int Largest = 16 << 20;
+    private const string FriendlyName = "1.2.840.113549.1.9.20";
+    private const string OtherKey = "the passphrase is wrong, or the key is neither RSA nor EC; `cloudhsm-cli key import pkcs8` reads more types";
+
+    // The passphrase of the file that is being read.
+    private char[]? _passphrase;
+
+    public List<(string Label, AsymmetricAlgorithm Key)> Keys { get; } = [];
+
+    public List<X509Certificate2> Certificates { get; } = [];
+
+    public void Read(string path)
+    {
+        if (new FileInfo(path) is not { Exists: true, Length: <= Largest })
+        {
+            throw new RefusalException(File.Exists(path) ? $"{path} is too large for a file of keys." : $"There is no file {path}.");
+        }
+
+        var bytes = File.ReadAllBytes(path);
+        try
+        {
+            if (bytes is [0xFE, 0xED, 0xFE, 0xED, ..] or [0xCE, 0xCE, 0xCE, 0xCE, ..])
+            {
+                var (from, to) = (ShellEnvironment.Quote(path), ShellEnvironment.Quote(Path.ChangeExtension(path, "p12")));
+                Refuse(path, $"convert this Java keystore first: keytool -importkeystore -srckeystore {from} -destkeystore {to} -deststoretype PKCS12");
+            }
+            else if (bytes is [0x30, >= 0x80, ..])
+            {
+                ReadPkcs12(path, bytes);
+            }
+            else
+            {
+                ReadPem(path, SavedText.ReadPemFile(path));
+            }
+        }
+        catch (Exception damaged) when (damaged is CryptographicException or AsnContentException)
+        {
+            Refuse(path, $"it is damaged, or neither PEM nor PKCS#12: {damaged.Message}");
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(bytes);
+            _passphrase.AsSpan().Clear();
+            _passphrase = null;
+        }
+    }
+
+    public void Dispose()
+    {
+        Keys.ForEach(entry => entry.Key.Dispose());
+        Certificates.ForEach(certificate => certificate.Dispose());
+    }
+
+    private void Refuse(string path, string reason) => report.Add("file", path, MoveResult.Failed(reason));
+
+    private void ReadPem(string path, string text)
+    {
+        if (text.Contains("Proc-Type: 4,ENCRYPTED", StringComparison.Ordinal))
+        {
+            Refuse(path, $"convert this older encryption first: openssl pkcs8 -topk8 -in {ShellEnvironment.Quote(path)} -out new.key");
+            return;
+        }
+
+        var isEmpty = true;
+        for (var rest = text.AsSpan(); PemEncoding.TryFind(rest, out var fields); rest = rest[fields.Location.End..])
+        {
+            var (kind, block) = (rest[fields.Label].ToString(), rest[fields.Location].ToString());
+            if (kind == "CERTIFICATE")
+            {
+                isEmpty = false;
+                Certificates.Add(X509Certificate2.CreateFromPem(block));
+            }
+            else if (kind.EndsWith("PRIVATE KEY", StringComparison.Ordinal))
+            {
+                isEmpty = false;
+                AddKey(
+                    path,
+                    null,
+                    kind.StartsWith("ENCRYPTED", StringComparison.Ordinal)
+                        ? key => key.ImportFromEncryptedPem(block, Passphrase(path))
+                        : key => key.ImportFromPem(block)
+                );
+            }
+        }
+
+        if (isEmpty)
+        {
+            Refuse(
+                path,
+                text.Contains("BEGIN PGP", StringComparison.Ordinal) ? "OpenPGP keys are not supported" : "it contains no private key or certificate in PEM"
+            );
+        }
+    }
+
+    private void ReadPkcs12(string path, byte[] bytes)
+    {
+        var file = Pkcs12Info.Decode(bytes, out _, skipCopy: true);
+        var hasMac = file.IntegrityMode == Pkcs12IntegrityMode.Password;
+        if (hasMac && file.VerifyMac(""))
+        {
+            _passphrase = [];
+        }
+        else if (hasMac && !file.VerifyMac(Passphrase(path)))
+        {
+            Refuse(path, "the passphrase is wrong");
+            return;
+        }
+
+        foreach (var safe in file.AuthenticatedSafe)
+        {
+            if (safe.ConfidentialityMode == Pkcs12ConfidentialityMode.Password)
+            {
+                safe.Decrypt(_passphrase is [] ? "" : Passphrase(path));
+            }
+
+            foreach (var bag in safe.GetBags())
+            {
+                ReadBag(path, bag);
+            }
+        }
+    }
+
+    private void ReadBag(string path, Pkcs12SafeBag bag)
+    {
+        var name = bag.Attributes.Cast<CryptographicAttributeObject>().FirstOrDefault(attribute => attribute.Oid.Value == FriendlyName)
+            is { Values.Count: > 0 } named
+            ? AsnDecoder.ReadCharacterString(named.Values[0].RawData, AsnEncodingRules.BER, UniversalTagNumber.BMPString, out _)
+            : null;
+        switch (bag)
+        {
+            case Pkcs12CertBag { IsX509Certificate: true } certificate:
+                Certificates.Add(certificate.GetCertificate());
+                break;
+            case Pkcs12ShroudedKeyBag encrypted:
+                AddKey(path, name, key =>
+                    key.ImportEncryptedPkcs8PrivateKey(_passphrase is [] ? "" : Passphrase(path), encrypted.EncryptedPkcs8PrivateKey.Span, out _)
+                );
+                break;
+            case Pkcs12KeyBag plain:
+                AddKey(path, name, key => key.ImportPkcs8PrivateKey(plain.Pkcs8PrivateKey.Span, out _));
+                break;
+            default:
+                report.Add("entry", name ?? path, MoveResult.Stays("it is neither a private key nor a certificate"));
+                break;
+        }
+    }
+
+    private void AddKey(string path, string? label, Action<AsymmetricAlgorithm> import)
+    {
+        foreach (var create in new Func<AsymmetricAlgorithm>[] { RSA.Create, ECDsa.Create })
+        {
+            var key = create();
+            try
+            {
+                import(key);
+                Keys.Add((label ?? Path.GetFileNameWithoutExtension(path), key));
+                return;
+            }
+            catch (Exception other) when (other is CryptographicException or ArgumentException or PlatformNotSupportedException)
+            {
+                key.Dispose();
+            }
+        }
+
+        Refuse(path, OtherKey);
+    }
+
+    private ReadOnlySpan<char> Passphrase(string path)
+    {
+        if (_passphrase is null)
+        {
+            var bytes = SecretInput.Read(passphraseFile, $"Passphrase of {path}");
+            _passphrase = Encoding.UTF8.GetChars(bytes);
+            CryptographicOperations.ZeroMemory(bytes);
+        }
+
+        return _passphrase;
+    }
+}

@@ -1,0 +1,83 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Clients;
+
+namespace Strongroom.Server.Migration.KmsKeys;
+
+/// <summary>Copies the aliases and grants of a key. Each of them has its own line in the report.</summary>
+/// <param name="source">The KMS of the original.</param>
+/// <param name="target">The KMS of the counterpart.</param>
+/// <param name="report">Gets the results.</param>
+/// <param name="targetAliases">The target's aliases before this run.</param>
+/// <param name="counterparts">The keys that migrations have created, by the ARN of their original.</param>
+internal sealed class KeyAttachments(
+    KmsCalls source,
+    KmsCalls target,
+    MigrationReport report,
+    List<JsonObject> targetAliases,
+    Dictionary<string, JsonObject> counterparts
+)
+{
+    /// <param name="key">The original's metadata.</param>
+    /// <param name="copy">The counterpart's metadata. Null in a dry run, if the counterpart does not exist.</param>
+    /// <param name="aliases">The original's aliases.</param>
+    public async Task CopyAsync(JsonObject key, JsonObject? copy, IEnumerable<string> aliases)
+    {
+        var copyId = copy?.Field("KeyId") ?? "";
+        foreach (var alias in aliases)
+        {
+            report.Add("alias", alias, await CopyAliasAsync(alias, copyId).ConfigureAwait(false));
+        }
+
+        var present = copy is null ? [] : await target.ListAsync("Grants", copyId).ConfigureAwait(false);
+        foreach (var grant in await source.ListAsync("Grants", key.Field("Arn")).ConfigureAwait(false))
+        {
+            var (terms, same) = (TermsOf(grant), present.Find(other => JsonNode.DeepEquals(TermsOf(other), TermsOf(grant))));
+            var result =
+                same is not null && present.Remove(same) ? new(MoveOutcome.Present, "")
+                : grant.Field("GranteePrincipal") is "" || grant.Field("GranteePrincipal").EndsWith(".amazonaws.com", StringComparison.Ordinal)
+                    ? MoveResult.Stays("its grantee is an AWS service")
+                : await ChangeAsync(() => target.CallAsync("CreateGrant", copyId, terms)).ConfigureAwait(false);
+            report.Add("grant", NameOf(key, grant), result);
+        }
+
+        // Such a grant was revoked in the source, or created in the target. Only the owner knows which.
+        foreach (var grant in present)
+        {
+            var revoke = $"aws kms revoke-grant --key-id {copyId} --grant-id {grant.Field("GrantId")}";
+            report.Add("grant", NameOf(key, grant), MoveResult.Failed($"only the target has this grant; to remove it, run: {revoke}"));
+        }
+    }
+
+    private static string NameOf(JsonObject key, JsonObject grant) => $"{key.Field("KeyId")} to {grant.Field("GranteePrincipal")}";
+
+    private static JsonObject TermsOf(JsonObject grant)
+    {
+        var terms = grant.Pick("Name", "GranteePrincipal", "RetiringPrincipal", "Constraints");
+        var operations = (grant["Operations"] as JsonArray ?? []).Select(operation => $"{operation}").Order(StringComparer.Ordinal);
+        terms["Operations"] = new JsonArray([.. operations.Select(operation => JsonValue.Create(operation))]);
+        return terms;
+    }
+
+    private async Task<MoveResult> CopyAliasAsync(string alias, string copyId)
+    {
+        var now = targetAliases.Find(other => other.Field("AliasName") == alias)?.Field("TargetKeyId");
+        var request = new JsonObject { ["AliasName"] = alias, ["TargetKeyId"] = copyId };
+        return now == copyId ? new(MoveOutcome.Present, "")
+            : now is not null && !counterparts.Values.Any(key => key.Field("KeyId") == now)
+                ? MoveResult.Failed($"in the target, it names the key {now}, which was not migrated")
+            : await ChangeAsync(() => target.CallAsync(now is null ? "CreateAlias" : "UpdateAlias", request)).ConfigureAwait(false);
+    }
+
+    private async Task<MoveResult> ChangeAsync(Func<Task> change)
+    {
+        try
+        {
+            await (report.IsDryRun ? Task.CompletedTask : change()).ConfigureAwait(false);
+            return new(MoveOutcome.Moved, "");
+        }
+        catch (KmsClientException refused)
+        {
+            return MoveResult.Failed(refused.Message);
+        }
+    }
+}

@@ -1,0 +1,18 @@
+using System.Text.Json.Nodes;
+
+namespace Strongroom.Server.Migration.KmsKeys;
+
+/// <summary>Reads the answers of a KMS. Emulators omit members or send them empty, so nothing here requires a member.</summary>
+internal static class KmsFields
+{
+    /// <summary>Returns the member as text, or an empty text.</summary>
+    public static string Field(this JsonObject item, string name) => $"{item[name]}";
+
+    /// <summary>Copies those of the members that are not empty.</summary>
+    public static JsonObject Pick(this JsonObject item, params string[] names) =>
+        new(
+            from name in names
+            where item[name] is not (null or JsonObject { Count: 0 }) && item.Field(name).Length > 0
+            select KeyValuePair.Create<string, JsonNode?>(name, item[name]!.DeepClone())
+        );
+}

@@ -1,0 +1,152 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Strongroom.Server.Migration.Pkcs11;
+using Strongroom.Server.Migration.Tokens;
+using static Strongroom.Server.Migration.Pkcs11.Ck.Attribute;
+
+namespace Strongroom.Server.Migration.Transit;
+
+/// <summary>Makes each version of an exportable transit key an object of the HSM. Vault wraps it under a public key of the HSM (byok-export).</summary>
+internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, MigrationReport report)
+{
+    // Vault wraps only under its own keys, so the HSM's public key becomes a transit key with this name for a moment.
+    private const string RecipientPrefix = "strongroom-migrate-";
+    private readonly string _recipient = RecipientPrefix + RandomNumberGenerator.GetHexString(8, lowercase: true);
+    private ImportKeyPair? _import;
+
+    public async Task RunAsync()
+    {
+        var names = (await vault.CallAsync(HttpMethod.Get, "keys?list=true").ConfigureAwait(false))["keys"] as JsonArray ?? [];
+        try
+        {
+            foreach (var name in names.Select(name => $"{name}").Where(name => !name.StartsWith(RecipientPrefix, StringComparison.Ordinal)))
+            {
+                await MoveAsync(name).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            if (_import is not null)
+            {
+                await vault.CallAsync(HttpMethod.Post, $"keys/{_recipient}/config", new() { ["deletion_allowed"] = true }).ConfigureAwait(false);
+                await vault.CallAsync(HttpMethod.Delete, $"keys/{_recipient}").ConfigureAwait(false);
+            }
+        }
+    }
+
+    private static ObjectAttributes? TemplateOf(string type) =>
+        type switch
+        {
+            "aes128-gcm96" or "aes256-gcm96" => ObjectAttributes.Of(Ck.Class.SecretKey, Ck.KeyType.Aes).Allow(Encrypt, Decrypt),
+            "hmac" => ObjectAttributes.Of(Ck.Class.SecretKey, Ck.KeyType.Generic).Allow(Sign, Verify),
+            "rsa-2048" or "rsa-3072" or "rsa-4096" => ObjectAttributes.Of(Ck.Class.PrivateKey, Ck.KeyType.Rsa).Allow(Sign, Decrypt),
+            "ecdsa-p256" or "ecdsa-p384" or "ecdsa-p521" => ObjectAttributes.Of(Ck.Class.PrivateKey, Ck.KeyType.Ec).Allow(Sign),
+            "ed25519" => ObjectAttributes.Of(Ck.Class.PrivateKey, Ck.KeyType.Edwards).Allow(Sign),
+            _ => null,
+        };
+
+    private async Task MoveAsync(string name)
+    {
+        var key = await vault.CallAsync(HttpMethod.Get, $"keys/{Uri.EscapeDataString(name)}").ConfigureAwait(false);
+        var type = $"{key["type"]}";
+        var obstacle =
+            TemplateOf(type) is null ? "the HSM does not have this type"
+            : $"{key["derived"]}" == "true" ? "Vault derives a key from it for each context"
+            : $"{key["exportable"]}" != "true" ? "it is not exportable; Vault's setting exportable=true can't be undone"
+            : null;
+        if (obstacle is not null)
+        {
+            report.Add($"{type} key", name, MoveResult.Stays(obstacle));
+            return;
+        }
+
+        _ = int.TryParse($"{key["min_decryption_version"]}", out var first);
+        _ = int.TryParse($"{key["latest_version"]}", out var last);
+        for (var version = Math.Max(first, 1); version <= last; version++)
+        {
+            var label = $"{name}-v{version}";
+            try
+            {
+                report.Add(
+                    $"{type} key",
+                    label,
+                    await MoveAsync(Uri.EscapeDataString(name), version, TemplateOf(type)!.Set(Label, label).Set(Id, label)).ConfigureAwait(false)
+                );
+            }
+            catch (Exception refused) when (refused is Pkcs11Exception { IsTokenLost: false } or RefusalException { InnerException: null } or FormatException)
+            {
+                report.Add($"{type} key", label, MoveResult.Failed(refused.Message));
+            }
+        }
+    }
+
+    private async Task<MoveResult> MoveAsync(string name, int version, ObjectAttributes template)
+    {
+        var same = token.Find(ObjectAttributes.Of(template.Class).Allow(Token).Copy(template, Label));
+        if (same is [] && report.IsDryRun)
+        {
+            return new(MoveOutcome.Moved, "");
+        }
+
+        var handle = same is [var found, ..] ? found : await ImportAsync(name, version, template.Allow(Token)).ConfigureAwait(false);
+        if (!await IsAcceptedAsync(name, version, template.KeyType, handle).ConfigureAwait(false))
+        {
+            return MoveResult.Failed("the HSM has another key with this label; rename or delete it");
+        }
+
+        if (template.Class == Ck.Class.PrivateKey && !report.IsDryRun)
+        {
+            PublicHalf.Ensure(token, handle);
+        }
+
+        return new(
+            same is [] ? MoveOutcome.Moved : MoveOutcome.Present,
+            template.KeyType == Ck.KeyType.Aes ? "verified by encryption" : "verified by a signature"
+        );
+    }
+
+    private async Task<ulong> ImportAsync(string name, int version, ObjectAttributes template)
+    {
+        if (_import is null)
+        {
+            var pair = new ImportKeyPair(token);
+            using var rsa = ImportKeyPair.ToRsa(pair.PublicKey);
+            var recipient = new JsonObject { ["type"] = $"rsa-{ImportKeyPair.Bits}", ["public_key"] = rsa.ExportSubjectPublicKeyInfoPem() };
+            await vault.CallAsync(HttpMethod.Post, $"keys/{_recipient}/import", recipient).ConfigureAwait(false);
+            _import = pair;
+        }
+
+        var exported = await vault.CallAsync(HttpMethod.Get, $"byok-export/{_recipient}/{name}/{version}?hash=SHA256").ConfigureAwait(false);
+        return _import.Import(Convert.FromBase64String($"{(exported["keys"] as JsonObject)?[$"{version}"]}"), template);
+    }
+
+    // The HSM encrypts or signs, and Vault checks the result. The other direction would fail for versions below min_encryption_version.
+    private async Task<bool> IsAcceptedAsync(string name, int version, Ck.KeyType type, ulong key)
+    {
+        var challenge = Challenge.Create();
+        string Marked(byte[] value) => $"vault:v{version}:{(type == Ck.KeyType.Ec ? Base64Url.EncodeToString(value) : Convert.ToBase64String(value))}";
+        if (type == Ck.KeyType.Aes)
+        {
+            var item = new JsonObject { ["ciphertext"] = Marked(token.Encrypt(MechanismCall.GcmWithIvFirst, key, challenge)) };
+            var opened = await vault.CallAsync(HttpMethod.Post, $"decrypt/{name}", new() { ["batch_input"] = new JsonArray(item) }).ConfigureAwait(false);
+            return opened["batch_results"] is JsonArray and [JsonObject result] && $"{result["plaintext"]}" == Convert.ToBase64String(challenge);
+        }
+
+        var signature = type switch
+        {
+            Ck.KeyType.Rsa => token.Sign(Ck.Mechanism.Sha256Rsa, key, challenge),
+            Ck.KeyType.Ec => token.Sign(Ck.Mechanism.Ecdsa, key, SHA256.HashData(challenge)),
+            Ck.KeyType.Edwards => token.Sign(Ck.Mechanism.Eddsa, key, challenge),
+            _ => token.Sign(Ck.Mechanism.Sha256Hmac, key, challenge),
+        };
+        var request = new JsonObject
+        {
+            ["input"] = Convert.ToBase64String(challenge),
+            [type == Ck.KeyType.Generic ? "hmac" : "signature"] = Marked(signature),
+            ["signature_algorithm"] = "pkcs1v15",
+            ["marshaling_algorithm"] = type == Ck.KeyType.Ec ? "jws" : "asn1",
+        };
+        return $"{(await vault.CallAsync(HttpMethod.Post, $"verify/{name}", request).ConfigureAwait(false))["valid"]}" == "true";
+    }
+}

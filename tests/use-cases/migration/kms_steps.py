@@ -1,0 +1,117 @@
+"""The steps of the test `kms` that use boto3: kms_steps.py STEP."""
+import json
+import os
+import pathlib
+import sys
+
+import boto3
+import psycopg2
+from cryptography.hazmat.primitives import hashes, serialization
+from cryptography.hazmat.primitives.asymmetric import ec, padding
+from cryptography.hazmat.primitives.keywrap import aes_key_wrap_with_padding
+
+old, new = (boto3.client("kms", endpoint_url=os.environ["AWS_ENDPOINT_URL"], region_name=region) for region in ("eu-west-1", "eu-central-1"))
+CONTEXT = {"team": "red"}
+
+
+def key_of(kms, alias="alias/invoices"):
+    return kms.describe_key(KeyId=alias)["KeyMetadata"]
+
+
+def imported(material, **kind):
+    key = old.create_key(Origin="EXTERNAL", **kind)["KeyMetadata"]["KeyId"]
+    is_pair = kind.get("KeyUsage") == "SIGN_VERIFY"
+    asked = old.get_parameters_for_import(KeyId=key, WrappingAlgorithm="RSA_AES_KEY_WRAP_SHA_256" if is_pair else "RSAES_OAEP_SHA_256", WrappingKeySpec="RSA_2048")
+    aes = os.urandom(32)
+    wrapped = serialization.load_der_public_key(asked["PublicKey"]).encrypt(aes if is_pair else material, padding.OAEP(padding.MGF1(hashes.SHA256()), hashes.SHA256(), None))
+    wrapped += aes_key_wrap_with_padding(aes, material) if is_pair else b""
+    old.import_key_material(KeyId=key, ImportToken=asked["ImportToken"], EncryptedKeyMaterial=wrapped, ExpirationModel="KEY_MATERIAL_DOES_NOT_EXPIRE")
+    pathlib.Path(f"material/{key}.bin").write_bytes(material)
+    return key
+
+
+def policy(account, action):
+    allow = lambda who, what: {"Effect": "Allow", "Principal": {"AWS": f"arn:aws:iam::{account}:{who}"}, "Action": what, "Resource": "*"}
+    return json.dumps({"Version": "2012-10-17", "Statement": [allow("root", "kms:*"), allow("user/reader", action)]})
+
+
+def fill():
+    account = key_of(old, "alias/aws/s3")["AWSAccountId"]
+    tags = [{"TagKey": "team", "TagValue": "red"}, {"TagKey": "stage", "TagValue": "test"}]
+    key = old.create_key(Description="Rechnungen für 2026", Tags=tags, Policy=policy(account, "kms:Decrypt"))["KeyMetadata"]["KeyId"]
+    old.create_alias(AliasName="alias/invoices", TargetKeyId=key)
+    old.enable_key_rotation(KeyId=key)
+    grantee = f"arn:aws:iam::{account}:user/reader"
+    old.create_grant(KeyId=key, Name="reports", GranteePrincipal=grantee, Operations=["Encrypt", "Decrypt"], Constraints={"EncryptionContextSubset": CONTEXT})
+    signer = old.create_key(KeySpec="ECC_NIST_P256", KeyUsage="SIGN_VERIFY", MultiRegion=True)["KeyMetadata"]["KeyId"]
+    old.create_alias(AliasName="alias/signer", TargetKeyId=signer)
+    old.disable_key(KeyId=old.create_key(Description="disabled")["KeyMetadata"]["KeyId"])
+    old.schedule_key_deletion(KeyId=old.create_key()["KeyMetadata"]["KeyId"])
+    os.mkdir("material")
+    imported(os.urandom(32))
+    imported(os.urandom(32), KeySpec="HMAC_256", KeyUsage="GENERATE_VERIFY_MAC")
+    pair = ec.generate_private_key(ec.SECP256R1()).private_bytes(serialization.Encoding.DER, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
+    old.create_alias(AliasName="alias/imported", TargetKeyId=imported(pair, KeySpec="ECC_NIST_P256", KeyUsage="SIGN_VERIFY"))
+
+
+def settings(kms):
+    key = key_of(kms)
+    return {
+        "key": [key[name] for name in ("Description", "KeySpec", "KeyUsage", "KeyState")],
+        "policy": json.loads(kms.get_key_policy(KeyId=key["KeyId"], PolicyName="default")["Policy"]),
+        "tags": {tag["TagKey"]: tag["TagValue"] for tag in kms.list_resource_tags(KeyId=key["KeyId"])["Tags"] if tag["TagKey"] != "migrated-from"},
+        "rotates": kms.get_key_rotation_status(KeyId=key["KeyId"])["KeyRotationEnabled"],
+        "signer": [key_of(kms, "alias/signer")[name] for name in ("KeySpec", "MultiRegion", "Description")],
+    }
+
+
+def compare():
+    assert settings(old) == settings(new), (settings(old), settings(new))
+    keys = [key_of(new, key["KeyId"]) for key in new.list_keys()["Keys"]]
+    assert len(keys) == 6 and [key["Description"] for key in keys if not key["Enabled"]] == ["disabled"], keys
+    [grant] = new.list_grants(KeyId=key_of(new)["KeyId"])["Grants"]
+    assert (grant["Name"], sorted(grant["Operations"]), grant["Constraints"]) == ("reports", ["Decrypt", "Encrypt"], {"EncryptionContextSubset": CONTEXT})
+    message = {"KeyId": "alias/imported", "Message": b"of before", "SigningAlgorithm": "ECDSA_SHA_256"}
+    assert new.verify(Signature=old.sign(**message)["Signature"], **message)["SignatureValid"]
+
+
+def change():
+    key = key_of(old)
+    account, key = key["AWSAccountId"], key["KeyId"]
+    old.update_key_description(KeyId=key, Description="changed")
+    old.untag_resource(KeyId=key, TagKeys=["stage"])
+    old.tag_resource(KeyId=key, Tags=[{"TagKey": "team", "TagValue": "blue"}])
+    old.put_key_policy(KeyId=key, PolicyName="default", Policy=policy(account, "kms:DescribeKey"))
+    old.disable_key_rotation(KeyId=key)
+    old.revoke_grant(KeyId=key, GrantId=old.list_grants(KeyId=key)["Grants"][0]["GrantId"])
+    old.update_alias(AliasName="alias/signer", TargetKeyId=key_of(old, "alias/imported")["KeyId"])
+
+
+def compare_changed():
+    assert settings(old) == settings(new), (settings(old), settings(new))
+    assert len(new.list_keys()["Keys"]) == 6
+
+
+def store_ciphertexts():
+    encrypt = lambda number: old.encrypt(KeyId="alias/invoices", Plaintext=b"data key %d" % number, EncryptionContext=CONTEXT)["CiphertextBlob"]
+    os.makedirs("ciphertexts/deeper")
+    for number, name in enumerate(["a", "b", "deeper/c"]):
+        pathlib.Path("ciphertexts", name).write_bytes(encrypt(number))
+    os.chmod("ciphertexts/a", 0o640)
+    pathlib.Path("ciphertexts/damaged").write_bytes(encrypt(9)[:-1])
+    with psycopg2.connect("") as database, database.cursor() as cursor:
+        cursor.execute('CREATE TABLE "data keys" (id integer PRIMARY KEY, encrypted bytea)')
+        cursor.executemany('INSERT INTO "data keys" VALUES (%s, %s)', [(number, encrypt(number)) for number in range(6)] + [(6, None)])
+
+
+def open_ciphertexts():
+    decrypt = lambda data: new.decrypt(KeyId="alias/invoices", CiphertextBlob=bytes(data), EncryptionContext=CONTEXT)["Plaintext"]
+    for number, name in enumerate(["a", "b", "deeper/c"]):
+        assert decrypt(pathlib.Path("ciphertexts", name).read_bytes()) == b"data key %d" % number
+    assert os.stat("ciphertexts/a").st_mode & 0o777 == 0o640
+    with psycopg2.connect("") as database, database.cursor() as cursor:
+        cursor.execute('SELECT encrypted FROM "data keys" WHERE encrypted IS NOT NULL ORDER BY id')
+        assert [decrypt(data) for [data] in cursor] == [b"data key %d" % number for number in range(6)]
+
+
+globals()[sys.argv[1]]()
