@@ -8,7 +8,7 @@ apt-ftparchive release repository >Release
 gpg --batch --clearsign --output repository/InRelease Release
 
 echo "deb [signed-by=$work/signer.gpg] copy:$work/repository ./" >apt/sources.list
-# With these settings, apt leaves this machine's sources and lists alone.
+# With these settings, apt does not use this machine's sources and lists.
 echo "Dir::Etc \"$work/apt\"; Dir::State \"$work/apt\"; Dir::State::status \"/dev/null\"; Dir::Cache \"$work/apt\";" >apt.conf
 own_apt() { APT_CONFIG=$work/apt.conf apt-get -o APT::Sandbox::User=root "$@"; }
 quietly own_apt update

@@ -1,6 +1,6 @@
 namespace Strongroom.Server.Migration;
 
-/// <summary>What a migration did with one object. The names appear in the output.</summary>
+/// <summary>The outcome of a migration for one object. The names appear in the output.</summary>
 internal enum MoveOutcome
 {
     /// <summary>The target now has a copy.</summary>

@@ -9,7 +9,7 @@ internal static class MigrateFilesCommand
     private static readonly Argument<string[]> Paths = new("FILE") { Description = "PEM or PKCS#12 files", Arity = ArgumentArity.OneOrMore };
     private static readonly Option<string?> PassphraseFile = new("--passphrase-file")
     {
-        Description = "file whose first line opens encrypted files; else it is asked for, or read from a pipe",
+        Description = "file whose first line opens encrypted files; without it, the command asks or reads a pipe",
         HelpName = "FILE",
     };
 

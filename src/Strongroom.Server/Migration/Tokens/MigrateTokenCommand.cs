@@ -18,7 +18,7 @@ internal static class MigrateTokenCommand
     private static readonly Option<string?> Token = new("--token") { Description = "the other token's label, if the module has several", HelpName = "LABEL" };
     private static readonly Option<string?> PinFile = new("--pin-file")
     {
-        Description = "file whose first line is the other token's PIN; else it is asked for, or read from a pipe",
+        Description = "file whose first line is the other token's PIN; without it, the command asks or reads a pipe",
         HelpName = "FILE",
     };
     private static readonly Option<string[]> Labels = new("--label") { Description = "move only objects with this label; can be repeated", HelpName = "LABEL" };
@@ -48,7 +48,7 @@ internal static class MigrateTokenCommand
         var module = parsed.GetValue(Module)!;
         using var other = Pkcs11Token.Open(File.Exists(module) ? Path.GetFullPath(module) : module, parsed.GetValue(Token));
 
-        // The token compares the PIN with what its owner once typed, so it must not be converted to another Unicode form.
+        // The token compares the PIN with the bytes that its owner once typed, so it must not be converted to another Unicode form.
         var forms = SecretInput.ReadExisting(parsed.GetValue(PinFile), $"PIN of {other.Label}");
         try
         {
