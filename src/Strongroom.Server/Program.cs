@@ -14,6 +14,7 @@ using Strongroom.Server.Endpoint;
 using Strongroom.Server.Iam;
 using Strongroom.Server.Init;
 using Strongroom.Server.Kms;
+using Strongroom.Server.Migration;
 using Strongroom.Server.Quickstart;
 using Strongroom.Server.Regions;
 using Strongroom.Server.Status;
@@ -50,6 +51,7 @@ var root = new RootCommand("Strongroom: HSM clusters on machines of your own.")
     XksCommand.Create(),
     VaultCommand.Create(),
     VolumeCommand.Create(),
+    MigrateCommand.Create(),
 };
 foreach (var command in SupervisorCommands.Create())
 {
