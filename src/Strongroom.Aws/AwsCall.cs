@@ -12,7 +12,11 @@ namespace Strongroom.Aws;
 public sealed record AwsCall(string Operation, JsonObject Input, Caller Caller, string Region, string RequestId)
 {
     /// <summary>What the caller's own policies allow. Needed by APIs whose resources have policies too.</summary>
-    public CallerRights Rights { get; init; } = CallerRights.None;
+    public CallerRights Rights
+    {
+        get => field ??= CallerRights.None;
+        init;
+    }
 
     /// <summary>
     /// Checks proof that the request contains, such as an attestation document. Called after the caller is authorised. Null if there is

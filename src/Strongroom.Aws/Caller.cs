@@ -14,6 +14,9 @@ public sealed record Caller(string AccountId, string Arn, string UserId)
     /// </summary>
     public string? TakenOnBy { get; init; }
 
+    /// <summary>The access key that signed the request: AKIA…, or ASIA… for a session. Null if the request had no signature of AWS.</summary>
+    public string? AccessKeyId { get; init; }
+
     /// <summary>When the temporary credentials were issued. Null if the caller signs with an access key.</summary>
     public DateTimeOffset? SessionBegan { get; init; }
 

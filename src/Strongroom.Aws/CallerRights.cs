@@ -8,15 +8,30 @@ public sealed class CallerRights
 {
     private readonly KnownIdentities? _identities;
     private readonly Caller? _caller;
+    private readonly Policy[] _policies;
+    private readonly DateTimeOffset _now;
+    private readonly string? _service;
 
-    internal CallerRights(KnownIdentities? identities, Caller? caller, Dictionary<string, string[]> context) =>
-        (_identities, _caller, Context) = (identities, caller, context);
+    // Created at its first use, because most calls are decided without it.
+    private Dictionary<string, string[]>? _context;
+
+    internal CallerRights(KnownIdentities? identities, Caller? caller, Dictionary<string, string[]>? context) =>
+        (_identities, _caller, _context, _policies) = (identities, caller, context, identities?.PoliciesOf(caller!) ?? []);
+
+    internal CallerRights(KnownIdentities identities, Caller caller, CallOrigin origin, DateTimeOffset now, string service)
+        : this(identities, caller, context: null) => (Origin, _now, _service) = (origin, now, service);
 
     /// <summary>Allows nothing.</summary>
     public static CallerRights None => new(null, null, []);
 
     /// <summary>The request's values of condition keys. An API adds its own values before it decides.</summary>
-    public Dictionary<string, string[]> Context { get; }
+    public Dictionary<string, string[]> Context => _context ??= ConditionKeys.Of(_caller!, Origin!.Value, _now, _service);
+
+    /// <summary>Where the call comes from. Null if it is not known.</summary>
+    public CallOrigin? Origin { get; }
+
+    /// <summary>Whether a decision by the caller's own policies can depend on <see cref="Context"/>.</summary>
+    public bool NeedsValues => Array.Exists(_policies, static policy => policy.NeedsValues);
 
     /// <summary>
     /// Adds a value of a condition key that ends with a name chosen by clients, such as the name of a tag. Names that differ only in upper
@@ -35,7 +50,7 @@ public sealed class CallerRights
     /// <param name="action">For example kms:Encrypt.</param>
     /// <param name="resource">An ARN or *.</param>
     public Decision Decide(string action, string resource) =>
-        _identities is null ? Decision.NotAllowed : Policy.Decide(_identities.PoliciesOf(_caller!), new PolicyRequest(action, resource, Context));
+        Policy.Decide(_policies, NeedsValues ? new PolicyRequest(action, resource, Context) : PolicyRequest.WithoutValues(action, resource));
 
     /// <summary>Whether a principal in a policy exists in this deployment.</summary>
     /// <param name="name">An account, its root, or the ARN of a user, a role or a role's session.</param>
@@ -54,7 +69,7 @@ public sealed class CallerRights
     /// <summary>Returns a resource's policy as clients see it. Deleted users and roles are shown by their unique id.</summary>
     /// <param name="policy">The policy as it was stored, in JSON.</param>
     /// <param name="ids">The result of <see cref="IdsOf"/> when the policy was stored.</param>
-    public string Show(string policy, IReadOnlyDictionary<string, string>? ids) => _identities?.Record.Show(policy, ids) ?? policy;
+    public string Show(string policy, IReadOnlyDictionary<string, string>? ids) => _identities?.Record.Show(policy, ids, Origin?.Region ?? "") ?? policy;
 
     /// <exception cref="AwsException">AccessDeniedException: a policy denies the action, or no policy allows it.</exception>
     public void Require(string action, string resource)
@@ -73,5 +88,8 @@ public sealed class CallerRights
 
     /// <summary>Returns the refusal in AWS's words.</summary>
     public AwsException Denied(string action, string resource, string reason) =>
-        new("AccessDeniedException", $"User: {_caller?.Arn} is not authorized to perform: {action} on resource: {resource} {reason}");
+        new(
+            "AccessDeniedException",
+            $"User: {Partitions.Shown(_caller?.Arn ?? "", Origin?.Region ?? "")} is not authorized to perform: {action} on resource: {resource} {reason}"
+        );
 }

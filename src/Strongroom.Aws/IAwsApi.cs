@@ -26,7 +26,10 @@ public interface IAwsApi
     /// <exception cref="AwsException">The request is refused.</exception>
     Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel);
 
-    /// <summary>Looks whether the API can do its work, within two seconds.</summary>
-    /// <returns>null: it can</returns>
+    /// <summary>Returns the API's own name for an error that all APIs have, such as AccessDeniedException. SDKs have types only for these names.</summary>
+    string NameOfError(string code) => code;
+
+    /// <summary>Checks whether the API can do its work, within two seconds.</summary>
+    /// <returns>Null if it can.</returns>
     Task<Trouble?> FindTroubleAsync(CancellationToken cancel) => Task.FromResult<Trouble?>(null);
 }

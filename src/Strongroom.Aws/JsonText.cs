@@ -12,10 +12,14 @@ public static class JsonText
 {
     private static readonly AnswerNodes Nodes = new(new JsonSerializerOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
 
+    /// <summary>Returns a value that contains bytes. It is written as base64.</summary>
+    internal static JsonValue Blob(byte[] bytes) => JsonValue.Create(bytes, Nodes.ByteArray)!;
+
     /// <summary>Serializes an object as UTF-8.</summary>
     public static byte[] Bytes(JsonObject json) => JsonSerializer.SerializeToUtf8Bytes(json, Nodes.JsonObject);
 }
 
 /// <summary>The serializer, generated at build time.</summary>
 [JsonSerializable(typeof(JsonObject))]
+[JsonSerializable(typeof(byte[]))]
 internal sealed partial class AnswerNodes : JsonSerializerContext;

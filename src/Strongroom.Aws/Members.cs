@@ -11,10 +11,14 @@ public static class Members
     public static string? OptionalText(this JsonObject input, string name) => input[name]?.GetValue<string>();
 
     /// <summary>Empty if the member is absent.</summary>
-    public static string[] Texts(this JsonObject input, string name) => [.. (input[name]?.AsArray() ?? []).Select(item => item!.GetValue<string>())];
+    public static string[] Texts(this JsonObject input, string name) =>
+        input[name] is { } items ? [.. items.AsArray().Select(item => item!.GetValue<string>())] : [];
 
-    /// <summary>Returns the decoded bytes. Null if the member is absent.</summary>
-    public static byte[]? Blob(this JsonObject input, string name) => input[name] is { } blob ? Convert.FromBase64String(blob.GetValue<string>()) : null;
+    /// <summary>Returns the decoded bytes, which the caller must not change. Null if the member is absent.</summary>
+    public static byte[]? Blob(this JsonObject input, string name) =>
+        input[name]?.AsValue() is not { } blob ? null
+        : blob.TryGetValue(out byte[]? decoded) ? decoded
+        : Convert.FromBase64String(blob.GetValue<string>());
 
     public static int? Number(this JsonObject input, string name) => input[name]?.GetValue<int>();
 
@@ -28,9 +32,12 @@ public static class Members
     /// <summary>Removes members that are null.</summary>
     public static JsonObject Compact(JsonObject answer)
     {
-        foreach (var name in answer.Where(member => member.Value is null).Select(member => member.Key).ToArray())
+        for (var at = answer.Count - 1; at >= 0; at--)
         {
-            answer.Remove(name);
+            if (answer.GetAt(at).Value is null)
+            {
+                answer.RemoveAt(at);
+            }
         }
 
         return answer;

@@ -19,8 +19,8 @@ namespace Strongroom.Kms;
 /// <summary>All operations of the KMS API. Every call is logged.</summary>
 internal sealed class KmsApi
 {
-    // The maximum length of a call's outcome in its event, in bytes. The outcome is the key's ARN or a refusal.
-    private const int LongestOutcome = 4096;
+    // The maximum length of a call's outcome in its event, in bytes. The outcome is a response or a refusal.
+    private const int LongestOutcome = 8192;
 
     private readonly Dictionary<string, Func<AwsCall, CancellationToken, Task<JsonObject>>> _operations;
     private readonly CallQuotas _quotas;
@@ -133,7 +133,6 @@ internal sealed class KmsApi
         try
         {
             _quotas.Count(call);
-            call.Rights.Context["kms:CallerAccount"] = [call.Caller.AccountId];
             var recipient = _recipients.Of(call);
             call = recipient is null ? call : call with { Proof = recipient.Prove };
             await _store.FollowAsync().ConfigureAwait(false);
@@ -184,7 +183,7 @@ internal sealed class KmsApi
         }
     }
 
-    private async Task LogAsync(AwsCall call, JsonObject? answer, AwsException? refusal, TrailPlace? place)
+    private async ValueTask LogAsync(AwsCall call, JsonObject? answer, AwsException? refusal, TrailPlace? place)
     {
         try
         {

@@ -5,6 +5,7 @@ using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
 using Strongroom.Kms.Stores;
+using Strongroom.Kms.Trail;
 using Strongroom.Kms.Work;
 
 namespace Strongroom.Kms;
@@ -18,7 +19,8 @@ internal sealed record KmsParts(
     KeyAccess Access,
     LastUses Uses,
     TimeProvider Time,
-    PassedTime Passed
+    PassedTime Passed,
+    OwnEvents Events
 )
 {
     public KmsState State => Store.State;

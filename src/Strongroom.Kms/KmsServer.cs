@@ -172,7 +172,8 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
             .ConfigureAwait(false);
         await using var stores = new StoreConnections(store, fleet, known.Clusters, known.Proxies);
         using var connector = new StoreConnector(store, stores, known.Clusters, log);
-        var parts = new KmsParts(store, fleet, stores, connector, new KeyAccess(store.State), new LastUses(time), time, passed);
+        var uses = new LastUses(time);
+        var parts = new KmsParts(store, fleet, stores, connector, new KeyAccess(store.State, uses, time), uses, time, passed, new OwnEvents(trail, time));
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var work = new KmsWork(parts, new TrailKeeping(known.Trail, known.TrailMost, log), log);
         var working = Task.WhenAll(

@@ -1,6 +1,6 @@
-using System.Text;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
+using Strongroom.Aws.Requests;
 
 namespace Strongroom.Kms;
 
@@ -38,7 +38,7 @@ internal static class Paging
         var answer = new JsonObject { [member] = Members.Array(items.Take(limit).Select(show).OfType<JsonNode>()), ["Truncated"] = items.Length > limit };
         if (items.Length > limit)
         {
-            answer["NextMarker"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(ListOf(call) + name(items[limit - 1])));
+            answer["NextMarker"] = PageToken.Write(call, name(items[limit - 1]));
         }
 
         return answer;
@@ -51,23 +51,8 @@ internal static class Paging
                 $"1 validation error detected: Value '{limit}' at 'limit' failed to satisfy constraint: Member must have value less than or equal to {most}"
             );
 
-    private static string After(AwsCall call)
-    {
-        if (call.Input.OptionalText("Marker") is not { } marker)
-        {
-            return "";
-        }
-
-        var bytes = new byte[marker.Length];
-        var list = ListOf(call);
-        return
-            Convert.TryFromBase64String(marker, bytes, out var length)
-            && Encoding.UTF8.GetString(bytes, 0, length) is var text
-            && text.Length > list.Length
-            && text.StartsWith(list, StringComparison.Ordinal)
-            ? text[list.Length..]
-            : throw new AwsException("InvalidMarkerException", "Could not deserialize marker");
-    }
-
-    private static string ListOf(AwsCall call) => $"{call.Operation}/{call.Caller.AccountId}/{call.Region}/";
+    private static string After(AwsCall call) =>
+        call.Input.OptionalText("Marker") is not { } marker
+            ? ""
+            : PageToken.Read(call, marker) ?? throw new AwsException("InvalidMarkerException", "Could not deserialize marker");
 }

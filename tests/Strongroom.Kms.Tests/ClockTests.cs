@@ -62,6 +62,30 @@ public sealed class ClockTests : IClassFixture<ClockTests.OwnWorld>
         await PassAsync(91);
         Assert.Equal(["AUTOMATIC"], (await RotationsAsync(rotating)).Select(rotation => rotation!["RotationType"]!.GetValue<string>()));
         Assert.Equal("Disabled", await StateAsync(kept));
+
+        // The log of calls has each of these changes once, and nothing for the key that was kept.
+        Assert.Equal(["DeleteKey"], OwnEvents(ending));
+        Assert.Equal(["DeleteExpiredKeyMaterial"], OwnEvents(imported));
+        Assert.Equal(["RotateKey"], OwnEvents(rotating));
+        Assert.Empty(OwnEvents(kept));
+
+        IEnumerable<string> OwnEvents(string key) =>
+            _world.EventsOf(key).Where(logged => (string?)logged["eventType"] == "AwsServiceEvent").Select(logged => (string)logged["eventName"]!);
+    }
+
+    [Fact]
+    public async Task Policy_can_protect_keys_that_were_used_recently()
+    {
+        var user = _world.AddUser(
+            "careful",
+            """{"Statement":[{"Effect":"Allow","Action":"kms:*","Resource":"*"},{"Effect":"Deny","Action":"kms:*","Resource":"*","Condition":{"NumericLessThan":{"kms:TrailingDaysWithoutKeyUsage":3}}}]}"""
+        );
+        var (used, unused) = (await _world.KeyAsync(), await _world.KeyAsync());
+        Assert.Equal("AccessDeniedException", (await _world.CallAsync(user, "DisableKey", new JsonObject { ["KeyId"] = unused })).Result);
+        _world.Clock.Ahead = TimeSpan.FromDays(4);
+        Assert.Equal("OK", (await _world.CallAsync(user, "Encrypt", new JsonObject { ["KeyId"] = used, ["Plaintext"] = "aGk=" })).Result);
+        Assert.Equal("AccessDeniedException", (await _world.CallAsync(user, "ScheduleKeyDeletion", new JsonObject { ["KeyId"] = used })).Result);
+        Assert.Equal("OK", (await _world.CallAsync(user, "DisableKey", new JsonObject { ["KeyId"] = unused })).Result);
     }
 
     [Fact]
@@ -119,7 +143,7 @@ public sealed class ClockTests : IClassFixture<ClockTests.OwnWorld>
         await PassAsync(8);
         Assert.Equal("OK", (await _world.CallAsync("ReplicateKey", replicate)).Result);
         Assert.Empty((await _world.CallAsync("ListGrants", named, There)).Ok["Grants"]!.AsArray());
-        Assert.False((await _world.CallAsync("GetKeyLastUsage", named, There)).Ok.ContainsKey("KeyLastUsage"));
+        Assert.Empty((await _world.CallAsync("GetKeyLastUsage", named, There)).Ok["KeyLastUsage"]!.AsObject());
     }
 
     [Fact]

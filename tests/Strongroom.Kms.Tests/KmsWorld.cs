@@ -11,6 +11,7 @@ using Strongroom.Aws.Tests.Serving;
 using Strongroom.Client;
 using Strongroom.Kms.Seeds;
 using Strongroom.Kms.Stores;
+using Strongroom.Kms.Trail;
 using Strongroom.Node;
 
 [assembly: AssemblyFixture(typeof(Strongroom.Kms.Tests.KmsWorld))]
@@ -250,6 +251,7 @@ public sealed class KmsWorld : IAsyncLifetime
             Body = body,
         };
         request.Headers["X-Amz-Target"] = $"TrentService.{operation}";
+        request.Headers["User-Agent"] = "tests/1.0";
         if (_tokens.TryGetValue(who.Id, out var token))
         {
             request.Headers["X-Amz-Security-Token"] = token;
@@ -271,6 +273,15 @@ public sealed class KmsWorld : IAsyncLifetime
 
         return (await CallAsync("CreateKey", input)).Ok["KeyMetadata"]!["KeyId"]!.GetValue<string>();
     }
+
+    /// <summary>Returns the events in the log of calls that contain a text, such as a key's id.</summary>
+    internal JsonNode[] EventsOf(string text) =>
+        [
+            .. TrailFiles
+                .Read(Path.Combine(_folder, "kms", "trail"))
+                .Where(line => line.Contains(text, StringComparison.Ordinal))
+                .Select(line => JsonNode.Parse(line)!),
+        ];
 
     /// <summary>Where clients reach it.</summary>
     internal Uri Url => _server.Url;

@@ -12,20 +12,9 @@ public sealed class NamesTests(KmsWorld world)
         var alias = $"alias/{Guid.NewGuid()}";
         Assert.Equal("OK", (await AliasAsync("CreateAlias", alias, one)).Result);
         Assert.Equal("AlreadyExistsException", (await AliasAsync("CreateAlias", alias, other)).Result);
-        Assert.Equal("InvalidAliasNameException", (await AliasAsync("CreateAlias", "alias/aws/mine", other)).Result);
+        Assert.Equal("NotAuthorizedException", (await AliasAsync("CreateAlias", "alias/aws/mine", other)).Result);
         Assert.Equal(world.Arn(one), await KeyOfAsync(alias));
         Assert.Equal(world.Arn(one), await KeyOfAsync($"arn:aws:kms:{KmsWorld.Region}:{world.Account}:{alias}"));
-
-        // Who manages a key names it itself.
-        foreach (
-            var (name, error) in ((string, string)[])
-                [(alias, "NotFoundException"), ($"arn:aws:kms:{KmsWorld.Region}:{world.Account}:{alias}", "InvalidArnException")]
-        )
-        {
-            var refused = await world.CallAsync("DisableKey", new JsonObject { ["KeyId"] = name });
-            Assert.Equal(error, refused.Result);
-            Assert.Contains("Aliases are not supported", refused.Message, StringComparison.Ordinal);
-        }
 
         Assert.Equal("ValidationException", (await AliasAsync("UpdateAlias", alias, signing)).Result);
         Assert.Equal("OK", (await AliasAsync("UpdateAlias", alias, other)).Result);
@@ -87,20 +76,21 @@ public sealed class NamesTests(KmsWorld world)
         var first = await asking;
         Assert.Single(first.Select(answer => answer.Ok["KeyMetadata"]!["KeyId"]!.GetValue<string>()).Distinct());
         Assert.Equal("AWS", first[0].Ok["KeyMetadata"]!["KeyManager"]!.GetValue<string>());
-        Assert.Equal("OK", (await world.CallAsync("Encrypt", new JsonObject { ["KeyId"] = "alias/aws/dynamodb", ["Plaintext"] = "aGk=" }, Quiet)).Result);
-
-        // It is the service's: nobody changes or deletes it.
-        var named = new JsonObject { ["KeyId"] = first[0].Ok["KeyMetadata"]!["KeyId"]!.DeepClone(), ["Description"] = "mine" };
-        foreach (var operation in (string[])["DisableKey", "UpdateKeyDescription", "DisableKeyRotation", "RotateKeyOnDemand", "ScheduleKeyDeletion"])
+        // Only the service could use the key. Nobody can change or delete it.
+        var named = new JsonObject
         {
-            Assert.Equal(
-                (operation, "UnsupportedOperationException"),
-                (operation, (await world.CallAsync(operation, named.DeepClone().AsObject(), Quiet)).Result)
-            );
+            ["KeyId"] = first[0].Ok["KeyMetadata"]!["KeyId"]!.DeepClone(),
+            ["Description"] = "mine",
+            ["Plaintext"] = "aGk=",
+        };
+        Assert.Equal("OK", (await world.CallAsync("GetKeyPolicy", named.DeepClone().AsObject(), Quiet)).Result);
+        foreach (var operation in (string[])["Encrypt", "DisableKey", "UpdateKeyDescription", "DisableKeyRotation", "RotateKeyOnDemand", "ScheduleKeyDeletion"])
+        {
+            Assert.Equal((operation, "AccessDeniedException"), (operation, (await world.CallAsync(operation, named.DeepClone().AsObject(), Quiet)).Result));
         }
 
         Assert.Equal(
-            "UnsupportedOperationException",
+            "AccessDeniedException",
             (await world.CallAsync("CreateAlias", new JsonObject { ["AliasName"] = "alias/mine", ["TargetKeyId"] = named["KeyId"]!.DeepClone() }, Quiet)).Result
         );
     }

@@ -12,6 +12,7 @@ public sealed class AccessKeyUses : IDisposable
 {
     private const int LargestFile = 16 << 20;
     private static readonly TimeSpan SaveEvery = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Precision = TimeSpan.FromSeconds(1);
     private readonly string _file;
     private readonly TimeProvider _time;
     private readonly ConcurrentDictionary<string, AccessKeyUse> _uses;
@@ -54,7 +55,20 @@ public sealed class AccessKeyUses : IDisposable
 
     internal void Note(string accessKeyId, string service, string region)
     {
-        _uses[accessKeyId] = new AccessKeyUse(_time.GetUtcNow(), service, region);
+        // Requests of the same second only read, so that the threads of a busy server do not compete for the entry.
+        var now = _time.GetUtcNow();
+        if (
+            _uses.TryGetValue(accessKeyId, out var last)
+            && last is var (then, lastService, lastRegion)
+            && (now - then).Duration() < Precision
+            && lastService == service
+            && lastRegion == region
+        )
+        {
+            return;
+        }
+
+        _uses[accessKeyId] = new AccessKeyUse(now, service, region);
         _hasNew = true;
     }
 

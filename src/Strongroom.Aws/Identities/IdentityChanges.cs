@@ -42,7 +42,7 @@ public static partial class IdentityChanges
     /// <summary>Whether a text has the form of an account number.</summary>
     public static bool IsAccount(string text) => text.Length == 12 && text.All(char.IsAsciiDigit);
 
-    public static IdentityRecord WithUser(this IdentityRecord record, string account, string name, DateTimeOffset now)
+    public static IdentityRecord WithUser(this IdentityRecord record, string account, string name, DateTimeOffset now, string path = "/")
     {
         CheckName(name, "user");
         if (record.Users.Length == MostUsers)
@@ -54,7 +54,7 @@ public static partial class IdentityChanges
             ? throw new IdentityException($"User with name {name} already exists.")
             : record with
             {
-                Users = [.. record.Users, new User(account, name, UniqueId.Of("AIDA"), now, [], [])],
+                Users = [.. record.Users, new User(account, name, UniqueId.Of("AIDA"), now, [], []) { Path = CheckPath(path) }],
             };
     }
 
@@ -113,7 +113,7 @@ public static partial class IdentityChanges
 
         try
         {
-            Policy.Parse(policy.Document);
+            Policy.Parse(policy.Document).RequireNew();
         }
         catch (PolicyException malformed)
         {
@@ -141,6 +141,13 @@ public static partial class IdentityChanges
         }
     }
 
+    /// <returns>The path as it is stored: null for /.</returns>
+    /// <exception cref="IdentityException">This is not a valid path for a user or role.</exception>
+    internal static string? CheckPath(string path) =>
+        path == "/" ? null
+        : ValidPath().IsMatch(path) ? path
+        : throw new IdentityException($"'{path}' is not a valid path. Begin and end it with /, and use up to 510 letters, digits and +=,.@-_/ between them.");
+
     private static User OwnerOfKey(this IdentityRecord record, string id) =>
         Array.Find(record.Users, user => user.Keys.Any(key => key.Id == id)) ?? throw new IdentityException($"The Access Key with id {id} cannot be found.");
 
@@ -155,4 +162,7 @@ public static partial class IdentityChanges
 
     [GeneratedRegex(@"\A[A-Za-z0-9+=,.@_-]{1,128}\z")]
     private static partial Regex PolicyName();
+
+    [GeneratedRegex(@"\A/[A-Za-z0-9+=,.@_/-]{1,510}/\z")]
+    private static partial Regex ValidPath();
 }

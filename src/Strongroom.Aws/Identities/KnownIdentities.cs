@@ -8,7 +8,7 @@ namespace Strongroom.Aws.Identities;
 public sealed class KnownIdentities
 {
     private readonly FrozenDictionary<string, Credential> _keys;
-    private readonly FrozenDictionary<string, IReadOnlyList<Policy>> _policies;
+    private readonly FrozenDictionary<string, Policy[]> _policies;
 
     internal KnownIdentities(IdentityRecord record, byte[] mark)
     {
@@ -16,13 +16,14 @@ public sealed class KnownIdentities
         _keys = record
             .Users.Select(user => (user.Keys, Caller: new Caller(user.Account, user.Arn, user.Id)))
             .SelectMany(user =>
-                user.Keys.Where(key => !key.IsDisabled).Select(key => (key.Id, Credential: new Credential(key.Id, key.Secret, user.Caller, IsSession: false)))
+                user.Keys.Where(key => !key.IsDisabled)
+                    .Select(key => (key.Id, Credential: new Credential(key.Id, key.Secret, user.Caller with { AccessKeyId = key.Id }, IsSession: false)))
             )
             .ToFrozenDictionary(key => key.Id, key => key.Credential);
         _policies = record
             .Users.Select(user => (user.Id, Policies: user.Policies.Concat(GroupsOf(record, user).SelectMany(group => group.Policies))))
             .Concat(record.AllRoles().Select(role => (role.Id, Policies: role.Policies.AsEnumerable())))
-            .ToFrozenDictionary(owner => owner.Id, owner => (IReadOnlyList<Policy>)[.. owner.Policies.Select(policy => Policy.Parse(policy.Document))]);
+            .ToFrozenDictionary(owner => owner.Id, owner => owner.Policies.Select(policy => Policy.Parse(policy.Document)).ToArray());
     }
 
     public IdentityRecord Record { get; }
@@ -34,7 +35,7 @@ public sealed class KnownIdentities
     internal Credential? FindKey(string id) => _keys.GetValueOrDefault(id);
 
     /// <summary>Returns the policies of a user or role. Empty if it does not exist.</summary>
-    internal IReadOnlyList<Policy> PoliciesOf(Caller caller) => _policies.GetValueOrDefault(caller.PrincipalId, []);
+    internal Policy[] PoliciesOf(Caller caller) => _policies.GetValueOrDefault(caller.PrincipalId, []);
 
     private static IEnumerable<Group> GroupsOf(IdentityRecord record, User user) =>
         record.AllGroups().Where(group => group.Account == user.Account && group.Members.Contains(user.Name));

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Strongroom.Aws.Policies;
 
 namespace Strongroom.Aws.Identities;
@@ -13,7 +14,11 @@ namespace Strongroom.Aws.Identities;
 /// <param name="LongestSession">Maximum duration of a session, in seconds.</param>
 public sealed record Role(string Account, string Name, string Id, DateTimeOffset Created, string Trust, UserPolicy[] Policies, int LongestSession)
 {
-    public string Arn => $"arn:aws:iam::{Account}:role/{Name}";
+    /// <summary>The path in the ARN, which begins and ends with /. Null for the path /.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Path { get; init; }
+
+    public string Arn => $"arn:aws:iam::{Account}:role{Path ?? "/"}{Name}";
 
     /// <summary>
     /// The unique ids of the users and roles in the trust policy when it was set, by ARN. The policy does not apply to later ones with the

@@ -20,7 +20,7 @@ public static class RoleChanges
     /// <param name="record">The identities.</param>
     /// <param name="name">An account, its root, or the ARN of a user, a role or a role's session.</param>
     public static bool HasPrincipal(this IdentityRecord record, string name) =>
-        record.Accounts.Any(account => name == account || name == $"arn:aws:iam::{account}:root") || record.IdOf(name) is not null;
+        record.Accounts.Any(account => name == account || Partitions.Stored(name) == $"arn:aws:iam::{account}:root") || record.IdOf(name) is not null;
 
     /// <summary>
     /// Returns the unique id that callers have as a user, a role or a role's session. Returns null if it does not exist or is an account.
@@ -28,15 +28,18 @@ public static class RoleChanges
     /// </summary>
     /// <param name="record">The identities.</param>
     /// <param name="arn">ARN of the user, role or session.</param>
-    public static string? IdOf(this IdentityRecord record, string arn) =>
-        record.Users.FirstOrDefault(user => user.Arn == arn)?.Id
-        ?? record.AllRoles().FirstOrDefault(role => role.Arn == arn)?.Id
-        ?? (
-            arn.Split('/') is [var type, var name, { Length: > 0 } session]
-            && record.AllRoles().FirstOrDefault(role => role.Name == name && type == $"arn:aws:sts::{role.Account}:assumed-role") is { } taken
-                ? $"{taken.Id}:{session}"
-                : null
-        );
+    public static string? IdOf(this IdentityRecord record, string arn)
+    {
+        var stored = Partitions.Stored(arn);
+        return record.Users.FirstOrDefault(user => user.Arn == stored)?.Id
+            ?? record.AllRoles().FirstOrDefault(role => role.Arn == stored)?.Id
+            ?? (
+                stored.Split('/') is [var type, var name, { Length: > 0 } session]
+                && record.AllRoles().FirstOrDefault(role => role.Name == name && type == $"arn:aws:sts::{role.Account}:assumed-role") is { } taken
+                    ? $"{taken.Id}:{session}"
+                    : null
+            );
+    }
 
     /// <summary>Returns the unique ids of the users and roles in a policy, by ARN. For <see cref="ResourcePolicy.With"/>.</summary>
     public static Dictionary<string, string> IdsOf(this IdentityRecord record, ResourcePolicy policy) =>
@@ -56,7 +59,16 @@ public static class RoleChanges
     /// <param name="trust">The trust policy. It has principals.</param>
     /// <param name="longestSession">Maximum duration of a session, in seconds.</param>
     /// <param name="now">The current time.</param>
-    public static IdentityRecord WithRole(this IdentityRecord record, string account, string name, string trust, int longestSession, DateTimeOffset now)
+    /// <param name="path">The path in the role's ARN, such as /service-role/.</param>
+    public static IdentityRecord WithRole(
+        this IdentityRecord record,
+        string account,
+        string name,
+        string trust,
+        int longestSession,
+        DateTimeOffset now,
+        string path = "/"
+    )
     {
         IdentityChanges.CheckName(name, "role");
         if (record.AllRoles().Any(role => role.Account == account && role.Name.Equals(name, StringComparison.OrdinalIgnoreCase)))
@@ -71,7 +83,11 @@ public static class RoleChanges
 
         return record with
         {
-            Roles = [.. record.AllRoles(), record.Trusting(new Role(account, name, UniqueId.Of("AROA"), now, trust, [], longestSession))],
+            Roles =
+            [
+                .. record.AllRoles(),
+                record.Trusting(new Role(account, name, UniqueId.Of("AROA"), now, trust, [], longestSession) { Path = IdentityChanges.CheckPath(path) }),
+            ],
         };
     }
 
@@ -91,10 +107,11 @@ public static class RoleChanges
     /// <param name="record">The identities.</param>
     /// <param name="policy">The policy in JSON, as it was given.</param>
     /// <param name="ids">The unique ids when the policy was set, by ARN.</param>
-    public static string Show(this IdentityRecord record, string policy, IReadOnlyDictionary<string, string>? ids) =>
-        (ids ?? new Dictionary<string, string>())
-            .Where(one => record.IdOf(one.Key) != one.Value)
-            .Aggregate(policy, (text, gone) => text.Replace($"\"{gone.Key}\"", $"\"{gone.Value}\"", StringComparison.Ordinal));
+    /// <param name="region">The region of the client that reads the policy. An account's number is shown as the ARN of its root there.</param>
+    public static string Show(this IdentityRecord record, string policy, IReadOnlyDictionary<string, string>? ids, string region = "") =>
+        PrincipalText.Replace(policy, name => IdentityChanges.IsAccount(name) ? Partitions.Shown($"arn:aws:iam::{name}:root", region)
+            : ids?.GetValueOrDefault(Partitions.Stored(name)) is { } id && id != record.IdOf(name) ? id
+            : null);
 
     public static IdentityRecord WithoutRole(this IdentityRecord record, Role role) =>
         record with

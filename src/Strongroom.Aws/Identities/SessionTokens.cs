@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 
 namespace Strongroom.Aws.Identities;
@@ -11,6 +12,10 @@ internal sealed class SessionTokens(ServerRoot root)
 {
     public const string KeyPrefix = "ASIA";
     private const string Purpose = "session";
+    private const int MostKept = 1000;
+
+    // Tokens that were opened, because a session sends the same token with each request. The caller checks each time whether it has ended.
+    private readonly ConcurrentDictionary<string, Session> _opened = new(StringComparer.Ordinal);
 
     /// <summary>The content of a token.</summary>
     /// <param name="KeyId">The access key id that belongs to the token, ASIA…</param>
@@ -51,15 +56,26 @@ internal sealed class SessionTokens(ServerRoot root)
     }
 
     /// <returns>Null if this server did not issue the token, or if it belongs to another access key.</returns>
-    public Session? Open(string token, string keyId)
+    public Session? Open(string token, string keyId) =>
+        (_opened.GetValueOrDefault(token) ?? Decrypt(token)) is { } session && session.KeyId == keyId ? session : null;
+
+    private Session? Decrypt(string token)
     {
         var content = new byte[token.Length];
-        return
-            Convert.TryFromBase64String(token, content, out var length)
-            && root.Open(Purpose, content.AsSpan(0, length)) is { } plaintext
-            && JsonSerializer.Deserialize(plaintext, IdentityJson.Default.Session) is { } session
-            && session.KeyId == keyId
-            ? session
-            : null;
+        if (
+            !Convert.TryFromBase64String(token, content, out var length)
+            || root.Open(Purpose, content.AsSpan(0, length)) is not { } plaintext
+            || JsonSerializer.Deserialize(plaintext, IdentityJson.Default.Session) is not { } session
+        )
+        {
+            return null;
+        }
+
+        if (_opened.Count >= MostKept)
+        {
+            _opened.Clear();
+        }
+
+        return _opened[token] = session;
     }
 }

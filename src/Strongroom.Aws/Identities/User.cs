@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Strongroom.Aws.Identities;
 
 /// <summary>An IAM user with its access keys and policies.</summary>
@@ -14,5 +16,9 @@ public sealed record User(string Account, string Name, string Id, DateTimeOffset
 
     public const int MostPolicies = 10;
 
-    public string Arn => $"arn:aws:iam::{Account}:user/{Name}";
+    /// <summary>The path in the ARN, which begins and ends with /. Null for the path /.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Path { get; init; }
+
+    public string Arn => $"arn:aws:iam::{Account}:user{Path ?? "/"}{Name}";
 }

@@ -24,6 +24,7 @@ internal sealed class Condition
     public Condition(string name, string key, string[] wanted)
     {
         (_key, _wanted, _isNamedByClient) = (TypedText.Normalize(key), Array.ConvertAll(wanted, TypedText.Normalize), ConditionKeys.IsNamedByClient(key));
+        _wanted = _isNamedByClient ? _wanted : Array.ConvertAll(_wanted, Partitions.StoredIfGlobal);
         var rest = name;
         if (rest.Split(':', 2) is [var quantifier, var quantified])
         {
@@ -64,6 +65,9 @@ internal sealed class Condition
         }
     }
 
+    /// <summary>Whether a value in the policy contains a variable.</summary>
+    public bool HasVariables => Array.Exists(_wanted, Wildcards.HasVariables);
+
     /// <param name="context">The request's values of condition keys.</param>
     /// <param name="isDenial">Whether the condition belongs to a Deny statement.</param>
     public bool Holds(IReadOnlyDictionary<string, string[]> context, bool isDenial)
@@ -89,6 +93,11 @@ internal sealed class Condition
     // matching value is enough to deny a request, but all values must match to allow it.
     private bool NeedsAll(bool isDenial) => _isNamedByClient ? !isDenial : _quantifier == Quantifier.AllValues;
 
+    // An ARN also matches with the partition aws, see Statement.
     private bool Accepts(string value, IReadOnlyDictionary<string, string[]> context) =>
-        _operator!.IsNegated != _wanted.Any(wanted => _operator.Matches(value, wanted, context));
+        _operator!.IsNegated
+        != (Matches(value, context) || (!_isNamedByClient && Partitions.Stored(value) is var stored && stored != value && Matches(stored, context)));
+
+    private bool Matches(string value, IReadOnlyDictionary<string, string[]> context) =>
+        Array.Exists(_wanted, wanted => _operator!.Matches(value, wanted, context));
 }

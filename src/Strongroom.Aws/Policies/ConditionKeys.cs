@@ -5,8 +5,8 @@ namespace Strongroom.Aws.Policies;
 
 /// <summary>
 /// The condition keys that policies can use. The server has values for some of them. The others are AWS keys that have no value for callers
-/// like Strongroom's, who use no organisation, device, network or service of AWS. A policy with any other key is refused, because a Deny
-/// with it would never apply.
+/// like Strongroom's, who use no organisation, device, network or service of AWS. The keys of other services never have a value either. A
+/// policy with an unknown key of aws, kms, sts or cloudhsm is refused, because a Deny with it would never apply.
 /// </summary>
 public static class ConditionKeys
 {
@@ -61,6 +61,7 @@ public static class ConditionKeys
         "kms:RotationPeriodInDays",
         "kms:ScheduleKeyDeletionPendingWindowInDays",
         "kms:SigningAlgorithm",
+        "kms:TrailingDaysWithoutKeyUsage",
         "kms:ValidTo",
         "kms:WrappingAlgorithm",
         "kms:WrappingKeySpec",
@@ -71,12 +72,14 @@ public static class ConditionKeys
     private static readonly FrozenSet<string> Absent = Names(
         "aws:AssumedRoot",
         "aws:CalledVia",
+        "aws:CalledViaAWSMCP",
         "aws:CalledViaFirst",
         "aws:CalledViaLast",
         "aws:ChatbotSourceArn",
         "aws:Ec2InstanceSourcePrivateIPv4",
         "aws:Ec2InstanceSourceVpc",
         "aws:FederatedProvider",
+        "aws:IsMcpServiceAction",
         "aws:MultiFactorAuthAge",
         "aws:PrincipalOrgID",
         "aws:PrincipalOrgPaths",
@@ -89,24 +92,28 @@ public static class ConditionKeys
         "aws:SourceIdentity",
         "aws:SourceOrgID",
         "aws:SourceOrgPaths",
+        "aws:SourceOwner",
         "aws:SourceVpc",
         "aws:SourceVpcArn",
         "aws:SourceVpce",
+        "aws:ViaAWSMCPService",
         "aws:VpceAccount",
         "aws:VpceOrgID",
         "aws:VpceOrgPaths",
         "aws:VpcSourceIp",
-        "codebuild:BuildArn",
-        "codebuild:ProjectArn",
-        "ec2:RoleDelivery",
-        "ec2:SourceInstanceArn",
-        "glue:CredentialIssuingService",
-        "glue:RoleAssumedBy",
-        "identitystore:UserId",
+        "kms:GrantConstraintSourceArn",
+        "kms:GranteeServicePrincipal",
+        "kms:RetiringServicePrincipal",
         "kms:ViaService",
-        "lambda:SourceFunctionArn",
-        "ssm:SourceInstanceArn"
+        "sts:AWSServiceName",
+        "sts:DurationSeconds",
+        "sts:RequestContextProviders",
+        "sts:SourceIdentity",
+        "sts:TaskPolicyArn",
+        "sts:TransitiveTagKeys"
     );
+
+    private static readonly FrozenSet<string> OwnServices = Names("aws", "cloudhsm", "kms", "sts");
 
     private static readonly string[] False = ["false"];
 
@@ -120,7 +127,7 @@ public static class ConditionKeys
         "kms:RecipientAttestation:",
     ];
 
-    public static bool IsKnown(string key) => Given.Contains(key) || Absent.Contains(key) || IsNamedByClient(key);
+    public static bool IsKnown(string key) => Given.Contains(key) || Absent.Contains(key) || IsNamedByClient(key) || IsOfOtherService(key);
 
     /// <summary>
     /// Whether the key ends with a name chosen by clients, such as the name of a tag. One request can contain several values for it.
@@ -135,7 +142,7 @@ public static class ConditionKeys
         Of(caller, new CallOrigin(sourceIp, isSecure, region), now);
 
     /// <summary>Returns the values for one request.</summary>
-    internal static Dictionary<string, string[]> Of(Caller caller, CallOrigin origin, DateTimeOffset now) =>
+    internal static Dictionary<string, string[]> Of(Caller caller, CallOrigin origin, DateTimeOffset now, string? service = null) =>
         new(MostUsual, StringComparer.OrdinalIgnoreCase)
         {
             ["aws:CurrentTime"] = [Text(now)],
@@ -143,7 +150,7 @@ public static class ConditionKeys
             // AWS: only temporary credentials have this key.
             ["aws:MultiFactorAuthPresent"] = caller.SessionBegan is null && caller.RoleArn is null ? [] : False,
             ["aws:PrincipalAccount"] = [caller.AccountId],
-            ["aws:PrincipalArn"] = [caller.PrincipalArn],
+            ["aws:PrincipalArn"] = [Partitions.Shown(caller.PrincipalArn, origin.Region)],
             ["aws:PrincipalIsAWSService"] = False,
             ["aws:PrincipalType"] = [caller.RoleArn is null ? "User" : "AssumedRole"],
             ["aws:Referer"] = string.IsNullOrEmpty(origin.Referer) ? [] : [origin.Referer],
@@ -156,7 +163,14 @@ public static class ConditionKeys
             ["aws:userid"] = [caller.UserId],
             ["aws:username"] = caller.RoleArn is null ? [caller.Arn[(caller.Arn.LastIndexOf('/') + 1)..]] : [],
             ["aws:ViaAWSService"] = False,
+            ["kms:CallerAccount"] = service == "kms" ? [caller.AccountId] : [],
         };
+
+    // Such as s3:prefix, or token.actions.githubusercontent.com:sub of an identity provider.
+    private static bool IsOfOtherService(string key) =>
+        key.Split(':', 2) is [{ Length: > 0 } service, { Length: > 0 }]
+        && !OwnServices.Contains(service)
+        && service.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '.' or '/');
 
     private static string Text(DateTimeOffset time) => time.UtcDateTime.ToString("s", CultureInfo.InvariantCulture) + "Z";
 

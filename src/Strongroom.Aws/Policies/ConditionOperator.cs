@@ -31,6 +31,7 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
         );
         Add("NumericEquals", "NumericNotEquals", (value, wanted) => Compare(Number, value, wanted) == 0, wanted => Number(wanted) is not null);
         Add("DateEquals", "DateNotEquals", (value, wanted) => Compare(Date, value, wanted) == 0, wanted => Date(wanted) is not null);
+        Add("BinaryEquals", null, (value, wanted) => value == wanted, _ => true);
         Add("Bool", null, (value, wanted) => value.Equals(wanted, StringComparison.OrdinalIgnoreCase), wanted => bool.TryParse(wanted, out _));
         foreach (
             var (name, holds) in ((string, Func<int, bool>)[])

@@ -8,16 +8,27 @@ public sealed class Policy
 
     private readonly Statement[] _statements;
 
-    private Policy(Statement[] statements) => _statements = statements;
+    private Policy(Statement[] statements) => (_statements, NeedsValues) = (statements, Array.Exists(statements, statement => statement.NeedsValues));
+
+    /// <summary>Whether a decision can depend on the request's values of condition keys.</summary>
+    internal bool NeedsValues { get; }
 
     /// <exception cref="PolicyException">The document is malformed, or has a rule that this server does not support.</exception>
     public static Policy Parse(string document) => new(new PolicyReader(LongestDocument, isOfResource: false).Read(document));
+
+    /// <summary>Checks a new policy. Policies that an earlier release has stored need not follow these rules.</summary>
+    /// <exception cref="PolicyException">The policy would not mean the same as in AWS.</exception>
+    public Policy RequireNew()
+    {
+        Statement.RequireVersion(_statements);
+        return this;
+    }
 
     /// <summary>Decides by all policies of a caller. A Deny always wins. Without an Allow, the call is refused.</summary>
     public static Decision Decide(IEnumerable<Policy> policies, PolicyRequest request)
     {
         var decision = Decision.NotAllowed;
-        foreach (var policy in policies)
+        foreach (var policy in policies as Policy[] ?? [.. policies])
         {
             foreach (var statement in policy._statements)
             {

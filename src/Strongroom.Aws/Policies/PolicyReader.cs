@@ -29,7 +29,9 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
             }
 
             var statements = root.TryGetValue("Statement", out var stated) ? stated : throw new PolicyException("Statement is missing.");
-            return statements.ValueKind == JsonValueKind.Array ? [.. statements.EnumerateArray().Select(ReadStatement)] : [ReadStatement(statements)];
+            var isCurrent = version.ValueKind == JsonValueKind.String && version.ValueEquals("2012-10-17");
+            JsonElement[] all = statements.ValueKind == JsonValueKind.Array ? [.. statements.EnumerateArray()] : [statements];
+            return [.. all.Select(statement => ReadStatement(statement) with { AllowsVariables = isCurrent })];
         }
         catch (Exception malformed) when (malformed is JsonException or InvalidOperationException) // the second one: half a surrogate pair
         {
@@ -62,7 +64,7 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
             },
             actions,
             exceptActions,
-            resources,
+            Array.ConvertAll(resources, Partitions.StoredIfGlobal),
             exceptResources,
             members.TryGetValue("Condition", out var conditions) ? ReadConditions(conditions) : []
         )
@@ -83,7 +85,10 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
 
         var named = members[except ? "NotPrincipal" : "Principal"];
         return named.ValueKind == JsonValueKind.Object
-            ? new Principals([.. named.EnumerateObject().Where(kind => kind.Name == "AWS").SelectMany(kind => Texts(kind.Value, kind.Name))], except)
+            ? new Principals(
+                [.. named.EnumerateObject().Where(kind => kind.Name == "AWS").SelectMany(kind => Texts(kind.Value, kind.Name)).Select(Partitions.Stored)],
+                except
+            )
             : new Principals(Text(named, "Principal") == "*" ? ["*"] : throw new PolicyException("""Principal is "*" or {"AWS": …}."""), except);
     }
 

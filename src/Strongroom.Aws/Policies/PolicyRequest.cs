@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.Text;
 using Strongroom.Files;
 
@@ -15,9 +16,18 @@ public sealed record PolicyRequest(string Action, string Resource, IReadOnlyDict
     /// </summary>
     public IReadOnlyDictionary<string, string[]> Context { get; } = InOneForm(Context);
 
+    /// <summary>Returns a request for policies that have neither conditions nor variables.</summary>
+    public static PolicyRequest WithoutValues(string action, string resource) => new(action, resource, ReadOnlyDictionary<string, string[]>.Empty);
+
     private static IReadOnlyDictionary<string, string[]> InOneForm(IReadOnlyDictionary<string, string[]> context)
     {
-        if (context.All(entry => Ascii.IsValid(entry.Key) && Array.TrueForAll(entry.Value, value => Ascii.IsValid(value))))
+        var isAscii = true;
+        foreach (var (key, values) in context)
+        {
+            isAscii &= Ascii.IsValid(key) && Array.TrueForAll(values, static value => Ascii.IsValid(value));
+        }
+
+        if (isAscii)
         {
             return context;
         }

@@ -22,18 +22,32 @@ internal sealed record Principals(string[] Names, bool Except)
     /// <param name="isDenial">Whether this is a Deny statement.</param>
     public Match Find(Caller caller, bool isDenial)
     {
-        var named =
-            Names.Any(name => name == "*" || caller.Is(name)) ? Match.Caller
-            : Names.Any(name =>
-                name == caller.AccountId
-                || (name.StartsWith("arn:", StringComparison.Ordinal) && name.EndsWith($"::{caller.AccountId}:root", StringComparison.Ordinal))
-            )
-                ? Match.Account
-            : Match.None;
+        var named = Match.None;
+        foreach (var name in Names)
+        {
+            if (name == "*" || caller.Is(name))
+            {
+                named = Match.Caller;
+                break;
+            }
+
+            named = IsAccount(name, caller.AccountId) ? Match.Account : named;
+        }
 
         // As in AWS, an account in a Deny with NotPrincipal does not exempt the users of this account. They must be listed themselves.
         return !Except ? named
             : named == Match.None || (isDenial && named == Match.Account) ? Match.Caller
             : Match.None;
     }
+
+    // The account's number, or the ARN of its root.
+    private static bool IsAccount(ReadOnlySpan<char> name, string account) =>
+        name.SequenceEqual(account)
+        || (
+            name.StartsWith("arn:")
+            && name.EndsWith(":root")
+            && name[..^":root".Length] is var rest
+            && rest.EndsWith(account)
+            && rest[..^account.Length].EndsWith("::")
+        );
 }

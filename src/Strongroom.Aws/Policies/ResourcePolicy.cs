@@ -7,7 +7,10 @@ public sealed class ResourcePolicy
     private const int LongestTrust = 4096;
     private readonly Statement[] _statements;
 
-    private ResourcePolicy(Statement[] statements) => _statements = statements;
+    private ResourcePolicy(Statement[] statements) => (_statements, NeedsValues) = (statements, Array.Exists(statements, statement => statement.NeedsValues));
+
+    /// <summary>Whether a decision can depend on the request's values of condition keys.</summary>
+    public bool NeedsValues { get; }
 
     /// <summary>All accounts and users in the policy.</summary>
     public IEnumerable<string> Principals => _statements.SelectMany(statement => statement.Principals!.Names).Where(name => name != "*").Distinct();
@@ -28,10 +31,13 @@ public sealed class ResourcePolicy
 
     /// <summary>Checks a new policy. Policies that an earlier release has stored need not follow these rules.</summary>
     /// <exception cref="PolicyException">AWS would refuse the policy.</exception>
-    public ResourcePolicy RequireNew() =>
-        _statements.Any(statement => statement is { IsDenial: false, Principals.Except: true })
+    public ResourcePolicy RequireNew()
+    {
+        Statement.RequireVersion(_statements);
+        return _statements.Any(statement => statement is { IsDenial: false, Principals.Except: true })
             ? throw new PolicyException("NotPrincipal can be used only with Effect Deny. With Allow, it would allow access to everybody else.")
             : this;
+    }
 
     /// <summary>
     /// Returns the policy with unique ids in place of the ARNs of users and roles. So it does not apply to later ones with the same name.
@@ -53,7 +59,7 @@ public sealed class ResourcePolicy
     public static ResourcePolicy ParseNewTrust(string document) =>
         ParseTrust(document) is var trust && trust._statements.Any(statement => statement.Principals!.Except)
             ? throw new PolicyException("A trust policy can't have NotPrincipal.")
-            : trust;
+            : trust.RequireNew();
 
     /// <summary>
     /// Parses a role's trust policy, which lists the principals that may assume the role. Its statements have no resource, because they

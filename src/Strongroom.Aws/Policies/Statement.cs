@@ -12,11 +12,68 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
     /// <summary>The callers that the statement applies to. Null in a user's own policy.</summary>
     public Principals? Principals { get; init; }
 
-    public bool AppliesTo(PolicyRequest request) =>
-        ExceptActions != Array.Exists(Actions, pattern => Wildcards.Match(pattern, request.Action, context: null, ignoreCase: true))
-        && (
-            ExceptResources != Array.Exists(Resources, pattern => Wildcards.Match(pattern, request.Resource, request.Context))
-            || (IsDenial && Array.Exists(Resources, pattern => Wildcards.IsAmbiguous(pattern, request.Context)))
-        )
-        && Array.TrueForAll(Conditions, condition => condition.Holds(request.Context, IsDenial));
+    /// <summary>Whether a resource or a condition contains a variable.</summary>
+    public bool HasVariables { get; } = Array.Exists(Resources, Wildcards.HasVariables) || Array.Exists(Conditions, condition => condition.HasVariables);
+
+    /// <summary>Whether the policy has the version 2012-10-17. AWS replaces variables only in such policies.</summary>
+    public bool AllowsVariables { get; init; }
+
+    /// <summary>Whether the result can depend on the request's values of condition keys.</summary>
+    public bool NeedsValues => HasVariables || Conditions.Length > 0;
+
+    /// <summary>
+    /// Checks the statements of a new policy. AWS compares a variable as plain text if the policy has no current version. Stored policies
+    /// rely on earlier releases, which always replaced variables. So new policies are refused if the two rules would differ.
+    /// </summary>
+    /// <exception cref="PolicyException">A statement has a variable that AWS would not replace.</exception>
+    public static void RequireVersion(Statement[] statements)
+    {
+        if (Array.Exists(statements, statement => statement is { HasVariables: true, AllowsVariables: false }))
+        {
+            throw new PolicyException("Variables such as ${aws:username} work only in version 2012-10-17. Add \"Version\": \"2012-10-17\" to the policy.");
+        }
+    }
+
+    public bool AppliesTo(PolicyRequest request)
+    {
+        if (ExceptActions == Matches(Actions, request.Action, context: null, ignoreCase: true))
+        {
+            return false;
+        }
+
+        // Earlier releases had the partition aws in every region. Policies with such ARNs must still apply.
+        var variables = HasVariables ? request.Context : null;
+        var isNamed =
+            Matches(Resources, request.Resource, variables)
+            || (Partitions.Stored(request.Resource) is var stored && stored != request.Resource && Matches(Resources, stored, variables));
+        if (ExceptResources == isNamed && !(IsDenial && variables is not null && IsAmbiguous(variables)))
+        {
+            return false;
+        }
+
+        foreach (var condition in Conditions)
+        {
+            if (!condition.Holds(request.Context, IsDenial))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private bool IsAmbiguous(IReadOnlyDictionary<string, string[]> context) => Array.Exists(Resources, pattern => Wildcards.IsAmbiguous(pattern, context));
+
+    private static bool Matches(string[] patterns, string text, IReadOnlyDictionary<string, string[]>? context, bool ignoreCase = false)
+    {
+        foreach (var pattern in patterns)
+        {
+            if (Wildcards.Match(pattern, text, context, ignoreCase))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 }

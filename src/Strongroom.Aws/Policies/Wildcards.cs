@@ -69,6 +69,9 @@ internal static partial class Wildcards
         return isWhole ? expanded : null;
     }
 
+    /// <summary>Whether a pattern contains a variable, or one of ${*}, ${?} and ${$}.</summary>
+    public static bool HasVariables(string pattern) => Variable().IsMatch(pattern);
+
     /// <summary>Returns the condition keys that a pattern uses as variables.</summary>
     public static IEnumerable<string> VariablesOf(string pattern) =>
         Variable().Matches(pattern).Select(variable => Parts(variable.Groups[1].Value).Name).Where(name => name is not ("*" or "?" or "$"));

@@ -31,13 +31,17 @@ internal sealed class InputValidation
 
     private void CheckMembers(JsonObject input, Shape shape, string path)
     {
-        foreach (var missing in shape.Required.Where(name => !input.ContainsKey(name)))
+        for (var at = 0; at < shape.Required.Count; at++)
         {
-            _problems.Add($"Value null at '{path}{Camel(missing)}' failed to satisfy constraint: Member must not be null");
+            if (!input.ContainsKey(shape.Required[at]))
+            {
+                _problems.Add($"Value null at '{path}{Camel(shape.Required[at])}' failed to satisfy constraint: Member must not be null");
+            }
         }
 
-        foreach (var (name, value) in input)
+        for (var at = 0; at < input.Count; at++)
         {
+            var (name, value) = input.GetAt(at);
             var member = shape.Members[name];
             if (member.Kind is ShapeKind.Structure or ShapeKind.List or ShapeKind.Map || Violated(value!, member).Count > 0)
             {
@@ -155,7 +159,7 @@ internal sealed class InputValidation
         shape.Kind switch
         {
             ShapeKind.String => value.GetValue<string>().Length,
-            ShapeKind.Blob => BlobLength(value.GetValue<string>()),
+            ShapeKind.Blob => value.GetValue<byte[]>().Length,
             ShapeKind.List => value.AsArray().Count,
             ShapeKind.Map => value.AsObject().Count,
             ShapeKind.Integer => value.GetValue<int>(),
@@ -163,19 +167,6 @@ internal sealed class InputValidation
             ShapeKind.Float or ShapeKind.Double => value.GetValue<double>(),
             _ => null,
         };
-
-    // Returns the length of the decoded data. The text is valid base64 and may contain white space, which the decoder skips.
-    private static int BlobLength(string base64)
-    {
-        var (letters, filling) = (0, 0);
-        foreach (var letter in base64)
-        {
-            letters += char.IsWhiteSpace(letter) ? 0 : 1;
-            filling += letter == '=' ? 1 : 0;
-        }
-
-        return (letters / 4 * 3) - filling;
-    }
 
     // Prints collections like Java, as AWS's messages do.
     private static string Print(JsonNode value) =>

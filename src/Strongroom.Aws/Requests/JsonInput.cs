@@ -60,8 +60,8 @@ internal ref struct JsonInput
             (JsonTokenType.StartObject, ShapeKind.Structure or ShapeKind.Map) => ReadObject(shape),
             (JsonTokenType.StartArray, ShapeKind.List) => ReadList(shape.Item!),
             (JsonTokenType.String, ShapeKind.String) => JsonValue.Create(_reader.GetString()),
-            (JsonTokenType.String, ShapeKind.Blob) => JsonValue.Create(
-                _reader.TryGetBytesFromBase64(out _) ? _reader.GetString() : throw Malformed("A blob is not valid base64.")
+            (JsonTokenType.String, ShapeKind.Blob) => JsonText.Blob(
+                _reader.TryGetBytesFromBase64(out var bytes) ? bytes : throw Malformed("A blob is not valid base64.")
             ),
             (JsonTokenType.True or JsonTokenType.False, ShapeKind.Boolean) => JsonValue.Create(_reader.GetBoolean()),
             (JsonTokenType.Number, ShapeKind.Integer) => JsonValue.Create((int)Whole(int.MinValue, int.MaxValue)),

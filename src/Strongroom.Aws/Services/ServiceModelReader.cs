@@ -57,7 +57,10 @@ internal static class ServiceModelReader
 
     private static Shape ReadShape(string name, JsonElement shape)
     {
-        var pattern = shape.TryGetProperty("pattern", out var written) ? written.GetString() : null;
+        // CloudHSM's model has ARNs of only two partitions. Clients must be able to send back the ARNs of all others too.
+        var pattern = shape.TryGetProperty("pattern", out var written)
+            ? written.GetString()!.Replace("arn:aws(-(us-gov))?:", "arn:aws(-[a-z-]+)?:", StringComparison.Ordinal)
+            : null;
         return new Shape(name, Enum.Parse<ShapeKind>(shape.GetProperty("type").GetString()!, ignoreCase: true))
         {
             Min = Number(shape, "min"),

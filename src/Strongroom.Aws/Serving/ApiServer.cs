@@ -30,6 +30,8 @@ public sealed class ApiServer : IAsyncDisposable
     /// <param name="apis">The APIs to serve in addition to STS.</param>
     /// <param name="loggers">Creates the loggers.</param>
     /// <param name="time">The clock for signatures and sessions.</param>
+    /// <param name="calls">Counts the calls. Null if nobody reads the counters.</param>
+    /// <param name="origins">Returns the origins of the web pages that may call the APIs, see <see cref="WebOrigins"/>. Null if there are none.</param>
     /// <exception cref="System.Net.Sockets.SocketException">The address is not available.</exception>
     public static ApiServer Start(
         IPEndPoint endPoint,
@@ -38,7 +40,8 @@ public sealed class ApiServer : IAsyncDisposable
         IReadOnlyList<IAwsApi> apis,
         ILoggerFactory loggers,
         TimeProvider time,
-        CallCounters? calls = null
+        CallCounters? calls = null,
+        Func<IReadOnlyList<string>>? origins = null
     )
     {
         if (certificate is null && !IPAddress.IsLoopback(endPoint.Address))
@@ -59,7 +62,8 @@ public sealed class ApiServer : IAsyncDisposable
             WatchedServer.Check(cancel => FindTroubleAsync(identities, apis, cancel), time),
             (http, call) => AnswerAsync(http, call, json, sts, log)
         );
-        return new ApiServer(LazyWebServer.Start(endPoint, certificate, watched.AnswerAsync, loggers), uses, certificate is null ? "http" : "https");
+        var answer = new WebOrigins(origins ?? (() => []), watched.AnswerAsync);
+        return new ApiServer(LazyWebServer.Start(endPoint, certificate, answer.AnswerAsync, loggers), uses, certificate is null ? "http" : "https");
     }
 
     public async ValueTask DisposeAsync()
@@ -112,7 +116,7 @@ public sealed class ApiServer : IAsyncDisposable
             call.Error = JsonProtocol.Failure;
             if (!http.Response.HasStarted)
             {
-                await JsonProtocol.WriteFailureAsync(http).ConfigureAwait(false);
+                await json.WriteFailureAsync(http).ConfigureAwait(false);
             }
         }
     }

@@ -28,7 +28,7 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
     /// </summary>
     /// <exception cref="SignatureException">The request is not signed, or its signature is not valid.</exception>
     /// <exception cref="AwsException">The body is too large.</exception>
-    public async Task<Authenticated> RunAsync(HttpRequest http, string service, bool mayBePresigned)
+    public async ValueTask<Authenticated> RunAsync(HttpRequest http, string service, bool mayBePresigned)
     {
         var request = SignedRequest.Of(http);
         var authorization = Authorization.Read(request, mayBePresigned);
@@ -63,13 +63,23 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
         }
 
         return session.RoleId is null
-                ? new Credential(session.ParentKeyId, session.Secret, owner!.Caller with { SessionBegan = session.Began }, IsSession: true)
+                ? new Credential(
+                    session.ParentKeyId,
+                    session.Secret,
+                    owner!.Caller with
+                    {
+                        SessionBegan = session.Began,
+                        AccessKeyId = session.KeyId,
+                    },
+                    IsSession: true
+                )
             : Array.Find(known.Record.AllRoles(), role => role.Id == session.RoleId) is { } role
                 ? new Credential(
                     session.ParentKeyId,
                     session.Secret,
                     RoleSessions.CallerOf(role, session.Name!) with
                     {
+                        AccessKeyId = session.KeyId,
                         TakenOnBy = session.TakenOnBy,
                         SessionBegan = session.Began,
                     },
@@ -80,7 +90,7 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
 
     private static SignatureException Unknown() => new(SignatureProblem.UnknownKey, "The security token included in the request is invalid.");
 
-    private static async Task<byte[]> ReadBodyAsync(HttpRequest http)
+    private static async ValueTask<byte[]> ReadBodyAsync(HttpRequest http)
     {
         try
         {

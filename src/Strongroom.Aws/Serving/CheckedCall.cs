@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
-using Strongroom.Aws.Policies;
 using Strongroom.Aws.Requests;
 using Strongroom.Aws.Services;
 
@@ -23,8 +22,8 @@ internal static class CheckedCall
     {
         var input = JsonInput.Read(body, operation.Input);
         InputValidation.Check(input, operation.Input);
-        var context = ConditionKeys.Of(who.Caller, origin, now);
-        var call = new AwsCall(operation.Name, input, who.Caller, origin.Region, requestId) { Rights = new CallerRights(who.Identities, who.Caller, context) };
+        var rights = new CallerRights(who.Identities, who.Caller, origin, now, api.Model.SigningName);
+        var call = new AwsCall(operation.Name, input, who.Caller, origin.Region, requestId) { Rights = rights };
         api.AddConditions(call);
         foreach (var resource in api.ResourcesOf(call))
         {

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Services;
@@ -13,53 +14,50 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
     /// <summary>The code of an error whose cause the client does not learn.</summary>
     public const string Failure = "InternalFailure";
 
+    // By the value of the header X-Amz-Target.
+    private readonly FrozenDictionary<string, (IAwsApi Api, ServiceOperation Operation)> _targets = apis.SelectMany(api =>
+            api.Model.Operations.Values.Select(operation => (Api: api, Operation: operation))
+        )
+        .ToFrozenDictionary(target => $"{target.Api.Model.TargetPrefix}.{target.Operation.Name}", StringComparer.Ordinal);
+
     public async Task AnswerAsync(HttpContext http, ServedCall call, string requestId)
     {
-        var target = http.Request.Headers[TargetHeader].ToString().Split('.', 2);
-        var api = apis.FirstOrDefault(api => api.Model.TargetPrefix == target[0]);
+        var request = http.Request;
+        var (api, operation) = _targets.TryGetValue(request.Headers[TargetHeader].ToString(), out var target) ? target : (ApiOf(request), null);
         call.Api = api?.Model.SigningName ?? ServedCall.Unknown;
         try
         {
-            if (
-                api is null
-                || target is not [_, var name]
-                || !api.Model.Operations.TryGetValue(name, out var operation)
-                || !HttpMethods.IsPost(http.Request.Method)
-                || http.Request.Path != "/"
-            )
+            if (api is null || operation is null || !HttpMethods.IsPost(request.Method) || request.Path.Value != "/")
             {
                 throw new AwsException("UnknownOperationException", api is null ? services.Refusal : "");
             }
 
             call.Operation = operation.Name;
-            var output = await CallAsync(api, operation, http, requestId).ConfigureAwait(false);
+            var (caller, _, _, region, body, identities) = await authentication
+                .RunAsync(request, api.Model.SigningName, mayBePresigned: false)
+                .ConfigureAwait(false);
+            var output = await CheckedCall
+                .AnswerAsync(api, operation, body, (caller, identities), CallOrigin.Of(http, region), requestId, time.GetUtcNow(), http.RequestAborted)
+                .ConfigureAwait(false);
             await WriteAsync(http, StatusCodes.Status200OK, operation.Output is null ? null : output).ConfigureAwait(false);
         }
         catch (SignatureException refusal)
         {
             call.Error = CodeOf(refusal.Problem);
-            await WriteErrorAsync(http, api?.Model, call.Error, refusal.Message).ConfigureAwait(false);
+            await WriteErrorAsync(http, api, call.Error, refusal.Message).ConfigureAwait(false);
         }
         catch (AwsException refusal)
         {
             call.Error = refusal.Code;
-            await WriteErrorAsync(http, api?.Model, call.Error, refusal.Message).ConfigureAwait(false);
+            await WriteErrorAsync(http, api, call.Error, refusal.Message).ConfigureAwait(false);
         }
     }
 
-    public static Task WriteFailureAsync(HttpContext http) =>
-        WriteErrorAsync(http, null, Failure, "The request processing has failed because of an unknown error, exception or failure.");
+    public Task WriteFailureAsync(HttpContext http) =>
+        WriteErrorAsync(http, ApiOf(http.Request), Failure, "The request processing has failed because of an unknown error, exception or failure.");
 
-    private async Task<JsonObject> CallAsync(IAwsApi api, ServiceOperation operation, HttpContext http, string requestId)
-    {
-        var (caller, _, _, region, body, identities) = await authentication
-            .RunAsync(http.Request, api.Model.SigningName, mayBePresigned: false)
-            .ConfigureAwait(false);
-        var origin = CallOrigin.Of(http, region);
-        return await CheckedCall
-            .AnswerAsync(api, operation, body, (caller, identities), origin, requestId, time.GetUtcNow(), http.RequestAborted)
-            .ConfigureAwait(false);
-    }
+    private IAwsApi? ApiOf(HttpRequest request) =>
+        apis.FirstOrDefault(api => api.Model.TargetPrefix == request.Headers[TargetHeader].ToString().Split('.', 2)[0]);
 
     private static string CodeOf(SignatureProblem problem) =>
         problem switch
@@ -72,14 +70,15 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
         };
 
     // The models spell this member differently: CloudHSM has Message, KMS has message.
-    private static Task WriteErrorAsync(HttpContext http, ServiceModel? model, string code, string message)
+    private static Task WriteErrorAsync(HttpContext http, IAwsApi? api, string code, string message)
     {
+        var model = api?.Model;
         var member = model
             ?.Errors.Values.SelectMany(error => error.Members.Keys)
             .FirstOrDefault(name => name.Equals("message", StringComparison.OrdinalIgnoreCase))
             ?? "message";
         var isFault = code == Failure || (model?.Errors.GetValueOrDefault(code)?.IsFault ?? false);
-        var error = new JsonObject { ["__type"] = code };
+        var error = new JsonObject { ["__type"] = api?.NameOfError(code) ?? code };
         if (message.Length > 0)
         {
             error[member] = message;
@@ -88,12 +87,12 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
         return WriteAsync(http, isFault ? StatusCodes.Status500InternalServerError : StatusCodes.Status400BadRequest, error);
     }
 
-    private static async Task WriteAsync(HttpContext http, int status, JsonObject? body)
+    private static Task WriteAsync(HttpContext http, int status, JsonObject? body)
     {
         var content = body is null ? [] : JsonText.Bytes(body);
         http.Response.StatusCode = status;
         http.Response.ContentType = "application/x-amz-json-1.1";
         http.Response.ContentLength = content.Length;
-        await http.Response.Body.WriteAsync(content, http.RequestAborted).ConfigureAwait(false);
+        return http.Response.Body.WriteAsync(content).AsTask();
     }
 }

@@ -14,7 +14,7 @@ namespace Strongroom.Aws.Signatures;
 /// <param name="Signature">64 hexadecimal digits.</param>
 /// <param name="Time">When the request was signed, yyyyMMddTHHmmssZ.</param>
 /// <param name="Token">The token of a session, or null.</param>
-/// <param name="ValidFor">How long a presigned request is valid. Null for other requests.</param>
+/// <param name="ValidFor">X-Amz-Expires of a presigned request. Null for other requests.</param>
 internal sealed record Authorization(
     string AccessKeyId,
     string Date,

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -14,8 +15,15 @@ internal static partial class SignatureCheck
     /// <summary>Maximum difference between the client's clock and the server's. SDKs correct their clock by the header Date of a response.</summary>
     public static readonly TimeSpan Skew = TimeSpan.FromMinutes(5);
 
-    // Usual number of characters in a request's canonical form.
-    private const int UsualLength = 512;
+    // Only STS accepts presigned requests, and it ignores X-Amz-Expires. Kubernetes clients rely on this: they send 0 or 60.
+    private static readonly TimeSpan PresignedFor = TimeSpan.FromMinutes(15);
+
+    // The text that is hashed next. Each thread has its own, and uses it again for each request.
+    [ThreadStatic]
+    private static ArrayBufferWriter<byte>? _text;
+
+    // The last time that was parsed, because all requests of one second have the same. Replaced as a whole.
+    private static volatile Tuple<string, DateTimeOffset>? _lastTime;
 
     /// <summary>Checks region, service and time. Also checks that the signature covers everything that changes the effect of the request.</summary>
     /// <exception cref="SignatureException">The signature is for something else.</exception>
@@ -53,7 +61,7 @@ internal static partial class SignatureCheck
             );
         }
 
-        problems.AddRange(Unsigned(request, authorization, mayOmitHeaders).Select(name => $"'{name}' must be a 'SignedHeader' in the AWS Authorization."));
+        AddUnsigned(problems, request, authorization, mayOmitHeaders);
         if (problems.Count > 0)
         {
             throw new SignatureException(SignatureProblem.Mismatch, string.Join(' ', problems));
@@ -67,25 +75,34 @@ internal static partial class SignatureCheck
     public static void Check(SignedRequest request, Authorization authorization, string secret, ReadOnlySpan<byte> body)
     {
         Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
-        SHA256.HashData(body, hash);
-        var bodyHash = Convert.ToHexStringLower(hash);
-        if (request.Headers["X-Amz-Content-Sha256"] is [{ Length: > 0 } claimed, ..] && claimed != bodyHash)
+        Span<char> digits = stackalloc char[2 * hash.Length];
+        SignatureHashes.Hash(body, hash);
+        Convert.TryToHexStringLower(hash, digits, out _);
+        if (request.Headers["X-Amz-Content-Sha256"] is [{ Length: > 0 } claimed, ..] && !digits.SequenceEqual(claimed))
         {
             throw SignatureException.Mismatch;
         }
 
-        var toSign =
-            $"{Authorization.Algorithm}\n{authorization.Time}\n{authorization.Date}/{authorization.Region}/{authorization.Service}/{authorization.Terminator}\n{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Canonical(request, authorization, bodyHash))))}";
+        var text = _text ??= new ArrayBufferWriter<byte>(1024);
+        text.ResetWrittenCount();
+        WriteCanonical(text, request, authorization, digits);
+        SignatureHashes.Hash(text.WrittenSpan, hash);
+        Convert.TryToHexStringLower(hash, digits, out _);
+
+        text.ResetWrittenCount();
+        Write(text, Authorization.Algorithm, '\n');
+        Write(text, authorization.Time, '\n');
+        Write(text, authorization.Date, '/');
+        Write(text, authorization.Region, '/');
+        Write(text, authorization.Service, '/');
+        Write(text, authorization.Terminator, '\n');
+        Write(text, digits);
         Span<byte> expected = stackalloc byte[SHA256.HashSizeInBytes];
-        HMACSHA256.HashData(
-            SigningKey.Derive(secret, authorization.Date, authorization.Region, authorization.Service),
-            Encoding.UTF8.GetBytes(toSign),
-            expected
-        );
+        SignatureHashes.Mac(SigningKey.Derive(secret, authorization.Date, authorization.Region, authorization.Service), text.WrittenSpan, expected);
         Span<byte> given = stackalloc byte[SHA256.HashSizeInBytes];
         if (
             authorization.Signature.Length != 2 * given.Length
-            || Convert.FromHexString(authorization.Signature, given, out _, out _) != System.Buffers.OperationStatus.Done
+            || Convert.FromHexString(authorization.Signature, given, out _, out _) != OperationStatus.Done
             || !CryptographicOperations.FixedTimeEquals(expected, given)
         )
         {
@@ -93,7 +110,7 @@ internal static partial class SignatureCheck
         }
     }
 
-    private static string Canonical(SignedRequest request, Authorization authorization, string bodyHash)
+    private static void WriteCanonical(ArrayBufferWriter<byte> text, SignedRequest request, Authorization authorization, ReadOnlySpan<char> bodyHash)
     {
         string query;
         try
@@ -105,21 +122,42 @@ internal static partial class SignatureCheck
             throw SignatureException.Mismatch;
         }
 
-        var text = new StringBuilder(UsualLength).Append(request.Method).Append('\n').Append(request.Path).Append('\n').Append(query).Append('\n');
-        foreach (var name in authorization.SignedHeaders)
+        Write(text, request.Method, '\n');
+        Write(text, request.Path, '\n');
+        Write(text, query, '\n');
+        var names = authorization.SignedHeaders;
+        foreach (var name in names)
         {
             // Use the header Host as sent, with or without the port, because clients sign it in different forms.
-            text.Append(name).Append(':');
+            Write(text, name, ':');
             var values = request.Headers[name];
-            for (var i = 0; i < values.Count; i++)
+            for (var i = 0; i < values.Count - 1; i++)
             {
-                text.Append(i == 0 ? "" : ",").Append(OneBlank(values[i]));
+                Write(text, OneBlank(values[i]), ',');
             }
 
-            text.Append('\n');
+            Write(text, values.Count == 0 ? "" : OneBlank(values[^1]), '\n');
         }
 
-        return text.Append('\n').AppendJoin(';', authorization.SignedHeaders).Append('\n').Append(bodyHash).ToString();
+        Write(text, "", '\n');
+        for (var i = 0; i < names.Length; i++)
+        {
+            Write(text, names[i], i < names.Length - 1 ? ';' : '\n');
+        }
+
+        Write(text, bodyHash);
+    }
+
+    private static void Write(ArrayBufferWriter<byte> text, ReadOnlySpan<char> part, char? end = null)
+    {
+        var room = text.GetSpan(Encoding.UTF8.GetMaxByteCount(part.Length) + 1);
+        var length = Encoding.UTF8.GetBytes(part, room);
+        if (end is { } last)
+        {
+            room[length++] = (byte)last;
+        }
+
+        text.Advance(length);
     }
 
     private static string OneBlank(string? value) =>
@@ -129,17 +167,17 @@ internal static partial class SignatureCheck
 
     // Host, the time and all of AWS's own headers must be signed. Otherwise an attacker could change X-Amz-Target of an intercepted request
     // and execute another operation.
-    private static IEnumerable<string> Unsigned(SignedRequest request, Authorization authorization, bool mayOmitHeaders)
+    private static void AddUnsigned(List<string> problems, SignedRequest request, Authorization authorization, bool mayOmitHeaders)
     {
         var signed = authorization.SignedHeaders;
         if (!signed.Contains("host"))
         {
-            yield return "Host";
+            Add("Host");
         }
 
         if (authorization.ValidFor is null && !signed.Contains("x-amz-date") && (!signed.Contains("date") || request.Headers.ContainsKey("X-Amz-Date")))
         {
-            yield return "X-Amz-Date";
+            Add("X-Amz-Date");
         }
 
         foreach (var (name, _) in request.Headers)
@@ -148,16 +186,36 @@ internal static partial class SignatureCheck
                 !mayOmitHeaders
                 && name.StartsWith("X-Amz-", StringComparison.OrdinalIgnoreCase)
                 && !name.Equals("X-Amz-Date", StringComparison.OrdinalIgnoreCase)
-                && !signed.Contains(name, StringComparer.OrdinalIgnoreCase)
+                && !IsSigned(name)
             )
             {
-                yield return name;
+                Add(name);
             }
+        }
+
+        void Add(string name) => problems.Add($"'{name}' must be a 'SignedHeader' in the AWS Authorization.");
+
+        bool IsSigned(string name)
+        {
+            foreach (var one in signed)
+            {
+                if (one.Equals(name, StringComparison.OrdinalIgnoreCase))
+                {
+                    return true;
+                }
+            }
+
+            return false;
         }
     }
 
-    private static void CheckTime(Authorization authorization, DateTimeOffset now)
+    private static DateTimeOffset TimeOf(Authorization authorization)
     {
+        if (_lastTime is { } last && last.Item1 == authorization.Time)
+        {
+            return last.Item2;
+        }
+
         if (
             !DateTimeOffset.TryParseExact(
                 authorization.Time,
@@ -174,7 +232,14 @@ internal static partial class SignatureCheck
             );
         }
 
-        var (earliest, latest) = (now - (authorization.ValidFor ?? Skew), now + Skew);
+        _lastTime = Tuple.Create(authorization.Time, signed);
+        return signed;
+    }
+
+    private static void CheckTime(Authorization authorization, DateTimeOffset now)
+    {
+        var signed = TimeOf(authorization);
+        var (earliest, latest) = (now - (authorization.ValidFor is null ? Skew : PresignedFor), now + Skew);
         if (signed < earliest)
         {
             throw new SignatureException(

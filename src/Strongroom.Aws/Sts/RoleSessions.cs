@@ -52,7 +52,7 @@ internal sealed partial class RoleSessions(SessionTokens sessions, TimeProvider 
             throw Invalid($"{unknown.Split('.')[0]} is not supported by this server.");
         }
 
-        var role = Array.Find(caller.Identities.Record.AllRoles(), role => role.Arn == arn);
+        var role = Array.Find(caller.Identities.Record.AllRoles(), role => role.Arn == Partitions.Stored(arn));
         rights.Context["aws:ResourceAccount"] = role is null ? [] : [role.Account];
         rights.Context["sts:RoleSessionName"] = [name];
         if (parameters.TryGetValue("ExternalId", out var external))
@@ -64,13 +64,13 @@ internal sealed partial class RoleSessions(SessionTokens sessions, TimeProvider 
             role is null
             || !role.ReadTrust()
                 .Decide(caller.Caller, new PolicyRequest(Action, arn, rights.Context))
-                .Allows(rights.Decide(Action, arn), role.Account == caller.Caller.AccountId)
+                .Allows(rights.Decide(Action, Partitions.Shown(role.Arn, caller.Region)), role.Account == caller.Caller.AccountId)
         )
         {
             throw new StsException(
                 "AccessDenied",
                 StatusCodes.Status403Forbidden,
-                $"User: {caller.Caller.Arn} is not authorized to perform: {Action} on resource: {arn}"
+                $"User: {Partitions.Shown(caller.Caller.Arn, caller.Region)} is not authorized to perform: {Action} on resource: {arn}"
             );
         }
 
@@ -88,7 +88,7 @@ internal sealed partial class RoleSessions(SessionTokens sessions, TimeProvider 
         var (session, token) = sessions.Issue(
             caller.AccessKeyId,
             time.GetUtcNow(),
-            TimeSpan.FromSeconds(Duration(parameters, role, caller.IsSession)),
+            TimeSpan.FromSeconds(Duration(parameters, role, isChained: caller.Caller.RoleArn is not null)),
             role.Id,
             name,
             caller.Caller.TakenOnBy ?? caller.Caller.Arn

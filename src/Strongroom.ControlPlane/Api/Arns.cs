@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Strongroom.Aws;
 
 namespace Strongroom.ControlPlane.Api;
 
@@ -12,8 +13,10 @@ internal static class Arns
     /// <param name="region">The resource's region. It determines the partition in the ARN.</param>
     /// <param name="account">The account's id, 12 digits.</param>
     /// <param name="resource">For example backup/backup-abcdefghijk.</param>
-    public static string Of(string region, string account, string resource) =>
-        $"arn:{(region.StartsWith("us-gov-", StringComparison.Ordinal) ? "aws-us-gov" : "aws")}:cloudhsm:{region}:{account}:{resource}";
+    public static string Of(string region, string account, string resource) => $"arn:{Partitions.Of(region)}:cloudhsm:{region}:{account}:{resource}";
+
+    /// <summary>Returns an ARN from a request with the partition of the request's region. Earlier releases had the partition aws in most regions.</summary>
+    public static string In(AwsCall call, string arn) => Partitions.Shown(Partitions.Stored(arn), call.Region);
 
     /// <summary>An id for a network resource that AWS has and Strongroom does not have. The same owner always gets the same id.</summary>
     /// <param name="kind">vpc, subnet, sg or eni.</param>

@@ -116,6 +116,14 @@ public sealed class CloudHsmApi : IAwsApi, IDisposable
 
     public IReadOnlyList<string> ResourcesOf(AwsCall call) => NamedResources.Of(call);
 
+    public string NameOfError(string code) =>
+        code switch
+        {
+            "AccessDeniedException" => "CloudHsmAccessDeniedException",
+            "InternalFailure" => "CloudHsmInternalFailureException",
+            _ => code,
+        };
+
     public void AddConditions(AwsCall call) => TagConditions.Add(call, _parts.Records.Current);
 
     public Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel)

@@ -12,7 +12,12 @@ internal static class NamedResources
         var named = Named(call);
         return named is null
             ? ["*"]
-            : [named.StartsWith("arn:", StringComparison.Ordinal) ? named : Arns.Of(call.Region, call.Caller.AccountId, $"{named.Split('-')[0]}/{named}")];
+            :
+            [
+                named.StartsWith("arn:", StringComparison.Ordinal)
+                    ? Arns.In(call, named)
+                    : Arns.Of(call.Region, call.Caller.AccountId, $"{named.Split('-')[0]}/{named}"),
+            ];
     }
 
     /// <summary>The id of that cluster or backup; null if the request names none.</summary>

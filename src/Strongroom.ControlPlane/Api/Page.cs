@@ -1,6 +1,5 @@
-using System.Text;
-using System.Text.Json.Nodes;
 using Strongroom.Aws;
+using Strongroom.Aws.Requests;
 
 namespace Strongroom.ControlPlane.Api;
 
@@ -18,34 +17,26 @@ internal static class Page
     /// <summary>Returns the page that a request asks for.</summary>
     /// <param name="all">The list.</param>
     /// <param name="order">Returns the sort key of an item. It must be unique in the list.</param>
-    /// <param name="input">The request, with MaxResults and NextToken.</param>
+    /// <param name="call">The request, with MaxResults and NextToken.</param>
     /// <param name="most">The number of items on a page if the request has no MaxResults.</param>
     /// <param name="descending">Whether the item with the greatest sort key is first.</param>
     /// <exception cref="AwsException">NextToken is not valid.</exception>
-    public static Page<T> Of<T>(IEnumerable<T> all, Func<T, string> order, JsonObject input, int most, bool descending = false)
+    public static Page<T> Of<T>(IEnumerable<T> all, Func<T, string> order, AwsCall call, int most, bool descending = false)
     {
         var direction = descending ? -1 : 1;
-        var after = input.OptionalText("NextToken") is { Length: > 0 } token ? Decode(token) : null;
-        var count = input["MaxResults"]?.GetValue<int>() ?? most;
+        var after = call.Input.OptionalText("NextToken") is { Length: > 0 } token
+            ? PageToken.Read(call, token) ?? throw Refusal.Invalid("Invalid NextToken.")
+            : null;
+        var count = call.Input.Number("MaxResults") ?? most;
         T[] rest =
         [
             .. all.Where(item => after is null || string.CompareOrdinal(order(item), after) * direction > 0)
                 .Order(Comparer<T>.Create((one, other) => string.CompareOrdinal(order(one), order(other)) * direction))
                 .Take(count + 1),
         ];
-        return rest.Length > count
-            ? new Page<T>(rest[..count], Convert.ToBase64String(Encoding.UTF8.GetBytes(order(rest[count - 1]))))
-            : new Page<T>(rest, null);
+        return rest.Length > count ? new Page<T>(rest[..count], PageToken.Write(call, order(rest[count - 1]))) : new Page<T>(rest, null);
     }
 
     /// <summary>A sort key that orders by time, then by id.</summary>
     public static string ByTime(DateTimeOffset time, string id) => $"{time.UtcTicks:D19} {id}";
-
-    private static string Decode(string token)
-    {
-        var bytes = new byte[token.Length];
-        return Convert.TryFromBase64String(token, bytes, out var length)
-            ? Encoding.UTF8.GetString(bytes, 0, length)
-            : throw Refusal.Invalid("Invalid NextToken.");
-    }
 }

@@ -24,6 +24,14 @@ public sealed record EndpointRecord(int Format, string Address, int Port, string
     [JsonIgnore]
     public IReadOnlyList<string> AllNames => Names?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
+    /// <summary>The origins of the web pages that may call the endpoint, separated by commas. Null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Origins { get; init; }
+
+    /// <summary>The same origins as a list.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<string> AllOrigins => Origins?.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];
+
     /// <summary>
     /// A region that AWS does not have. A client that does not know this deployment's endpoint finds no server for this region, so it sends nothing to AWS.
     /// </summary>

@@ -114,11 +114,17 @@ public sealed class EndpointService(
                 clusters,
                 async () =>
                 {
-                    await using var server = ApiServer.Start(endpoint.Listens, certificate, identities, [clusters, .. apis], loggers, time, calls);
+                    await using var server = ApiServer.Start(endpoint.Listens, certificate, identities, [clusters, .. apis], loggers, time, calls, ReadOrigins);
                     _report = new ChildReport(Name, ChildState.Running, 0, starts, "");
                     _log.EndpointServes(endpoint.Url);
                     await WaitForChangeAsync(
-                            () => HasChanged(() => _files.Read() != endpoint || ReadCertificate() != served || identities.Read().Record.Accounts[0] != owner),
+                            () =>
+                                HasChanged(() =>
+                                    _files.Read() is not { } now
+                                    || now with { Origins = endpoint.Origins } != endpoint
+                                    || ReadCertificate() != served
+                                    || identities.Read().Record.Accounts[0] != owner
+                                ),
                             stop
                         )
                         .ConfigureAwait(false);
@@ -146,6 +152,19 @@ public sealed class EndpointService(
         catch (Exception unreadable) when (unreadable is ControlPlaneException or IdentityException or IOException or UnauthorizedAccessException)
         {
             return false;
+        }
+    }
+
+    // Read for each request of a page, so that a change is in effect when its command returns. The file is small.
+    private IReadOnlyList<string> ReadOrigins()
+    {
+        try
+        {
+            return _files.Read()?.AllOrigins ?? [];
+        }
+        catch (Exception unreadable) when (unreadable is ControlPlaneException or IOException or UnauthorizedAccessException)
+        {
+            return [];
         }
     }
 

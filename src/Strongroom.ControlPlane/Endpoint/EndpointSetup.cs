@@ -48,6 +48,17 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         return record;
     }
 
+    /// <summary>Sets the web pages that may call the endpoint. They replace those that were allowed before.</summary>
+    /// <param name="origins">Results of <see cref="Aws.Serving.WebOrigins.Parse"/>.</param>
+    /// <exception cref="ControlPlaneException">There is no endpoint.</exception>
+    public EndpointRecord AllowOrigins(IReadOnlyList<string> origins)
+    {
+        var record = _files.Read() ?? throw new ControlPlaneException($"{layout.Root} has no endpoint for AWS's clients.");
+        record = record with { Origins = origins.Count == 0 ? null : string.Join(',', origins.Distinct()) };
+        _files.Write(record);
+        return record;
+    }
+
     /// <summary>The CA that signs the endpoint's certificate: its certificate and private key in PEM. Null if there is no CA yet.</summary>
     public string? Authority => new EndpointAuthority(layout, _files).Text;
 
@@ -98,7 +109,8 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
                 record?.Port ?? EndpointRecord.UsualPort,
                 record?.Region ?? EndpointRecord.UsualRegion,
                 record?.PlainHttp ?? false,
-                record?.Names
+                record?.Names,
+                record?.Origins
             );
         }
 
@@ -106,7 +118,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         return record;
     }
 
-    private EndpointRecord Make(IPAddress? address, int port, string region, bool plainHttp, string? names)
+    private EndpointRecord Make(IPAddress? address, int port, string region, bool plainHttp, string? names, string? origins = null)
     {
         address ??= HsmAddress.Choose(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).ToHashSet(), port, EndpointRecord.MetricsPort);
         if (plainHttp && !IPAddress.IsLoopback(address))
@@ -125,7 +137,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
             identities.Change(record => WithAdministrator(record, now));
         }
 
-        var record = new EndpointRecord(EndpointRecord.CurrentFormat, address.ToString(), port, region, plainHttp) { Names = names };
+        var record = new EndpointRecord(EndpointRecord.CurrentFormat, address.ToString(), port, region, plainHttp) { Names = names, Origins = origins };
         var authority = new EndpointAuthority(layout, _files);
         authority.CreateMissing(now);
         authority.Issue(address, record.AllNames, now);

@@ -1,8 +1,10 @@
+using System.Globalization;
 using Strongroom.Aws;
 using Strongroom.Aws.Policies;
 using Strongroom.Kms.Grants;
 using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
+using Strongroom.Kms.Work;
 
 namespace Strongroom.Kms.Access;
 
@@ -12,7 +14,7 @@ namespace Strongroom.Kms.Access;
 /// A caller has permission if the key's policy or a grant allows the operation. The key's policy can also leave the decision to the
 /// caller's account. Then the caller's own policies must allow the operation. A denial in any policy takes precedence.
 /// </summary>
-internal sealed class KeyAccess(KmsState state)
+internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time)
 {
     /// <summary>Returns the key that the request's member KeyId names, for the request's own operation.</summary>
     public KnownKey Require(AwsCall call, EncryptionContext? context = null) => Require(call, call.Operation, call.Input.Text("KeyId"), context);
@@ -21,8 +23,9 @@ internal sealed class KeyAccess(KmsState state)
     /// <param name="operation">The name of an operation in <see cref="OperationRule"/>.</param>
     /// <param name="name">The key's name in the request.</param>
     /// <param name="context">The encryption context of the operation's data; null if the operation has none.</param>
+    /// <param name="ciphertextKey">The id of the key that the request's ciphertext names; null if it names none.</param>
     /// <exception cref="AwsException">The key does not exist, or can't be used for this.</exception>
-    public KnownKey Require(AwsCall call, string operation, string name, EncryptionContext? context = null)
+    public KnownKey Require(AwsCall call, string operation, string name, EncryptionContext? context = null, string? ciphertextKey = null)
     {
         var rule = OperationRule.Of(operation);
         var (key, alias) = Named(call, rule, name);
@@ -30,7 +33,9 @@ internal sealed class KeyAccess(KmsState state)
 
         // Operations that do not use the key itself work even while its key store is not connected.
         KeyStates.Require(key.Record, rule.Need, rule.Usage is null || state.IsAvailable(key.Record));
-        return rule.Usage is null || rule.Usage == key.Record.Usage ? key : throw KmsErrors.Usage(key.Arn, key.Record.Usage, operation);
+        return ciphertextKey is not null && ciphertextKey != key.Record.Id ? throw KmsErrors.IncorrectKey
+            : rule.Usage is null || rule.Usage == key.Record.Usage ? key
+            : throw KmsErrors.Usage(key.Arn, key.Record.Usage, operation);
     }
 
     /// <summary>
@@ -53,21 +58,14 @@ internal sealed class KeyAccess(KmsState state)
     {
         call.IsAbout(key.Arn);
         GrantTokens.Check(state, call);
-        RequestConditions.ForgetKey(call);
-        RequestConditions.AddRequest(call, operation);
-        RequestConditions.AddKey(call, key.Record);
-        RequestConditions.AddContext(call, (context ?? EncryptionContext.None).Entries);
-        if (alias is not null)
+        // Cryptographic operations ask only these two policies. Other operations can ask more, such as a key's new policy.
+        var rule = OperationRule.Of(operation);
+        if (rule.Usage is null || call.Rights.NeedsValues || key.Policy.NeedsValues)
         {
-            call.Rights.Context["kms:RequestAlias"] = [alias];
+            SetConditions(call, operation, key.Record, context, alias);
         }
 
-        if (state.AliasesOf(key.Record.Name) is { Count: > 0 } aliases)
-        {
-            call.Rights.Context["kms:ResourceAliases"] = [.. aliases];
-        }
-
-        var action = $"kms:{operation}";
+        var action = rule.Action;
         var (own, byKey) = Decide(call, action, key);
         if (own == Decision.Denied || byKey.IsDenied)
         {
@@ -101,7 +99,36 @@ internal sealed class KeyAccess(KmsState state)
     /// condition keys must already be set.
     /// </summary>
     public static (Decision Own, ResourceDecision ByKey) Decide(AwsCall call, string action, KnownKey key) =>
-        (call.Rights.Decide(action, key.Arn), key.Policy.Decide(call.Caller, new PolicyRequest(action, key.Arn, call.Rights.Context)));
+        (
+            call.Rights.Decide(action, key.Arn),
+            key.Policy.Decide(
+                call.Caller,
+                key.Policy.NeedsValues ? new PolicyRequest(action, key.Arn, call.Rights.Context) : PolicyRequest.WithoutValues(action, key.Arn)
+            )
+        );
+
+    private void SetConditions(AwsCall call, string operation, KeyRecord key, EncryptionContext? context, string? alias)
+    {
+        RequestConditions.ForgetKey(call);
+        RequestConditions.AddRequest(call, operation);
+        RequestConditions.AddKey(call, key);
+        RequestConditions.AddContext(call, (context ?? EncryptionContext.None).Entries);
+        if (alias is not null)
+        {
+            call.Rights.Context["kms:RequestAlias"] = [alias];
+        }
+
+        if (state.AliasesOf(key.Name) is { Count: > 0 } aliases)
+        {
+            call.Rights.Context["kms:ResourceAliases"] = [.. aliases];
+        }
+
+        if (operation is "DisableKey" or "ScheduleKeyDeletion")
+        {
+            var unused = time.GetUtcNow() - (uses.Of(state, key.Name)?.Time ?? key.Created);
+            call.Rights.Context["kms:TrailingDaysWithoutKeyUsage"] = [Math.Max(0, unused.Days).ToString(CultureInfo.InvariantCulture)];
+        }
+    }
 
     private static bool IsAllowed(AwsCall call, KnownKey key, Decision own, ResourceDecision byKey) =>
         byKey.Allows(own, key.Record.Account == call.Caller.AccountId);
@@ -113,7 +140,7 @@ internal sealed class KeyAccess(KmsState state)
         if (reference.Account != call.Caller.AccountId && (key is null || !rule.OtherAccounts))
         {
             throw call.Rights.Denied(
-                $"kms:{rule.Operation}",
+                rule.Action,
                 reference.Arn(call.Region),
                 "because the resource does not exist in this Region, no resource-based policies allow access, or a resource-based policy explicitly denies access"
             );

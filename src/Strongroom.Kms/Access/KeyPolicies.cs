@@ -12,7 +12,7 @@ internal static class KeyPolicies
     public const string Name = "default";
 
     /// <summary>The policy of a key that is created without one. It leaves access to the policies of the account's users.</summary>
-    public static string Default(string account) =>
+    public static string Default(string account, string region = "") =>
         new JsonObject
         {
             ["Version"] = "2012-10-17",
@@ -22,7 +22,7 @@ internal static class KeyPolicies
                 {
                     ["Sid"] = "Enable IAM User Permissions",
                     ["Effect"] = "Allow",
-                    ["Principal"] = new JsonObject { ["AWS"] = $"arn:aws:iam::{account}:root" },
+                    ["Principal"] = new JsonObject { ["AWS"] = Partitions.Shown($"arn:aws:iam::{account}:root", region) },
                     ["Action"] = "kms:*",
                     ["Resource"] = "*",
                 }
@@ -46,7 +46,7 @@ internal static class KeyPolicies
     {
         if (call.Input.OptionalText("Policy") is not { } document)
         {
-            return Default(key.Account);
+            return Default(key.Account, key.Region);
         }
 
         if (ResourcePolicy.LengthOf(document) > KnownKey.LongestPolicy)

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Strongroom.Aws;
 using Strongroom.Kms.Records;
 
@@ -12,6 +13,9 @@ internal sealed record KeyReference(string Account, string? Id, string? Alias)
     private const string KeyPrefix = "key/",
         AliasPrefix = "alias/",
         MultiRegionPrefix = "mrk-";
+
+    private static readonly SearchValues<char> Digits = SearchValues.Create("0123456789abcdef"),
+        DigitsAndDash = SearchValues.Create("0123456789abcdef-");
 
     /// <exception cref="AwsException">The text names a key of another region, is not the name of a key, or is an alias that the operation
     /// does not accept.</exception>
@@ -38,8 +42,9 @@ internal sealed record KeyReference(string Account, string? Id, string? Alias)
 
         if (resource.StartsWith(AliasPrefix, StringComparison.Ordinal) && !takesAlias)
         {
-            const string NoAlias = "Key Aliases are not supported for this operation.";
-            throw resource == text ? KmsErrors.NotFound($"Invalid keyId '{resource}'. {NoAlias}") : new AwsException("InvalidArnException", NoAlias);
+            throw call.Operation is "CreateAlias" or "UpdateAlias"
+                ? KmsErrors.Invalid("Aliases must refer to keys. Not aliases")
+                : new AwsException("InvalidArnException", "Key Aliases are not supported for this operation.");
         }
 
         return resource.StartsWith(AliasPrefix, StringComparison.Ordinal) ? new KeyReference(account, null, resource)
@@ -49,10 +54,10 @@ internal sealed record KeyReference(string Account, string? Id, string? Alias)
 
     public static string NewId(bool isMultiRegion) => isMultiRegion ? $"{MultiRegionPrefix}{Guid.NewGuid():N}" : Guid.NewGuid().ToString();
 
-    public string Arn(string region) => Alias is null ? $"arn:aws:kms:{region}:{Account}:key/{Id}" : AliasRecord.ArnOf(region, Account, Alias);
+    public string Arn(string region) => Alias is null ? KeyRecord.ArnOf(region, Account, Id!) : AliasRecord.ArnOf(region, Account, Alias);
 
     private static bool IsId(string text) =>
         text.StartsWith(MultiRegionPrefix, StringComparison.Ordinal)
-            ? Guid.TryParseExact(text[MultiRegionPrefix.Length..], "N", out var number) && text[MultiRegionPrefix.Length..] == number.ToString("N")
-            : Guid.TryParseExact(text, "D", out number) && text == number.ToString("D");
+            ? text.Length == 36 && !text.AsSpan(MultiRegionPrefix.Length).ContainsAnyExcept(Digits)
+            : !text.AsSpan().ContainsAnyExcept(DigitsAndDash) && Guid.TryParseExact(text, "D", out _);
 }

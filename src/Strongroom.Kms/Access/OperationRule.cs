@@ -68,5 +68,8 @@ internal sealed record OperationRule(string Operation, KeyNeed Need, bool TakesA
             ]
     ).ToDictionary(rule => rule.Operation, StringComparer.Ordinal);
 
+    /// <summary>The name of the permission.</summary>
+    public string Action { get; } = $"kms:{Operation}";
+
     public static OperationRule Of(string operation) => All[operation];
 }

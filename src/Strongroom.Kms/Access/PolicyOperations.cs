@@ -99,7 +99,9 @@ internal sealed class PolicyOperations(KmsParts parts)
     {
         if (call.Input.OptionalText("PolicyName") is { } name && name != KeyPolicies.Name)
         {
-            throw KmsErrors.NotFound("No such policy exists");
+            throw call.Operation == "PutKeyPolicy"
+                ? KmsErrors.Unsupported($"A key has only one policy. Use the policy name {KeyPolicies.Name}.")
+                : KmsErrors.NotFound("No such policy exists");
         }
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
+using Strongroom.Kms.Grants;
 using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
 
@@ -10,6 +11,7 @@ namespace Strongroom.Kms.Access;
 internal static class RequestConditions
 {
     private static readonly string[] False = ["false"];
+    private static readonly string[] Principals = ["kms:GranteePrincipal", "kms:RetiringPrincipal"];
 
     // Members of requests, and the condition keys that get their values.
     private static readonly FrozenDictionary<string, string> Members = new Dictionary<string, string>
@@ -92,6 +94,15 @@ internal static class RequestConditions
             }
         }
 
+        // A principal has the same ARN in all partitions here. Callers must not avoid a condition by choosing another partition.
+        foreach (var key in operation == "CreateGrant" ? Principals : [])
+        {
+            if (context.GetValueOrDefault(key) is [var arn])
+            {
+                context[key] = [Partitions.Shown(Partitions.Stored(arn), call.Region)];
+            }
+        }
+
         if (Defaults.TryGetValue(operation, out var usual))
         {
             context.TryAdd(usual.Key, usual.Value);
@@ -113,7 +124,7 @@ internal static class RequestConditions
 
         if (call.Input["Constraints"] is JsonObject constraints)
         {
-            context["kms:GrantConstraintType"] = [.. constraints.Select(constraint => constraint.Key)];
+            context["kms:GrantConstraintType"] = [.. GrantConstraint.Of(constraints).Select(constraint => constraint.Key)];
             AddContext(
                 call,
                 [

@@ -17,6 +17,12 @@ internal sealed class AliasOperations(KmsParts parts)
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
         var (name, arn) = ReadName(call);
+        // Earlier releases created such aliases. They can still be used, changed and deleted.
+        if (name.Contains(':', StringComparison.Ordinal))
+        {
+            throw KmsErrors.Invalid($"{name} contains invalid characters for an alias");
+        }
+
         call.Rights.Require("kms:CreateAlias", arn);
         var key = parts.Access.Require(call, call.Operation, call.Input.Text("TargetKeyId")).Record;
         var now = parts.Time.GetUtcNow();
@@ -165,7 +171,7 @@ internal sealed class AliasOperations(KmsParts parts)
                     "Alias must start with the prefix \"alias/\". Please see https://docs.aws.amazon.com/kms/latest/developerguide/kms-alias.html"
                 )
             : name.StartsWith(ManagedKeys.Prefix, StringComparison.Ordinal)
-                ? throw new AwsException("InvalidAliasNameException", $"Aliases that begin with {ManagedKeys.Prefix} are reserved for services.")
+                ? throw new AwsException("NotAuthorizedException", $"The alias name for a customer managed CMK cannot begin with {ManagedKeys.Prefix}.")
             : (name, AliasRecord.ArnOf(call.Region, call.Caller.AccountId, name));
     }
 

@@ -51,7 +51,7 @@ internal sealed class GrantOperations(KmsParts parts)
     {
         var key = parts.Access.Require(call).Record;
         var grants = parts.State.GrantsOf(key.Name);
-        var (id, grantee) = (call.Input.OptionalText("GrantId"), call.Input.OptionalText("GranteePrincipal"));
+        var (id, grantee) = (call.Input.OptionalText("GrantId"), PrincipalIn(call.Input, "GranteePrincipal"));
         IEnumerable<GrantRecord> all =
             call.Input.ContainsKey("GranteeServicePrincipal") ? []
             : id is not null
@@ -65,7 +65,7 @@ internal sealed class GrantOperations(KmsParts parts)
     public Task<JsonObject> ListRetirableAsync(AwsCall call, CancellationToken cancel)
     {
         call.Rights.Require("kms:ListRetirableGrants", "*");
-        var principal = call.Input.OptionalText("RetiringPrincipal") ?? throw KmsErrors.Invalid("RetiringPrincipal is required.");
+        var principal = PrincipalIn(call.Input, "RetiringPrincipal") ?? throw KmsErrors.Invalid("RetiringPrincipal is required.");
         if (!principal.Contains($"::{call.Caller.AccountId}:", StringComparison.Ordinal))
         {
             throw call.Rights.Denied("kms:ListRetirableGrants", principal, "because the principal is of another account");
@@ -149,11 +149,11 @@ internal sealed class GrantOperations(KmsParts parts)
         var input = call.Input;
         if (input.ContainsKey("GranteeServicePrincipal") || input.ContainsKey("RetiringServicePrincipal"))
         {
-            throw KmsErrors.Invalid("There are no service principals here: name a GranteePrincipal.");
+            throw KmsErrors.Invalid("Service principals are not supported. Name a user, a role or an account in GranteePrincipal.");
         }
 
-        var grantee = input.OptionalText("GranteePrincipal") ?? throw KmsErrors.Invalid("GranteePrincipal is required.");
-        var retirer = input.OptionalText("RetiringPrincipal");
+        var grantee = PrincipalIn(input, "GranteePrincipal") ?? throw KmsErrors.Invalid("GranteePrincipal is required.");
+        var retirer = PrincipalIn(input, "RetiringPrincipal");
         if (
             ((string?[])[grantee, retirer]).FirstOrDefault(principal =>
                 principal is not null && !(principal.StartsWith("arn:", StringComparison.Ordinal) && call.Rights.Knows(principal))
@@ -161,7 +161,7 @@ internal sealed class GrantOperations(KmsParts parts)
             { } unknown
         )
         {
-            throw new AwsException("InvalidArnException", $"{unknown} is no principal that exists here.");
+            throw new AwsException("InvalidArnException", $"{unknown} is not the ARN of a user, role or account of this deployment.");
         }
 
         var operations = input.Texts("Operations").Distinct().ToArray();
@@ -170,12 +170,12 @@ internal sealed class GrantOperations(KmsParts parts)
             throw KmsErrors.Invalid($"Grant operation {wrong} is not supported for a key of spec {key.Spec} and usage {key.Usage}.");
         }
 
-        var constraints = input["Constraints"]?.AsObject();
-        var (equal, subset) = (Entries(constraints, "EncryptionContextEquals"), Entries(constraints, "EncryptionContextSubset"));
-        if (constraints?.ContainsKey("SourceArn") == true)
+        if (operations.Length == 0)
         {
-            throw KmsErrors.Invalid("The constraint SourceArn is for service principals, of which there are none here.");
+            throw KmsErrors.Invalid("Operations is empty, so the grant would allow nothing. Name at least one operation.");
         }
+
+        var (equal, subset) = GrantConstraint.Read(input);
 
         if ((equal ?? subset) is not null && key.Spec != KeyKinds.Symmetric)
         {
@@ -207,8 +207,8 @@ internal sealed class GrantOperations(KmsParts parts)
             : Access.OperationRule.Of(operation).Usage == key.Usage
                 && (key.Spec == KeyKinds.Symmetric || !operation.StartsWith("GenerateDataKey", StringComparison.Ordinal));
 
-    private static Dictionary<string, string>? Entries(JsonObject? constraints, string name) =>
-        constraints?[name]?.AsObject().ToDictionary(entry => entry.Key, entry => entry.Value!.GetValue<string>(), StringComparer.Ordinal);
+    // Grants store their principals with the partition aws.
+    private static string? PrincipalIn(JsonObject input, string member) => input.OptionalText(member) is { } arn ? Partitions.Stored(arn) : null;
 
     private static bool IsSame(GrantRecord one, GrantRecord other) =>
         (one.GranteeId, one.Retirer, one.RetirerId) == (other.GranteeId, other.Retirer, other.RetirerId)
@@ -226,9 +226,9 @@ internal sealed class GrantOperations(KmsParts parts)
                 ["GrantId"] = grant.Id,
                 ["Name"] = grant.Name,
                 ["CreationDate"] = Members.Seconds(grant.Created),
-                ["GranteePrincipal"] = grant.Grantee,
-                ["RetiringPrincipal"] = grant.Retirer,
-                ["IssuingAccount"] = $"arn:aws:iam::{grant.Issuer}:root",
+                ["GranteePrincipal"] = Partitions.Shown(grant.Grantee, grant.Region),
+                ["RetiringPrincipal"] = grant.Retirer is null ? null : Partitions.Shown(grant.Retirer, grant.Region),
+                ["IssuingAccount"] = Partitions.Shown($"arn:aws:iam::{grant.Issuer}:root", grant.Region),
                 ["Operations"] = Members.Array(grant.Operations.Select(operation => (JsonNode)operation)),
                 ["Constraints"] = (grant.ContextEquals ?? grant.ContextSubset) is null
                     ? null

@@ -38,6 +38,7 @@ internal sealed class KeyCreation(KmsParts parts)
             var key = New(call, KeyKinds.Symmetric, KeyKinds.EncryptDecrypt) with
             {
                 Service = service,
+                Policy = ManagedKeys.PolicyOf(service, call.Caller.AccountId, call.Region),
                 Description = ManagedKeys.Describe(service),
                 RotationDays = 365,
                 NextRotation = now.AddDays(365),
@@ -137,7 +138,7 @@ internal sealed class KeyCreation(KmsParts parts)
             Created = parts.Time.GetUtcNow(),
             Spec = spec,
             Usage = usage,
-            Policy = KeyPolicies.Default(call.Caller.AccountId),
+            Policy = KeyPolicies.Default(call.Caller.AccountId, call.Region),
             PrimaryRegion = isMultiRegion ? call.Region : null,
         };
 }

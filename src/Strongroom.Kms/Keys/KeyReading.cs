@@ -29,7 +29,7 @@ internal sealed class KeyReading(KmsParts parts, KeyCreation creation)
             Paging.Of(call, "Keys", 100, parts.State.KeysOf(region, account).Next, id => new JsonObject
             {
                 ["KeyId"] = id,
-                ["KeyArn"] = $"arn:aws:kms:{region}:{account}:key/{id}",
+                ["KeyArn"] = KeyRecord.ArnOf(region, account, id),
             })
         );
     }
@@ -62,7 +62,7 @@ internal sealed class KeyReading(KmsParts parts, KeyCreation creation)
                 {
                     ["KeyId"] = key.Id,
                     ["KeyLastUsage"] = last is null
-                        ? null
+                        ? []
                         : new JsonObject
                         {
                             ["Operation"] = last.Operation,

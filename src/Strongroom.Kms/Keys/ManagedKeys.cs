@@ -1,6 +1,11 @@
+using Strongroom.Aws;
+
 namespace Strongroom.Kms.Keys;
 
-/// <summary>The keys that AWS's services have, under their own aliases. These services do not exist here, but clients that use their aliases work.</summary>
+/// <summary>
+/// The keys that AWS's services have, under their own aliases. Clients can look these keys up. Only the services could use them, and the
+/// services do not exist here.
+/// </summary>
 internal static class ManagedKeys
 {
     public const string Prefix = "alias/aws/";
@@ -36,6 +41,32 @@ internal static class ManagedKeys
     public static string AliasOf(string service) => Prefix + service;
 
     public static string Describe(string service) => $"Default key that protects my {service} data when no other key is defined";
+
+    /// <summary>Returns the policy of a service's key. Keys from earlier releases keep the default policy, so their ciphertexts still open.</summary>
+    public static string PolicyOf(string service, string account, string region) =>
+        $$"""
+            {
+              "Version": "2012-10-17",
+              "Id": "auto-{{service}}-1",
+              "Statement": [
+                {
+                  "Sid": "Allow access through {{service}} for all principals in the account that are authorized to use {{service}}",
+                  "Effect": "Allow",
+                  "Principal": { "AWS": "*" },
+                  "Action": ["kms:Encrypt", "kms:Decrypt", "kms:ReEncrypt*", "kms:GenerateDataKey*", "kms:CreateGrant", "kms:DescribeKey"],
+                  "Resource": "*",
+                  "Condition": { "StringEquals": { "kms:CallerAccount": "{{account}}", "kms:ViaService": "{{service}}.{{region}}.amazonaws.com" } }
+                },
+                {
+                  "Sid": "Allow direct access to key metadata to the account",
+                  "Effect": "Allow",
+                  "Principal": { "AWS": "arn:{{Partitions.Of(region)}}:iam::{{account}}:root" },
+                  "Action": ["kms:Describe*", "kms:Get*", "kms:List*", "kms:RevokeGrant"],
+                  "Resource": "*"
+                }
+              ]
+            }
+            """;
 
     /// <summary>Returns the service whose alias a request names; null if it does not name such an alias.</summary>
     public static string? ServiceOf(string name) =>

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Strongroom.Aws;
 
 namespace Strongroom.Kms.Records;
 
@@ -17,5 +18,5 @@ internal sealed record AliasRecord(string Account, string Region, string Name, s
 
     public static string PathOf(string region, string account, string name) => $"aliases/{region}/{account}/{name}";
 
-    public static string ArnOf(string region, string account, string name) => $"arn:aws:kms:{region}:{account}:{name}";
+    public static string ArnOf(string region, string account, string name) => $"arn:{Partitions.Of(region)}:kms:{region}:{account}:{name}";
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Strongroom.Aws;
 
 namespace Strongroom.Kms.Records;
 
@@ -133,5 +134,7 @@ internal sealed record KeyRecord
             ],
         };
 
-    public string ArnIn(string region) => $"arn:aws:kms:{region}:{(region == PrimaryRegion ? PrimaryAccount : null) ?? Account}:key/{Id}";
+    public string ArnIn(string region) => ArnOf(region, (region == PrimaryRegion ? PrimaryAccount : null) ?? Account, Id);
+
+    public static string ArnOf(string region, string account, string id) => $"arn:{Partitions.Of(region)}:kms:{region}:{account}:key/{id}";
 }

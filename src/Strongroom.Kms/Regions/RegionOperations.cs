@@ -21,7 +21,7 @@ internal sealed class RegionOperations(KmsParts parts)
         var region = call.Input.Text("ReplicaRegion");
         if (!RegionName.IsValid(region))
         {
-            throw KmsErrors.Invalid($"{region} is no Region that clients can use here: its name must be like those of AWS, e.g. eu-west-1.");
+            throw KmsErrors.Invalid($"{region} is not a valid region. Use a name like those of AWS, such as eu-west-1.");
         }
 
         var replica = key with
@@ -35,6 +35,7 @@ internal sealed class RegionOperations(KmsParts parts)
 
         // The replica is a new key in its region, so the caller needs permission to create it there.
         call.Rights.Context["aws:RequestedRegion"] = [region];
+        call.Rights.Context["kms:MultiRegionKeyType"] = ["REPLICA"];
         call.Rights.Require("kms:CreateKey", "*");
         if (replica.Tags.Length > 0)
         {
@@ -78,7 +79,7 @@ internal sealed class RegionOperations(KmsParts parts)
         return new JsonObject
         {
             ["ReplicaKeyMetadata"] = KeyDocument.Of(replica, parts.State),
-            ["ReplicaPolicy"] = replica.Policy,
+            ["ReplicaPolicy"] = KeyPolicies.Show(call, replica),
             ["ReplicaTags"] = Members.Array(replica.Tags.Select(tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value })),
         };
     }

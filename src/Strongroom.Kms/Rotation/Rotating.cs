@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
 
@@ -11,6 +12,20 @@ internal static class Rotating
     /// </summary>
     public static async Task RotateAsync(this KmsParts parts, KeyRecord key, string request, bool isOnDemand, CancellationToken cancel)
     {
+        try
+        {
+            await parts.Events.RunAsync("RotateKey", key, () => ReplaceAsync(parts, key, request, isOnDemand, cancel)).ConfigureAwait(false);
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            throw KmsErrors.Internal($"the log of calls can't be written: {failed.Message}");
+        }
+    }
+
+    // Returns the details for the log, or null if the key has not changed.
+    private static async Task<JsonObject?> ReplaceAsync(KmsParts parts, KeyRecord key, string request, bool isOnDemand, CancellationToken cancel)
+    {
+        JsonObject? details = null;
         var made = key.Origin == KeyRecord.FromKms ? await parts.Fleet.MakeAsync(request, key.Id, key.Spec, key.Usage, cancel).ConfigureAwait(false) : null;
         var now = parts.Time.GetUtcNow();
         await parts
@@ -19,6 +34,8 @@ internal static class Rotating
                 KeyNeed.Usable,
                 old =>
                 {
+                    details = null;
+
                     // Another server may already have done this scheduled rotation.
                     if (!isOnDemand && old.NextRotation != key.NextRotation)
                     {
@@ -31,6 +48,13 @@ internal static class Rotating
                         Rotated = now,
                         IsOnDemand = isOnDemand,
                     };
+                    details = new JsonObject
+                    {
+                        ["rotationType"] = isOnDemand ? "ON_DEMAND" : "AUTOMATIC",
+                        ["keyOrigin"] = old.Origin,
+                        ["previousKeyMaterialId"] = old.Current?.Id,
+                        ["currentKeyMaterialId"] = next.Id,
+                    };
                     return old with
                     {
                         Materials = [.. old.Materials.Where(material => !material.IsPending), next],
@@ -40,5 +64,6 @@ internal static class Rotating
                 cancel
             )
             .ConfigureAwait(false);
+        return details;
     }
 }

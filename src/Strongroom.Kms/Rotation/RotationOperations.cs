@@ -110,7 +110,7 @@ internal sealed class RotationOperations(KmsParts parts)
         Members.Compact(
             new JsonObject
             {
-                ["KeyId"] = key.Id,
+                ["KeyId"] = key.Arn,
                 ["KeyMaterialId"] = material.Id,
                 ["KeyMaterialDescription"] = material.Description,
                 ["ImportState"] =

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -15,7 +16,10 @@ internal sealed class TrailChain
     private byte[] _hashed = new byte[4096];
 
     /// <summary>The value of the newest line, as hexadecimal digits.</summary>
-    public string Last => Convert.ToHexStringLower(_hashed.AsSpan(0, HashSize));
+    public string Last => Convert.ToHexStringLower(Value);
+
+    /// <summary>The value of the newest line. It changes with the next line.</summary>
+    public Span<byte> Value => _hashed.AsSpan(0, HashSize);
 
     /// <summary>The characters between a line's own text and its value.</summary>
     public static string Separator => ",\"chain\":\"";
@@ -30,6 +34,25 @@ internal sealed class TrailChain
     /// <param name="text">The line up to <see cref="Separator"/>.</param>
     public string Next(ReadOnlySpan<byte> text)
     {
+        Advance(text);
+        return Last;
+    }
+
+    /// <summary>Writes the next line, with its value and its line feed.</summary>
+    /// <param name="text">The line up to <see cref="Separator"/>.</param>
+    /// <param name="lines">Receives the line.</param>
+    public void WriteNext(ReadOnlySpan<byte> text, ArrayBufferWriter<byte> lines)
+    {
+        Advance(text);
+        lines.Write(text);
+        Encoding.UTF8.GetBytes(Separator, lines);
+        Convert.TryToHexStringLower(Value, lines.GetSpan(2 * HashSize), out var digits);
+        lines.Advance(digits);
+        lines.Write("\"}\n"u8);
+    }
+
+    private void Advance(ReadOnlySpan<byte> text)
+    {
         var length = HashSize + text.Length;
         if (_hashed.Length < length)
         {
@@ -40,7 +63,6 @@ internal sealed class TrailChain
         Span<byte> value = stackalloc byte[HashSize];
         SHA256.HashData(_hashed.AsSpan(0, length), value);
         value.CopyTo(_hashed);
-        return Last;
     }
 
     /// <summary>Splits a line into its text and its value; null if the line has no value.</summary>

@@ -1,9 +1,11 @@
 using System.Buffers;
+using System.Collections.Frozen;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Aws.Services;
+using Strongroom.Kms.Keys;
 
 namespace Strongroom.Kms.Trail;
 
@@ -12,6 +14,12 @@ namespace Strongroom.Kms.Trail;
 /// </summary>
 internal static class TrailEvent
 {
+    public const string Version = "1.11";
+
+    // CloudTrail's limit.
+    private const int LongestUserAgent = 1024;
+
+    // The beginnings of the names of operations that change nothing.
     private static readonly string[] ReadOnly =
     [
         "Describe",
@@ -28,6 +36,20 @@ internal static class TrailEvent
         "Decapsulate",
     ];
 
+    private static readonly FrozenDictionary<string, Operation> Operations = ServiceModel.Kms.Operations.Values.ToFrozenDictionary(
+        model => model.Name,
+        model => new Operation(
+            model,
+            Array.Exists(ReadOnly, beginning => model.Name.StartsWith(beginning, StringComparison.Ordinal)),
+            [
+                .. model
+                    .Input.Members.Keys.Where(name => name.EndsWith("EncryptionAlgorithm", StringComparison.Ordinal))
+                    .Select(name => (name, JsonEncodedText.Encode(char.ToLowerInvariant(name[0]) + name[1..]))),
+            ]
+        ),
+        StringComparer.Ordinal
+    );
+
     // Each thread has its own, and uses them again for each event.
     [ThreadStatic]
     private static ArrayBufferWriter<byte>? _output;
@@ -35,49 +57,66 @@ internal static class TrailEvent
     [ThreadStatic]
     private static Utf8JsonWriter? _json;
 
+    // The member userIdentity of this thread's last event. Most calls come from the same caller as the call before.
+    [ThreadStatic]
+    private static (Caller Caller, string Region, byte[] Json) _last;
+
     /// <summary>Whether an operation changes neither keys nor anything else that the KMS stores.</summary>
-    public static bool IsReadOnly(string operation) => Array.Exists(ReadOnly, beginning => operation.StartsWith(beginning, StringComparison.Ordinal));
+    public static bool IsReadOnly(string operation) => Operations[operation].IsReadOnly;
 
     /// <returns>A JSON object in one line. It is valid until this thread writes the next event.</returns>
     public static ReadOnlyMemory<byte> Write(AwsCall call, DateTimeOffset time, JsonObject? answer, AwsException? refusal)
     {
         var output = _output ??= new ArrayBufferWriter<byte>(1024);
-        var json = _json ??= new Utf8JsonWriter(output);
+        var json = _json ??= new Utf8JsonWriter(output, new JsonWriterOptions { SkipValidation = true });
+        var operation = Operations[call.Operation];
+        if (!ReferenceEquals(_last.Caller, call.Caller) || _last.Region != call.Region)
+        {
+            output.ResetWrittenCount();
+            json.Reset();
+            WriteCaller(json, call.Caller, call.Region);
+            json.Flush();
+            _last = (call.Caller, call.Region, output.WrittenSpan.ToArray());
+        }
+
         output.ResetWrittenCount();
         json.Reset();
         json.WriteStartObject();
-        json.WriteString("eventVersion", "1.11");
-        WriteCaller(json, call.Caller);
+        json.WriteString("eventVersion"u8, Version);
+        json.WritePropertyName("userIdentity"u8);
+        json.WriteRawValue(_last.Json, skipInputValidation: true);
         WriteTime(json, time);
-        json.WriteString("eventSource", "kms.amazonaws.com");
-        json.WriteString("eventName", call.Operation);
-        json.WriteString("awsRegion", call.Region);
-        if (call.Rights.Context.GetValueOrDefault("aws:SourceIp") is [var address])
+        json.WriteString("eventSource"u8, "kms.amazonaws.com"u8);
+        json.WriteString("eventName"u8, call.Operation);
+        json.WriteString("awsRegion"u8, call.Region);
+        if (call.Rights.Origin is { } origin)
         {
-            json.WriteString("sourceIPAddress", address);
+            json.WriteString("sourceIPAddress"u8, origin.Address);
+            json.WriteString("userAgent"u8, origin.UserAgent.AsSpan(0, Math.Min(origin.UserAgent?.Length ?? 0, LongestUserAgent)));
         }
 
         if (refusal is not null)
         {
-            json.WriteString("errorCode", refusal.Code);
+            json.WriteString("errorCode"u8, refusal.Code);
             if (refusal.Message.Length > 0)
             {
-                json.WriteString("errorMessage", refusal.Message);
+                json.WriteString("errorMessage"u8, refusal.Message);
             }
         }
 
-        WriteParameters(json, call.Input, ServiceModel.Kms.Operations[call.Operation].Input);
         IList<string> keys = call.Resources.Count > 0 || answer?["KeyMetadata"] is not JsonObject made ? call.Resources : [made.Text("Arn")];
+        WriteRequest(json, call.Input, operation);
+        WriteResponse(json, operation.IsReadOnly ? null : answer, operation.Model.Output, keys);
         if (keys.Count > 0)
         {
             WriteKeys(json, keys);
         }
 
-        json.WriteString("requestID", call.RequestId);
-        json.WriteString("eventID", call.RequestId);
-        json.WriteBoolean("readOnly", IsReadOnly(call.Operation));
-        json.WriteString("eventType", "AwsApiCall");
-        json.WriteString("recipientAccountId", call.Caller.AccountId);
+        json.WriteString("requestID"u8, call.RequestId);
+        json.WriteString("eventID"u8, call.RequestId);
+        json.WriteBoolean("readOnly"u8, operation.IsReadOnly);
+        json.WriteString("eventType"u8, "AwsApiCall"u8);
+        json.WriteString("recipientAccountId"u8, call.Caller.AccountId);
         json.WriteEndObject();
         json.Flush();
         return output.WrittenMemory;
@@ -89,105 +128,111 @@ internal static class TrailEvent
         Span<char> text = stackalloc char["yyyy-MM-ddTHH:mm:ss.fffffffZ".Length];
         time.UtcDateTime.TryFormat(text, out _, "O", CultureInfo.InvariantCulture);
         text[^5] = 'Z';
-        json.WriteString("eventTime", text[..^4]);
+        json.WriteString("eventTime"u8, text[..^4]);
     }
 
-    private static void WriteCaller(Utf8JsonWriter json, Caller caller)
+    private static void WriteCaller(Utf8JsonWriter json, Caller caller, string region)
     {
-        json.WriteStartObject("userIdentity");
-        json.WriteString("type", caller.RoleArn is null ? "IAMUser" : "AssumedRole");
-        json.WriteString("principalId", caller.UserId);
-        json.WriteString("arn", caller.Arn);
-        json.WriteString("accountId", caller.AccountId);
-        if (caller.RoleArn is not null)
+        json.WriteStartObject();
+        json.WriteString("type"u8, caller.RoleArn is null ? "IAMUser"u8 : "AssumedRole"u8);
+        json.WriteString("principalId"u8, caller.UserId);
+        json.WriteString("arn"u8, Partitions.Shown(caller.Arn, region));
+        json.WriteString("accountId"u8, caller.AccountId);
+        if (caller.AccessKeyId is not null)
         {
-            WriteSession(json, caller);
+            json.WriteString("accessKeyId"u8, caller.AccessKeyId);
+        }
+
+        if (caller.RoleArn is null)
+        {
+            json.WriteString("userName"u8, NameIn(caller.Arn));
+        }
+        else
+        {
+            WriteSession(json, caller, region);
         }
 
         json.WriteEndObject();
     }
 
+    private static ReadOnlySpan<char> NameIn(string arn) => arn.AsSpan(arn.LastIndexOf('/') + 1);
+
     // The caller can choose any name for its session. So the log also contains the role, and who assumed it.
-    private static void WriteSession(Utf8JsonWriter json, Caller caller)
+    private static void WriteSession(Utf8JsonWriter json, Caller caller, string region)
     {
         json.WriteStartObject("sessionContext");
         json.WriteStartObject("sessionIssuer");
         json.WriteString("type", "Role");
         json.WriteString("principalId", caller.PrincipalId);
-        json.WriteString("arn", caller.RoleArn);
+        json.WriteString("arn", Partitions.Shown(caller.PrincipalArn, region));
         json.WriteString("accountId", caller.AccountId);
+        json.WriteString("userName", NameIn(caller.PrincipalArn));
         json.WriteEndObject();
         if (caller.TakenOnBy is not null)
         {
-            json.WriteString("sourceIdentity", caller.TakenOnBy);
+            json.WriteString("sourceIdentity", Partitions.Shown(caller.TakenOnBy, region));
         }
 
         json.WriteEndObject();
     }
 
-    // The request's members, spelled as in CloudTrail. Blobs and members that the model marks as sensitive are omitted at every level.
-    private static void WriteParameters(Utf8JsonWriter json, JsonObject input, Shape shape)
+    private static void WriteRequest(Utf8JsonWriter json, JsonObject input, Operation operation)
     {
-        json.WriteStartObject("requestParameters");
-        foreach (var (name, value) in input)
+        json.WriteStartObject("requestParameters"u8);
+        TrailMembers.Write(json, input, operation.Model.Input, isResponse: false);
+        foreach (var (member, name) in operation.Algorithms)
         {
-            if (shape.Members[name] is var member && IsShown(member))
+            if (!input.ContainsKey(member))
             {
-                json.WritePropertyName(char.ToLowerInvariant(name[0]) + name[1..]);
-                WriteValue(json, value!, member);
+                json.WriteString(name, KeyKinds.Symmetric);
             }
         }
 
         json.WriteEndObject();
     }
 
-    private static void WriteValue(Utf8JsonWriter json, JsonNode value, Shape shape)
+    // As in CloudTrail, a change of a key has the key's ARN even if the response does not have it.
+    private static void WriteResponse(Utf8JsonWriter json, JsonObject? answer, Shape? shape, IList<string> keys)
     {
-        switch (value)
+        if (answer is null || (answer.Count == 0 && keys.Count == 0))
         {
-            case JsonObject members:
-                json.WriteStartObject();
-                foreach (var (name, inner) in members)
-                {
-                    if ((shape.Kind == ShapeKind.Map ? shape.Item! : shape.Members[name]) is var member && IsShown(member))
-                    {
-                        json.WritePropertyName(name);
-                        WriteValue(json, inner!, member);
-                    }
-                }
-
-                json.WriteEndObject();
-                break;
-            case JsonArray items:
-                json.WriteStartArray();
-                foreach (var item in items)
-                {
-                    WriteValue(json, item!, shape.Item!);
-                }
-
-                json.WriteEndArray();
-                break;
-            default:
-                value.WriteTo(json);
-                break;
+            json.WriteNull("responseElements"u8);
+            return;
         }
-    }
 
-    // A list or map of sensitive values is sensitive too.
-    private static bool IsShown(Shape shape) =>
-        shape is { Kind: not ShapeKind.Blob, IsSensitive: false } && (shape.Item is null || IsShown(shape.Item)) && shape.Key?.IsSensitive != true;
+        json.WriteStartObject("responseElements"u8);
+        if (shape is not null)
+        {
+            TrailMembers.Write(json, answer, shape, isResponse: true);
+        }
+
+        if (keys.Count > 0 && !answer.ContainsKey("KeyId") && !answer.ContainsKey("KeyMetadata"))
+        {
+            json.WriteString("keyId"u8, keys[0]);
+        }
+
+        json.WriteEndObject();
+    }
 
     private static void WriteKeys(Utf8JsonWriter json, IList<string> keys)
     {
-        json.WriteStartArray("resources");
-        foreach (var key in keys)
+        json.WriteStartArray("resources"u8);
+        for (var at = 0; at < keys.Count; at++)
         {
+            // An ARN ends with :ACCOUNT:key/ID.
+            var front = keys[at].AsSpan(0, Math.Max(0, keys[at].LastIndexOf(':')));
             json.WriteStartObject();
-            json.WriteString("type", "AWS::KMS::Key");
-            json.WriteString("ARN", key);
+            json.WriteString("accountId"u8, front[(front.LastIndexOf(':') + 1)..]);
+            json.WriteString("type"u8, "AWS::KMS::Key"u8);
+            json.WriteString("ARN"u8, keys[at]);
             json.WriteEndObject();
         }
 
         json.WriteEndArray();
     }
+
+    /// <param name="Model">The operation.</param>
+    /// <param name="IsReadOnly">Whether it changes nothing.</param>
+    /// <param name="Algorithms">Its members that name an encryption algorithm. The event has them even if the request omits them.</param>
+    private sealed record Operation(ServiceOperation Model, bool IsReadOnly, (string Member, JsonEncodedText Name)[] Algorithms);
 }

@@ -119,15 +119,15 @@ internal sealed class TrailLog : IDisposable
 
     private void Write(ReadOnlySpan<byte> json, ReadOnlySpan<int> lengths)
     {
-        var (before, end) = (_chain.Last, _file!.Position);
+        Span<byte> before = stackalloc byte[_chain.Value.Length];
+        _chain.Value.CopyTo(before);
+        var end = _file!.Position;
         _lines.ResetWrittenCount();
         foreach (var length in lengths)
         {
             // The value is inserted before the closing brace.
-            var text = json[..(length - 1)];
+            _chain.WriteNext(json[..(length - 1)], _lines);
             json = json[length..];
-            _lines.Write(text);
-            Encoding.UTF8.GetBytes($"{TrailChain.Separator}{_chain.Next(text)}\"}}\n", _lines);
         }
 
         try
@@ -137,7 +137,7 @@ internal sealed class TrailLog : IDisposable
         catch
         {
             // Some of the lines may be in the file. Removing them also releases the space that is reserved after them.
-            _chain.Continue(before);
+            before.CopyTo(_chain.Value);
             _file.SetLength(end);
             _room = 0;
             throw;

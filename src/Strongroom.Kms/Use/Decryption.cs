@@ -67,10 +67,10 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
             throw new AwsException("AccessDeniedException", Unknown);
         }
 
-        var key = parts.Access.Require(call, operation, named ?? parts.State.Key(new KeyName(call.Region, name!.Key))!.Arn, context);
+        var key = parts.Access.Require(call, operation, named ?? parts.State.Key(new KeyName(call.Region, name!.Key))!.Arn, context, name?.Key);
         _ = KmsParts.AlgorithmOf(call, key, $"{prefix}EncryptionAlgorithm");
-        return name is null ? throw KmsErrors.InvalidCiphertext
-            : name.Key != key.Record.Id ? throw KmsErrors.IncorrectKey
+        return name is null
+            ? throw KmsErrors.InvalidCiphertext
             : new Decryption(
                 key,
                 Array.Find(key.Record.Materials, material => material.Id == name.Material) ?? throw KmsErrors.InvalidCiphertext,

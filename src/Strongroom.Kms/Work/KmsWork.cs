@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
 using Strongroom.Kms.Imports;
@@ -49,16 +50,7 @@ internal sealed class KmsWork(KmsParts parts, TrailKeeping trail, ILogger log)
                 key.Materials.FirstOrDefault(material => material.ValidTo is { } end && parts.Passed.IsOver(end, ImportOperations.LongestLife)) is { } expired
             )
             {
-                // The material may have been imported again meanwhile.
-                await TryAsync(key.Arn, () =>
-                        parts.ChangeAsync(
-                            key.Name,
-                            KeyNeed.None,
-                            old =>
-                                old.Materials.Any(material => material.Id == expired.Id && material.ValidTo == expired.ValidTo) ? old.Without(expired.Id) : old,
-                            cancel
-                        )
-                    )
+                await TryAsync(key.Arn, () => parts.Events.RunAsync("DeleteExpiredKeyMaterial", key, () => ExpireAsync(key, expired, cancel)))
                     .ConfigureAwait(false);
             }
             else if (key.NextRotation <= now && KeyStates.Of(key) == KeyState.Enabled && (key.IsPrimary || !key.IsMultiRegion))
@@ -70,6 +62,25 @@ internal sealed class KmsWork(KmsParts parts, TrailKeeping trail, ILogger log)
         await TryAsync("new epoch of the HSMs", () => _renewal.RunAsync(cancel)).ConfigureAwait(false);
         await TryAsync("last uses", () => parts.Uses.WriteAsync(parts.Store, cancel)).ConfigureAwait(false);
         await TryAsync("log of calls", () => Task.Run(trail.Run, cancel)).ConfigureAwait(false);
+    }
+
+    // Returns the details for the log. Returns null if the material was deleted or imported again meanwhile.
+    private async Task<JsonObject?> ExpireAsync(KeyRecord key, Material expired, CancellationToken cancel)
+    {
+        var isThere = false;
+        await parts
+            .ChangeAsync(
+                key.Name,
+                KeyNeed.None,
+                old =>
+                {
+                    isThere = old.Materials.Any(material => material.Id == expired.Id && material.ValidTo == expired.ValidTo);
+                    return isThere ? old.Without(expired.Id) : old;
+                },
+                cancel
+            )
+            .ConfigureAwait(false);
+        return isThere ? new JsonObject { ["keyMaterialId"] = expired.Id } : null;
     }
 
     private async Task EndAsync(KeyRecord key, CancellationToken cancel)
@@ -87,14 +98,14 @@ internal sealed class KmsWork(KmsParts parts, TrailKeeping trail, ILogger log)
                 return;
             }
 
-            await DeleteAsync(key, cancel).ConfigureAwait(false);
+            await parts.Events.RunAsync("DeleteKey", key, async () => await DeleteAsync(key, cancel).ConfigureAwait(false) ? [] : null).ConfigureAwait(false);
             log.KeyDeleted(key.Arn);
         }
     }
 
     // The key is deleted last. If this process stops before that, the next process finds the key and continues. A multi-Region key can
     // return to this region. Then it must not find its old grants.
-    private async Task DeleteAsync(KeyRecord key, CancellationToken cancel)
+    private async Task<bool> DeleteAsync(KeyRecord key, CancellationToken cancel)
     {
         foreach (var some in parts.State.GrantsOf(key.Name).ById.Values.Chunk(Together))
         {
@@ -114,7 +125,7 @@ internal sealed class KmsWork(KmsParts parts, TrailKeeping trail, ILogger log)
                 .ConfigureAwait(false);
         }
 
-        await parts
+        return await parts
             .Store.ChangeAsync(
                 set =>
                 {

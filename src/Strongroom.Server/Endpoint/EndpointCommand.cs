@@ -61,6 +61,7 @@ internal static class EndpointCommand
                     CommandLineOptions.Directory,
                     Names
                 ),
+                OriginsCommand.Create(),
             },
             "strongroom endpoint create"
         );

@@ -20,6 +20,14 @@ internal static class IamCommand
             Required = true,
         }.WithOtherNames();
 
+    public static Option<string> Path { get; } =
+        new("--path")
+        {
+            Description = "the path in the ARN, such as /service-role/",
+            HelpName = "PATH",
+            DefaultValueFactory = _ => "/",
+        };
+
     public static Command Create() =>
         ExampleHelp.Add(
             new Command("iam", "Manage who may call AWS's APIs here: accounts, users, access keys, roles, groups, policies.")

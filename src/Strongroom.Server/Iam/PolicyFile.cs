@@ -12,6 +12,9 @@ namespace Strongroom.Server.Iam;
 /// </summary>
 internal static class PolicyFile
 {
+    // In bytes. White space and comments do not count towards the length of a policy, so the file can be much longer.
+    private const int LargestFile = 1 << 20;
+
     // Letters such as ü are not escaped, because escape sequences would count towards the policy's maximum length.
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, WriteIndented = true };
 
@@ -23,7 +26,7 @@ internal static class PolicyFile
             throw new RefusalException($"{file} does not exist.");
         }
 
-        if (new FileInfo(file).Length > 4 * Policy.LongestDocument)
+        if (new FileInfo(file).Length > LargestFile)
         {
             throw new RefusalException($"{file} is too long for a policy, which has at most {Policy.LongestDocument} characters.");
         }

@@ -59,6 +59,7 @@ internal static class RoleCommands
                     CommandLineOptions.Directory,
                     IamCommand.Account,
                     Role,
+                    IamCommand.Path,
                     Trust,
                     Longest
                 ),
@@ -98,7 +99,9 @@ internal static class RoleCommands
     {
         var (name, trust) = (parsed.GetValue(Role)!, await PolicyFile.ReadAsync(parsed.GetValue(Trust)!, cancel).ConfigureAwait(false));
         var (account, seconds) = (parsed.GetValue(IamCommand.Account), parsed.GetValue(Longest));
-        var role = Change(parsed, record => record.WithRole(record.Account(account), name, trust, seconds, TimeProvider.System.GetUtcNow()));
+        var role = Change(parsed, record =>
+            record.WithRole(record.Account(account), name, trust, seconds, TimeProvider.System.GetUtcNow(), parsed.GetValue(IamCommand.Path)!)
+        );
         Screen.Done($"created the role {role.Arn}");
         return 0;
     }

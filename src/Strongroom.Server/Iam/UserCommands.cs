@@ -23,7 +23,8 @@ internal static class UserCommands
                     CreateAsync,
                     CommandLineOptions.Directory,
                     IamCommand.Account,
-                    IamCommand.User
+                    IamCommand.User,
+                    IamCommand.Path
                 ),
                 CommandLineOptions.Command(
                     "list",
@@ -49,7 +50,9 @@ internal static class UserCommands
     private static Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
         var name = parsed.GetValue(IamCommand.User)!;
-        IamCommand.Change(parsed, record => record.WithUser(record.Account(parsed.GetValue(IamCommand.Account)), name, TimeProvider.System.GetUtcNow()));
+        IamCommand.Change(parsed, record =>
+            record.WithUser(record.Account(parsed.GetValue(IamCommand.Account)), name, TimeProvider.System.GetUtcNow(), parsed.GetValue(IamCommand.Path)!)
+        );
         Screen.Done($"created the user {name}");
         return Task.FromResult(0);
     }

@@ -47,7 +47,8 @@ public sealed class ServedApi : IAsyncLifetime
             [new EchoApi()],
             NullLoggerFactory.Instance,
             TimeProvider.System,
-            Calls
+            Calls,
+            () => ["https://app.example"]
         );
         return ValueTask.CompletedTask;
     }

@@ -41,6 +41,17 @@ internal sealed class TestRequest
     /// <summary>Changes the finished header Authorization. If it returns null, the header is omitted.</summary>
     public Func<string, string?> Change { get; set; } = header => header;
 
+    /// <summary>Returns a presigned URL for GetCallerIdentity.</summary>
+    public static Uri Presign(Uri server, AccessKey key, DateTimeOffset signed, int expires)
+    {
+        var time = signed.UtcDateTime.ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
+        var scope = $"{time[..8]}/xx-central-1/sts/aws4_request";
+        var query =
+            $"Action=GetCallerIdentity&Version=2011-06-15&X-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Credential={Uri.EscapeDataString($"{key.Id}/{scope}")}"
+            + $"&X-Amz-Date={time}&X-Amz-Expires={expires}&X-Amz-SignedHeaders=host";
+        return new Uri(server, $"/?{query}&X-Amz-Signature={Sign(key, time, scope, $"GET\n/\n{query}\nhost:{server.Authority}\n\nhost\n{Hash("")}")}");
+    }
+
     public static TestRequest Sts(AccessKey key, string action)
     {
         var request = new TestRequest
@@ -68,10 +79,7 @@ internal sealed class TestRequest
         var names = string.Join(';', signed.Select(header => header.Name));
         var canonical = $"{Method}\n/\n{Query}\n{string.Concat(signed.Select(header => $"{header.Name}:{header.Value}\n"))}\n{names}\n{Hash(Body)}";
         var scope = $"{Date ?? time[..8]}/{Region}/{Service}/{Terminator}";
-        var key = scope
-            .Split('/')
-            .Aggregate(Encoding.UTF8.GetBytes("AWS4" + Key.Secret), (key, part) => HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(part)));
-        var signature = Convert.ToHexStringLower(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes($"AWS4-HMAC-SHA256\n{time}\n{scope}\n{Hash(canonical)}")));
+        var signature = Sign(Key, time, scope, canonical);
 
         using var message = new HttpRequestMessage(new HttpMethod(Method), new Uri(server, Query.Length > 0 ? "/?" + Query : "/"));
         if (Method == "POST")
@@ -93,6 +101,14 @@ internal sealed class TestRequest
         using var answer = await Http.SendAsync(message, TestContext.Current.CancellationToken);
         Assert.True(answer.Headers.Contains("x-amzn-RequestId") && answer.Headers.Date is not null);
         return ((int)answer.StatusCode, await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken));
+    }
+
+    private static string Sign(AccessKey owner, string time, string scope, string canonical)
+    {
+        var key = scope
+            .Split('/')
+            .Aggregate(Encoding.UTF8.GetBytes("AWS4" + owner.Secret), (key, part) => HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(part)));
+        return Convert.ToHexStringLower(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes($"AWS4-HMAC-SHA256\n{time}\n{scope}\n{Hash(canonical)}")));
     }
 
     private static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));

@@ -16,6 +16,30 @@ public sealed class ServedApiTests(ServedCloudHsm served) : IClassFixture<Served
     [Fact]
     public void Boto3_leads_a_cluster_from_nothing_to_its_end() => Assert.Equal("cloudhsm ok\n", ClientScripts.Run(served.User, served.Url, "cloudhsm.py"));
 
+    [Fact]
+    public async Task Refusal_has_the_name_for_which_SDKs_have_a_type()
+    {
+        var (status, body) = await served.SendAsync("DescribeClusters", "{}", served.Forbidden);
+        Assert.Equal((400, "CloudHsmAccessDeniedException"), (status, (string?)JsonNode.Parse(body)!["__type"]));
+    }
+
+    [Theory]
+    [InlineData("DescribeClusters", """{"NextToken":"bmV2ZXIgZ2l2ZW4gb3V0"}""")]
+    [InlineData("DescribeBackups", """{"NextToken":"bmV2ZXIgZ2l2ZW4gb3V0"}""")]
+    [InlineData("CreateCluster", """{"HsmType":"hsm1.medium","SubnetIds":["subnet-0000000a","subnet-0000000a"]}""")]
+    public async Task Invented_token_and_repeated_subnet_are_refused(string operation, string request) =>
+        Assert.Equal("CloudHsmInvalidRequestException", (string?)JsonNode.Parse((await served.SendAsync(operation, request)).Body)!["__type"]);
+
+    [Fact]
+    public async Task ARN_of_China_is_valid()
+    {
+        var (_, body) = await served.SendAsync(
+            "GetResourcePolicy",
+            """{"ResourceArn":"arn:aws-cn:cloudhsm:cn-north-1:000000000001:backup/backup-abcdefghijk"}"""
+        );
+        Assert.Equal("CloudHsmResourceNotFoundException", (string?)JsonNode.Parse(body)!["__type"]);
+    }
+
     [Theory]
     [MemberData(nameof(Operations))]
     public async Task A_wrong_value_anywhere_is_refused_by_AWSs_error(string operation)

@@ -26,6 +26,9 @@ public sealed class ServedCloudHsm : IAsyncLifetime
 
     public AccessKey User { get; } = UniqueId.AccessKey(DateTimeOffset.UtcNow);
 
+    /// <summary>Belongs to a user without a policy.</summary>
+    public AccessKey Forbidden { get; } = UniqueId.AccessKey(DateTimeOffset.UtcNow);
+
     public ValueTask InitializeAsync()
     {
         _identities = new IdentityStore(Directory.CreateDirectory(Path.Combine(_folder.Path, "endpoint")).FullName);
@@ -38,7 +41,8 @@ public sealed class ServedCloudHsm : IAsyncLifetime
                     record.Find(first, "alice"),
                     new UserPolicy("everything", """{"Statement":{"Effect":"Allow","Action":"*","Resource":"*"}}""")
                 );
-                return record.WithKey(record.Find(first, "alice"), User);
+                record = record.WithKey(record.Find(first, "alice"), User).WithUser(first, "bob", now);
+                return record.WithKey(record.Find(first, "bob"), Forbidden);
             })
             .Accounts[0];
         var fleet = new FakeFleet();
@@ -76,11 +80,11 @@ public sealed class ServedCloudHsm : IAsyncLifetime
     }
 
     /// <summary>Sends a body as it is, well signed.</summary>
-    internal Task<(int Status, string Body)> SendAsync(string operation, string body)
+    internal Task<(int Status, string Body)> SendAsync(string operation, string body, AccessKey? key = null)
     {
         var request = new TestRequest
         {
-            Key = User,
+            Key = key ?? User,
             Service = "cloudhsm",
             Region = Region,
             Body = body,

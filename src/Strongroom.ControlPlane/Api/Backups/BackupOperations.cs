@@ -27,7 +27,7 @@ internal sealed class BackupOperations(ApiParts on)
         var page = Page.Of(
             asked,
             backup => Page.ByTime(backup.Created, backup.Backup),
-            call.Input,
+            call,
             MostListed,
             descending: !call.Input.Flag("SortAscending", otherwise: false)
         );

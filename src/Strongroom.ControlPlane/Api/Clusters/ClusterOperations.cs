@@ -21,6 +21,12 @@ internal sealed class ClusterOperations(ApiParts on)
             throw Refusal.Invalid("NetworkType DUALSTACK is not supported: HSMs have one address each.");
         }
 
+        var subnets = call.Input.Texts("SubnetIds");
+        if (subnets.CountBy(subnet => subnet).FirstOrDefault(subnet => subnet.Value > 1).Key is { } repeated)
+        {
+            throw Refusal.Invalid($"SubnetIds contains {repeated} more than once. Name one subnet for each Availability Zone.");
+        }
+
         var type = HsmTypes.Check(call.Input.Text("HsmType"));
         var retention = Retention(call.Input) ?? ClusterEntry.UsualRetentionDays;
         var tags = TagList.Read(call.Input);
@@ -39,7 +45,7 @@ internal sealed class ClusterOperations(ApiParts on)
             )
             {
                 // In AWS, each subnet is in a zone. Here the order of the list decides: the first subnet is in zone a, the second in zone b, and so on.
-                Subnets = [.. call.Input.Texts("SubnetIds").Distinct().Select((subnet, index) => new ZoneSubnet(((char)('a' + index)).ToString(), subnet))],
+                Subnets = [.. subnets.Select((subnet, index) => new ZoneSubnet(((char)('a' + index)).ToString(), subnet))],
                 RetentionDays = retention,
                 SourceBackup = source?.Backup,
                 Stage = source is null ? ClusterStage.New : ClusterStage.Active,

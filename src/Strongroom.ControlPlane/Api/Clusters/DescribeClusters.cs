@@ -24,7 +24,7 @@ internal sealed class DescribeClusters(ApiParts on, Troubles troubles)
         var page = Page.Of(
             seen.Where(one => filters.Admit("states", ClusterDocument.State(one.Cluster, one.Sight).State)),
             one => Page.ByTime(one.Cluster.Created, one.Cluster.Cluster),
-            call.Input,
+            call,
             MostListed
         );
         var documents = await Task.WhenAll(

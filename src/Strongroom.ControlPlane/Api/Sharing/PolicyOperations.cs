@@ -52,7 +52,7 @@ internal sealed class PolicyOperations(ApiFile records)
     {
         var arn = call.Input.OptionalText("ResourceArn") ?? throw Refusal.Invalid("ResourceArn is required.");
         return arn.Contains(":backup/", StringComparison.Ordinal)
-            ? record.Backups.FirstOrDefault(backup => backup.Arn == arn && backup.BelongsTo(call)) ?? throw Refusal.NotFound("Resource", arn)
-            : throw Refusal.Invalid($"{arn} is not a backup; only backups have resource policies.");
+            ? record.Backups.FirstOrDefault(backup => backup.Arn == Arns.In(call, arn) && backup.BelongsTo(call)) ?? throw Refusal.NotFound("Resource", arn)
+            : throw Refusal.Invalid($"{arn} is not a backup. Only backups have resource policies.");
     }
 }

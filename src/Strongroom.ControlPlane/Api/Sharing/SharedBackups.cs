@@ -42,6 +42,7 @@ internal static class SharedBackups
     /// <exception cref="AwsException">There is no such backup that the caller may restore.</exception>
     public static BackupEntry FindForRestore(ApiRecord record, AwsCall call, string idOrArn)
     {
+        idOrArn = Arns.In(call, idOrArn);
         var shared = record.Backups.FirstOrDefault(backup => backup.Arn == idOrArn && backup.Region == call.Region && IsSharedWith(backup, call, Restore));
         return BackupOperations.Require(shared ?? record.OwnBackup(call, OwnId(call, idOrArn)), BackupState.Ready);
     }

@@ -14,7 +14,7 @@ internal static class TagList
     public static Tag[] Read(JsonObject input, string name = "TagList")
     {
         Tag[] tags = [.. (input[name]?.AsArray() ?? []).Select(tag => new Tag(tag!.AsObject().Text("Key"), tag.AsObject().Text("Value")))];
-        return tags.Length > Most ? throw Refusal.Limit($"A resource has at most {Most} tags.")
+        return tags.Length > Most ? throw Refusal.Tag($"A resource has at most {Most} tags.")
             : tags.FirstOrDefault(tag => tag.Key.StartsWith("aws:", StringComparison.OrdinalIgnoreCase)) is { } reserved
                 ? throw Refusal.Tag($"The tag key {reserved.Key} begins with aws:, which is reserved.")
             : tags.DistinctBy(tag => tag.Key).Count() < tags.Length ? throw Refusal.Tag("A tag key is given twice.")

@@ -25,7 +25,7 @@ internal sealed class TagOperations(ApiFile records)
     {
         var id = call.Input.Text("ResourceId");
         var tags = IsBackup(id) ? records.Current.OwnBackup(call, id).Tags : records.Current.OwnCluster(call, id).Tags;
-        var page = Page.Of(tags.Index(), item => $"{item.Index:D3}", call.Input, MostListed);
+        var page = Page.Of(tags.Index(), item => $"{item.Index:D3}", call, MostListed);
         return Task.FromResult(
             Members.Compact(new JsonObject { ["TagList"] = TagList.Write(page.Items.Select(item => item.Item)), ["NextToken"] = page.NextToken })
         );

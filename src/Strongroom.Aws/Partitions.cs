@@ -1,0 +1,40 @@
+namespace Strongroom.Aws;
+
+/// <summary>
+/// AWS's partitions: the second part of an ARN, such as aws-cn in the regions of China. A deployment has the same users and roles in all
+/// partitions. Their ARNs are stored and compared with the partition aws, and clients see them with the partition of their region.
+/// </summary>
+public static class Partitions
+{
+    private const string Usual = "arn:aws:";
+
+    /// <summary>Returns the partition of a region.</summary>
+    public static string Of(string region) =>
+        region switch
+        {
+            ['c', 'n', '-', ..] => "aws-cn",
+            _ when region.StartsWith("us-gov-", StringComparison.Ordinal) => "aws-us-gov",
+            _ when region.StartsWith("us-iso-", StringComparison.Ordinal) => "aws-iso",
+            _ when region.StartsWith("us-isob-", StringComparison.Ordinal) => "aws-iso-b",
+            _ when region.StartsWith("eu-isoe-", StringComparison.Ordinal) => "aws-iso-e",
+            _ when region.StartsWith("us-isof-", StringComparison.Ordinal) => "aws-iso-f",
+            _ when region.StartsWith("eusc-", StringComparison.Ordinal) => "aws-eusc",
+            _ => "aws",
+        };
+
+    /// <summary>Returns an ARN with the partition aws. Other texts are returned unchanged.</summary>
+    public static string Stored(string arn) =>
+        arn.StartsWith("arn:aws-", StringComparison.Ordinal) && arn.IndexOf(':', Usual.Length) is > 0 and var end
+            ? string.Concat(Usual, arn.AsSpan(end + 1))
+            : arn;
+
+    /// <summary>
+    /// Returns a policy's pattern for users, roles or sessions with the partition aws. Otherwise a caller could avoid a Deny by signing its
+    /// request for a region of another partition. Other texts are returned unchanged.
+    /// </summary>
+    internal static string StoredIfGlobal(string pattern) => pattern.Split(':', 4) is [_, _, "iam" or "sts", _] ? Stored(pattern) : pattern;
+
+    /// <summary>Returns a stored ARN as clients in a region see it. Other texts are returned unchanged.</summary>
+    public static string Shown(string arn, string region) =>
+        Of(region) is not "aws" and var partition && arn.StartsWith(Usual, StringComparison.Ordinal) ? $"arn:{partition}:{arn[Usual.Length..]}" : arn;
+}

@@ -1,0 +1,40 @@
+using System.Text;
+using System.Text.Json;
+
+namespace Strongroom.Aws.Policies;
+
+/// <summary>Replaces principals in the text of a policy. All other text stays as the client wrote it, including the values of conditions.</summary>
+internal static class PrincipalText
+{
+    /// <param name="policy">A valid policy.</param>
+    /// <param name="replace">Returns the new name of a principal, or null to keep it. The new name must not need escaping in JSON.</param>
+    public static string Replace(string policy, Func<string, string?> replace)
+    {
+        var text = Encoding.UTF8.GetBytes(policy);
+        var reader = new Utf8JsonReader(text);
+        var result = new StringBuilder();
+        var (copied, depth, isAws) = (0, -1, false); // depth: that of the member Principal while the reader is in it
+        while (reader.Read())
+        {
+            if (reader.TokenType == JsonTokenType.PropertyName && (depth < 0 || reader.CurrentDepth <= depth))
+            {
+                (depth, isAws) = (reader.ValueTextEquals("Principal"u8) || reader.ValueTextEquals("NotPrincipal"u8) ? reader.CurrentDepth : -1, false);
+            }
+            else if (reader.TokenType == JsonTokenType.PropertyName)
+            {
+                isAws = reader.ValueTextEquals("AWS"u8);
+            }
+            else if (
+                isAws
+                && reader.TokenType is JsonTokenType.String or JsonTokenType.Number
+                && replace(reader.TokenType == JsonTokenType.String ? reader.GetString()! : Encoding.UTF8.GetString(reader.ValueSpan)) is { } name
+            )
+            {
+                result.Append(Encoding.UTF8.GetString(text.AsSpan(copied..(int)reader.TokenStartIndex))).Append('"').Append(name).Append('"');
+                copied = (int)reader.BytesConsumed;
+            }
+        }
+
+        return copied == 0 ? policy : result.Append(Encoding.UTF8.GetString(text.AsSpan(copied))).ToString();
+    }
+}

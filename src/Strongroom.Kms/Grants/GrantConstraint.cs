@@ -1,0 +1,60 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+
+namespace Strongroom.Kms.Grants;
+
+/// <summary>Reads the constraint on the encryption context from a CreateGrant request.</summary>
+internal static class GrantConstraint
+{
+    public const string Equal = "EncryptionContextEquals",
+        Subset = "EncryptionContextSubset";
+    private const int MostPairs = 8,
+        LongestValue = 384;
+
+    /// <summary>
+    /// Returns the request's constraints by name. Old SDKs for Java send both kinds, and leave the unused one empty. The empty one is omitted
+    /// here, because no request could satisfy both.
+    /// </summary>
+    public static IEnumerable<KeyValuePair<string, JsonNode?>> Of(JsonObject constraints)
+    {
+        var unused = (constraints[Equal], constraints[Subset]) switch
+        {
+            (JsonObject, JsonObject { Count: 0 }) => Subset,
+            (JsonObject { Count: 0 }, JsonObject) => Equal,
+            _ => null,
+        };
+        return constraints.Where(constraint => constraint.Key != unused);
+    }
+
+    /// <returns>At most one of the two is not null.</returns>
+    /// <exception cref="AwsException">The constraint is not valid.</exception>
+    public static (Dictionary<string, string>? Equal, Dictionary<string, string>? Subset) Read(JsonObject input)
+    {
+        if (input["Constraints"] is not JsonObject constraints)
+        {
+            return (null, null);
+        }
+
+        if (constraints.ContainsKey("SourceArn"))
+        {
+            throw KmsErrors.Invalid("The constraint SourceArn is not supported, because it requires a service principal.");
+        }
+
+        return Of(constraints).ToArray() switch
+        {
+            [] => (null, null),
+            [(Equal, var pairs)] => (Pairs(pairs!), null),
+            [(_, var pairs)] => (null, Pairs(pairs!)),
+            _ => throw KmsErrors.Invalid("More than one constraint supplied"),
+        };
+    }
+
+    private static Dictionary<string, string> Pairs(JsonNode constraint)
+    {
+        var pairs = constraint.AsObject().ToDictionary(pair => pair.Key, pair => pair.Value!.GetValue<string>(), StringComparer.Ordinal);
+        return pairs.Count > MostPairs ? throw KmsErrors.Invalid($"A grant constraint can have at most {MostPairs} encryption context pairs.")
+            : pairs.Values.Any(value => value.Length > LongestValue)
+                ? throw KmsErrors.Invalid($"An encryption context value in a grant constraint can have at most {LongestValue} characters.")
+            : pairs;
+    }
+}

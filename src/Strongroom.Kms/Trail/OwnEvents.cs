@@ -1,0 +1,62 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.Kms.Records;
+
+namespace Strongroom.Kms.Trail;
+
+/// <summary>Logs what the KMS does by itself: DeleteKey, RotateKey and DeleteExpiredKeyMaterial. The events have the format of CloudTrail.</summary>
+internal sealed class OwnEvents(TrailLog log, TimeProvider time)
+{
+    // CloudTrail's name for the service itself. Rules for CloudTrail's events compare with it.
+    private const string Service = "AWS Internal";
+
+    // In bytes. Nothing in an event has a length that clients can choose.
+    private const int LongestEvent = 2048;
+
+    /// <summary>Changes a key and logs the change. The change does not begin if there is no room for its event.</summary>
+    /// <param name="name">The event's name.</param>
+    /// <param name="key">The key.</param>
+    /// <param name="change">Returns the event's details. Returns null if nothing has changed, for example because another server was faster.</param>
+    /// <exception cref="IOException">The log can't be written.</exception>
+    public async Task RunAsync(string name, KeyRecord key, Func<Task<JsonObject?>> change)
+    {
+        using var place = log.Promise(LongestEvent);
+        if (await change().ConfigureAwait(false) is not { } details)
+        {
+            return;
+        }
+
+        details["keyId"] = key.Id;
+        place.Append(
+            JsonText.Bytes(
+                new JsonObject
+                {
+                    ["eventVersion"] = TrailEvent.Version,
+                    ["userIdentity"] = new JsonObject { ["accountId"] = key.Account, ["invokedBy"] = Service },
+                    ["eventTime"] = time.GetUtcNow().ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture),
+                    ["eventSource"] = "kms.amazonaws.com",
+                    ["eventName"] = name,
+                    ["awsRegion"] = key.Region,
+                    ["sourceIPAddress"] = Service,
+                    ["userAgent"] = Service,
+                    ["requestParameters"] = null,
+                    ["responseElements"] = null,
+                    ["resources"] = new JsonArray(
+                        new JsonObject
+                        {
+                            ["accountId"] = key.Account,
+                            ["type"] = "AWS::KMS::Key",
+                            ["ARN"] = key.Arn,
+                        }
+                    ),
+                    ["eventID"] = Guid.NewGuid().ToString(),
+                    ["readOnly"] = false,
+                    ["eventType"] = "AwsServiceEvent",
+                    ["recipientAccountId"] = key.Account,
+                    ["serviceEventDetails"] = details,
+                }
+            )
+        );
+    }
+}

@@ -1,0 +1,74 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Services;
+
+namespace Strongroom.Kms.Trail;
+
+/// <summary>Writes the members of a request or response for the log. Blobs and members that the model marks as sensitive are omitted at every level.</summary>
+internal static class TrailMembers
+{
+    // Omitted from responses. The event has the long ones as parameters of the request, and CloudTrail has no grant tokens.
+    private static readonly string[] NotRepeated = ["Description", "GrantToken", "Policy", "ReplicaPolicy", "ReplicaTags"];
+
+    /// <summary>Writes the members into the current object. Their names begin with a small letter, as in CloudTrail.</summary>
+    /// <param name="json">The event.</param>
+    /// <param name="members">A structure.</param>
+    /// <param name="shape">Its type.</param>
+    /// <param name="isResponse">Whether it belongs to a response. In requests, the names at deeper levels are spelled as in the API.</param>
+    public static void Write(Utf8JsonWriter json, JsonObject members, Shape shape, bool isResponse)
+    {
+        Span<char> spelled = stackalloc char[64];
+        for (var at = 0; at < members.Count; at++)
+        {
+            var (name, value) = members.GetAt(at);
+            if (value is not null && shape.Members.TryGetValue(name, out var member) && IsShown(member) && !(isResponse && NotRepeated.Contains(name)))
+            {
+                name.CopyTo(spelled);
+                spelled[0] = char.ToLowerInvariant(name[0]);
+                json.WritePropertyName(spelled[..name.Length]);
+                WriteValue(json, value, member, isResponse);
+            }
+        }
+    }
+
+    private static void WriteValue(Utf8JsonWriter json, JsonNode value, Shape shape, bool isResponse)
+    {
+        switch (value)
+        {
+            case JsonObject members when isResponse && shape.Kind == ShapeKind.Structure:
+                json.WriteStartObject();
+                Write(json, members, shape, isResponse);
+                json.WriteEndObject();
+                break;
+            case JsonObject members:
+                json.WriteStartObject();
+                foreach (var (name, inner) in members)
+                {
+                    if ((shape.Kind == ShapeKind.Map ? shape.Item! : shape.Members[name]) is var member && IsShown(member))
+                    {
+                        json.WritePropertyName(name);
+                        WriteValue(json, inner!, member, isResponse);
+                    }
+                }
+
+                json.WriteEndObject();
+                break;
+            case JsonArray items:
+                json.WriteStartArray();
+                foreach (var item in items)
+                {
+                    WriteValue(json, item!, shape.Item!, isResponse);
+                }
+
+                json.WriteEndArray();
+                break;
+            default:
+                value.WriteTo(json);
+                break;
+        }
+    }
+
+    // A list or map of sensitive values is sensitive too.
+    private static bool IsShown(Shape shape) =>
+        shape is { Kind: not ShapeKind.Blob, IsSensitive: false } && (shape.Item is null || IsShown(shape.Item)) && shape.Key?.IsSensitive != true;
+}
