@@ -39,6 +39,9 @@ public static class WebServer
             // The thread that read a request also handles it, and the thread that created the response also sends it. Both belong to the
             // thread pool, with and without this option.
             options.UnsafePreferInlineScheduling = true;
+
+            // Saves an empty read before each request. An idle connection then keeps a buffer of 4 KiB.
+            options.WaitForDataBeforeAllocatingBuffer = false;
             if (socket is not null)
             {
                 options.CreateBoundListenSocket = _ => socket;

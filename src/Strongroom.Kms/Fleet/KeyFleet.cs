@@ -82,11 +82,19 @@ internal sealed class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthers = nul
     }
 
     /// <summary>Encrypts with a symmetric key.</summary>
-    public async Task<ReadOnlyMemory<byte>> EncryptAsync(Sealed key, byte[] context, ReadOnlyMemory<byte> data, CancellationToken cancel) =>
-        (
-            await AskAsync<SealDataRequest, SealDataReply>(new(key.Call.RequestId, key.Key.Id, key.Material.Token, context, data, 0, false), cancel)
-                .ConfigureAwait(false)
-        ).Ciphertext;
+    public async Task<ReadOnlyMemory<byte>> EncryptAsync(Sealed key, byte[] context, ReadOnlyMemory<byte> data, CancellationToken cancel)
+    {
+        // This is the most frequent call, so it does without the additional task of AskAsync.
+        try
+        {
+            var request = new SealDataRequest(key.Call.RequestId, key.Key.Id, key.Material.Token, context, data, 0, false);
+            return (await hsms.CallAsync<SealDataRequest, SealDataReply>(request, cancel).ConfigureAwait(false)).Ciphertext;
+        }
+        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        {
+            throw error;
+        }
+    }
 
     /// <summary>Generates a data key and encrypts it.</summary>
     public async Task<(ReadOnlyMemory<byte> Ciphertext, ReadOnlyMemory<byte> Plaintext)> DrawAsync(

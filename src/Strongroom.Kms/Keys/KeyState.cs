@@ -48,7 +48,7 @@ internal static class KeyStates
         : key.DeletionWait is not null
             ? key is { IsPrimary: true, ReplicaRegions.Length: > 0 } ? KeyState.PendingReplicaDeletion
                 : KeyState.PendingDeletion
-        : key.Current is null || key.Materials.Any(material => material is { IsThere: false, IsPending: false }) ? KeyState.PendingImport
+        : key.Current is null || Array.Exists(key.Materials, material => material is { IsThere: false, IsPending: false }) ? KeyState.PendingImport
         : !isAvailable ? KeyState.Unavailable
         : key.IsDisabled ? KeyState.Disabled
         : KeyState.Enabled;

@@ -109,9 +109,9 @@ internal sealed class EncryptionOperations(KmsParts parts)
         ReadOnlyMemory<byte> plaintext,
         CancellationToken cancel
     ) =>
-        algorithm == KeyKinds.Symmetric
-            ? parts.Keys.EncryptAsync(KmsParts.Current(call, key), context.Canonical, plaintext, cancel)
-            : parts.Fleet.UseAsync(KmsParts.Current(call, key), Wire.Use.Encrypt, algorithm, isDigest: false, plaintext, cancel);
+        algorithm != KeyKinds.Symmetric ? parts.Fleet.UseAsync(KmsParts.Current(call, key), Wire.Use.Encrypt, algorithm, isDigest: false, plaintext, cancel)
+        : key.Record.Store is null ? parts.Fleet.EncryptAsync(KmsParts.Current(call, key), context.Canonical, plaintext, cancel)
+        : parts.Keys.EncryptAsync(KmsParts.Current(call, key), context.Canonical, plaintext, cancel);
 
     private Task<ReadOnlyMemory<byte>> DecryptAsync(AwsCall call, Decryption from, CancellationToken cancel) =>
         from.Algorithm == KeyKinds.Symmetric
