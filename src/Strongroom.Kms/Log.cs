@@ -30,13 +30,13 @@ internal static partial class Log
     [LoggerMessage(1208, LogLevel.Warning, "keys of {Store} can't be used: {Cause}")]
     public static partial void StoreNotHealthy(this ILogger log, string store, string cause);
 
-    [LoggerMessage(1203, LogLevel.Warning, "{Subject}: {Cause}; tried again in a minute")]
+    [LoggerMessage(1203, LogLevel.Warning, "{Subject}: {Cause}. The next attempt is in a minute")]
     public static partial void WorkFailed(this ILogger log, string subject, string cause);
 
     [LoggerMessage(
         1209,
         LogLevel.Warning,
-        "{Key} could not be sealed anew ({Cause}): the HSMs keep the keys of old epochs, and tokens of deleted keys can still be opened; tried again in an hour"
+        "{Key} could not be re-encrypted ({Cause}). The HSMs keep the old epoch keys, so copies of deleted keys can still be decrypted. The next attempt is in an hour"
     )]
     public static partial void NotRenewed(this ILogger log, string key, string cause);
 

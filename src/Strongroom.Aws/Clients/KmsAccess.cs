@@ -31,7 +31,7 @@ public sealed record KmsAccess(Uri Endpoint, string Region, string AccessKeyId, 
             names.Select(Optional).FirstOrDefault(value => value is not null)
             ?? throw new KmsClientException(
                 $"{names[^1]} is not set, but is needed to connect to the KMS.",
-                ". DIR/env sets it for the deployment in DIR; sudo needs --preserve-env."
+                ". DIR/env sets it for the deployment in DIR. With sudo, use --preserve-env."
             );
 
         string? Optional(string name) => variable(name) is { Length: > 0 } value ? value : null;

@@ -116,7 +116,7 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
 
         var read = PublicKey.CreateFromSubjectPublicKeyInfo(key, out _);
         using var rsa = read.GetRSAPublicKey();
-        return rsa?.KeySize >= SmallestKey ? read : throw new AttestationException($"its public key is no RSA key of {SmallestKey} bits or more");
+        return rsa?.KeySize >= SmallestKey ? read : throw new AttestationException($"its public key is not an RSA key of {SmallestKey} bits or more");
     }
 
     private sealed record Signature(byte[] Header, byte[] Payload, byte[] Value)
@@ -131,7 +131,7 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
 
             if (cose.ReadStartArray() != 4)
             {
-                throw new AttestationException("it is no COSE_Sign1");
+                throw new AttestationException("it is not a COSE_Sign1 structure");
             }
 
             var header = cose.ReadByteString();

@@ -179,7 +179,7 @@ internal sealed class GrantOperations(KmsParts parts)
 
         if ((equal ?? subset) is not null && key.Spec != KeyKinds.Symmetric)
         {
-            throw KmsErrors.Invalid("Encryption context constraints are for symmetric keys only.");
+            throw KmsErrors.Invalid("Only grants for symmetric keys can have an encryption context constraint.");
         }
 
         return new GrantRecord(

@@ -27,7 +27,7 @@ internal sealed partial class RecordJson : JsonSerializerContext
             "uses/" => Read(path, content, Default.LastUse, record => record.Format),
             "stores/" => Read(path, content, Default.StoreRecord, record => record.Format),
             "identities/" => Read(path, content, Default.IdentitiesRecord, record => record.Format),
-            _ => throw new FormatException($"{path} is no record that this version knows."),
+            _ => throw new FormatException($"{path} is not a record that this version knows."),
         };
 
     private static T Read<T>(string path, ReadOnlyMemory<byte> content, JsonTypeInfo<T> type, Func<T, int> format)

@@ -93,7 +93,7 @@ internal sealed class RegionOperations(KmsParts parts)
         var region = call.Input.Text("PrimaryRegion");
         if (region == key.PrimaryRegion && key.PrimaryAccount is null)
         {
-            throw key.IsPrimary ? KmsErrors.Unsupported($"{key.Arn} is the multi-region primary key already.") : KmsErrors.NotPrimary(key.Arn);
+            throw key.IsPrimary ? KmsErrors.Unsupported($"{key.Arn} is already the multi-region primary key.") : KmsErrors.NotPrimary(key.Arn);
         }
 
         if (parts.State.Key(key.Name with { Region = region }) is { } next)

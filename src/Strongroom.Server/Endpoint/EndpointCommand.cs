@@ -14,7 +14,7 @@ internal static class EndpointCommand
 {
     private static readonly Option<string?> Address = new("--address")
     {
-        Description = "of this machine; else a loopback address of its own",
+        Description = "an IP address of this machine. Default: an unused loopback address",
         HelpName = "ADDRESS",
     };
     private static readonly Option<int> Port = new("--port")
@@ -25,17 +25,17 @@ internal static class EndpointCommand
     };
     private static readonly Option<string> Region = new("--region")
     {
-        Description = "that clients sign their requests for; AWS does not have the usual one, so that a misdirected client reaches nobody",
+        Description = "the region for which clients sign their requests. AWS does not have the default region, so a misdirected client can't reach AWS",
         HelpName = "REGION",
         DefaultValueFactory = _ => EndpointRecord.UsualRegion,
     };
     private static readonly Option<string[]> Names = new("--name")
     {
         Description =
-            "another DNS name or IP address by which clients reach the endpoint, such as that of a load balancer; once for each. The certificate has it",
+            "another DNS name or IP address by which clients reach the endpoint, such as that of a load balancer. It is added to the certificate. Repeat the option for several names",
         HelpName = "NAME",
     };
-    private static readonly Option<bool> PlainHttp = new("--plain-http") { Description = "without TLS; on loopback addresses only" };
+    private static readonly Option<bool> PlainHttp = new("--plain-http") { Description = "serve without TLS. Allowed only on loopback addresses" };
 
     public static Command Create() =>
         ExampleHelp.Add(
@@ -43,7 +43,7 @@ internal static class EndpointCommand
             {
                 CommandLineOptions.Command(
                     "create",
-                    "Choose address and region, make a certificate and a first access key, and serve.",
+                    "Create the endpoint with a certificate and a first access key, and start it.",
                     "strongroom endpoint create --region xx-central-1",
                     CreateAsync,
                     CommandLineOptions.Directory,
@@ -55,7 +55,7 @@ internal static class EndpointCommand
                 ),
                 CommandLineOptions.Command(
                     "certificate",
-                    "Give the endpoint a new certificate, with the names of a load balancer or with those of before. It has the CA that all servers of the KMS have.",
+                    "Issue a new certificate for the endpoint, signed by the CA that all servers of the KMS share. Without --name, it keeps its names.",
                     "strongroom endpoint certificate --name kms.example.com",
                     CertifyAsync,
                     CommandLineOptions.Directory,
@@ -73,14 +73,14 @@ internal static class EndpointCommand
         {
             throw new RefusalException(
                 $"{layout.Root} has an endpoint already: {made.Url}, region {made.Region}.",
-                "It stays as it is. To make another one, delete the file endpoint/endpoint.json; users and access keys stay."
+                "To create another one, delete the file endpoint/endpoint.json. Users and access keys are kept."
             );
         }
 
         var region = parsed.GetValue(Region)!;
         if (!RegionName.IsValid(region))
         {
-            throw new RefusalException($"'{region}' is not a region as AWS names them, e.g. {EndpointRecord.UsualRegion}.");
+            throw new RefusalException($"'{region}' is not a valid region. Use a name like those of AWS, such as {EndpointRecord.UsualRegion}.");
         }
 
         if (parsed.GetValue(Port) is < 1 or > ushort.MaxValue)
@@ -114,7 +114,7 @@ internal static class EndpointCommand
         var record = new EndpointSetup(layout, TimeProvider.System).Certify(NamesIn(parsed));
         await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
         Screen.Done($"the endpoint has a new certificate for {string.Join(", ", record.AllNames.Prepend(record.Address))}");
-        Screen.Line($"Clients trust it by {Path.Combine(layout.Client, "endpoint-ca.crt")}.");
+        Screen.Line($"Clients verify it with {Path.Combine(layout.Client, "endpoint-ca.crt")}.");
         return 0;
     }
 

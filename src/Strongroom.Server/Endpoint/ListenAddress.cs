@@ -19,11 +19,11 @@ internal static class ListenAddress
         switch (HsmAddress.TryBind(wanted.Address, wanted.Port)?.SocketErrorCode)
         {
             case SocketError.AddressNotAvailable:
-                throw new RefusalException($"{wanted.Address} is no address of this machine.");
+                throw new RefusalException($"{wanted.Address} is not an address of this machine.");
 
             // The server itself may use the port, even at another address: a server at 0.0.0.0 uses the port at all addresses.
             case SocketError.AddressAlreadyInUse when present is null || IPEndPoint.Parse(present).Port != wanted.Port:
-                throw new RefusalException($"Another program listens at {wanted} already.");
+                throw new RefusalException($"Another program already listens at {wanted}.");
         }
     }
 }

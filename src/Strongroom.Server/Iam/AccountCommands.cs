@@ -10,13 +10,13 @@ internal static class AccountCommands
 {
     private static readonly Option<string?> Number = new("--number")
     {
-        Description = "12 digits, e.g. those of your account at AWS, so that its ARNs hold here; else drawn",
+        Description = "12 digits. Use the number of your AWS account to keep its ARNs valid. Default: a random number",
         HelpName = "NUMBER",
     };
 
     public static Command Create() =>
         ExampleHelp.Add(
-            new Command("account", "Accounts, which keep their users' resources apart.")
+            new Command("account", "Manage accounts. Each account has its own users and keys.")
             {
                 CommandLineOptions.Command(
                     "create",

@@ -10,7 +10,8 @@ namespace Strongroom.Server.Iam;
 /// </summary>
 internal static class IamCommand
 {
-    public static Option<string?> Account { get; } = new("--account") { Description = "account of 12 digits; else the first one", HelpName = "ACCOUNT" };
+    public static Option<string?> Account { get; } =
+        new("--account") { Description = "the account's number, 12 digits. Default: the first account", HelpName = "ACCOUNT" };
 
     public static Option<string> User { get; } =
         new Option<string>("--user")

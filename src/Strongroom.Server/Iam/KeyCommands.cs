@@ -37,7 +37,7 @@ internal static class KeyCommands
             {
                 CommandLineOptions.Command(
                     "create",
-                    "Create an access key and print it; its secret is shown this once.",
+                    "Create an access key and print it. Its secret is shown only once.",
                     "strongroom iam key create --user app --json",
                     CreateAsync,
                     CommandLineOptions.Directory,

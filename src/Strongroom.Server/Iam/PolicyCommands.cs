@@ -29,11 +29,11 @@ internal static class PolicyCommands
 
     public static Command Create() =>
         ExampleHelp.Add(
-            new Command("policy", "Policies, without which a user may do nothing.")
+            new Command("policy", "Manage policies. A user without a policy has no permissions.")
             {
                 CommandLineOptions.Command(
                     "put",
-                    "Give a user, role or group a policy, in place of the one of this name.",
+                    "Give a user, role or group a policy. It replaces a policy with the same name.",
                     "strongroom iam policy put --user app --name clusters --file policy.json",
                     PutAsync,
                     CommandLineOptions.Directory,
@@ -46,7 +46,7 @@ internal static class PolicyCommands
                 ),
                 CommandLineOptions.Command(
                     "list",
-                    "List all policies; with --json, their documents too.",
+                    "List all policies. With --json, also show their documents.",
                     "strongroom iam policy list --json",
                     ListAsync,
                     CommandLineOptions.Directory,
@@ -54,7 +54,7 @@ internal static class PolicyCommands
                 ),
                 CommandLineOptions.Command(
                     "delete",
-                    "Take a policy from a user, role or group.",
+                    "Remove a policy from a user, role or group.",
                     "strongroom iam policy delete --user app --name clusters",
                     DeleteAsync,
                     CommandLineOptions.Directory,

@@ -8,9 +8,9 @@ internal static class PolicyOwner
 {
     public static Option<string?> User { get; } = new("--user", "--username") { Description = "a user's name", HelpName = "USER" };
 
-    public static Option<string?> Role { get; } = new("--role") { Description = "or a role's", HelpName = "ROLE" };
+    public static Option<string?> Role { get; } = new("--role") { Description = "a role's name", HelpName = "ROLE" };
 
-    public static Option<string?> Group { get; } = new("--group") { Description = "or a group's", HelpName = "GROUP" };
+    public static Option<string?> Group { get; } = new("--group") { Description = "a group's name", HelpName = "GROUP" };
 
     /// <summary>Returns the name from the option that was given.</summary>
     /// <exception cref="RefusalException">None of the options was given, or several of them.</exception>

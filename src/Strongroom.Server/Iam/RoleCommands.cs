@@ -12,20 +12,20 @@ internal static class RoleCommands
 {
     private static readonly Option<string> Trust = new("--trust")
     {
-        Description = "who may take it on: a policy with Principal, JSON",
+        Description = "the trust policy in JSON. It lists the principals that may assume the role",
         HelpName = "FILE",
         Required = true,
     };
     private static readonly Option<int> Longest = new("--longest-session")
     {
-        Description = "seconds that a session may last",
+        Description = "the maximum duration of a session, in seconds",
         HelpName = "SECONDS",
         DefaultValueFactory = _ => 3600,
     };
-    private static readonly Option<string?> NewTrust = new("--trust") { Description = "who may take it on from now on; else as before", HelpName = "FILE" };
+    private static readonly Option<string?> NewTrust = new("--trust") { Description = "the new trust policy in JSON. Default: unchanged", HelpName = "FILE" };
     private static readonly Option<int?> NewLongest = new("--longest-session")
     {
-        Description = "seconds that a session may last from now on; else as before",
+        Description = "the new maximum duration of a session, in seconds. Default: unchanged",
         HelpName = "SECONDS",
     };
     private static readonly Option<string> Role = new("--role")
@@ -49,7 +49,7 @@ internal static class RoleCommands
 
     public static Command Create() =>
         ExampleHelp.Add(
-            new Command("role", "Roles: rights that a user or program takes on for a while.")
+            new Command("role", "Manage roles: permissions that a user can assume for a limited time.")
             {
                 CommandLineOptions.Command(
                     "create",
@@ -65,7 +65,7 @@ internal static class RoleCommands
                 ),
                 CommandLineOptions.Command(
                     "update",
-                    "Change who may take on a role, and for how long. Sessions that have begun go on.",
+                    "Change who may assume a role, and for how long. Existing sessions continue.",
                     "strongroom iam role update --role backup --trust trust.json",
                     UpdateAsync,
                     CommandLineOptions.Directory,
@@ -76,7 +76,7 @@ internal static class RoleCommands
                 ),
                 CommandLineOptions.Command(
                     "list",
-                    "List the roles of all accounts; with --json, their trust policies too.",
+                    "List the roles of all accounts. With --json, also show their trust policies.",
                     "strongroom iam role list --json",
                     List,
                     CommandLineOptions.Directory,

@@ -14,7 +14,7 @@ internal static class UserCommands
 
     public static Command Create() =>
         ExampleHelp.Add(
-            new Command("user", "Users: a program or a person who calls.")
+            new Command("user", "Manage users: the programs and people that call the APIs.")
             {
                 CommandLineOptions.Command(
                     "create",

@@ -11,7 +11,7 @@ internal static class ServersHelp
         ["strongroom_server_up"] = "1 if a server can do its work: kms, xks (external key store proxy), vault (Vault's clients).",
         ["strongroom_key_stores_failing"] = "Custom key stores of the KMS whose keys can't be used, although nobody has disconnected them.",
         ["strongroom_calls_total"] =
-            "Calls by API, operation and result: ok; refused, by the client's fault; failed, by the server's fault; left, if the client did not wait for the answer.",
+            "Calls by API, operation and result: ok, refused (the client's fault), failed (the server's fault) or left (the client did not wait).",
         ["strongroom_call_errors_total"] = "Refused and failed calls by API, operation and error code.",
         ["strongroom_call_seconds"] = "Time from a call's headers to the end of its answer, by API and operation.",
     }.ToFrozenDictionary();

@@ -73,7 +73,7 @@ internal sealed class BackupOperations(ApiParts on)
                 Policy = null,
                 PolicyIds = null,
             };
-            return region == source.Region ? throw Refusal.Invalid($"The backup is in {region} already.") : record.With(copy);
+            return region == source.Region ? throw Refusal.Invalid($"The backup is already in {region}.") : record.With(copy);
         });
         on.Work.Wake();
         return Task.FromResult(
@@ -95,7 +95,7 @@ internal sealed class BackupOperations(ApiParts on)
         backup.State == state && !backup.IsDeleted
             ? backup
             : throw Refusal.Invalid(
-                $"Backup {backup.Backup} is in state {BackupDocument.State(backup)}; it must be in state {BackupDocument.State(backup with { State = state, IsDeleted = false })}."
+                $"Backup {backup.Backup} is in state {BackupDocument.State(backup)}. It must be in state {BackupDocument.State(backup with { State = state, IsDeleted = false })}."
             );
 
     private Task<JsonObject> ChangeAsync(AwsCall call, BackupState needed, Func<BackupEntry, BackupEntry> change)

@@ -116,9 +116,9 @@ internal sealed class ClusterOperations(ApiParts on)
             ?? (type == HsmTypes.Oldest ? "FIPS" : throw Refusal.Invalid($"Mode is required for HsmType {type}: FIPS or NON_FIPS."));
         return type == HsmTypes.Oldest && mode != "FIPS" ? throw Refusal.Invalid($"HsmType {type} supports the mode FIPS only.")
             : source is not null && source.Mode != mode
-                ? throw Refusal.Invalid($"The backup is of a cluster in mode {source.Mode}; it can't be restored into one in mode {mode}.")
+                ? throw Refusal.Invalid($"The backup is of a cluster in mode {source.Mode}. It can't be restored into a cluster in mode {mode}.")
             : source is { HsmType: HsmTypes.Newest } && type != source.HsmType
-                ? throw Refusal.Invalid($"The backup is of a cluster of type {source.HsmType}; it can't be restored into one of type {type}.")
+                ? throw Refusal.Invalid($"The backup is of a cluster of type {source.HsmType}. It can't be restored into a cluster of type {type}.")
             : mode;
     }
 

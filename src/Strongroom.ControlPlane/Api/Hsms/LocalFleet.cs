@@ -113,7 +113,7 @@ internal sealed partial class LocalFleet(Layout layout) : IHsmFleet
         if (isLast && new KmsFiles(layout).Read()?.Cluster == cluster.Cluster)
         {
             throw new ControlPlaneException(
-                $"The KMS makes its keys in {cluster.Cluster}: without it, nothing that is encrypted under a KMS key can be read. To delete it all the same, use the command strongroom cluster delete.",
+                $"The KMS makes its keys in {cluster.Cluster}: without it, nothing that is encrypted under a KMS key can be read. To delete it anyway, use the command strongroom cluster delete.",
                 Problem.LastHsm,
                 cluster.Cluster
             );
