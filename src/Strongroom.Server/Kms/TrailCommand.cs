@@ -71,7 +71,7 @@ internal static class TrailCommand
     private static Cell[] Row(JsonNode call) =>
         [
             Text(call["eventTime"]),
-            Text(call["userIdentity"]?["arn"]),
+            Text(call["userIdentity"]?["arn"] ?? call["userIdentity"]?["invokedBy"]),
             Text(call["eventName"]),
             Text(call["resources"]?[0]?["ARN"] ?? call["requestParameters"]?["keyId"]),
             call["errorCode"] is { } error ? new Cell(Text(error), Tone.Bad) : new Cell("ok", Tone.Good),
