@@ -27,4 +27,8 @@ internal sealed record Component(string Tool, string Variable, string UsualPath,
             "term",
             "/opt/cloudhsm/run/cloudhsm-openssl-provider.log"
         );
+
+    /// <summary>The JCE provider for Java.</summary>
+    public static Component Jce { get; } =
+        new("configure-jce", "STRONGROOM_PKCS11_CONFIG", "/opt/cloudhsm/etc/cloudhsm-jce.cfg", "file", "/opt/cloudhsm/run/cloudhsm-jce.log");
 }

@@ -11,26 +11,26 @@ namespace Strongroom.Cli.Configuration;
 /// - a key is checked at every use;
 /// - certificates are always stored;
 /// - the cluster's mode decides which hashes can be signed.
-/// The last two pairs do not exist in CloudHSM. They change how the PKCS#11 library works.
+/// The last three pairs change how a library works. Of these, CloudHSM has only the one for the JCE provider.
 /// </summary>
 /// <param name="Name">The name without "enable" and "disable".</param>
 /// <param name="Setting">The name of the setting in the file, under "options".</param>
 /// <param name="Enabled">The value of the setting when it is enabled.</param>
 /// <param name="Description">The text for --help.</param>
-/// <param name="IsPkcs11Only">Whether configure-cli does not have these options.</param>
-internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled, string Description, bool IsPkcs11Only = false)
+/// <param name="OnlyFor">The only component that has these options, or null if all have them.</param>
+internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled, string Description, Component? OnlyFor = null)
 {
     public static IReadOnlyList<ConfigureSwitch> All { get; } =
     [
         new("key-availability-check", "disable_key_availability_check", false, "accepted for compatibility: a key is always available"),
         new("validate-key-at-init", "disable_validate_key_at_init", false, "accepted for compatibility: a key is judged at every use"),
-        new("certificate-storage", "enable_certificate_storage", true, "accepted for compatibility: certificates are always stored", IsPkcs11Only: true),
+        new("certificate-storage", "enable_certificate_storage", true, "accepted for compatibility: certificates are always stored", OnlyFor: Component.Pkcs11),
         new(
             "ecdh-without-kdf",
             "enable_ecdh_without_kdf",
             true,
             "accepted for compatibility: ECDH works with and without a key derivation function",
-            IsPkcs11Only: true
+            OnlyFor: Component.Pkcs11
         ),
         new("ecdsa-with-weak-hash-function", "enable_ecdsa_with_weak_hash_function", true, "accepted for compatibility: the cluster's mode decides"),
         new(
@@ -38,14 +38,21 @@ internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled
             "enable_default_key_uses",
             true,
             "a new key may do what its template leaves out, except derive, as with SoftHSM; without it a use that is left out is not allowed",
-            IsPkcs11Only: true
+            OnlyFor: Component.Pkcs11
         ),
         new(
             "zero-gcm-iv",
             "enable_zero_gcm_iv",
             true,
             "an AES-GCM IV of 12 zero bytes is used; without it the HSM generates an IV and returns it there. Only for programs whose keys encrypt a single message",
-            IsPkcs11Only: true
+            OnlyFor: Component.Pkcs11
+        ),
+        new(
+            "clear-key-extraction-in-software",
+            "enable_clear_key_extraction_in_software",
+            true,
+            "getEncoded() returns private and secret keys that are extractable; without it the result is null",
+            OnlyFor: Component.Jce
         ),
     ];
 

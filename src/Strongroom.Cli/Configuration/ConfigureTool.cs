@@ -6,9 +6,9 @@ using Strongroom.Client;
 namespace Strongroom.Cli.Configuration;
 
 /// <summary>
-/// configure-cli, configure-pkcs11, configure-dyn and configure-openssl-provider: write the configuration of a component in CloudHSM's
-/// format, with the cluster's id and a pin for its key. The key is read from the HSM at the given address. It must be certified by the
-/// customer's CA. Without an address or a cluster, the tools change settings in the existing file.
+/// configure-cli, configure-pkcs11, configure-dyn, configure-openssl-provider and configure-jce: write the configuration of a component in
+/// CloudHSM's format, with the cluster's id and a pin for its key. The key is read from the HSM at the given address. It must be certified
+/// by the customer's CA. Without an address or a cluster, the tools change settings in the existing file.
 /// </summary>
 internal static class ConfigureTool
 {

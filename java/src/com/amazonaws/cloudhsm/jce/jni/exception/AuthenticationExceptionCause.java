@@ -1,0 +1,6 @@
+package com.amazonaws.cloudhsm.jce.jni.exception;
+
+/** The reason for an {@link AuthenticationException}. */
+public enum AuthenticationExceptionCause {
+    UNAUTHENTICATED
+}

@@ -1,0 +1,125 @@
+package com.amazonaws.cloudhsm.jce.provider;
+
+import com.amazonaws.cloudhsm.jce.jni.exception.ProviderInitializationException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.Paths;
+import java.security.AuthProvider;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import javax.security.auth.Subject;
+import javax.security.auth.callback.CallbackHandler;
+import javax.security.auth.login.LoginException;
+import strongroom.jce.keys.Keys;
+import strongroom.jce.library.Connection;
+import strongroom.jce.services.Services;
+
+/** The JCE provider for one cluster and one user. See docs/jce.md. */
+public final class CloudHsmProvider extends AuthProvider {
+    public static final String PROVIDER_NAME = "CloudHSM";
+    public static final String CLOUDHSM_KEYSTORE_TYPE = "CloudHSM";
+
+    private static final long serialVersionUID = 1;
+    private static final String USUAL_CONFIGURATION = "/opt/cloudhsm/etc/cloudhsm-jce.cfg";
+
+    /**
+     * Connections with an implicit login, by their configuration. Programs create such providers in many places, and expect
+     * that each can use the keys of the others. Guarded by its own lock.
+     */
+    private static final Map<Object, Keys> SHARED = new HashMap<>();
+
+    private final transient Keys keys;
+    private final boolean hasImplicitLogin;
+    private transient volatile CallbackHandler defaultHandler;
+
+    private interface Opening {
+        Connection open() throws IOException;
+    }
+
+    /** Uses the file that configure-jce has written. Logs in if HSM_USER and HSM_PASSWORD are set. */
+    public CloudHsmProvider() throws IOException, ProviderInitializationException, LoginException {
+        this(configurationFile());
+    }
+
+    /** Logs in if HSM_USER and HSM_PASSWORD are set. */
+    public CloudHsmProvider(CloudHsmProviderConfig config) throws IOException, ProviderInitializationException, LoginException {
+        this(config.providerName, config.text, () -> Connection.open(config.text));
+    }
+
+    private CloudHsmProvider(Path file) throws IOException, LoginException {
+        this(PROVIDER_NAME, file, () -> Connection.open(file));
+    }
+
+    private CloudHsmProvider(String name, Object configuration, Opening opening) throws IOException, LoginException {
+        super(name, 5.0, "Strongroom's provider for programs that were written for AWS CloudHSM");
+        char[] pin = Credentials.implicit();
+        hasImplicitLogin = pin != null;
+        keys = hasImplicitLogin ? shared(configuration, opening, pin) : new Keys(opening.open());
+        new Services(this, keys).all().forEach(this::putService);
+    }
+
+    /** The subject is not used. */
+    @Override
+    public void login(Subject subject, CallbackHandler handler) throws LoginException {
+        requireExplicit("login");
+        CallbackHandler asked = handler != null ? handler : defaultHandler;
+        if (asked == null) {
+            throw new LoginException("Cannot ask for credentials without a CallbackHandler");
+        }
+        char[] pin = Credentials.from(asked);
+        try {
+            keys.connection.logIn(pin);
+        } finally {
+            Arrays.fill(pin, '\0');
+        }
+    }
+
+    /** Ends the login, and with it the session keys. */
+    @Override
+    public void logout() throws LoginException {
+        requireExplicit("logout");
+        keys.logOut();
+    }
+
+    @Override
+    public void setCallbackHandler(CallbackHandler handler) {
+        defaultHandler = handler;
+    }
+
+    Keys hsmKeys() {
+        return keys;
+    }
+
+    private void requireExplicit(String action) {
+        if (hasImplicitLogin) {
+            throw new IllegalStateException("Explicit " + action + " unavailable using system credentials. Unset HSM_USER and HSM_PASSWORD");
+        }
+    }
+
+    private static Keys shared(Object configuration, Opening opening, char[] pin) throws IOException, LoginException {
+        try {
+            synchronized (SHARED) {
+                Keys keys = SHARED.get(configuration);
+                if (keys == null || !keys.connection.isLoggedInWith(pin)) {
+                    keys = new Keys(opening.open());
+                    keys.connection.logIn(pin);
+                    SHARED.put(configuration, keys);
+                }
+                return keys;
+            }
+        } finally {
+            Arrays.fill(pin, '\0');
+        }
+    }
+
+    private static Path configurationFile() {
+        String named = System.getProperty("strongroom.jce.config", System.getenv("STRONGROOM_PKCS11_CONFIG"));
+        Path file = Paths.get(named == null || named.isEmpty() ? USUAL_CONFIGURATION : named);
+        if (Files.notExists(file)) {
+            throw new ProviderInitializationException(file + " does not exist. Run: configure-jce -a ADDRESS --hsm-ca-cert FILE", null);
+        }
+        return file;
+    }
+}

@@ -1,0 +1,40 @@
+package strongroom.jce.ciphers;
+
+import java.security.SecureRandom;
+import java.security.spec.AlgorithmParameterSpec;
+import strongroom.jce.keys.KeyKind;
+import strongroom.jce.keys.Keys;
+import strongroom.jce.library.Mechanism;
+
+/** AES key wrap (SP 800-38F) with its default IV. */
+public final class AesWrapCipher extends HsmCipher {
+    private final long mechanism;
+
+    public AesWrapCipher(Keys keys, long mechanism) {
+        super(keys, KeyKind.AES, null);
+        this.mechanism = mechanism;
+    }
+
+    @Override
+    String refusal(boolean forKeys) {
+        return forKeys ? null : "AESWrap works only in WRAP_MODE and UNWRAP_MODE";
+    }
+
+    @Override
+    void configure(AlgorithmParameterSpec parameters, SecureRandom random) {}
+
+    @Override
+    Mechanism mechanism() {
+        return Mechanism.of(mechanism);
+    }
+
+    @Override
+    protected int engineGetBlockSize() {
+        return 8;
+    }
+
+    @Override
+    protected int engineGetOutputSize(int length) {
+        return encrypts ? length - length % 8 + 16 : Math.max(length - 8, 0);
+    }
+}

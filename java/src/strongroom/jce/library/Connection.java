@@ -1,0 +1,133 @@
+package strongroom.jce.library;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.amazonaws.cloudhsm.jce.jni.exception.ProviderInitializationException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.Semaphore;
+import javax.security.auth.login.LoginException;
+
+/**
+ * One cluster, one login and a pool of sessions. A session is borrowed for one call, so an abandoned Cipher or Signature
+ * occupies nothing in the HSM. Sessions stay open, because session keys end with the session that created them.
+ */
+public final class Connection {
+    /** Work in a borrowed session. It runs a second time if the login had to be renewed. */
+    public interface Work<T> {
+        T run(long library, long session);
+    }
+
+    public static final String EXTRACTION_OPTION = "enable_clear_key_extraction_in_software";
+
+    /** Further threads wait for a session. */
+    private static final int MOST_SESSIONS = 256;
+
+    private final long library;
+    private final boolean allowsExtraction;
+    private final Login login;
+    private final Semaphore free = new Semaphore(MOST_SESSIONS);
+    private final Deque<Long> idle = new ConcurrentLinkedDeque<>();
+
+    private Connection(long library, boolean allowsExtraction) {
+        this.library = library;
+        this.allowsExtraction = allowsExtraction;
+        login = new Login(library);
+    }
+
+    /** Connects to the first cluster of a configuration file. */
+    public static Connection open(Path configuration) throws IOException {
+        try {
+            long library = NativeFiles.start(configuration);
+            byte[] option = EXTRACTION_OPTION.getBytes(UTF_8);
+            Connection connection = new Connection(library, Bridge.isEnabled(Files.readAllBytes(configuration), option));
+            Forgotten.then(connection, () -> Bridge.stop(library));
+            connection.idle.push(Bridge.openSession(library));
+            return connection;
+        } catch (Refusal e) {
+            throw new ProviderInitializationException("Cannot connect to the cluster: " + e.getMessage(), e);
+        }
+    }
+
+    /** Like {@link #open(Path)}, with the text of a configuration file. */
+    public static Connection open(String configuration) throws IOException {
+        Path file = NativeFiles.temporary("cloudhsm-jce.cfg");
+        try {
+            return open(Files.write(file, configuration.getBytes(UTF_8)));
+        } finally {
+            Files.delete(file);
+        }
+    }
+
+    /** Whether the configuration lets the application read extractable keys. */
+    public boolean allowsExtraction() {
+        return allowsExtraction;
+    }
+
+    public <T> T call(Work<T> work) {
+        try {
+            return inSession((unused, session) -> {
+                long logins = login.count();
+                try {
+                    return work.run(library, session);
+                } catch (Refusal e) {
+                    login.renewAfter(e, logins, session);
+                    return work.run(library, session);
+                }
+            });
+        } catch (Refusal e) {
+            throw e.forApplication();
+        }
+    }
+
+    public long[] find(Template template) {
+        return call((unused, session) -> {
+            long[] found = Bridge.find(library, session, template.types(), template.values());
+            // Without a login, a search succeeds and leaves out all private objects.
+            if (!Bridge.isLoggedIn(library, session)) {
+                throw Login.missing();
+            }
+            return found;
+        });
+    }
+
+    /** The PIN is user:password. */
+    public void logIn(char[] pin) throws LoginException {
+        try {
+            inSession((unused, session) -> login.begin(pin, session));
+        } catch (Refusal e) {
+            throw e.forLogin();
+        }
+    }
+
+    public boolean isLoggedInWith(char[] pin) {
+        return login.has(pin);
+    }
+
+    public void logOut() throws LoginException {
+        try {
+            inSession((unused, session) -> login.end(session));
+        } catch (Refusal e) {
+            throw e.forLogin();
+        }
+    }
+
+    private <T> T inSession(Work<T> work) {
+        free.acquireUninterruptibly();
+        Long session = idle.poll();
+        try {
+            if (session == null) {
+                session = Bridge.openSession(library);
+            }
+            return work.run(library, session);
+        } finally {
+            if (session != null) {
+                idle.push(session);
+            }
+            free.release();
+        }
+    }
+}

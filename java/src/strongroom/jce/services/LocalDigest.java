@@ -1,0 +1,43 @@
+package strongroom.jce.services;
+
+import java.security.MessageDigest;
+import java.security.MessageDigestSpi;
+
+/** A hash function of another provider under this provider's name. As in CloudHSM, the data is not sent to the HSM. */
+final class LocalDigest extends MessageDigestSpi implements Cloneable {
+    private final MessageDigest digest;
+
+    LocalDigest(MessageDigest digest) {
+        this.digest = digest;
+    }
+
+    @Override
+    protected int engineGetDigestLength() {
+        return digest.getDigestLength();
+    }
+
+    @Override
+    protected void engineUpdate(byte input) {
+        digest.update(input);
+    }
+
+    @Override
+    protected void engineUpdate(byte[] input, int offset, int length) {
+        digest.update(input, offset, length);
+    }
+
+    @Override
+    protected byte[] engineDigest() {
+        return digest.digest();
+    }
+
+    @Override
+    protected void engineReset() {
+        digest.reset();
+    }
+
+    @Override
+    public Object clone() throws CloneNotSupportedException {
+        return new LocalDigest((MessageDigest) digest.clone());
+    }
+}

@@ -1,0 +1,124 @@
+package strongroom.jce.tests;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static strongroom.jce.tests.Checks.bytes;
+import static strongroom.jce.tests.Checks.check;
+import static strongroom.jce.tests.Checks.refused;
+import static strongroom.jce.tests.Checks.same;
+
+import com.amazonaws.cloudhsm.jce.jni.AuthenticationStrategy;
+import com.amazonaws.cloudhsm.jce.jni.UserType;
+import com.amazonaws.cloudhsm.jce.jni.exception.AccountAlreadyLoggedInException;
+import com.amazonaws.cloudhsm.jce.jni.exception.AccountLockedException;
+import com.amazonaws.cloudhsm.jce.jni.exception.AuthenticationException;
+import com.amazonaws.cloudhsm.jce.jni.exception.AuthenticationExceptionCause;
+import com.amazonaws.cloudhsm.jce.jni.exception.FailedLoginException;
+import com.amazonaws.cloudhsm.jce.jni.exception.ProviderInitializationException;
+import com.amazonaws.cloudhsm.jce.provider.CloudHsmProvider;
+import com.amazonaws.cloudhsm.jce.provider.OptionalParameters;
+import com.amazonaws.cloudhsm.jce.provider.attributes.KeyAttribute;
+import com.amazonaws.cloudhsm.jce.provider.authentication.AuthenticationStrategyCallback;
+import java.nio.file.Files;
+import java.nio.file.Paths;
+import java.security.InvalidKeyException;
+import java.security.Key;
+import java.security.Security;
+import java.security.Signature;
+import javax.crypto.Cipher;
+import javax.crypto.Mac;
+import javax.crypto.SecretKey;
+import javax.crypto.spec.IvParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+import javax.security.auth.callback.UnsupportedCallbackException;
+import javax.security.auth.login.LoginException;
+import strongroom.jce.encoding.Bytes;
+
+/** Configuration, logins, and several clusters. */
+final class LoginTests {
+    private LoginTests() {}
+
+    public static void Explicit_login_and_logout_decide_whether_keys_work() throws Exception {
+        System.setProperty("strongroom.jce.config", Hsm.CONFIGURATION);
+        CloudHsmProvider provider = new CloudHsmProvider();
+        AuthenticationException before = refused(AuthenticationException.class, "HSM_USER", () -> Hsm.secret(provider, "AES"));
+        same(AuthenticationExceptionCause.UNAUTHENTICATED, before.getCloudHsmExceptionCause());
+        refused(AuthenticationException.class, "", () -> Hsm.store(provider).getKey("any", null));
+        refused(FailedLoginException.class, "Incorrect credentials", () -> provider.login(null, Hsm.pin(Hsm.user, "wrong-password")));
+        refused(LoginException.class, "no credentials", () -> provider.login(null, callbacks -> {}));
+        provider.login(null, callbacks -> {
+            if (!(callbacks[0] instanceof AuthenticationStrategyCallback)) {
+                throw new UnsupportedCallbackException(callbacks[0]);
+            }
+            ((AuthenticationStrategyCallback) callbacks[0])
+                    .setAuthenticationStrategy(AuthenticationStrategy.createUsernamePasswordStrategy(UserType.CRYPTO_USER, Hsm.user, Hsm.PASSWORD.toCharArray()));
+        });
+        refused(AccountAlreadyLoggedInException.class, "", () -> provider.login(null, Hsm.pin(Hsm.user, Hsm.PASSWORD)));
+        Hsm.secret(provider, "AES", KeyAttribute.LABEL, "until logout");
+        provider.logout();
+        refused(AuthenticationException.class, "", () -> Hsm.secret(provider, "AES"));
+        provider.login(null, Hsm.pin(Hsm.user, Hsm.PASSWORD));
+        same(null, Hsm.store(provider).getKey("until logout", null));
+    }
+
+    public static void Providers_with_one_implicit_login_share_their_keys() throws Exception {
+        CloudHsmProvider second = Hsm.implicit(Hsm.CONFIGURATION, Hsm.PASSWORD);
+        same(256, Hsm.sign(Signature.getInstance("SHA256withRSA", second), Hsm.rsa.getPrivate(), bytes(9)).length);
+        refused(IllegalStateException.class, "system credentials", () -> second.login(null, Hsm.pin(Hsm.user, Hsm.PASSWORD)));
+        refused(IllegalStateException.class, "system credentials", second::logout);
+        refused(FailedLoginException.class, "", () -> Hsm.implicit(Hsm.CONFIGURATION, "java-password-2"));
+        check(Files.exists(Paths.get("jce.log")), "the configured log");
+    }
+
+    public static void A_wrong_configuration_is_explained() throws Exception {
+        refused(ProviderInitializationException.class, "configure-jce", () -> Hsm.implicit("absent.cfg", Hsm.PASSWORD));
+        Files.write(Paths.get("empty.cfg"), "{}".getBytes(UTF_8));
+        refused(ProviderInitializationException.class, "no cluster", () -> Hsm.implicit("empty.cfg", Hsm.PASSWORD));
+        refused(ProviderInitializationException.class, "no \"such\" file", () -> Hsm.provider(Hsm.FIRST.cluster("x").withHsmCAFilePath("no \"such\" file")));
+        refused(ProviderInitializationException.class, "certificate", () -> Hsm.provider(Hsm.FIRST.cluster("x").withHsmCAFilePath(Hsm.SECOND.caFile())));
+        refused(ProviderInitializationException.class, "key", () -> Hsm.provider(Hsm.FIRST.cluster("x").withClusterKeySha256(Bytes.toHex(bytes(32)))));
+    }
+
+    public static void An_ended_login_is_renewed_and_an_old_password_is_tried_once() throws Exception {
+        String user = Hsm.FIRST.createUser(Hsm.PASSWORD);
+        String change = "user change-password --role crypto-user --username " + user + " --password ";
+        CloudHsmProvider provider = Hsm.provider(Hsm.FIRST.cluster("renewed"));
+        provider.login(null, Hsm.pin(user, Hsm.PASSWORD));
+        Mac mac = Mac.getInstance("HmacSHA256", provider);
+        mac.init(Hsm.secret(provider, "HmacSHA256", KeyAttribute.TOKEN, true));
+        byte[] expected = mac.doFinal();
+        Hsm.FIRST.asAdmin(change + Hsm.PASSWORD);
+        same(expected, mac.doFinal());
+        Hsm.FIRST.asAdmin(change + "java-password-2");
+        for (int i = 0; i < 7; i++) {
+            refused(AuthenticationException.class, "", mac::doFinal);
+        }
+        provider.login(null, Hsm.pin(user, "java-password-2"));
+        same(expected, mac.doFinal());
+        provider.logout();
+        for (int i = 0; i < 5; i++) {
+            refused(LoginException.class, "", () -> provider.login(null, Hsm.pin(user, Hsm.PASSWORD)));
+        }
+        refused(AccountLockedException.class, "locked", () -> provider.login(null, Hsm.pin(user, "java-password-2")));
+    }
+
+    public static void A_second_cluster_has_its_own_keys_and_survives_a_restart() throws Exception {
+        CloudHsmProvider provider = Hsm.provider(Hsm.SECOND.cluster("second").withOptions(OptionalParameters.CLEAR_KEY_EXTRACTION_IN_SOFTWARE, true));
+        provider.setCallbackHandler(Hsm.pin(Hsm.SECOND.createUser(Hsm.PASSWORD), Hsm.PASSWORD));
+        provider.login(null, null);
+        Security.addProvider(provider);
+        try {
+            SecretKey key = Hsm.secret(Security.getProvider("second"), "AES", KeyAttribute.TOKEN, true, KeyAttribute.LABEL, "far");
+            same(null, Hsm.store().getKey("far", null));
+            refused(InvalidKeyException.class, "another provider", () -> Mac.getInstance("AESCMAC", Hsm.NAME).init(key));
+            Cipher cipher = CipherTests.cipher("AES/CBC/NoPadding", "second", Cipher.ENCRYPT_MODE, key, new IvParameterSpec(bytes(16)));
+            byte[] first = cipher.update(bytes(64), 0, 32);
+            Hsm.SECOND.shell("strongroom stop --dir \"$DIR\"; strongroom up --dir \"$DIR\"");
+            byte[] whole = Bytes.join(first, cipher.doFinal(bytes(64), 32, 32));
+            Key software = new SecretKeySpec(key.getEncoded(), "AES");
+            same(CipherTests.cipher("AES/CBC/NoPadding", "SunJCE", Cipher.ENCRYPT_MODE, software, new IvParameterSpec(bytes(16))).doFinal(bytes(64)), whole);
+            same(Hsm.mac("AESCMAC", Hsm.imported("AES", key.getEncoded())), Hsm.mac("AESCMAC", key));
+        } finally {
+            Security.removeProvider("second");
+        }
+    }
+}
