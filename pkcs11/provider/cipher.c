@@ -50,7 +50,8 @@ static int begin(struct cipher *c, void *key, const OSSL_PARAM params[], bool de
   host.EVP_PKEY_CTX_free(c->settings);
   key_release(c->key);
   c->key = key_keep(key);
-  c->settings = c->key->pkey != NULL ? host.EVP_PKEY_CTX_new_from_pkey(host_library(), c->key->pkey, NULL) : NULL;
+  c->settings =
+      c->key->pkey != NULL ? host.EVP_PKEY_CTX_new_from_pkey(host_library(), c->key->pkey, host_properties()) : NULL;
   if (c->settings == NULL) return 0;
   return (decrypts && c->key->handle == 0 ? host.EVP_PKEY_decrypt_init_ex : host.EVP_PKEY_encrypt_init_ex)(c->settings,
                                                                                                            NULL) == 1 &&

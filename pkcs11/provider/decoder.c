@@ -41,7 +41,7 @@ static size_t convert(const struct pem_block *block, uint8_t out[REFERENCE_ROOM]
   const unsigned char *der = block->der;
   unsigned char *info = NULL;
   host.ERR_set_mark();
-  EVP_PKEY *key = host.d2i_AutoPrivateKey_ex(NULL, &der, block->size, host_library(), NULL);
+  EVP_PKEY *key = host.d2i_AutoPrivateKey_ex(NULL, &der, block->size, host_library(), host_properties());
   int size = key != NULL ? host.i2d_PUBKEY(key, &info) : 0;
   size_t written = size > 0 ? reference_write(handle, info, (size_t)size, out) : 0;
   host.EVP_PKEY_free(key);

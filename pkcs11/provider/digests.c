@@ -9,7 +9,7 @@ static const struct digest known[] = {
 };
 
 bool digest_find(const char *name, struct digest *out) {
-  EVP_MD *digest = host.EVP_MD_fetch(host_library(), name, NULL);
+  EVP_MD *digest = host.EVP_MD_fetch(host_library(), name, host_properties());
   int nid = digest != NULL ? host.EVP_MD_get_type(digest) : NID_undef;
   host.EVP_MD_free(digest);
   for (size_t i = 0; i < sizeof known / sizeof *known; i++) {

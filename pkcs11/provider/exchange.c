@@ -30,7 +30,8 @@ static int begin(void *argument, void *key, const OSSL_PARAM params[]) {
   host.EVP_PKEY_CTX_free(x->settings);
   key_release(x->key);
   x->key = key_keep(key);
-  x->settings = x->key->pkey != NULL ? host.EVP_PKEY_CTX_new_from_pkey(host_library(), x->key->pkey, NULL) : NULL;
+  x->settings =
+      x->key->pkey != NULL ? host.EVP_PKEY_CTX_new_from_pkey(host_library(), x->key->pkey, host_properties()) : NULL;
   return x->settings != NULL && host.EVP_PKEY_derive_init_ex(x->settings, params) == 1;
 }
 
@@ -66,7 +67,7 @@ static bool read_kdf(EVP_PKEY_CTX *settings, struct kdf *kdf) {
 }
 
 static bool use_kdf(struct kdf *kdf, uint8_t *secret, size_t secret_size, uint8_t *out) {
-  EVP_KDF *x963 = host.EVP_KDF_fetch(host_library(), OSSL_KDF_NAME_X963KDF, NULL);
+  EVP_KDF *x963 = host.EVP_KDF_fetch(host_library(), OSSL_KDF_NAME_X963KDF, host_properties());
   EVP_KDF_CTX *context = x963 != NULL ? host.EVP_KDF_CTX_new(x963) : NULL;
   OSSL_PARAM params[] = {
       host.OSSL_PARAM_construct_utf8_string(OSSL_KDF_PARAM_DIGEST, kdf->digest, 0),

@@ -9,6 +9,7 @@ struct host_input host_input;
 // Made at the first use of a key: every program that reads openssl.cnf loads the provider. Never freed, since keys may
 // outlive the provider.
 static OSSL_LIB_CTX *library;
+static bool uses_fips;
 static OSSL_PROVIDER *default_provider;
 static pthread_once_t library_once = PTHREAD_ONCE_INIT;
 
@@ -46,6 +47,7 @@ bool host_find(void (*core)(void), const char **problem) {
 }
 
 static void make_library(void) {
+  uses_fips = host.EVP_default_properties_is_fips_enabled(NULL) && host.OSSL_PROVIDER_available(NULL, "fips");
   OSSL_LIB_CTX *made = host.OSSL_LIB_CTX_new();
   if (made != NULL) default_provider = host.OSSL_PROVIDER_load(made, "default");
   if (default_provider != NULL) library = made;
@@ -54,7 +56,12 @@ static void make_library(void) {
 
 OSSL_LIB_CTX *host_library(void) {
   pthread_once(&library_once, make_library);
-  return library;
+  return uses_fips && library != NULL ? host.OSSL_LIB_CTX_get0_global_default() : library;
+}
+
+const char *host_properties(void) {
+  pthread_once(&library_once, make_library);
+  return uses_fips ? "provider!=cloudhsm" : NULL;
 }
 
 int host_capabilities(const char *name, OSSL_CALLBACK *callback, void *argument) {

@@ -45,7 +45,7 @@ static void read_settings(void) {
 }
 
 struct key *key_of_hsm(CK_OBJECT_HANDLE handle, const uint8_t *info, size_t size) {
-  EVP_PKEY *pkey = host.d2i_PUBKEY_ex(NULL, &info, (long)size, host_library(), NULL);
+  EVP_PKEY *pkey = host.d2i_PUBKEY_ex(NULL, &info, (long)size, host_library(), host_properties());
   const struct key_type *type = pkey != NULL ? type_of(pkey) : NULL;
   struct key *key = type != NULL ? key_new(type) : NULL;
   if (key == NULL) {

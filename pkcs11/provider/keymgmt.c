@@ -46,7 +46,7 @@ static bool has_public_part(const OSSL_PARAM params[]) {
 
 static bool make(struct key *key, int selection, OSSL_PARAM params[]) {
   EVP_PKEY *made = NULL;
-  EVP_PKEY_CTX *context = host.EVP_PKEY_CTX_new_from_name(host_library(), key->type->name, NULL);
+  EVP_PKEY_CTX *context = host.EVP_PKEY_CTX_new_from_name(host_library(), key->type->name, host_properties());
   bool good = context != NULL && host.EVP_PKEY_fromdata_init(context) == 1 &&
               host.EVP_PKEY_fromdata(context, &made, selection, params) == 1;
   host.EVP_PKEY_CTX_free(context);
@@ -95,7 +95,7 @@ static int validate(const void *object, int selection, int check_type) {
   (void)check_type;
   const struct key *key = object;
   if (!has(key, selection)) return 0;
-  EVP_PKEY_CTX *context = host.EVP_PKEY_CTX_new_from_pkey(host_library(), key->pkey, NULL);
+  EVP_PKEY_CTX *context = host.EVP_PKEY_CTX_new_from_pkey(host_library(), key->pkey, host_properties());
   int good = context != NULL;
   if (good && key->type->family == FAMILY_EC && (selection & OSSL_KEYMGMT_SELECT_DOMAIN_PARAMETERS) != 0)
     good = host.EVP_PKEY_param_check(context) == 1;
@@ -118,7 +118,7 @@ static EVP_PKEY *copy_public_half(const EVP_PKEY *from) {
   unsigned char *info = NULL;
   int size = host.i2d_PUBKEY(from, &info);
   const unsigned char *read = info;
-  EVP_PKEY *made = size > 0 ? host.d2i_PUBKEY_ex(NULL, &read, size, host_library(), NULL) : NULL;
+  EVP_PKEY *made = size > 0 ? host.d2i_PUBKEY_ex(NULL, &read, size, host_library(), host_properties()) : NULL;
   host_free(info);
   return made;
 }
@@ -162,7 +162,8 @@ static int gen_set_params(void *argument, const OSSL_PARAM params[]) {
 static void *gen_init(const struct key_type *type, int selection, const OSSL_PARAM params[]) {
   struct generation *g = calloc(1, sizeof *g);
   if (g == NULL) return NULL;
-  *g = (struct generation){type, selection, host.EVP_PKEY_CTX_new_from_name(host_library(), type->name, NULL)};
+  *g = (struct generation){type, selection,
+                           host.EVP_PKEY_CTX_new_from_name(host_library(), type->name, host_properties())};
   if (begin(g) && gen_set_params(g, params)) return g;
   gen_cleanup(g);
   return NULL;
@@ -173,7 +174,7 @@ static int gen_set_template(void *argument, void *template) {
   const struct key *key = template;
   if (key->pkey == NULL) return 0;
   host.EVP_PKEY_CTX_free(g->context);
-  g->context = host.EVP_PKEY_CTX_new_from_pkey(host_library(), key->pkey, NULL);
+  g->context = host.EVP_PKEY_CTX_new_from_pkey(host_library(), key->pkey, host_properties());
   return begin(g);
 }
 
@@ -191,14 +192,14 @@ static void *gen(void *argument, OSSL_CALLBACK *progress, void *progress_argumen
 
 // Lists of parameters are the default provider's. OpenSSL keeps them for as long as it exists.
 static const OSSL_PARAM *list(const struct key_type *type, const OSSL_PARAM *(*get)(const EVP_KEYMGMT *)) {
-  EVP_KEYMGMT *usual = host.EVP_KEYMGMT_fetch(host_library(), type->name, NULL);
+  EVP_KEYMGMT *usual = host.EVP_KEYMGMT_fetch(host_library(), type->name, host_properties());
   const OSSL_PARAM *found = usual != NULL ? get(usual) : NULL;
   host.EVP_KEYMGMT_free(usual);
   return found;
 }
 
 static const OSSL_PARAM *data_types(const struct key_type *type, int selection) {
-  EVP_PKEY_CTX *context = host.EVP_PKEY_CTX_new_from_name(host_library(), type->name, NULL);
+  EVP_PKEY_CTX *context = host.EVP_PKEY_CTX_new_from_name(host_library(), type->name, host_properties());
   const OSSL_PARAM *found = context != NULL ? host.EVP_PKEY_fromdata_settable(context, selection) : NULL;
   host.EVP_PKEY_CTX_free(context);
   return found;

@@ -5,6 +5,7 @@
 
 #include "algorithms.h"
 #include "errors.h"
+#include "fips.h"
 #include "hsm.h"
 #include "rejection.h"
 #include "version.h"
@@ -60,10 +61,19 @@ static const OSSL_ALGORITHM decoder[] = {FROM_FILE,
 static const OSSL_ALGORITHM old_decoder[] = {FROM_FILE, DECODER(0, "RSA"), DECODER(1, "EC"), DECODER(2, "ED25519"),
                                              END};
 
-static const OSSL_ALGORITHM *query(void *context, int operation, int *changes) {
-  (void)context;
+#define ENCODER(name) \
+  { name, OURS ",output=text", encoder_to_text, "key of the HSM as text" }
+static const OSSL_ALGORITHM encoder[] = {ENCODER("RSA"),
+                                         ENCODER("EC"),
+                                         ENCODER("ED25519"),
+                                         ENCODER("ML-DSA-44"),
+                                         ENCODER("ML-DSA-65"),
+                                         ENCODER("ML-DSA-87"),
+                                         END};
+static const OSSL_ALGORITHM old_encoder[] = {ENCODER("RSA"), ENCODER("EC"), ENCODER("ED25519"), END};
+
+static const OSSL_ALGORITHM *algorithms_of(int operation) {
   bool has_ml_dsa = host.OpenSSL_version_num() >= FIRST_WITH_ML_DSA;
-  *changes = 0;
   switch (operation) {
     case OSSL_OP_KEYMGMT:
       return has_ml_dsa ? keymgmt : old_keymgmt;
@@ -71,6 +81,8 @@ static const OSSL_ALGORITHM *query(void *context, int operation, int *changes) {
       return has_ml_dsa ? signature : old_signature;
     case OSSL_OP_DECODER:
       return has_ml_dsa ? decoder : old_decoder;
+    case OSSL_OP_ENCODER:
+      return has_ml_dsa ? encoder : old_encoder;
     case OSSL_OP_KEYEXCH:
       return exchange;
     case OSSL_OP_ASYM_CIPHER:
@@ -80,6 +92,12 @@ static const OSSL_ALGORITHM *query(void *context, int operation, int *changes) {
     default:
       return NULL;
   }
+}
+
+static const OSSL_ALGORITHM *query(void *context, int operation, int *changes) {
+  (void)context;
+  *changes = 0;
+  return fips_mark(operation, algorithms_of(operation));
 }
 
 static const OSSL_PARAM *gettable(void *context) {
@@ -120,6 +138,7 @@ static void read_input_functions(const OSSL_DISPATCH *in) {
   for (; in->function_id != 0; in++) {
     if (in->function_id == OSSL_FUNC_BIO_GETS) host_input.gets = OSSL_FUNC_BIO_gets(in);
     if (in->function_id == OSSL_FUNC_BIO_READ_EX) host_input.read = OSSL_FUNC_BIO_read_ex(in);
+    if (in->function_id == OSSL_FUNC_BIO_WRITE_EX) host_input.write = OSSL_FUNC_BIO_write_ex(in);
     if (in->function_id == OSSL_FUNC_BIO_CTRL) host_input.control = OSSL_FUNC_BIO_ctrl(in);
   }
 }

@@ -108,7 +108,7 @@ static int sign_rsa(struct key *key, EVP_PKEY_CTX *settings, const uint8_t *hash
   }
   const CK_MECHANISM mechanism = {p.mode == RSA_PKCS1_PADDING ? CKM_RSA_PKCS : CKM_RSA_X_509, NULL, 0};
   if (p.digest[0] != '\0') {
-    EVP_MD *digest = host.EVP_MD_fetch(host_library(), p.digest, NULL);
+    EVP_MD *digest = host.EVP_MD_fetch(host_library(), p.digest, host_properties());
     size = digest != NULL ? write_digest_info(host.EVP_MD_get_type(digest), hash, size, info) : 0;
     host.EVP_MD_free(digest);
     if (size == 0) return 0;

@@ -55,7 +55,7 @@ typedef int initialise(EVP_PKEY_CTX *context, const OSSL_PARAM params[]);
 
 static int begin(struct signature *s, void *key, const OSSL_PARAM params[], initialise *of_key, initialise *of_hsm) {
   if (!take_key(s, key)) return 0;
-  s->settings = host.EVP_PKEY_CTX_new_from_pkey(host_library(), s->key->pkey, NULL);
+  s->settings = host.EVP_PKEY_CTX_new_from_pkey(host_library(), s->key->pkey, host_properties());
   return s->settings != NULL && (s->key->handle != 0 ? of_hsm : of_key)(s->settings, params) == 1;
 }
 
@@ -93,7 +93,7 @@ static int verify_recover(void *argument, unsigned char *out, size_t *size, size
 }
 
 static bool begin_hash(struct signature *s) {
-  EVP_MD *digest = host.EVP_MD_fetch(host_library(), s->digest, NULL);
+  EVP_MD *digest = host.EVP_MD_fetch(host_library(), s->digest, host_properties());
   s->hash = host.EVP_MD_CTX_new();
   bool good = digest != NULL && s->hash != NULL && host.EVP_DigestInit_ex2(s->hash, digest, NULL) == 1;
   host.EVP_MD_free(digest);
@@ -108,7 +108,7 @@ static int begin_message(struct signature *s, const char *digest, void *key, con
   s->whole = host.EVP_MD_CTX_new();
   if (s->whole == NULL) return 0;
   int good = (signs && !in_hsm ? host.EVP_DigestSignInit_ex : host.EVP_DigestVerifyInit_ex)(
-      s->whole, &s->settings, name, host_library(), NULL, s->key->pkey, params);
+      s->whole, &s->settings, name, host_library(), host_properties(), s->key->pkey, params);
   if (good != 1) return 0;
   if (!in_hsm) return 1;
   s->options = (struct message_options){0};
