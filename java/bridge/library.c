@@ -20,34 +20,35 @@ static const char *find_functions(const char *path, struct library *library) {
   return NULL;
 }
 
-BRIDGE(jlong, start, jbyteArray library_path, jbyteArray configuration_path) {
+// A library stays loaded until the process ends, as it requires.
+BRIDGE(jlong, load, jbyteArray library_path) {
   struct library *library = calloc(1, sizeof *library);
-  struct call call = call_begin(env, (intptr_t)library);
-  call.out_of_memory = library == NULL;
+  struct call call = call_begin(env, 0);
   const char *path = (const char *)call_bytes(&call, library_path).data;
+  const char *problem = library == NULL || path == NULL ? "out of memory" : find_functions(path, library);
+  call_end(&call, CKR_OK);
+  if (problem == NULL) return (intptr_t)library;
+  throw_refusal(env, CKR_LIBRARY_LOAD_FAILED, problem, strlen(problem));
+  free(library);
+  return 0;
+}
+
+BRIDGE(void, start, jlong address, jbyteArray configuration_path) {
+  struct library *library = (struct library *)(intptr_t)address;
+  struct call call = call_begin(env, address);
   const char *configuration = (const char *)call_bytes(&call, configuration_path).data;
-  const char *problem = call.out_of_memory ? "out of memory" : find_functions(path, library);
   CK_SLOT_ID slots[16];
   CK_ULONG count = sizeof slots / sizeof slots[0];
-  CK_RV rv = CKR_OK;
-  if (problem != NULL) throw_refusal(env, CKR_LIBRARY_LOAD_FAILED, problem, strlen(problem));
-  else if ((rv = library->vendor->SR_Initialize(configuration)) == CKR_OK)
-    rv = RUN(call, C_GetSlotList, CK_TRUE, slots, &count);
+  CK_RV rv = call.out_of_memory ? CKR_HOST_MEMORY : library->vendor->SR_Initialize(configuration);
+  if (rv == CKR_OK) rv = RUN(call, C_GetSlotList, CK_TRUE, slots, &count);
+  if (rv == CKR_OK) library->slot = slots[0];
   call_end(&call, rv);
-  if (problem != NULL || rv != CKR_OK) {
-    free(library);
-    return 0;
-  }
-  library->slot = slots[0];
-  return (intptr_t)library;
 }
 
 BRIDGE(void, stop, jlong address) {
-  struct library *library = (struct library *)(intptr_t)address;
-  (void)env;
-  library->standard->C_CloseAllSessions(library->slot);
+  const struct library *library = call_begin(env, address).library;
+  if (library->slot != 0) library->standard->C_CloseAllSessions(library->slot);
   library->standard->C_Finalize(NULL);
-  free(library);
 }
 
 BRIDGE(jboolean, isEnabled, jbyteArray configuration, jbyteArray option) {

@@ -3,13 +3,15 @@ package strongroom.jce.library;
 import java.nio.ByteBuffer;
 
 /**
- * The functions of java/bridge. {@code library} is the result of {@link #start}. A template is two arrays of equal
+ * The functions of java/bridge. {@code library} is the result of {@link #load}. A template is two arrays of equal
  * length. All functions throw {@link Refusal}. Call them through {@link Connection#call}.
  */
 public final class Bridge {
     private Bridge() {}
 
-    static native long start(byte[] libraryPath, byte[] configurationPath);
+    static native long load(byte[] path);
+
+    static native void start(long library, byte[] configurationPath);
 
     static native void stop(long library);
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.security.auth.login.LoginException;
 
 /**
@@ -29,25 +30,31 @@ public final class Connection {
     private final long library;
     private final boolean allowsExtraction;
     private final Login login;
+    private final Runnable closing;
     private final Semaphore free = new Semaphore(MOST_SESSIONS);
     private final Deque<Long> idle = new ConcurrentLinkedDeque<>();
 
-    private Connection(long library, boolean allowsExtraction) {
+    private Connection(long library, byte[] configuration) {
         this.library = library;
-        this.allowsExtraction = allowsExtraction;
+        allowsExtraction = Bridge.isEnabled(configuration, EXTRACTION_OPTION.getBytes(UTF_8));
         login = new Login(library);
+        closing = closing(library, login, new String(configuration, UTF_8));
+        Forgotten.then(this, closing);
     }
 
     /** Connects to the first cluster of a configuration file. */
-    public static Connection open(Path configuration) throws IOException {
+    public static Connection open(Path file) throws IOException {
+        byte[] configuration = Files.readAllBytes(file);
+        Connection connection = null;
         try {
-            long library = NativeFiles.start(configuration);
-            byte[] option = EXTRACTION_OPTION.getBytes(UTF_8);
-            Connection connection = new Connection(library, Bridge.isEnabled(Files.readAllBytes(configuration), option));
-            Forgotten.then(connection, () -> Bridge.stop(library));
-            connection.idle.push(Bridge.openSession(library));
+            connection = new Connection(NativeFiles.take(new String(configuration, UTF_8)), configuration);
+            Bridge.start(connection.library, file.toString().getBytes(UTF_8));
+            connection.idle.push(Bridge.openSession(connection.library));
             return connection;
         } catch (Refusal e) {
+            if (connection != null) {
+                connection.close();
+            }
             throw new ProviderInitializationException("Cannot connect to the cluster: " + e.getMessage(), e);
         }
     }
@@ -113,6 +120,22 @@ public final class Connection {
         } catch (Refusal e) {
             throw e.forLogin();
         }
+    }
+
+    /** For a connection that nobody has used. Others are closed when they are unreachable. */
+    public void close() {
+        closing.run();
+    }
+
+    private static Runnable closing(long library, Login login, String configuration) {
+        AtomicBoolean isClosed = new AtomicBoolean();
+        return () -> {
+            if (!isClosed.getAndSet(true)) {
+                login.forgetPin();
+                Bridge.stop(library);
+                NativeFiles.giveBack(configuration, library);
+            }
+        };
     }
 
     private <T> T inSession(Work<T> work) {

@@ -53,8 +53,12 @@ final class Login {
         return isComparable && difference == 0;
     }
 
-    synchronized Void end(long session) {
+    synchronized void forgetPin() {
         replacePin(null);
+    }
+
+    synchronized Void end(long session) {
+        forgetPin();
         Bridge.logOut(library, session);
         return null;
     }
@@ -87,7 +91,7 @@ final class Login {
         } catch (Refusal e) {
             if (e.is(CKR_PIN_INCORRECT)) {
                 // Five wrong attempts would lock the user.
-                replacePin(null);
+                forgetPin();
             }
             throw e.is(CKR_PIN_INCORRECT, CKR_PIN_LOCKED)
                     ? new Refusal(CKR_USER_NOT_LOGGED_IN, "The login has ended, and a new one failed: " + e.getMessage())

@@ -10,6 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.Paths;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Loads the native code that is in the jar. The PKCS#11 library has one configuration and one login in a process, so
@@ -18,13 +22,26 @@ import java.nio.file.StandardOpenOption;
 final class NativeFiles {
     private static final String FOLDER_PROPERTY = "strongroom.jce.tmpdir";
 
-    /** Guarded by the class's lock. */
+    /** Each copy takes 7 of the 1,024 keys for thread-local data that a process has, and never returns them. */
+    private static final int MOST_COPIES = 100;
+
+    // Guarded by the class's lock.
     private static boolean hasBridge;
+    private static int copies;
+    /** Stopped copies, by the text of their configuration. A copy remembers the key of its cluster, so it can't serve another. */
+    private static final Map<String, Deque<Long>> STOPPED = new HashMap<>();
 
     private NativeFiles() {}
 
-    /** Starts a new copy of the library with this configuration file. */
-    static synchronized long start(Path configuration) throws IOException {
+    /** Returns a copy of the library that nobody uses. */
+    static synchronized long take(String configuration) throws IOException {
+        Deque<Long> stopped = STOPPED.get(configuration);
+        if (stopped != null && !stopped.isEmpty()) {
+            return stopped.pop();
+        }
+        if (copies == MOST_COPIES) {
+            throw new ProviderInitializationException("A process can have " + MOST_COPIES + " providers. Create one for each cluster and user, and keep it", null);
+        }
         if (!hasBridge) {
             Path bridge = unpack("bridge.so");
             try {
@@ -39,10 +56,16 @@ final class NativeFiles {
         }
         Path library = unpack("pkcs11.so");
         try {
-            return Bridge.start(library.toString().getBytes(UTF_8), configuration.toString().getBytes(UTF_8));
+            long loaded = Bridge.load(library.toString().getBytes(UTF_8));
+            copies++;
+            return loaded;
         } finally {
             Files.delete(library);
         }
+    }
+
+    static synchronized void giveBack(String configuration, long stopped) {
+        STOPPED.computeIfAbsent(configuration, unused -> new ArrayDeque<>()).push(stopped);
     }
 
     /** Returns a new, empty file that only this user can read and write. */

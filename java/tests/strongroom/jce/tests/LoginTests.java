@@ -78,6 +78,17 @@ final class LoginTests {
         refused(ProviderInitializationException.class, "key", () -> Hsm.provider(Hsm.FIRST.cluster("x").withClusterKeySha256(Bytes.toHex(bytes(32)))));
     }
 
+    public static void A_constructor_that_failed_can_be_repeated_without_limit() throws Exception {
+        Files.write(Paths.get("later.cfg"), "{\"clusters\":[]}".getBytes(UTF_8));
+        for (int i = 0; i < 110; i++) {
+            refused(ProviderInitializationException.class, "no cluster", () -> Hsm.implicit("later.cfg", Hsm.PASSWORD));
+        }
+        // The second login gets the copy of the library that the refused login has left.
+        Hsm.FIRST.shell("{ cat \"$1\"; echo; } >again.cfg", Hsm.CONFIGURATION);
+        refused(FailedLoginException.class, "", () -> Hsm.implicit("again.cfg", "java-password-2"));
+        same("AES", Hsm.secret(Hsm.implicit("again.cfg", Hsm.PASSWORD), "AES").getAlgorithm());
+    }
+
     public static void An_ended_login_is_renewed_and_an_old_password_is_tried_once() throws Exception {
         String user = Hsm.FIRST.createUser(Hsm.PASSWORD);
         String change = "user change-password --role crypto-user --username " + user + " --password ";

@@ -104,7 +104,12 @@ public final class CloudHsmProvider extends AuthProvider {
                 Keys keys = SHARED.get(configuration);
                 if (keys == null || !keys.connection.isLoggedInWith(pin)) {
                     keys = new Keys(opening.open());
-                    keys.connection.logIn(pin);
+                    try {
+                        keys.connection.logIn(pin);
+                    } catch (LoginException e) {
+                        keys.connection.close();
+                        throw e;
+                    }
                     SHARED.put(configuration, keys);
                 }
                 return keys;
