@@ -19,8 +19,9 @@ internal sealed record Measurement(
     double HsmCpu
 );
 
-/// <summary>Runs bench/load/load, which can use any PKCS#11 module.</summary>
-internal sealed class LoadGenerator(string path)
+/// <summary>Runs bench/load/load, which can use any PKCS#11 module, or bench/java/Load.java.</summary>
+/// <param name="root">The repository's folder.</param>
+internal sealed class LoadGenerator(string root)
 {
     public Measurement Measure(Subject subject, Work work, Plan plan)
     {
@@ -47,7 +48,7 @@ internal sealed class LoadGenerator(string path)
                 subject.HsmProcess is null ? "1" : "64"
             )
         ); // SoftHSM2 fails when many threads create keys
-        var root = json.RootElement;
+        var result = json.RootElement;
         return new Measurement(
             subject.Name,
             work,
@@ -55,12 +56,12 @@ internal sealed class LoadGenerator(string path)
             Number("p50_us"),
             Number("p99_us"),
             Number("max_us"),
-            root.GetProperty("failures").GetInt64(),
+            result.GetProperty("failures").GetInt64(),
             Number("cpu_us_per_call"),
             Number("hsm_cpu_us_per_call")
         );
 
-        double Number(string name) => root.GetProperty(name).GetDouble();
+        double Number(string name) => result.GetProperty(name).GetDouble();
     }
 
     /// <summary>The warm-up run. Its results are dropped, because a newly started HSM compiles its code in the first seconds.</summary>
@@ -72,10 +73,11 @@ internal sealed class LoadGenerator(string path)
 
     private string Run(Subject subject, Work work, params string[] more)
     {
-        var start = new ProcessStartInfo(path, ["--module", subject.Module, "--token", subject.Token, "--pin", subject.Pin, "--work", work.Name, .. more])
-        {
-            RedirectStandardOutput = true,
-        };
+        string[] command =
+            work.Name == Work.ByJce
+                ? ["java", "-cp", $"{root}/java/build/classes:{root}/java/build/native:{root}/artifacts/bench-java", "Load"]
+                : [Path.Combine(root, "bench/load/load"), "--module", subject.Module, "--token", subject.Token, "--work", work.Name];
+        var start = new ProcessStartInfo(command[0], [.. command[1..], "--pin", subject.Pin, .. more]) { RedirectStandardOutput = true };
         foreach (var (name, value) in subject.Environment)
         {
             start.Environment[name] = value;

@@ -20,7 +20,7 @@ var plan =
     : args.Contains("--million") ? Plan.Million
     : Plan.Full;
 var root = Environment.GetEnvironmentVariable("STRONGROOM_BENCH_ROOT") ?? Directory.GetCurrentDirectory();
-var load = new LoadGenerator(Path.Combine(root, "bench/load/load"));
+var load = new LoadGenerator(root);
 if (args.Contains("cluster"))
 {
     var page = new ClusterRun(root, Path.GetFullPath(Environment.GetEnvironmentVariable("STRONGROOM_BENCH_DIR")!), load).Measure();

@@ -24,6 +24,7 @@ internal static class Report
         "CPU µs HSM",
         "of the cores",
         "of openssl",
+        "of PKCS#11",
         "SoftHSM2",
         "failures",
     ];
@@ -119,7 +120,7 @@ internal static class Report
                 continue;
             }
 
-            var reference = ReferenceOf(results, work.Name);
+            var reference = ReferenceOf(results, (work.Direct ?? work).Name);
             yield return
             [
                 work.Name,
@@ -134,6 +135,7 @@ internal static class Report
                 ours.HsmCpu.ToString("F1", CultureInfo.InvariantCulture),
                 Ratio(ours.PerSecond * (ours.ClientCpu + ours.HsmCpu) / 1e6 / Environment.ProcessorCount),
                 reference > 0 ? Ratio(ours.PerSecond / reference) : "",
+                work.Direct is { } direct && results.Of("Strongroom", direct) is { } alone ? Ratio(ours.PerSecond / alone.PerSecond) : "",
                 results.Of("SoftHSM2", work) is { } soft ? Text(soft.PerSecond) : "",
                 Text(ours.Failures),
             ];

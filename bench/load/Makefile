@@ -1,12 +1,12 @@
-# make: builds the two load generators. `load` calls any PKCS#11 module, so it links only libdl and threads. `kms` sends requests to a KMS over TLS.
+# make: builds the two load generators. `load` calls any PKCS#11 module, or OpenSSL with the provider cloudhsm. `kms` sends requests to a KMS over TLS.
 CC ?= gcc
 CFLAGS ?= -O2 -g
 STRICT = -std=c11 -D_GNU_SOURCE -Wall -Wextra -Werror
 
 all: load kms
 
-load: load.c work.c fill.c session.c histogram.c work.h fill.h session.h histogram.h
-	$(CC) $(STRICT) $(CFLAGS) -I../../pkcs11/include -o $@ load.c work.c fill.c session.c histogram.c -ldl -lpthread
+load: load.c work.c fill.c provider.c session.c histogram.c provider.h work.h fill.h session.h histogram.h
+	$(CC) $(STRICT) $(CFLAGS) -I../../pkcs11/include -o $@ load.c work.c fill.c provider.c session.c histogram.c -lcrypto -ldl -lpthread
 
 kms: kms.c https.c signature.c histogram.c https.h signature.h histogram.h
 	$(CC) $(STRICT) $(CFLAGS) -o $@ kms.c https.c signature.c histogram.c -lssl -lcrypto -lpthread

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "fill.h"
+#include "provider.h"
 
 static CK_BBOOL yes = CK_TRUE, no = CK_FALSE;
 
@@ -52,6 +53,12 @@ static void prepare_p256(const struct module *m, const struct options *o, struct
 static void prepare_p256_token(const struct module *m, const struct options *o, struct material *material) {
   (void)o;
   make_p256(m, &yes, material);
+}
+
+// The provider has its own login, so it finds only token objects.
+static void prepare_p256_provider(const struct module *m, const struct options *o, struct material *material) {
+  make_p256(m, &yes, material);
+  provider_load_key(m, o, material);
 }
 
 static void prepare_rsa2048(const struct module *m, const struct options *o, struct material *material) {
@@ -155,6 +162,7 @@ static const struct work works[] = {
     {"rsa2048-sign", sign_rsa2048, prepare_rsa2048, destroy_material},
     {"p256-sign", sign_p256, prepare_p256, destroy_material},
     {"p256-sign-token", sign_p256, prepare_p256_token, destroy_material},
+    {"p256-sign-provider", provider_sign, prepare_p256_provider, destroy_material},
     {"aes-gcm", encrypt_gcm, prepare_aes, destroy_material},
     {"echo", echo, prepare_echo, NULL},
     {"random", generate_random, NULL, NULL},
