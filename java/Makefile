@@ -68,7 +68,7 @@ $(OUT)/tests/compiled: $(TESTS) $(JAR)
 	touch $@
 
 test: all $(OUT)/tests/compiled
-	tests/run.sh $(JDK) $(abspath $(JAR) $(OUT)/tests) $(ONLY)
+	tests/run.sh "$(JDK)" "$(abspath $(JAR))" "$(abspath $(OUT)/tests)" $(ONLY)
 
 clean:
 	rm -rf $(OUT)

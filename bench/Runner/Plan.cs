@@ -15,7 +15,7 @@ internal sealed record Work(string Name, int Threads, int Size = 0, int Keys = 0
     /// <summary>P-256 signatures through the JCE provider.</summary>
     public const string ByJce = "p256-sign-jce";
 
-    /// <summary>The same work with the PKCS#11 library alone, or null if this is such work.</summary>
+    /// <summary>The same work through PKCS#11, for comparison. Null unless this is the work of a provider.</summary>
     public Work? Direct => Name is ByProvider or ByJce ? new Work("p256-sign", Threads) : null;
 }
 

@@ -11,7 +11,7 @@ namespace Strongroom.Cli.Configuration;
 /// - a key is checked at every use;
 /// - certificates are always stored;
 /// - the cluster's mode decides which hashes can be signed.
-/// The last three pairs change how a library works. Of these, CloudHSM has only the one for the JCE provider.
+/// The last three pairs change how a library works. CloudHSM has only the last pair.
 /// </summary>
 /// <param name="Name">The name without "enable" and "disable".</param>
 /// <param name="Setting">The name of the setting in the file, under "options".</param>

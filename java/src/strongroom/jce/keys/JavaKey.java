@@ -71,7 +71,7 @@ public abstract class JavaKey implements Key, Destroyable {
     }
 
     @Override
-    public final String getAlgorithm() {
+    public String getAlgorithm() {
         return algorithm;
     }
 

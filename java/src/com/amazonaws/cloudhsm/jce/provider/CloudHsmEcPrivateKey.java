@@ -21,12 +21,17 @@ public final class CloudHsmEcPrivateKey extends CloudHsmKey implements ECPrivate
 
     @Override
     public ECParameterSpec getParams() {
-        // If a program names no provider, as in TLS, Java takes the first one whose initSign accepts the key. Up to Java 17,
-        // SunEC accepts every ECPrivateKey, and fails when it signs. This is the only method that its initSign calls.
-        StackTraceElement[] callers = new Throwable().getStackTrace();
-        if (callers.length > 1 && callers[1].getClassName().equals("sun.security.ec.ECDSASignature") && getFormat() == null) {
-            throw new UnsupportedOperationException("SunEC can't sign with a key in the HSM. Use the provider CloudHSM");
-        }
         return ((ECPublicKey) publicPart()).getParams();
+    }
+
+    /**
+     * If a program names no provider, as in TLS, Java takes the first one whose initSign accepts the key. SunEC accepts
+     * every ECPrivateKey whose algorithm is EC, and fails only when it signs. So SunEC gets another name, and declines.
+     */
+    @Override
+    public String getAlgorithm() {
+        StackTraceElement[] callers = new Throwable().getStackTrace();
+        boolean isSunEc = callers.length > 1 && callers[1].getClassName().equals("sun.security.ec.ECKeyFactory");
+        return isSunEc && getFormat() == null ? "EC in the HSM" : super.getAlgorithm();
     }
 }
