@@ -1,7 +1,7 @@
 # Sourced by ./package: which files each package contains. The functions fill the folder $tree with the programs in $built.
 lib=/usr/lib/strongroom
 texts=$work/texts
-client_names=(cloudhsm-cli configure-cli configure-pkcs11 configure-dyn configure-openssl-provider)
+client_names=(cloudhsm-cli configure-cli configure-pkcs11 configure-dyn configure-openssl-provider configure-jce)
 
 # begin NAME: starts an empty package
 begin() { tree=$work/$1 && rm -rf "$tree" && mkdir "$tree"; }
@@ -37,6 +37,26 @@ completions() {
     install -D -m 644 "$texts/fish/$1" "$tree/usr/share/fish/vendor_completions.d/$1.fish"
 }
 
+# Builds the JCE provider for $architecture into the folder $java.
+build_java() {
+    local cross=()
+    java=artifacts/packages/work/java-$architecture
+    [ "$architecture" = "$native" ] || cross=(CC=aarch64-linux-gnu-gcc LIBRARY=../artifacts/arm64/pkcs11/libstrongroom_pkcs11.so)
+    step "built the JCE provider for $architecture" make -C java "OUT=../$java" "${cross[@]}"
+}
+
+# java_files FOLDER: the jar in FOLDER/java, and a Maven repository with a link to it in FOLDER/maven
+java_files() {
+    local file jar=("$java"/*.jar)
+    put 644 "${jar[0]}" "$1/java"
+    for file in $(cd "$java" && find maven -type f); do
+        case $file in
+            *.jar) link "../../../../../java/${jar[0]##*/}" "$1/$file" ;;
+            *) put 644 "$java/$file" "$1/${file%/*}" ;;
+        esac
+    done
+}
+
 # library_files FOLDER: FOLDER is where the system's OpenSSL has its modules
 library_files() {
     put 644 "$built/libstrongroom_pkcs11.so" "$lib"
@@ -46,6 +66,7 @@ library_files() {
     put 644 pkcs11/include/strongroom_vendor.h /usr/include
     link "$lib/engines/cloudhsm.so" "$1/engines-3/cloudhsm.so"
     link "$lib/providers/cloudhsm.so" "$1/ossl-modules/cloudhsm.so"
+    java_files "$lib"
     documents strongroom-pkcs11
 }
 
@@ -80,6 +101,7 @@ portable_files() {
     put 644 "$built"/{libstrongroom_pkcs11.so,libe_sqlite3.so} "$texts/copyright" /
     put 644 "$built/engines/cloudhsm.so" /engines
     put 644 "$built/providers/cloudhsm.so" /providers
+    java_files ""
     put 644 packaging/strongroom.service packaging/strongroom@.service /systemd
     put 644 "$texts"/docs/*.md "$texts/README.md" /docs
     put 644 "$texts"/man/* /man/man1

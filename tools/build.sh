@@ -41,7 +41,7 @@ to_build=(gcc=gcc make=make '/usr/lib*/*/libcrypto.a=libssl-dev' '/usr/include/o
 # Debian 13's libcrypto.a, which compresses, is linked with these.
 to_link=('/usr/lib*/*/libz.a=zlib1g-dev' '/usr/lib*/*/libzstd.a=libzstd-dev')
 to_show=(pkcs11-tool=opensc openssl=openssl)
-to_package=(dpkg-deb=dpkg rpmbuild=rpm readelf=binutils python3=python3)
+to_package=(dpkg-deb=dpkg rpmbuild=rpm readelf=binutils python3=python3 javac=openjdk-17-jdk-headless)
 to_sign=(apt-ftparchive=apt-utils gpg=gpg gpg-agent=gpg-agent)
 # To cross-compile the packages for arm64.
 to_cross=(aarch64-linux-gnu-gcc=gcc-aarch64-linux-gnu '/usr/aarch64-linux-gnu/include/stdio.h=libc6-dev-arm64-cross')

@@ -13,6 +13,9 @@ typedef struct SR_FUNCTION_LIST {
   // Returns why the last refused call of this thread was refused, as text without a terminating zero. If pText is NULL,
   // returns only its length.
   CK_RV (*SR_LastCause)(CK_UTF8CHAR_PTR pText, CK_ULONG_PTR pulTextLen);
+  // Like C_Initialize(NULL), with this configuration file instead of the one that the environment names. Libraries
+  // whose version of this list is 1.0 do not have this function.
+  CK_RV (*SR_Initialize)(const char *pConfigurationPath);
 } SR_FUNCTION_LIST;
 
 // ML-DSA (FIPS 204) signature of a message representative mu of 64 bytes, which the caller has computed. The parameter

@@ -31,7 +31,7 @@ CK_RV C_Initialize(CK_VOID_PTR pInitArgs) {
     if (given != 0 && given != 4)
       return sr_refuse(CKR_ARGUMENTS_BAD, "only some of the four mutex functions are given");
   }
-  return sr_instance_start();
+  return sr_instance_start(NULL);
 }
 
 CK_RV C_Finalize(CK_VOID_PTR pReserved) {

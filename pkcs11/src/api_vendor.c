@@ -39,4 +39,11 @@ static CK_RV last_cause(CK_UTF8CHAR_PTR pText, CK_ULONG_PTR pulTextLen) {
   return give((const uint8_t *)cause, strlen(cause), pText, pulTextLen);
 }
 
-SR_FUNCTION_LIST sr_vendor_list = {.version = {1, 0}, .SR_Echo = echo, .SR_LastCause = last_cause};
+static CK_RV initialize(const char *pConfigurationPath) {
+  sr_log_function("SR_Initialize");
+  if (pConfigurationPath == NULL) return sr_refuse(CKR_ARGUMENTS_BAD, "pConfigurationPath is NULL");
+  return sr_instance_start(pConfigurationPath);
+}
+
+SR_FUNCTION_LIST sr_vendor_list = {
+    .version = {1, 1}, .SR_Echo = echo, .SR_LastCause = last_cause, .SR_Initialize = initialize};

@@ -53,9 +53,8 @@ void sr_instance_leave(void) {
 }
 
 // Reads the configuration again. If this fails, the process continues with the one that it read before.
-static CK_RV refresh_config(void) {
+static CK_RV refresh_config(const char *path) {
   char error[512];
-  const char *path = sr_config_path(process.config);
   struct sr_config *config = sr_config_read(path, error, sizeof error);
   if (config != NULL) {
     sr_config_free(process.config);
@@ -95,7 +94,7 @@ static CK_RV make_instance(struct sr_instance **out) {
   return CKR_OK;
 }
 
-CK_RV sr_instance_start(void) {
+CK_RV sr_instance_start(const char *path) {
   if (!sr_fork_prepare_process()) return sr_refuse(CKR_GENERAL_ERROR, "fork handlers can't be registered");
   sr_lifecycle_lock();
   CK_RV rv = CKR_OK;
@@ -103,7 +102,7 @@ CK_RV sr_instance_start(void) {
   if (atomic_load(&process.instance) != NULL)
     rv = sr_refuse(CKR_CRYPTOKI_ALREADY_INITIALIZED, "C_Initialize has been called before");
   else if (!sr_tls_prepare_process()) rv = sr_refuse(CKR_GENERAL_ERROR, "OpenSSL can't be initialised");
-  if (rv == CKR_OK) rv = refresh_config();
+  if (rv == CKR_OK) rv = refresh_config(path != NULL ? path : sr_config_path(process.config));
   if (rv == CKR_OK) rv = make_instance(&instance);
   if (rv == CKR_OK) atomic_store(&process.instance, instance);
   sr_lifecycle_unlock();

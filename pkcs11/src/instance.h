@@ -20,7 +20,8 @@ struct sr_instance {
   struct sr_instance *previous;  // in a forked child: the parent's instance, which is no longer used
 };
 
-CK_RV sr_instance_start(void);
+// `path` is the configuration file. NULL: that of sr_config_path.
+CK_RV sr_instance_start(const char *path);
 CK_RV sr_instance_stop(void);
 
 // In a forked child: closes the inherited descriptors without notifying the HSM, and abandons the instance. Its memory

@@ -2,6 +2,7 @@
 // generated from the tables in pkcs11_functions.h, so no list can lack a function.
 #include "lists.h"
 
+#include <stdbool.h>
 #include <string.h>
 
 #include "log.h"
@@ -59,7 +60,10 @@ CK_RV C_GetInterface(CK_UTF8CHAR_PTR pInterfaceName, CK_VERSION_PTR pVersion, CK
   for (size_t i = 0; i < INTERFACE_COUNT; i++) {
     if (strcmp(wanted, (const char *)interfaces[i].pInterfaceName) != 0) continue;
     const CK_VERSION *version = interfaces[i].pFunctionList;  // every list starts with its version
-    if (pVersion != NULL && (pVersion->major != version->major || pVersion->minor != version->minor)) continue;
+    // The vendor's list only grows, so it also serves programs that ask for an earlier version.
+    bool earlier = pVersion != NULL && interfaces[i].pInterfaceName == vendor_name && pVersion->minor < version->minor;
+    if (pVersion != NULL && (pVersion->major != version->major || (pVersion->minor != version->minor && !earlier)))
+      continue;
     if ((interfaces[i].flags & flags) != flags) continue;
     *ppInterface = &interfaces[i];
     return CKR_OK;

@@ -5,8 +5,8 @@ using Strongroom.Cli.Shell;
 namespace Strongroom.Cli;
 
 /// <summary>
-/// One executable with the names of CloudHSM's five tools: cloudhsm-cli, configure-cli, configure-pkcs11, configure-dyn and
-/// configure-openssl-provider.
+/// One executable with the names of CloudHSM's six tools: cloudhsm-cli, configure-cli, configure-pkcs11, configure-dyn,
+/// configure-openssl-provider and configure-jce.
 /// </summary>
 internal static partial class Program
 {
@@ -31,6 +31,7 @@ internal static partial class Program
             "configure-pkcs11" => ConfigureTool.RunAsync(Component.Pkcs11, args),
             "configure-dyn" => ConfigureTool.RunAsync(Component.OpenSslEngine, args),
             "configure-openssl-provider" => ConfigureTool.RunAsync(Component.OpenSslProvider, args),
+            "configure-jce" => ConfigureTool.RunAsync(Component.Jce, args),
             _ => CommandsAsync(args),
         };
 

@@ -30,6 +30,17 @@ keep_private() { # the public half is written, the private one never
     openssl pkey -in "$1.key" -pubout | cmp - "$1.pub" && refuses openssl pkey -in "$1.key" -out private.pem
 }
 
+print_text() { # the reference and the public half
+    openssl pkey -in "$1.key" -text -noout >text && head -n 1 text | grep 'in the HSM, key reference 0x' && default pkey -pubin -in "$1.pub" -text -noout | cmp - <(tail -n +2 text)
+}
+
+sign_with_fips_property() {
+    sed 's/^\[init\]$/&\nalg_section = algorithms/' openssl.cnf >fips.cnf && printf '[algorithms]\ndefault_properties = fips=yes\n' >>fips.cnf && default dgst -sha256 -binary message >hash &&
+        for key in provider-ec.key 'pkcs11:object=provider-ec;type=private'; do
+            OPENSSL_CONF=$work/fips.cnf openssl pkeyutl -sign -inkey "$key" -in hash -out signature && default dgst -sha256 -verify provider-ec.pub -signature signature message || return 1
+        done
+}
+
 sign_message() { # Ed25519 and ML-DSA sign messages, the others hashes
     case $1 in
         *ed25519 | *ml-dsa)
@@ -103,7 +114,8 @@ agree() {
 ordinary_keys() { # they stay in software, and work as without the provider
     local options
     for options in "RSA" "EC -pkeyopt ec_paramgen_curve:P-384" ED25519 X25519; do
-        openssl genpkey -algorithm $options -out own.key && default pkey -in own.key -pubout -out own.pub && openssl pkey -in own.key -check -noout || return 1
+        openssl genpkey -algorithm $options -out own.key && default pkey -in own.key -pubout -out own.pub && openssl pkey -in own.key -check -noout &&
+            openssl pkey -in own.key -text -noout | grep -q '^priv' || return 1
         case $options in
             X25519) openssl pkeyutl -derive -inkey own.key -peerkey own.pub -out one ;;
             ED25519) openssl pkeyutl -sign -rawin -inkey own.key -in message -out signature && default pkeyutl -verify -rawin -pubin -inkey own.pub -in message -sigfile signature ;;
@@ -132,6 +144,7 @@ for order in "default cloudhsm" "cloudhsm default"; do
     for key in "${keys[@]}"; do
         check "$order: $key certifies itself" certify "$key"
         check "$order: $key keeps its private half" keep_private "$key"
+        check "$order: $key is printed as text" print_text "$key"
         check "$order: $key signs" sign_message "$key"
         # Older versions can't sign CMS with Ed25519.
         case $key in *ed25519 | *ml-dsa) [ "$version" -ge 305 ] ;; esac && check "$order: $key signs CMS" sign_cms "$key"
@@ -143,6 +156,7 @@ for order in "default cloudhsm" "cloudhsm default"; do
     done
     check "$order: RSA-PSS" pss
     check "$order: RSA decryption" decrypt_rsa
+    check "$order: keys work with the default property fips=yes" sign_with_fips_property
     check "$order: ECDH" agree
     check "$order: keys in files" ordinary_keys
     check "$order: PKCS#11 URIs" uris

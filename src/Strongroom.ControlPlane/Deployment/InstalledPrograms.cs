@@ -11,8 +11,16 @@ public static class InstalledPrograms
 
     public static string CloudHsmCli => Find("cloudhsm-cli");
 
-    // One program with five names. It acts according to the name with which it was called.
-    private static readonly string[] CloudHsmNames = ["cloudhsm-cli", "configure-cli", "configure-pkcs11", "configure-dyn", "configure-openssl-provider"];
+    // One program with six names. It acts according to the name with which it was called.
+    private static readonly string[] CloudHsmNames =
+    [
+        "cloudhsm-cli",
+        "configure-cli",
+        "configure-pkcs11",
+        "configure-dyn",
+        "configure-openssl-provider",
+        "configure-jce",
+    ];
 
     /// <summary>The PKCS#11 library that applications load.</summary>
     public static string Pkcs11Module => Find("libstrongroom_pkcs11.so");
