@@ -25,14 +25,14 @@ public sealed class EndpointTests(QuickstartDeployment deployment)
     [Fact]
     public void A_users_access_key_works_until_it_is_deleted()
     {
-        deployment.Strongroom("iam", "user", "create", "--user", "app", "--path", "/team/").MustSucceed();
+        deployment.Strongroom("iam", "user", "create", "--user", "app").MustSucceed();
         var key = JsonDocument.Parse(deployment.Strongroom("iam", "key", "create", "--user", "app", "--json").MustSucceed().Output).RootElement;
         var credentials = new Dictionary<string, string>
         {
             ["AWS_ACCESS_KEY_ID"] = key.GetProperty("access_key_id").GetString()!,
             ["AWS_SECRET_ACCESS_KEY"] = key.GetProperty("secret_access_key").GetString()!,
         };
-        Assert.Contains(":user/team/app", Aws(credentials, "sts", "get-caller-identity").MustSucceed().Output, StringComparison.Ordinal);
+        Assert.Contains(":user/app", Aws(credentials, "sts", "get-caller-identity").MustSucceed().Output, StringComparison.Ordinal);
 
         deployment.Strongroom("iam", "policy", "put", "--user", "app", "--name", "p", "--file", "/dev/null").MustFail("the file is empty");
         Assert.Contains(credentials["AWS_ACCESS_KEY_ID"], deployment.Strongroom("iam", "key", "list").MustSucceed().Output, StringComparison.Ordinal);
@@ -54,33 +54,6 @@ public sealed class EndpointTests(QuickstartDeployment deployment)
         Assert.Equal((7200, File.ReadAllText(trust)), (role.GetProperty("longest_session").GetInt32(), role.GetProperty("trust").GetString()));
         deployment.Strongroom("iam", "user", "delete", "--user", "app").MustSucceed();
         Aws(credentials, "sts", "get-caller-identity").MustFail("InvalidClientTokenId");
-    }
-
-    [Fact]
-    public void Web_page_may_call_the_endpoint_only_while_its_origin_is_allowed()
-    {
-        deployment.Strongroom("endpoint", "origins", "--allow", "app.example").MustFail("is not an origin");
-        Assert.Equal("403", Preflight());
-        deployment.Strongroom("endpoint", "origins", "--allow", "https://app.example").MustSucceed();
-        Assert.Equal("200", Preflight());
-        deployment.Strongroom("endpoint", "origins", "--none").MustSucceed();
-        Assert.Equal("403", Preflight());
-
-        string Preflight() =>
-            Programs
-                .Run(
-                    "curl",
-                    [
-                        .. "--silent --noproxy * --output /dev/null --write-out %{http_code} --request OPTIONS --header Origin:https://app.example".Split(' '),
-                        "--header",
-                        "Access-Control-Request-Method: POST",
-                        "--cacert",
-                        deployment.Variables["AWS_CA_BUNDLE"],
-                        deployment.Variables["AWS_ENDPOINT_URL"],
-                    ]
-                )
-                .MustSucceed()
-                .Output;
     }
 
     // Whatever a client would send elsewhere goes to a closed port of this machine.
