@@ -17,8 +17,7 @@ AuthorizedKeysFile none
 AuthenticationMethods publickey
 ForceCommand echo logged in
 PidFile none
-# Without PAM, sshd refuses accounts whose password is locked.
-UsePAM $([ "$(id -u)" -eq 0 ] && echo yes || echo no)
+UsePAM no
 END
 [ "$(id -u)" -ne 0 ] || mkdir -p /run/sshd
 in_background /usr/sbin/sshd -D -f "$work/sshd.conf" -E "$work/sshd.log"
