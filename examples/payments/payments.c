@@ -17,6 +17,7 @@ enum { THREADS = 32, TERMINALS = 10000, MAC_BYTES = 16, LONGEST_LINE = 256, ATTE
 static CK_FUNCTION_LIST *hsm;
 static CK_SLOT_ID slot;
 static CK_OBJECT_HANDLE base_key;
+static _Atomic unsigned lost_keys;
 static FILE *ledger; // NULL when signing
 
 // Only the thread with the number terminal % THREADS uses a terminal's entry. So its payments stay in order, without a lock.
@@ -65,6 +66,7 @@ static CK_RV use_key(CK_SESSION_HANDLE session, unsigned terminal, char *payment
                   : hsm->C_Sign(session, (CK_BYTE *)payment, strlen(payment), mac, &(CK_ULONG){MAC_BYTES});
     if (rv != CKR_KEY_HANDLE_INVALID && rv != CKR_OBJECT_HANDLE_INVALID && rv != CKR_OPERATION_NOT_INITIALIZED) break;
     *key = CK_INVALID_HANDLE;
+    lost_keys++;
   }
   return rv;
 }
@@ -159,5 +161,6 @@ int main(int count, char **arguments) {
   for (int i = 0; i < THREADS; i++) fclose(queues[i]);
   for (int i = 0; i < THREADS; i++) pthread_join(threads[i], NULL);
   if (ledger && (fflush(ledger) || fsync(fileno(ledger)))) return perror(arguments[3]), 1;
+  if (lost_keys > 0) fprintf(stderr, "payments %s: %u keys were lost with an HSM and derived again\n", arguments[1], lost_keys);
   must(hsm->C_Finalize(NULL), "C_Finalize");
 }
