@@ -13,7 +13,12 @@ internal sealed class LeftProcesses(Layout layout)
     public async Task<bool> StopAsync(Func<string, bool> isMeant)
     {
         var hsms = Directory.Exists(layout.Hsms) ? Directory.GetDirectories(layout.Hsms).Where(folder => File.Exists(Path.Combine(folder, "hsm.json"))) : [];
-        var stopped = await StopAsync(hsms.Select(Hsm).OfType<ChildProgram>().Append(ServersProgram.Program(layout)).Where(program => isMeant(program.Name)))
+        var stopped = await StopAsync(
+                hsms.Select(Hsm)
+                    .OfType<ChildProgram>()
+                    .Concat([ServersProgram.Program(layout), ConsoleProgram.Program(layout)])
+                    .Where(program => isMeant(program.Name))
+            )
             .ConfigureAwait(false);
 
         // HSMs and servers write until they end, so their etcd must end after them.

@@ -139,7 +139,13 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
     {
         ClusterId[] shared = [.. record.Hsms.GroupBy(hsm => hsm.Cluster).Where(cluster => cluster.Count() > 1).Select(cluster => ClusterId.Parse(cluster.Key))];
         var etcd = OwnEtcd.Of(layout, record).SelectMany(own => own.Programs()).ToArray();
-        ChildProgram[] programs = [.. etcd, .. record.Hsms.Select(hsm => HsmLauncher.Program(layout, HsmId.Parse(hsm.Hsm))), ServersProgram.Program(layout)];
+        ChildProgram[] programs =
+        [
+            .. etcd,
+            .. record.Hsms.Select(hsm => HsmLauncher.Program(layout, HsmId.Parse(hsm.Hsm))),
+            ServersProgram.Program(layout),
+            .. ConsoleProgram.IfWanted(layout),
+        ];
         var named = programs.Select(program => program.Name).ToHashSet();
         _shared = shared;
         foreach (var program in programs.Where(program => !_children.ContainsKey(program.Name)))

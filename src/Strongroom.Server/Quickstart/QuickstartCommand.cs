@@ -10,6 +10,7 @@ using Strongroom.Server.Clusters;
 using Strongroom.Server.Endpoint;
 using Strongroom.Server.Stores;
 using Strongroom.Server.Terminal;
+using Strongroom.WebConsole;
 
 namespace Strongroom.Server.Quickstart;
 
@@ -97,7 +98,15 @@ internal static class QuickstartCommand
         var pin = await customer.CryptoUserAsync(clusters, cancel).ConfigureAwait(false);
 
         // The endpoint is created first, because the KMS reads its accounts and its region when it starts. Both start during the next steps.
-        new EndpointSetup(layout, TimeProvider.System).Run();
+        var (console, isNew) = (new ConsoleFiles(layout), !new EndpointFiles(layout).Exist);
+        var endpoint = new EndpointSetup(layout, TimeProvider.System).Run();
+
+        // An existing deployment gets no console that its owner has not asked for.
+        if (isNew && !console.Exist)
+        {
+            console.Write(ConsoleFiles.Usual(endpoint));
+        }
+
         await customer.EnrolKmsAsync(clusters, cancel).ConfigureAwait(false);
         await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
         await AddHsmsAsync(layout, clusters, cluster, customer, wanted, cancel).ConfigureAwait(false);
@@ -107,7 +116,12 @@ internal static class QuickstartCommand
         await new FirstSignature(layout, environment).ShowAsync(cancel).ConfigureAwait(false);
         await EndpointStart.ShowAsync(layout, cancel).ConfigureAwait(false);
         await new FirstEncryption(layout).ShowAsync(cancel).ConfigureAwait(false);
-        ShowNext(layout);
+        if (console.Read() is { } settings)
+        {
+            Screen.Done($"the web console is at {settings.PublicAddress}");
+        }
+
+        ShowNext(layout, console.Exist);
         return 0;
     }
 
@@ -171,13 +185,14 @@ internal static class QuickstartCommand
         }
     }
 
-    private static void ShowNext(Layout layout)
+    private static void ShowNext(Layout layout, bool hasConsole)
     {
         Screen.Line();
         Screen.Heading("Next");
         Screen.Command($". {ShellEnvironment.Quote(layout.EnvironmentFile)}");
         Screen.Command("pkcs11-tool --module \"$STRONGROOM_PKCS11_MODULE\" --login --pin env:STRONGROOM_PIN --list-objects");
         Screen.Command("aws kms list-keys");
+        Screen.Command(OwnCommand.In(layout, hasConsole ? "console" : "console enable"));
         Screen.Command(OwnCommand.In(layout, "status"));
         Screen.Command(OwnCommand.In(layout, "stop"));
         Screen.Line();

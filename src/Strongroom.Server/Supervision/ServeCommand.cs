@@ -12,6 +12,7 @@ using Strongroom.Server.Kms;
 using Strongroom.Server.Monitoring;
 using Strongroom.Server.Terminal;
 using Strongroom.Server.Vault;
+using Strongroom.Server.WebConsole;
 using Strongroom.Server.Xks;
 using Strongroom.Xks;
 
@@ -47,6 +48,8 @@ internal static class ServeCommand
         var health = new ServersHealth(kms, xks, vault, TimeProvider.System);
         var metrics = new MetricsServer(() => AddressOf(layout, xks), calls, health, factory);
         var addresses = new HsmAddresses(layout);
+        EndpointService? served = null;
+        var console = new ConsoleCalls(layout, () => served!.Apis, calls, factory.CreateLogger("console"), TimeProvider.System);
         using var endpoint = new EndpointService(
             layout,
             [kms],
@@ -58,6 +61,7 @@ internal static class ServeCommand
                     vault.RunAsync(stop),
                     usage.RunAsync(stop),
                     metrics.RunAsync(stop),
+                    console.RunAsync(stop),
                     addresses.RunAsync(factory.CreateLogger("addresses"), stop)
                 ),
             kms.Wake,
@@ -65,6 +69,7 @@ internal static class ServeCommand
             TimeProvider.System,
             calls
         );
+        served = endpoint;
         await new ServersProcess(layout, endpoint, factory.CreateLogger("servers")).RunAsync().ConfigureAwait(false);
         return 0;
     }

@@ -19,7 +19,8 @@ internal static class SupervisorCommands
 
     private static readonly Option<string?> Hsm = new("--hsm")
     {
-        Description = "only this HSM's log, or that of this member of etcd; servers: that of the endpoint, the KMS and other servers",
+        Description =
+            "only this HSM's log, or that of this member of etcd; servers: that of the endpoint, the KMS and other servers; console: that of the web console",
         HelpName = "HSM",
     };
     private static readonly Option<int> Lines = new("--lines", "-n")
@@ -136,6 +137,7 @@ internal static class SupervisorCommands
             .Hsms.Select(hsm => (Name: hsm.Hsm, Path: layout.HsmLog(HsmId.Parse(hsm.Hsm))))
             .Concat(OwnEtcd.Of(layout, deployment).SelectMany(etcd => etcd.Members.Select(member => (member.Name, Path: etcd.LogFile(member)))))
             .Append((Name: "servers", Path: layout.ServersLog))
+            .Concat(File.Exists(ConsoleProgram.SettingsFile(layout)) ? [(Name: ConsoleProgram.Name, Path: ConsoleProgram.LogFile(layout))] : [])
             .Where(log => only is null || log.Name == only)
             .Concat(only is null ? [(Name: "supervisor", Path: layout.SupervisorLog)] : [])
             .ToArray();

@@ -1,0 +1,29 @@
+using System.Text.Json.Nodes;
+
+namespace Strongroom.Aws.Delegation;
+
+/// <summary>A call that the console makes for a person who has logged in there. The person's rights are checked as for a signed request.</summary>
+/// <param name="PrincipalId">The unique id of the user or role.</param>
+/// <param name="SessionName">The name of a role's session. Null for a user.</param>
+/// <param name="Began">When the person logged in.</param>
+/// <param name="Api">The prefix of the API's actions, such as kms.</param>
+/// <param name="Operation">Name of the operation.</param>
+/// <param name="Input">The input as a client would send it.</param>
+public sealed record DelegatedCall(string PrincipalId, string? SessionName, DateTimeOffset Began, string Api, string Operation, JsonObject Input)
+{
+    /// <summary>The browser's IP address. So a policy with aws:SourceIp also applies in the console.</summary>
+    public required string Address { get; init; }
+
+    /// <summary>Whether the browser uses TLS.</summary>
+    public required bool IsSecure { get; init; }
+
+    public required string Region { get; init; }
+
+    public string? UserAgent { get; init; }
+}
+
+/// <param name="Output">The operation's output. Null if the call was refused.</param>
+/// <param name="Code">The error's code.</param>
+/// <param name="Message">The error's message.</param>
+/// <param name="Request">The request's id.</param>
+public sealed record DelegatedAnswer(JsonObject? Output, string Code = "", string Message = "", string Request = "");

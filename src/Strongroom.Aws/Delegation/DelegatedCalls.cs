@@ -1,0 +1,49 @@
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Serving;
+using Strongroom.Aws.Signatures;
+using Strongroom.Aws.Sts;
+
+namespace Strongroom.Aws.Delegation;
+
+/// <summary>Runs the console's calls through the same checks as signed requests.</summary>
+public static class DelegatedCalls
+{
+    /// <summary>Returns null if the user or role no longer exists.</summary>
+    public static Caller? CallerOf(DelegatedCall call, IdentityRecord record) =>
+        call.SessionName is { } name
+            ? Array.Find(record.AllRoles(), role => role.Id == call.PrincipalId) is { } role
+                ? RoleSessions.CallerOf(role, name) with
+                {
+                    SessionBegan = call.Began,
+                }
+                : null
+            : Array.Find(record.Users, user => user.Id == call.PrincipalId) is { } user
+                ? new Caller(user.Account, user.Arn, user.Id) { SessionBegan = call.Began }
+                : null;
+
+    public static async Task<DelegatedAnswer> RunAsync(
+        DelegatedCall call,
+        IAwsApi api,
+        (Caller Caller, KnownIdentities Identities) who,
+        DateTimeOffset now,
+        CancellationToken cancel
+    )
+    {
+        var request = RequestId.Next();
+        try
+        {
+            if (!api.Model.Operations.TryGetValue(call.Operation, out var operation) || !RegionName.IsValid(call.Region))
+            {
+                throw new AwsException("UnknownOperationException", $"There is no operation {call.Api}:{call.Operation} in the region {call.Region}.");
+            }
+
+            var origin = new CallOrigin(call.Address, call.IsSecure, call.Region) { UserAgent = call.UserAgent };
+            var output = await CheckedCall.AnswerAsync(api, operation, JsonText.Bytes(call.Input), who, origin, request, now, cancel).ConfigureAwait(false);
+            return new DelegatedAnswer(output, Request: request);
+        }
+        catch (AwsException refusal)
+        {
+            return new DelegatedAnswer(null, refusal.Code, refusal.Message, request);
+        }
+    }
+}

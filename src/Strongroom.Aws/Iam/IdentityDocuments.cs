@@ -1,0 +1,91 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Policies;
+
+namespace Strongroom.Aws.Iam;
+
+/// <summary>Users, groups and roles as the console gets them. Parts for which AWS has a permission of their own are left out without it.</summary>
+internal sealed class IdentityDocuments(IdentityStore identities)
+{
+    private IdentityRecord Record => identities.Read().Record;
+
+    public static JsonObject Of(AwsCall call, Group group, string arn) =>
+        new()
+        {
+            ["Arn"] = arn,
+            ["Members"] = Names(group.Members),
+            ["Policies"] = If(call, "GetGroupPolicy", arn, () => Policies(group.Policies)),
+        };
+
+    public JsonObject Of(AwsCall call, User user) =>
+        new()
+        {
+            ["Arn"] = user.Arn,
+            ["Id"] = user.Id,
+            ["Created"] = Members.Seconds(user.Created),
+            ["Groups"] = If(call, "ListGroupsForUser", user.Arn, () =>
+                Names(GroupsOf(call).Where(group => group.Members.Contains(user.Name)).Select(group => group.Name))
+            ),
+            ["Policies"] = If(call, "GetUserPolicy", user.Arn, () => Policies(user.Policies)),
+            ["AccessKeys"] = If(call, "ListAccessKeys", user.Arn, () => Keys(user)),
+        };
+
+    public JsonObject Of(AwsCall call, Role role) =>
+        new()
+        {
+            ["Arn"] = role.Arn,
+            ["Id"] = role.Id,
+            ["Created"] = Members.Seconds(role.Created),
+            ["MaxSessionDuration"] = role.LongestSession,
+            ["Trust"] = Record.Show(role.Trust, role.TrustedIds),
+            ["Policies"] = If(call, "GetRolePolicy", role.Arn, () => Policies(role.Policies)),
+        };
+
+    public JsonObject ListUsers(AwsCall call) =>
+        List(Record.Users.Where(user => user.Account == call.Caller.AccountId).Select(user => (user.Name, user.Arn, (DateTimeOffset?)user.Created)));
+
+    public JsonObject ListRoles(AwsCall call) =>
+        List(Record.AllRoles().Where(role => role.Account == call.Caller.AccountId).Select(role => (role.Name, role.Arn, (DateTimeOffset?)role.Created)));
+
+    public JsonObject ListGroups(AwsCall call) =>
+        List(GroupsOf(call).Select(group => (group.Name, $"arn:aws:iam::{group.Account}:group/{group.Name}", (DateTimeOffset?)null)));
+
+    private static JsonObject List(IEnumerable<(string Name, string Arn, DateTimeOffset? Created)> all) =>
+        new()
+        {
+            ["Items"] = Members.Array(
+                all.OrderBy(one => one.Name, StringComparer.OrdinalIgnoreCase)
+                    .Select(one => new JsonObject
+                    {
+                        ["Name"] = one.Name,
+                        ["Arn"] = one.Arn,
+                        ["Created"] = one.Created is { } created ? Members.Seconds(created) : null,
+                    })
+            ),
+        };
+
+    private static JsonArray? If(AwsCall call, string operation, string arn, Func<JsonArray> part) =>
+        call.Rights.Decide($"iam:{operation}", arn) == Decision.Allowed ? part() : null;
+
+    private static JsonArray Names(IEnumerable<string> names) => Members.Array(names.Select(name => (JsonNode)name));
+
+    private static JsonArray Policies(UserPolicy[] policies) =>
+        Members.Array(policies.Select(policy => new JsonObject { ["Name"] = policy.Name, ["Document"] = policy.Document }));
+
+    private IEnumerable<Group> GroupsOf(AwsCall call) => Record.AllGroups().Where(group => group.Account == call.Caller.AccountId);
+
+    private JsonArray Keys(User user)
+    {
+        var uses = AccessKeyUses.Read(identities.Folder);
+        return Members.Array(
+            user.Keys.Select(key => new JsonObject
+            {
+                ["Id"] = key.Id,
+                ["Status"] = key.IsDisabled ? "Inactive" : "Active",
+                ["Created"] = Members.Seconds(key.Created),
+                ["LastUsed"] = uses.GetValueOrDefault(key.Id) is { } use ? Members.Seconds(use.Time) : null,
+                ["LastService"] = uses.GetValueOrDefault(key.Id)?.Service,
+            })
+        );
+    }
+}

@@ -1,0 +1,175 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws;
+using Strongroom.Aws.Delegation;
+using Strongroom.Aws.Iam;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Serving;
+using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Endpoint;
+using Strongroom.Kms.Trail;
+using Strongroom.WebConsole;
+using Strongroom.WebConsole.Logins;
+
+namespace Strongroom.Server.WebConsole;
+
+/// <summary>Answers the console's calls in the process of the APIs. The KMS logs its calls itself. This class logs all other calls that change something.</summary>
+/// <param name="layout">The deployment's paths.</param>
+/// <param name="served">Returns the APIs that the endpoint serves now.</param>
+/// <param name="calls">The counters of all servers' calls.</param>
+/// <param name="log">Receives failures.</param>
+/// <param name="time">The clock for policies and events.</param>
+internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> served, CallCounters calls, ILogger log, TimeProvider time)
+{
+    private const int LongestText = 1024;
+
+    private static readonly string[] Reading = ["Describe", "Get", "List", "Lookup", "Simulate"];
+
+    private readonly ConsoleFiles _files = new(layout);
+    private readonly LoadHistory _load = new(layout, calls, time);
+
+    /// <summary>Serves as soon as the deployment has a console.</summary>
+    public Task RunAsync(CancellationToken stop) => LastingServer.RunAsync("the console's calls", ServeAsync, log, stop);
+
+    private static JsonObject EventOf(DelegatedCall call, Caller caller) =>
+        new()
+        {
+            ["eventVersion"] = "1.11",
+            ["userIdentity"] = new JsonObject
+            {
+                ["type"] = caller.RoleArn is null ? "IAMUser" : "AssumedRole",
+                ["principalId"] = caller.UserId,
+                ["arn"] = caller.Arn,
+                ["accountId"] = caller.AccountId,
+            },
+            ["eventSource"] = $"{call.Api}.amazonaws.com",
+            ["eventName"] = call.Operation,
+            ["awsRegion"] = call.Region,
+            ["sourceIPAddress"] = call.Address,
+            ["userAgent"] = Shorten(call.UserAgent ?? ""),
+            ["requestParameters"] = new JsonObject(
+                call.Input.Select(member => KeyValuePair.Create(char.ToLowerInvariant(member.Key[0]) + member.Key[1..], member.Value?.DeepClone()))
+            ),
+            ["readOnly"] = false,
+            ["eventType"] = "AwsConsoleAction",
+            ["recipientAccountId"] = caller.AccountId,
+        };
+
+    private static string Shorten(string text) => string.Concat(text.EnumerateRunes().Take(LongestText));
+
+    private async Task<bool> ServeAsync(CancellationToken stop)
+    {
+        var endpoint = new EndpointFiles(layout);
+        if (!_files.Exist || !endpoint.Exist)
+        {
+            return false;
+        }
+
+        using var identities = new IdentityStore(endpoint.Folder);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var activity = new ActivityOperations(layout, _files, time);
+        using var trail = new SeparateTrail(activity.OwnTrail, time);
+        var own = new Lazy<IAwsApi[]>(() => OwnApis(identities, activity));
+        var sampling = _load.RunAsync(ending.Token);
+        try
+        {
+            await DelegationSocket.ServeAsync(_files.Socket, (call, cancel) => AnswerAsync(call, identities, own, trail, cancel), stop).ConfigureAwait(false);
+            return true;
+        }
+        finally
+        {
+            await ending.CancelAsync().ConfigureAwait(false);
+            await sampling.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private IAwsApi[] OwnApis(IdentityStore identities, ActivityOperations activity)
+    {
+        var iam = new IamOperations(identities, () => EndpointEnvironment.Write(layout), time);
+        var (addresses, passwords) = (new LoginAddresses(_files, time), new PasswordLogins(layout, time));
+        return
+        [
+            iam.CreateApi()
+                .With("GetLoginProfile", "UserName", iam.UserArn, call => new JsonObject { ["HasPassword"] = passwords.Has(iam.FindUser(call).Id) })
+                .With("CreateLoginProfile", "UserName", iam.UserArn, call => new JsonObject
+                {
+                    ["Address"] = addresses.Create(_files.Read()!, iam.FindUser(call).Id).AbsoluteUri,
+                })
+                .With("DeleteLoginProfile", "UserName", iam.UserArn, call =>
+                {
+                    var id = iam.FindUser(call).Id;
+                    addresses.Revoke(id);
+                    passwords.Delete(id);
+                    return new JsonObject { ["Id"] = id };
+                }),
+            // These operations only write an event.
+            new ConsoleApi("signin")
+                .With("ConsoleLogin", "Method", null, _ => [])
+                .With("ChangePassword", "", null, _ => [])
+                .With("ClusterLogin", "ClusterId User", null, _ => []),
+            new ConsoleApi("cloudtrail").With("LookupEvents", "Limit User? Key? Action? Show? From? Until?", _ => "*", activity.LookUpAsync),
+            new ConsoleApi("strongroom")
+                .With("DescribeDeployment", "", _ => "*", new DeploymentReport(layout, _load, time).WriteAsync)
+                .With("VerifyTrail", "", _ => "*", _ => activity.Verify()),
+        ];
+    }
+
+    private async Task<DelegatedAnswer> AnswerAsync(
+        DelegatedCall call,
+        IdentityStore identities,
+        Lazy<IAwsApi[]> own,
+        SeparateTrail trail,
+        CancellationToken cancel
+    )
+    {
+        try
+        {
+            var known = identities.Read();
+            if (!_files.Exist || DelegatedCalls.CallerOf(call, known.Record) is not { } caller)
+            {
+                return new DelegatedAnswer(null, "AccessDeniedException", "The console is off, or your user or role no longer exists.");
+            }
+
+            if (served().Concat(own.Value).FirstOrDefault(api => api.Model.SigningName == call.Api) is not { } api)
+            {
+                return new DelegatedAnswer(null, "ServiceUnavailable", "The endpoint does not serve. Try again, or run: strongroom status");
+            }
+
+            if (call.Api == "kms" || Array.Exists(Reading, beginning => call.Operation.StartsWith(beginning, StringComparison.Ordinal)))
+            {
+                // The KMS logs no call that is cancelled, so only the other APIs' searches end when the browser leaves.
+                return await DelegatedCalls
+                    .RunAsync(call, api, (caller, known), time.GetUtcNow(), call.Api == "kms" ? CancellationToken.None : cancel)
+                    .ConfigureAwait(false);
+            }
+
+            var logged = EventOf(call, caller);
+            return await trail
+                .RunAsync(logged, async () =>
+                {
+                    var answer = await DelegatedCalls.RunAsync(call, api, (caller, known), time.GetUtcNow(), CancellationToken.None).ConfigureAwait(false);
+                    logged["eventTime"] = time.GetUtcNow().ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+                    (logged["requestID"], logged["eventID"]) = (answer.Request, answer.Request);
+                    if (answer.Output is null)
+                    {
+                        (logged["errorCode"], logged["errorMessage"]) = (answer.Code, Shorten(answer.Message));
+                    }
+
+                    return answer;
+                })
+                .ConfigureAwait(false);
+        }
+#pragma warning disable CA1031 // Whatever fails, the console gets an answer, and the log gets the cause.
+        catch (Exception failure)
+#pragma warning restore CA1031
+        {
+            if (!cancel.IsCancellationRequested)
+            {
+                log.CallFailed(failure, call.Api, call.Operation);
+            }
+
+            return new DelegatedAnswer(null, "InternalFailure", $"{call.Operation} failed. To see the cause, run: strongroom logs --hsm servers");
+        }
+    }
+}

@@ -1,0 +1,73 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Status;
+using Strongroom.ControlPlane.Usage;
+using Strongroom.Server.Status;
+using Strongroom.Server.Usage;
+
+namespace Strongroom.Server.WebConsole;
+
+/// <summary>The operation DescribeDeployment: what <c>strongroom status</c>, <c>doctor</c> and <c>usage</c> show, for all accounts.</summary>
+internal sealed class DeploymentReport(Layout layout, LoadHistory load, TimeProvider time)
+{
+    public async Task<JsonObject> WriteAsync(AwsCall call, CancellationToken cancel)
+    {
+        var status = await new StatusReader(layout).ReadAsync(cancel).ConfigureAwait(false);
+        var now = time.GetUtcNow();
+        var findings = DoctorCommand
+            .Judge(status)
+            .Where(finding => finding.Remedy is not null)
+            .Concat(ClockStatus.Read(layout) is { } clock ? [new Finding(clock.Text)] : [])
+            .Concat(
+                status
+                    .MissedBackups(now)
+                    .Select(one => new Finding(
+                        $"{one.Cluster} has had no backup for {(int)(now - one.Last).TotalHours} hours",
+                        "strongroom logs --hsm servers"
+                    ))
+            );
+        return new JsonObject
+        {
+            ["Findings"] = Members.Array(
+                findings.Select(one => new JsonObject
+                {
+                    ["Text"] = one.Text,
+                    ["Remedy"] = one.Remedy,
+                    ["IsFault"] = one.IsFault,
+                })
+            ),
+            ["Hsms"] = Members.Array(status.Hsms.Select(Write)),
+            ["Kms"] = status.Kms is { } kms ? new JsonObject { ["IsServing"] = kms.IsServing, ["Text"] = kms.Text } : null,
+            ["Load"] = load.Write(status.Hsms),
+            ["Usage"] = Usage(now),
+        };
+    }
+
+    private static JsonObject Write(HsmStatus hsm) =>
+        new()
+        {
+            ["Hsm"] = hsm.Hsm,
+            ["Keys"] = HsmMetrics.Keys(hsm.Counters),
+            ["Sessions"] = HsmMetrics.Sessions(hsm.Counters),
+            ["Operations"] = HsmMetrics.Operations(hsm.Counters),
+        };
+
+    private JsonArray Usage(DateTimeOffset now)
+    {
+        var prices = File.Exists(PriceList.FileOf(layout)) ? PriceList.Read(PriceList.FileOf(layout)) : null;
+        return Members.Array(
+            from used in UsageFile.Read(layout).Months
+            where used.Month == now.ToString("yyyy-MM", CultureInfo.InvariantCulture)
+            select new JsonObject
+            {
+                ["Cluster"] = used.Cluster,
+                ["HsmHours"] = used.HsmHours,
+                ["Operations"] = used.Operations,
+                ["BackupGibHours"] = used.BackupGibHours,
+                ["Cost"] = prices is null ? null : string.Create(CultureInfo.InvariantCulture, $"{prices.CostOf(used):0.00} {prices.Currency}"),
+            }
+        );
+    }
+}

@@ -1,0 +1,53 @@
+using System.Globalization;
+
+namespace Strongroom.WebConsole.Activity;
+
+/// <summary>An event of a log of calls or of an HSM's audit log.</summary>
+/// <param name="Time">When it happened.</param>
+/// <param name="Source">The API or the HSM.</param>
+/// <param name="User">An IAM principal's ARN, or a cluster's user.</param>
+/// <param name="Action">The operation.</param>
+/// <param name="Target">The key, user or cluster that it concerns.</param>
+/// <param name="Error">Empty if it succeeded.</param>
+/// <param name="Logged">The whole event as its log has it.</param>
+internal sealed record TimelineEvent(DateTimeOffset Time, string Source, string User, string Action, string Target, string Error, JsonNode Logged)
+{
+    private static readonly string[] Targets =
+    [
+        "keyId",
+        "aliasName",
+        "customKeyStoreId",
+        "customKeyStoreName",
+        "groupName",
+        "userName",
+        "roleName",
+        "hsmId",
+        "backupId",
+        "clusterId",
+    ];
+
+    public static TimelineEvent OfCall(JsonNode call) =>
+        new(
+            DateTimeOffset.Parse(call.Text("eventTime"), CultureInfo.InvariantCulture),
+            call.Text("eventSource").Split('.')[0],
+            call["userIdentity"].Text("arn").OrNull() ?? call["userIdentity"].Text("invokedBy"),
+            call.Text("eventName"),
+            call.Items("resources")
+                .Select(resource => resource.Text("ARN"))
+                .Concat(Targets.Select(name => call["requestParameters"].Text(name)))
+                .FirstOrDefault(name => name.Length > 0, ""),
+            call.Text("errorCode"),
+            call
+        );
+
+    public static TimelineEvent OfAudit(JsonNode entry) =>
+        new(
+            DateTimeOffset.Parse(entry.Text("time"), CultureInfo.InvariantCulture),
+            entry.Text("hsm"),
+            entry.Text("user"),
+            entry.Text("operation"),
+            entry.Text("keyReference").OrNull() ?? entry.Text("targetUser"),
+            entry.Text("result") is "CKR_OK" ? "" : entry.Text("result"),
+            entry
+        );
+}

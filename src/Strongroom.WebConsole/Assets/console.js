@@ -1,0 +1,127 @@
+// The server renders every page. This script sends forms, opens dialogs, copies ids, shows local times and watches the session.
+"use strict";
+
+const two = (number) => String(number).padStart(2, "0");
+const local = (time) => `${time.getFullYear()}-${two(time.getMonth() + 1)}-${two(time.getDate())}T${two(time.getHours())}:${two(time.getMinutes())}`;
+const zones = new Intl.DateTimeFormat("en", { timeZoneName: "short" });
+
+function showLocalTimes(part) {
+  for (const element of part.querySelectorAll("time[datetime]")) {
+    const time = new Date(element.dateTime);
+    const zone = zones.formatToParts(time).find((one) => one.type === "timeZoneName").value;
+    element.textContent = `${local(time).replace("T", " ")} ${zone}`;
+    element.title = element.dateTime;
+  }
+}
+
+async function copy(button) {
+  const code = button.parentElement.querySelector("code");
+  try {
+    await navigator.clipboard.writeText(code.textContent);
+    button.classList.add("copied");
+    setTimeout(() => button.classList.remove("copied"), 1500);
+  } catch {
+    getSelection().selectAllChildren(code);
+  }
+}
+
+// Forms
+
+const edited = new Set();
+const largestFile = 65536;
+
+async function valuesOf(form) {
+  const values = new URLSearchParams();
+  for (const [name, value] of new FormData(form)) {
+    if (value instanceof File && value.size > largestFile) throw new Error(`${value.name} is larger than 64 KiB. Choose another file.`);
+    values.append(name, value instanceof File ? await value.text() : value);
+  }
+  return values;
+}
+
+async function send(form, button) {
+  const result = form.classList.contains("single") ? document.getElementById("messages") : form.nextElementSibling;
+  form.ariaBusy = "true";
+  result.replaceChildren();
+  try {
+    const address = button?.getAttribute("formaction") ?? form.getAttribute("action");
+    const response = await fetch(address, { method: "POST", body: await valuesOf(form) });
+    const next = response.headers.get("Console-Location");
+    if (next) {
+      edited.clear();
+      if (next === location.href.split("#")[0]) location.reload();
+      else location.assign(next);
+      return;
+    }
+    if (!response.headers.has("Console-Fragment")) throw new Error(`A proxy answered with status ${response.status}. Try again.`);
+    if (response.status !== 401) isActive();
+    if (response.ok && !button?.hasAttribute("formaction")) edited.delete(form);
+    result.innerHTML = await response.text();
+    showLocalTimes(result);
+  } catch (failure) {
+    const text = failure instanceof TypeError ? "The console does not answer. Your input is still here. Try again." : failure.message;
+    result.replaceChildren(Object.assign(document.createElement("div"), { className: "notice bad", textContent: text }));
+  }
+  form.ariaBusy = "false";
+  result.scrollIntoView({ block: "nearest" });
+}
+
+document.addEventListener("submit", (event) => {
+  const form = event.target;
+  if (form.getAttribute("method") !== "post") return;
+  event.preventDefault();
+  if (form.ariaBusy !== "true") send(form, event.submitter);
+});
+
+document.addEventListener("click", ({ target }) => {
+  if (target.matches(".opens")) target.nextElementSibling.showModal();
+  if (target.matches(".closes")) target.closest("dialog").close();
+  if (target.matches(".copy")) copy(target);
+  if (target.id === "stay") stay();
+});
+
+document.addEventListener("close", ({ target }) => target.querySelectorAll("form").forEach((form) => edited.delete(form)), true);
+
+document.addEventListener("input", ({ target }) => {
+  if (target.type === "datetime-local") target.nextElementSibling.value = target.value && new Date(target.value).toISOString();
+  if (target.matches("textarea")) edited.add(target.form);
+  if (idleSeconds && Date.now() - lastRequest > 30000) stay();
+});
+
+addEventListener("beforeunload", (event) => edited.size > 0 && event.preventDefault());
+
+// The session
+
+const idleSeconds = Number(document.body.dataset.idle);
+let lastRequest, warning;
+
+function isActive() {
+  if (!idleSeconds) return;
+  const idle = document.getElementById("idle");
+  lastRequest = Date.now();
+  idle.hidden = true;
+  clearTimeout(warning);
+  warning = setTimeout(() => (idle.hidden = false), (idleSeconds - 120) * 1000);
+}
+
+async function stay() {
+  isActive();
+  const response = await fetch("stay", { method: "POST" }).catch(() => null);
+  if (response?.status === 401) document.getElementById("messages").innerHTML = await response.text();
+}
+
+// A page that waits for something is loaded again when that has changed. These requests do not extend the session.
+async function watch(state) {
+  const response = await fetch(location.href, { headers: { "Console-Watch": "1" } }).catch(() => null);
+  if (response?.status === 401) return;
+  if (response?.ok && (await response.text()) !== state && edited.size === 0 && !document.querySelector("dialog[open]")) location.reload();
+  else setTimeout(watch, 1500, state);
+}
+
+showLocalTimes(document);
+isActive();
+for (const input of document.querySelectorAll('[type="datetime-local"]')) {
+  if (input.nextElementSibling.value) input.value = local(new Date(input.nextElementSibling.value));
+}
+const watched = document.querySelector("main").dataset.watch;
+if (watched) setTimeout(watch, 500, watched);

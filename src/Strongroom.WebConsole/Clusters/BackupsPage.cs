@@ -1,0 +1,82 @@
+using Strongroom.Aws.Signatures;
+
+namespace Strongroom.WebConsole.Clusters;
+
+/// <summary>The backups of the person's account, by region.</summary>
+internal static class BackupsPage
+{
+    public static async Task<Reply> ShowAsync(Visit visit)
+    {
+        var folder = visit.Site.Layout.Regions;
+        var known = Directory.Exists(folder) ? Directory.GetDirectories(folder).Select(Path.GetFileName).OfType<string>().Where(RegionName.IsValid) : [];
+        List<Html> cards = [ClusterListPage.Menu("Backups")];
+        List<string> states = [];
+        foreach (var region in known.Order(StringComparer.Ordinal).Prepend(visit.Session.Region).Distinct())
+        {
+            cards.Add(await CardAsync("Backups in " + region, async () =>
+                {
+                    var backups = (await ShownCluster.ListAllAsync(visit, "Backups", region))
+                        .Where(backup => backup.Text("BackupState") != "DELETED")
+                        .ToArray();
+                    states.AddRange(backups.Select(backup => backup.Text("BackupState")));
+                    var rows = backups.OrderByDescending(backup => backup.Moment("CreateTimestamp")).Select(backup => Row(visit, region, backup));
+                    return Table(["Backup", "Cluster", "State", "Created", "Actions"], rows, "There are no backups in this region.");
+                }));
+        }
+
+        return new Page(ClusterListPage.Section, "Backups", Join(cards))
+        {
+            Watch = states.Contains("CREATE_IN_PROGRESS") ? string.Join(' ', states) : "",
+            Commands = ["aws cloudhsmv2 describe-backups", $"strongroom backup --region {visit.Session.Region}"],
+        };
+    }
+
+    public static async Task<Reply> ChangeAsync(Visit visit)
+    {
+        var (operation, destination) = (visit["do"], visit["destination"]);
+        var message = operation switch
+        {
+            "CopyBackupToRegion" => $"The backup is being copied to {destination}.",
+            "DeleteBackup" => "The backup will be deleted in 7 days.",
+            "RestoreBackup" => "The backup is kept.",
+            _ => throw new RefusedException($"The console can't call '{operation}'."),
+        };
+        await visit.CloudHsmAsync(operation, new() { ["BackupId"] = visit.Id, ["DestinationRegion"] = destination.OrNull() }, visit["region"]);
+        return new Done("backups", message);
+    }
+
+    private static Html?[] Row(Visit visit, string region, JsonNode backup)
+    {
+        var (id, state) = (backup.Text("BackupId"), backup.Text("BackupState"));
+        var restore =
+            region == visit.Session.Region
+                ? Form.Dialog(
+                    "Restore",
+                    $"Create a cluster from {id}",
+                    "clusters/new",
+                    Hint("The new cluster has the id of the backup's cluster, so that one must be deleted first."),
+                    Field.Hidden("backup", id),
+                    Field.Number("Availability zones", "zones", 3, 1, 6)
+                )
+                : null;
+        return
+        [
+            Below(Id(id), backup["SourceRegion"] is null ? "" : $"copied from {backup.Text("SourceRegion")}"),
+            Id(backup.Text("ClusterId") + backup.Text("SourceCluster")),
+            Join(Badge(state), backup.Moment("DeleteTimestamp") is { } end ? H($"<div class=\"muted\">{Time(end)}</div>") : null),
+            Time(backup.Moment("CreateTimestamp")),
+            state switch
+            {
+                "READY" => Actions(
+                    restore,
+                    Form.Dialog("Copy", $"Copy {id} to another region", Change("CopyBackupToRegion"), Field.Text("Destination region", "destination")),
+                    Form.Danger("Delete", $"Delete {id}?", Change("DeleteBackup"), Hint("You can cancel the deletion for 7 days."))
+                ),
+                "PENDING_DELETION" => Form.Button("Cancel deletion", Change("RestoreBackup")),
+                _ => null,
+            },
+        ];
+
+        string Change(string operation) => To("backups/change", ("id", id), ("region", region), ("do", operation));
+    }
+}

@@ -1,0 +1,55 @@
+namespace Strongroom.WebConsole.Clusters;
+
+/// <summary>The forms that call the CloudHSM API about a cluster.</summary>
+internal static class ClusterChanges
+{
+    private const int MostZones = 6;
+
+    /// <summary>Creates a new cluster, or one from a backup.</summary>
+    public static async Task<Reply> CreateAsync(Visit visit)
+    {
+        var zones = visit.Number("zones") is >= 1 and <= MostZones and var wanted
+            ? wanted
+            : throw new RefusedException($"A cluster has 1 to {MostZones} zones.");
+        var made = await visit.CloudHsmAsync(
+            "CreateCluster",
+            new()
+            {
+                ["HsmType"] = "hsm2m.medium",
+                ["Mode"] = visit["mode"].OrNull(),
+                ["SourceBackupId"] = visit["backup"].OrNull(),
+                ["SubnetIds"] = Enumerable.Range(0, zones).Select(zone => $"subnet-0000000{(char)('a' + zone)}").ToJson(),
+                ["BackupRetentionPolicy"] = visit.IsSet("days") ? Retention(visit) : null,
+            }
+        );
+        var next = visit.IsSet("backup") ? " Add an HSM. Then an admin accepts the restored users and keys with: strongroom store accept" : "";
+        return new Done(ShownCluster.AddressOf(made["Cluster"].Text("ClusterId")), "The cluster was created." + next);
+    }
+
+    public static async Task<Reply> RunAsync(Visit visit)
+    {
+        var operation = visit["do"];
+        (JsonObject Input, string Message) change = operation switch
+        {
+            "CreateHsm" => (new() { ["AvailabilityZone"] = visit["zone"] }, ""),
+            "DeleteHsm" => (new() { ["HsmId"] = visit["item"] }, "The HSM is being removed."),
+            "InitializeCluster" => (
+                new() { ["SignedCert"] = visit["certificate"] + "\n", ["TrustAnchor"] = visit["anchor"] + "\n" },
+                "The cluster is initialized."
+            ),
+            "ModifyCluster" => (new() { ["BackupRetentionPolicy"] = Retention(visit) }, "The retention was changed."),
+            "DeleteCluster" => ([], "The cluster is being deleted."),
+            _ => throw new RefusedException($"The console can't call '{operation}'."),
+        };
+        if (operation == "DeleteCluster")
+        {
+            visit.RequireConfirmation(visit.Id);
+        }
+
+        change.Input["ClusterId"] = visit.Id;
+        await visit.CloudHsmAsync(operation, change.Input);
+        return new Done(operation == "DeleteCluster" ? "clusters" : ShownCluster.AddressOf(visit.Id), change.Message);
+    }
+
+    private static JsonObject Retention(Visit visit) => new() { ["Type"] = "DAYS", ["Value"] = visit["days"] };
+}

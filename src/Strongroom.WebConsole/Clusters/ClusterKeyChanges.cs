@@ -1,0 +1,84 @@
+using System.Text;
+using Strongroom.Client;
+using Strongroom.Wire;
+
+namespace Strongroom.WebConsole.Clusters;
+
+/// <summary>Creates, shares and deletes keys of a cluster.</summary>
+internal static class ClusterKeyChanges
+{
+    private const ulong RsaGeneration = 0x0,
+        EcGeneration = 0x1040,
+        AesGeneration = 0x1080;
+
+    // Parameters are the attributes of a secret key, or of a pair's public key.
+    private static readonly (string Name, string Purpose, ulong Mechanism, WireAttribute[] Parameters)[] Table =
+    [
+        ("AES-256", "encrypt and decrypt", AesGeneration, [Number(Cka.ValueLength, 32)]),
+        ("P-256", "sign", EcGeneration, [new(Cka.EcParams, Convert.FromHexString("06082A8648CE3D030107"))]),
+        ("P-384", "sign", EcGeneration, [new(Cka.EcParams, Convert.FromHexString("06052B81040022"))]),
+        ("RSA-2048", "sign", RsaGeneration, Rsa(2048)),
+        ("RSA-3072", "sign", RsaGeneration, Rsa(3072)),
+        ("RSA-4096", "sign", RsaGeneration, Rsa(4096)),
+    ];
+
+    public static IEnumerable<(string Value, string Text)> Kinds => Table.Select(kind => (kind.Name, $"{kind.Name}: {kind.Purpose}"));
+
+    public static async Task<Reply> RunAsync(Visit visit)
+    {
+        var (cluster, login) = await ClusterLogin.RequireAsync(visit);
+        var (client, act, user, next) = (login.Client, visit["do"], visit["user"].ToLowerInvariant(), cluster.Address("keys"));
+        await using var session = await client.OpenSessionAsync(readWrite: true, visit.Cancel);
+        if (act == "create")
+        {
+            await CreateAsync(visit, session);
+            return new Done(next, "The key was created.");
+        }
+
+        var key = ClusterKeysTab.HandleOf(visit["item"]) ?? throw new RefusedException($"'{visit["item"]}' is not a key reference.");
+        if (act == "delete")
+        {
+            visit.RequireConfirmation("delete");
+            await session.DestroyObjectAsync(key, visit.Cancel);
+            return new Done(next, "The key was deleted.");
+        }
+
+        var change = new ClusterChange(
+            $"{(act == "share" ? "share" : "stop sharing")} the key {ClusterKeysTab.ReferenceOf(key)} with {user}",
+            ("key-management", (await client.GetKeyInfoAsync(key, visit.Cancel)).ManageQuorum),
+            () => client.GenerateQuorumTokenAsync(QuorumService.KeyManagement, key),
+            () => act == "share" ? client.ShareKeyAsync(key, user) : client.UnshareKeyAsync(key, user)
+        );
+        return await ApprovalsTab.RunOrRequestAsync(visit, cluster, login, change, next);
+    }
+
+    private static Task CreateAsync(Visit visit, HsmSession session)
+    {
+        var (_, _, number, parameters) = Table.Where(kind => kind.Name == visit["kind"]).ToArray() is [var found]
+            ? found
+            : throw new RefusedException("Choose a type.");
+        var mechanism = new WireMechanism(number, 0);
+
+        // Programs find the two keys of a pair by their common id.
+        WireAttribute[] common =
+        [
+            new(Cka.Label, Encoding.UTF8.GetBytes(visit["label"])),
+            new(Cka.Id, System.Security.Cryptography.RandomNumberGenerator.GetBytes(16)),
+            Flag(Cka.Token),
+        ];
+        WireAttribute[] secret = [.. common, Flag(Cka.Private), Flag(Cka.Extractable, visit.IsSet("extractable"))];
+        return number == AesGeneration
+            ? session.GenerateKeyAsync(
+                mechanism,
+                [.. secret, .. parameters, Flag(Cka.Encrypt), Flag(Cka.Decrypt), Flag(Cka.Sign, false), Flag(Cka.Verify, false)],
+                visit.Cancel
+            )
+            : session.GenerateKeyPairAsync(mechanism, [.. common, .. parameters, Flag(Cka.Verify)], [.. secret, Flag(Cka.Sign)], visit.Cancel);
+    }
+
+    private static WireAttribute[] Rsa(ulong bits) => [Number(Cka.ModulusBits, bits), new(Cka.PublicExponent, new byte[] { 1, 0, 1 })];
+
+    private static WireAttribute Number(ulong type, ulong value) => new(type, BitConverter.GetBytes(value));
+
+    private static WireAttribute Flag(ulong type, bool value = true) => new(type, new[] { value ? (byte)1 : (byte)0 });
+}

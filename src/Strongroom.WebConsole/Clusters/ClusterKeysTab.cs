@@ -1,0 +1,137 @@
+using System.Globalization;
+using System.Text;
+using Strongroom.Wire;
+
+namespace Strongroom.WebConsole.Clusters;
+
+/// <summary>The keys that a cluster's user can see. The HSM searches them and divides them into pages.</summary>
+internal static class ClusterKeysTab
+{
+    private const int PageSize = 25;
+    private const ulong PublicKey = 2;
+
+    private static readonly (ulong Type, string Name)[] Flags =
+    [
+        (Cka.Encrypt, "encrypt"),
+        (Cka.Decrypt, "decrypt"),
+        (Cka.Sign, "sign"),
+        (Cka.Verify, "verify"),
+        (Cka.Wrap, "wrap"),
+        (Cka.Unwrap, "unwrap"),
+        (Cka.Derive, "derive"),
+        (Cka.Extractable, "extractable"),
+        (Cka.Trusted, "trusted"),
+    ];
+
+    private static readonly Dictionary<ulong, string> Classes = new()
+    {
+        [PublicKey] = "public key",
+        [3] = "private key",
+        [4] = "secret key",
+    };
+
+    private static readonly Dictionary<ulong, string> Types = new()
+    {
+        [0] = "RSA",
+        [3] = "EC",
+        [0x10] = "Generic",
+        [0x15] = "3DES",
+        [0x1F] = "AES",
+        [0x40] = "EdDSA",
+        [0x41] = "Montgomery",
+        [0x49] = "ML-KEM",
+        [0x4A] = "ML-DSA",
+        [0x4B] = "SLH-DSA",
+    };
+
+    public static string ReferenceOf(ulong handle) => $"0x{handle:x16}";
+
+    /// <summary>Returns null if the text is not a key reference.</summary>
+    public static ulong? HandleOf(string reference) =>
+        reference is ['0', 'x', .. var digits] && ulong.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var handle)
+            ? handle
+            : null;
+
+    public static async Task<Html> ShowAsync(Visit visit, ShownCluster cluster, ClusterLogin login)
+    {
+        await using var session = await login.Client.OpenSessionAsync(readWrite: false, visit.Cancel);
+        WireQueryTerm[] query = visit.IsSet("text") ? [new((ulong)QueryOperator.Like, Cka.Label, Encoding.UTF8.GetBytes($"*{visit["text"]}*"))] : [];
+        ulong[] types = [Cka.Label, Cka.Class, Cka.KeyType, Cka.Id, Cka.ValueLength, Cka.ModulusBits, .. Flags.Select(flag => flag.Type)];
+        var found = await session.SearchAsync(query, HandleOf(visit["after"]) ?? 0, 0, PageSize + 1, count: false, types, visit.Cancel);
+        var keys = found.Keys.Take(PageSize).ToArray();
+        var terms = await Task.WhenAll(keys.Select(key => login.Client.GetKeyInfoAsync(key.Handle, visit.Cancel)));
+        var isUser = login.Role == Role.CryptoUser;
+        return Card(
+            "Keys",
+            Join(
+                When(!isUser, Notice("quiet", "Admins can't create or use keys. Log in as a crypto user for that.")),
+                Form.Filter("cluster", Field.Hidden("id", cluster.Id), Field.Hidden("tab", "keys"), Field.Optional("Label", "text", visit["text"])),
+                Table(["Key", "Type", "Attributes", "Owner", "Actions"], keys.Zip(terms, (key, info) => Row(cluster, login, key, info)), "No keys were found."),
+                Pager(visit.IsSet("after") ? Address(null) : null, found.Keys.Length > PageSize ? Address(ReferenceOf(keys[^1].Handle)) : null)
+            ),
+            When(
+                isUser,
+                Form.Dialog(
+                    "Create key",
+                    "Create a key in the cluster",
+                    cluster.Change("key", "create"),
+                    Field.Text("Label", "label"),
+                    Field.Choice("Type", "kind", ClusterKeyChanges.Kinds),
+                    Field.Check("Extractable: the key can be wrapped and exported", "extractable")
+                )
+            )
+        );
+
+        string Address(string? after) => To("cluster", ("id", cluster.Id), ("tab", "keys"), ("text", visit["text"]), ("after", after));
+    }
+
+    private static Html?[] Row(ShownCluster cluster, ClusterLogin login, WireFoundKey key, GetKeyInfoReply info)
+    {
+        var values = key.Attributes.Where(one => one.Value is not null).ToDictionary(one => one.Type, one => one.Value!.Value.ToArray());
+        var (reference, label) = (ReferenceOf(key.Handle), Encoding.UTF8.GetString(values.GetValueOrDefault(Cka.Label, [])));
+        var (name, shared) = (label.Trim().OrNull() ?? reference, info.SharedWith.Select(user => user.Name).ToArray());
+        var (type, bits) = (Number(Cka.KeyType), Number(Cka.ModulusBits) + (8 * Number(Cka.ValueLength)));
+        var isOwner = login.Role == Role.CryptoUser && info.Owner == login.User;
+        var quorum = info.ManageQuorum > 1 || info.UseQuorum > 1 ? $"approvals: {info.ManageQuorum} to manage, {info.UseQuorum} to use" : "";
+        return
+        [
+            H($"<div>{label}</div>{Id(reference)}"),
+            Below(Types.GetValueOrDefault(type, $"0x{type:x}") + (bits > 0 ? $"-{bits}" : ""), Classes.GetValueOrDefault(Number(Cka.Class), "")),
+            Below(string.Join(", ", Flags.Where(flag => values.GetValueOrDefault(flag.Type) is [not 0]).Select(flag => flag.Name)), quorum),
+            Below(info.Owner, shared.Length == 0 ? "" : "shared with " + string.Join(", ", shared)),
+            Actions(
+                When(!isOwner && login.Role == Role.Admin, Link(To("activity", ("key", reference), ("show", "all")), "Uses")),
+                When(
+                    isOwner && Number(Cka.Class) != PublicKey,
+                    Form.Dialog(
+                        "Share",
+                        $"Share {name}",
+                        cluster.Change("key", "share", reference),
+                        Field.Text("Crypto user", "user", hint: "This user can use the key, but not manage it.")
+                    )
+                ),
+                When(
+                    isOwner && shared.Length > 0,
+                    Form.Dialog(
+                        "Stop sharing",
+                        $"Stop sharing {name}",
+                        cluster.Change("key", "unshare", reference),
+                        Field.Choice("Crypto user", "user", shared)
+                    )
+                ),
+                When(
+                    isOwner,
+                    Form.Danger(
+                        "Delete",
+                        $"Delete {name}?",
+                        cluster.Change("key", "delete", reference),
+                        Hint("This can't be undone. Only backups of the cluster will still have the key."),
+                        Field.Confirmation("delete")
+                    )
+                )
+            ),
+        ];
+
+        ulong Number(ulong attribute) => values.GetValueOrDefault(attribute) is { Length: 8 } value ? BitConverter.ToUInt64(value) : 0;
+    }
+}

@@ -1,0 +1,56 @@
+namespace Strongroom.WebConsole.Clusters;
+
+/// <summary>A cluster as DescribeClusters shows it.</summary>
+internal sealed record ShownCluster(JsonNode Details)
+{
+    public string Id => Details.Text("ClusterId");
+
+    public string State => Details.Text("State");
+
+    public JsonNode[] Hsms => Details.Items("Hsms");
+
+    /// <summary>Whether it is not activated yet.</summary>
+    public bool IsNew => State is "CREATE_IN_PROGRESS" or "UNINITIALIZED" or "INITIALIZE_IN_PROGRESS" or "INITIALIZED";
+
+    /// <summary>The states of the cluster and its HSMs while one of them is changing. Otherwise empty.</summary>
+    public string Watch =>
+        string.Join(' ', Hsms.Select(hsm => hsm.Text("State")).Prepend(State)) is var states && states.Contains("IN_PROGRESS", StringComparison.Ordinal)
+            ? states
+            : "";
+
+    public static string AddressOf(string id, string tab = "") => To("cluster", ("id", id), ("tab", tab));
+
+    /// <summary>Returns the cluster that the request names. So people reach only clusters that the API shows them.</summary>
+    public static async Task<ShownCluster> ReadAsync(Visit visit) =>
+        (await visit.CloudHsmAsync("DescribeClusters", new() { ["Filters"] = new JsonObject { ["clusterIds"] = new[] { visit.Id }.ToJson() } })).Items(
+            "Clusters"
+        )
+            is [var found]
+            ? new ShownCluster(found)
+            : throw new RefusedException($"Your account has no cluster '{visit.Id}' in {visit.Session.Region}.");
+
+    public static async Task<ShownCluster[]> ListAsync(Visit visit) =>
+        [.. (await ListAllAsync(visit, "Clusters", null)).Select(found => new ShownCluster(found)).Where(cluster => cluster.State != "DELETED")];
+
+    /// <param name="visit">The request.</param>
+    /// <param name="what">Clusters or Backups.</param>
+    /// <param name="region">Null for the session's region.</param>
+    public static async Task<List<JsonNode>> ListAllAsync(Visit visit, string what, string? region)
+    {
+        List<JsonNode> all = [];
+        string? token = null;
+        do
+        {
+            var page = await visit.CloudHsmAsync("Describe" + what, new() { ["NextToken"] = token }, region);
+            all.AddRange(page.Items(what));
+            token = page.Text("NextToken").OrNull();
+        } while (token is not null);
+
+        return all;
+    }
+
+    public string Address(string tab = "") => AddressOf(Id, tab);
+
+    /// <summary>Returns the address of a form.</summary>
+    public string Change(string path, string act, string? item = null) => To("cluster/" + path, ("id", Id), ("do", act), ("item", item));
+}

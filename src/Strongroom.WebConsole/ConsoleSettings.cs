@@ -1,0 +1,61 @@
+using System.Net;
+using System.Text.Json.Serialization;
+
+namespace Strongroom.WebConsole;
+
+/// <summary>The content of DIR/console/console.json.</summary>
+/// <param name="Format">The format of the file.</param>
+/// <param name="Listen">The IP address and port at which the console listens.</param>
+/// <param name="IdleMinutes">A session ends after this time without a request.</param>
+/// <param name="Proxies">IP addresses of reverse proxies whose X-Forwarded-For is believed.</param>
+public sealed record ConsoleSettings(int Format, string Listen, int IdleMinutes, string[] Proxies)
+{
+    public const int CurrentFormat = 1,
+        UsualPort = 2280,
+        UsualIdleMinutes = 30,
+        LeastIdleMinutes = 5,
+        MostIdleMinutes = 720;
+
+    /// <summary>The address that people open, if it differs from <see cref="Listen"/>. It may have a path.</summary>
+    public string? PublicUrl { get; init; }
+
+    /// <summary>A PEM file with the server's certificate. Null: plain HTTP on a loopback address, and the endpoint's certificate on other addresses.</summary>
+    public string? Certificate { get; init; }
+
+    /// <summary>A PEM file with the private key of <see cref="Certificate"/>.</summary>
+    public string? Key { get; init; }
+
+    /// <summary>The company's identity provider. Null if there is none.</summary>
+    public ProviderSettings? Provider { get; init; }
+
+    [JsonIgnore]
+    public bool UsesTls => Certificate is not null || !IPAddress.IsLoopback(IPEndPoint.Parse(Listen).Address);
+
+    /// <summary>The address from which all links are built. It ends with a slash.</summary>
+    [JsonIgnore]
+    public Uri PublicAddress => new((PublicUrl ?? $"{(UsesTls ? "https" : "http")}://{Listen}").TrimEnd('/') + "/");
+
+    /// <summary>Returns what is wrong with the settings, or null.</summary>
+    public string? FindFault() =>
+        !IPEndPoint.TryParse(Listen ?? "", out var listen) || listen.Port == 0 ? $"'{Listen}' is not an IP address with a port, such as 127.0.0.1:{UsualPort}."
+        : IdleMinutes is < LeastIdleMinutes or > MostIdleMinutes ? $"The idle time must be {LeastIdleMinutes} to {MostIdleMinutes} minutes."
+        : Proxies is null || !Proxies.All(proxy => IPAddress.TryParse(proxy, out var parsed) && parsed.ToString() == proxy)
+            ? "Each proxy must be an IP address."
+        : (Certificate is null) != (Key is null) ? "A certificate and its private key must be given together."
+        : PublicUrl is null && (listen.Address.Equals(IPAddress.Any) || listen.Address.Equals(IPAddress.IPv6Any))
+            ? "A console that listens on all addresses needs a public URL."
+        : PublicUrl is not null && !IsProtected(PublicUrl) ? NotProtected(PublicUrl)
+        : Provider is null ? null
+        : !IsProtected(Provider.Issuer) ? NotProtected(Provider.Issuer)
+        : Provider is not { ClientId.Length: > 0, GroupsClaim.Length: > 0, Scopes: not null, Roles.Length: > 0 }
+            ? "The identity provider needs a client id and at least one role."
+        : null;
+
+    /// <summary>Whether nobody on the network can read or change what is sent to an address.</summary>
+    internal static bool IsProtected(Uri address) => address.Scheme == Uri.UriSchemeHttps || (address.Scheme == Uri.UriSchemeHttp && address.IsLoopback);
+
+    private static bool IsProtected(string url) =>
+        Uri.TryCreate(url, UriKind.Absolute, out var address) && address is { Query: "", Fragment: "", UserInfo: "" } && IsProtected(address);
+
+    private static string NotProtected(string url) => $"'{url}' must be an https URL without a query. Only loopback addresses can use http.";
+}

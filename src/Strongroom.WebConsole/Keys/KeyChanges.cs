@@ -1,0 +1,51 @@
+namespace Strongroom.WebConsole.Keys;
+
+/// <summary>The forms of a key's page. Each calls one operation of the KMS.</summary>
+internal static class KeyChanges
+{
+    public static async Task<Reply> RunAsync(Visit visit)
+    {
+        var (operation, item) = (visit["do"], visit.Http.Request.Query["item"].ToString());
+        (JsonObject Input, string Message, string Tab) change = operation switch
+        {
+            "EnableKey" => ([], "The key is enabled.", ""),
+            "DisableKey" => ([], "The key is disabled.", ""),
+            "ScheduleKeyDeletion" => (new() { ["PendingWindowInDays"] = visit.Number("days") }, "The deletion is scheduled.", ""),
+            "CancelKeyDeletion" => ([], "The deletion is cancelled. The key stays disabled until you enable it.", ""),
+            "UpdateKeyDescription" => (new() { ["Description"] = visit["description"] }, "The description was changed.", ""),
+            "RotateKeyOnDemand" => ([], "The key was rotated.", ""),
+            "EnableKeyRotation" => (new() { ["RotationPeriodInDays"] = visit.Number("days") }, "Automatic rotation is on.", ""),
+            "DisableKeyRotation" => ([], "Automatic rotation is off.", ""),
+            "CreateAlias" => (new() { ["AliasName"] = Alias(visit), ["TargetKeyId"] = visit.Id }, "The alias was added.", ""),
+            "DeleteAlias" => (new() { ["AliasName"] = item }, "The alias was deleted.", ""),
+            "TagResource" => (new() { ["Tags"] = Tags(visit) }, "The tags were saved.", ""),
+            "UntagResource" => (new() { ["TagKeys"] = new[] { item }.ToJson() }, "The tag was removed.", ""),
+            "PutKeyPolicy" => (new() { ["PolicyName"] = "default", ["Policy"] = visit["policy"] }, "The policy was saved.", "policy"),
+            "CreateGrant" => (Grant(visit), "The grant was created.", "grants"),
+            "RevokeGrant" => (new() { ["GrantId"] = item }, "The grant was revoked.", "grants"),
+            _ => throw new RefusedException($"The console can't call '{operation}'."),
+        };
+        if (operation == "PutKeyPolicy")
+        {
+            await KeyPolicyTab.RequireUnchangedAsync(visit);
+        }
+
+        change.Input["KeyId"] = operation.EndsWith("Alias", StringComparison.Ordinal) ? null : visit.Id;
+        await visit.KmsAsync(operation, change.Input);
+        return new Done(To("key", ("id", visit.Id), ("tab", change.Tab)), change.Message);
+    }
+
+    public static string Alias(Visit visit) => visit["alias"].StartsWith("alias/", StringComparison.Ordinal) ? visit["alias"] : "alias/" + visit["alias"];
+
+    public static JsonArray Tags(Visit visit) =>
+        new([.. visit.Pairs("tags").Select(tag => new JsonObject { ["TagKey"] = tag.Name, ["TagValue"] = tag.Value })]);
+
+    private static JsonObject Grant(Visit visit) =>
+        new()
+        {
+            ["GranteePrincipal"] = visit["grantee"],
+            ["Operations"] = visit.All("operation").ToJson(),
+            ["Name"] = visit["name"].OrNull(),
+            ["Constraints"] = KeyTrialTab.ContextOf(visit) is { } context ? new JsonObject { ["EncryptionContextSubset"] = context } : null,
+        };
+}

@@ -1,0 +1,66 @@
+using Strongroom.WebConsole.Activity;
+
+namespace Strongroom.WebConsole.Keys;
+
+/// <summary>One KMS key.</summary>
+internal static class KeyPage
+{
+    public static async Task<Reply> ShowAsync(Visit visit)
+    {
+        var key = await ShownKey.ReadAsync(visit);
+        var aliases = (await visit.TryAsync("kms", "ListAliases", new() { ["KeyId"] = key.Name, ["Limit"] = 100 }))
+            .Items("Aliases")
+            .Select(alias => alias.Text("AliasName"))
+            .ToArray();
+        var title = aliases.FirstOrDefault()?.ShortName() ?? key.Details.Text("KeyId");
+        var encrypts = key.Details.Text("KeyUsage") == KeyKind.Encryption;
+        var (tab, body, command) = visit["tab"] switch
+        {
+            "policy" => ("Policy", await KeyPolicyTab.ShowAsync(visit, key), "get-key-policy --policy-name default"),
+            "grants" => ("Grants", await KeyGrantsTab.ShowAsync(visit, key), "list-grants"),
+            "use" => ("Who used it", await ActivityPage.OfKeyAsync(visit, key.Details.Text("KeyId")), "get-key-last-usage"),
+            "try" when encrypts => ("Encrypt and decrypt", KeyTrialTab.Show(key), "encrypt --plaintext fileb://text.txt"),
+            _ => ("Details", await KeyDetailsTab.ShowAsync(visit, key, aliases), "describe-key"),
+        };
+        (string Name, string Tab)[] tabs =
+        [
+            ("Details", ""),
+            ("Policy", "policy"),
+            ("Grants", "grants"),
+            ("Who used it", "use"),
+            ("Encrypt and decrypt", "try"),
+        ];
+        var menu = Tabs(tab, [.. tabs.SkipLast(encrypts ? 0 : 1).Select(one => (one.Name, To("key", ("id", key.Name), ("tab", one.Tab))))]);
+        var ending = key.Details.Moment("DeletionDate") is { } date
+            ? Notice("warn", $"<p>This key will be deleted on {Time(date)}. After that, nobody can decrypt what it has encrypted.</p>")
+            : null;
+        return new Page(KeyListPage.Section, title, Join(ending, menu, body))
+        {
+            Parent = (KeyListPage.Section, "keys"),
+            State = Badge(key.State),
+            Actions = ActionsOf(key, title),
+            Commands = [$"aws kms {command} --key-id {key.Name}"],
+        };
+    }
+
+    private static Html?[] ActionsOf(ShownKey key, string title) =>
+        key.State.EndsWith("Deletion", StringComparison.Ordinal)
+            ? [Form.Button("Cancel deletion", key.Change("CancelKeyDeletion"))]
+            :
+            [
+                When(key.State == "Disabled", Form.Button("Enable", key.Change("EnableKey"))),
+                When(
+                    key.State == "Enabled",
+                    Form.Dialog("Disable", $"Disable {title}?", key.Change("DisableKey"), Hint("Programs can't use the key until you enable it again."))
+                ),
+                Form.Danger(
+                    "Schedule deletion",
+                    $"Delete {title}?",
+                    key.Change("ScheduleKeyDeletion"),
+                    Hint(
+                        "Programs can't use the key from now on. You can cancel the deletion during the waiting period. After it, data encrypted under the key is lost."
+                    ),
+                    Field.Number("Waiting period in days", "days", 30, 7, 30)
+                ),
+            ];
+}

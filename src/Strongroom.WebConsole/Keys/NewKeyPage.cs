@@ -1,0 +1,148 @@
+namespace Strongroom.WebConsole.Keys;
+
+/// <summary>Creates a KMS key. The policy has the statements that AWS's console writes.</summary>
+internal static class NewKeyPage
+{
+    private static readonly string[] Administration =
+    [
+        "kms:Create*",
+        "kms:Describe*",
+        "kms:Enable*",
+        "kms:List*",
+        "kms:Put*",
+        "kms:Update*",
+        "kms:Revoke*",
+        "kms:Disable*",
+        "kms:Get*",
+        "kms:Delete*",
+        "kms:TagResource",
+        "kms:UntagResource",
+        "kms:ScheduleKeyDeletion",
+        "kms:CancelKeyDeletion",
+        "kms:RotateKeyOnDemand",
+    ];
+
+    private static readonly Dictionary<string, string[]> Uses = new()
+    {
+        [KeyKind.Encryption] = ["kms:Encrypt", "kms:Decrypt", "kms:ReEncrypt*", "kms:GenerateDataKey*"],
+        ["SIGN_VERIFY"] = ["kms:Sign", "kms:Verify"],
+        ["GENERATE_VERIFY_MAC"] = ["kms:GenerateMac", "kms:VerifyMac"],
+        ["KEY_AGREEMENT"] = ["kms:DeriveSharedSecret"],
+        ["ENCAPSULATE_DECAPSULATE"] = ["kms:Encapsulate", "kms:Decapsulate"],
+    };
+
+    public static async Task<Reply> ShowAsync(Visit visit)
+    {
+        (string, string)[] principals =
+        [
+            .. (await visit.TryAsync("iam", "ListUsers", [])).Items("Items").Select(user => (user.Text("Arn"), user.Text("Name"))),
+            .. (await visit.TryAsync("iam", "ListRoles", [])).Items("Items").Select(role => (role.Text("Arn"), role.Text("Name") + " (role)")),
+        ];
+        (string, string)[] stores =
+        [
+            .. from store in (await visit.TryAsync("kms", "DescribeCustomKeyStores", [])).Items("CustomKeyStores")
+            where store.Text("ConnectionState") == "CONNECTED"
+            select (store.Text("CustomKeyStoreId"), store.Text("CustomKeyStoreName")),
+        ];
+        var key = Join(
+            Field.Optional("Alias", "alias", hint: "The name by which programs find the key, such as payments."),
+            Field.Optional("Description", "description"),
+            Field.Choice("Purpose and type", "kind", KeyKind.Choices, hint: "This can't be changed later."),
+            When(
+                stores.Length > 0,
+                Field.Choice("Key store", "store", [("", "The KMS's own HSMs"), .. stores], hint: "Custom key stores have only symmetric keys.")
+            ),
+            When(stores.Length > 0, Field.Optional("External key id", "external", hint: "Only for an external key store.")),
+            Field.Area("Tags", "tags", rows: 2, hint: "One name=value in each line."),
+            Field.Check("Multi-Region key", "multi-region")
+        );
+        var access = Join(
+            Field.Check("Let the account's IAM policies give access to this key", "account", isChecked: true),
+            Hint("If you turn this off, only the people below have access, and you are a key administrator."),
+            When(
+                principals.Length > 0,
+                Field.Checks("Key administrators", "administrator", principals, "They manage the key. They can also change its policy.")
+            ),
+            When(principals.Length > 0, Field.Checks("Key users", "user", principals, "They use the key for its purpose.")),
+            Field.Area("More key users", "more", rows: 2, hint: "One ARN or account number in each line.")
+        );
+        var buttons = Join(Form.Submit("Create key"), Form.Submit("Show the policy", "", "keys/new/policy"));
+        return new Page(KeyListPage.Section, "Create a key", Form.Of("keys/new", buttons, Columns(Card("Key", key), Card("Access", access))))
+        {
+            Parent = (KeyListPage.Section, "keys"),
+            Commands = ["aws kms create-key --policy file://policy.json", "aws kms create-alias --alias-name alias/NAME --target-key-id KEY"],
+        };
+    }
+
+    public static Task<Reply> ShowPolicyAsync(Visit visit) => Task.FromResult<Reply>(new Fragment(Card("Key policy", Code(PolicyOf(visit)))));
+
+    public static async Task<Reply> CreateAsync(Visit visit)
+    {
+        var (spec, usage) = KindOf(visit);
+        var made = await visit.KmsAsync(
+            "CreateKey",
+            new()
+            {
+                ["Description"] = visit["description"].OrNull(),
+                ["KeySpec"] = spec,
+                ["KeyUsage"] = usage,
+                ["Policy"] = PolicyOf(visit),
+                ["MultiRegion"] = visit.IsSet("multi-region"),
+                ["Tags"] = visit.IsSet("tags") ? KeyChanges.Tags(visit) : null,
+                ["CustomKeyStoreId"] = visit["store"].OrNull(),
+                ["XksKeyId"] = visit["external"].OrNull(),
+                ["Origin"] =
+                    visit.IsSet("external") ? "EXTERNAL_KEY_STORE"
+                    : visit.IsSet("store") ? "AWS_CLOUDHSM"
+                    : null,
+            }
+        );
+        var id = made["KeyMetadata"].Text("KeyId");
+        try
+        {
+            if (visit.IsSet("alias"))
+            {
+                await visit.KmsAsync("CreateAlias", new() { ["AliasName"] = KeyChanges.Alias(visit), ["TargetKeyId"] = id });
+            }
+
+            return new Done(To("key", id), "The key was created.");
+        }
+        catch (RefusedException refusal)
+        {
+            return new Done(To("key", id), $"The key was created, but without an alias: {refusal.Message}", "warn");
+        }
+    }
+
+    private static (string Spec, string Usage) KindOf(Visit visit) =>
+        visit["kind"].Split(' ') is [var spec, var usage] && Uses.ContainsKey(usage) ? (spec, usage) : throw new RefusedException("Choose a purpose and type.");
+
+    private static string PolicyOf(Visit visit)
+    {
+        var (person, (spec, usage)) = (visit.Session.Person, KindOf(visit));
+        var more = visit["more"].Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        string[] reading =
+            spec == KeyKind.Symmetric || spec.StartsWith("HMAC", StringComparison.Ordinal) ? ["kms:DescribeKey"] : ["kms:DescribeKey", "kms:GetPublicKey"];
+        (string Sid, string[] Principals, string[] Actions)[] statements =
+        [
+            ("Enable IAM User Permissions", visit.IsSet("account") ? [$"arn:{person.Arn.Split(':')[1]}:iam::{person.Account}:root"] : [], ["kms:*"]),
+            ("Allow access for Key Administrators", [.. visit.All("administrator").Union(visit.IsSet("account") ? [] : [person.Arn])], Administration),
+            ("Allow use of the key", [.. visit.All("user").Union(more)], [.. Uses[usage], .. reading]),
+        ];
+        return new JsonObject
+        {
+            ["Version"] = "2012-10-17",
+            ["Statement"] = new JsonArray([
+                .. statements
+                    .Where(one => one.Principals.Length > 0)
+                    .Select(one => new JsonObject
+                    {
+                        ["Sid"] = one.Sid,
+                        ["Effect"] = "Allow",
+                        ["Principal"] = new JsonObject { ["AWS"] = one.Principals.ToJson() },
+                        ["Action"] = one.Actions.ToJson(),
+                        ["Resource"] = "*",
+                    }),
+            ]),
+        }.Indented();
+    }
+}

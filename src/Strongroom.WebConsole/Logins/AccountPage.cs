@@ -1,0 +1,75 @@
+using Strongroom.Aws.Signatures;
+
+namespace Strongroom.WebConsole.Logins;
+
+/// <summary>The person's own login and region.</summary>
+internal static class AccountPage
+{
+    public static Task<Reply> ShowAsync(Visit visit)
+    {
+        var (session, person) = (visit.Session, visit.Session.Person);
+        var facts = Facts(
+            ("Principal", Id(person.Arn)),
+            ("Account", Id(person.Account)),
+            ("Logged in", Below(Time(session.Began), $"with {session.Method}")),
+            ("Region", session.Region)
+        );
+        var body = Join(
+            Card("This session", facts, Form.Dialog("Change region", "Change the region", "account/region", Field.Text("Region", "region", session.Region))),
+            person.SessionName is null ? Card("Password and authenticator app", LoginForm(visit)) : null
+        );
+        return Task.FromResult<Reply>(new Page("Account", person.Name, body) { Commands = ["aws sts get-caller-identity"] });
+    }
+
+    public static async Task<Reply> SetLoginAsync(Visit visit)
+    {
+        var (session, password) = (visit.Session, visit.NewPassword());
+        if (session.Person.SessionName is not null)
+        {
+            throw new RefusedException("Your company's identity provider has your password. Change it there.");
+        }
+
+        if (NeedsCurrent(visit))
+        {
+            await LoginPages.CheckPasswordAsync(visit, session.Person.Id, visit.Exact("current"), visit["current-code"]);
+        }
+
+        await visit.CallAsync("signin", "ChangePassword", []);
+        visit.Site.Passwords.Set(session.Person.Id, password, session.NewTotpKey, visit["code"]);
+        session.NewTotpKey = Totp.NewKey();
+        await visit.Site.Sessions.EndAsync(other => other.Person == session.Person && other != session);
+        return new Done("account", "Your password and authenticator app are set. Your other sessions have ended.");
+    }
+
+    public static Task<Reply> SetRegionAsync(Visit visit)
+    {
+        visit.Session.Region = RegionName.IsValid(visit["region"])
+            ? visit["region"]
+            : throw new RefusedException($"'{visit["region"]}' is not the name of a region, such as {visit.Site.Region}.");
+        return Task.FromResult<Reply>(new Done("account", $"The console now shows {visit.Session.Region}."));
+    }
+
+    // A one-time address is also the way to replace a forgotten password.
+    private static bool NeedsCurrent(Visit visit) => visit.Session.Method != Session.ByAddress;
+
+    private static Html LoginForm(Visit visit)
+    {
+        var (person, key) = (visit.Session.Person, Totp.TextOf(visit.Session.NewTotpKey));
+        return Form.Of(
+            "account/login",
+            Form.Submit("Save login"),
+            Hint(
+                visit.Site.Passwords.Has(person.Id)
+                    ? "You have a password. This form replaces it and the key in your app."
+                    : "Set both to log in without a one-time address."
+            ),
+            When(NeedsCurrent(visit), Join(Field.Password("Current password", "current"), Field.Text("Code from your current key", "current-code"))),
+            Field.NewPassword($"At least {PasswordLogins.ShortestPassword} characters."),
+            Facts(("Add this key to your authenticator app", Id(key))),
+            H(
+                $"<p>{Link($"otpauth://totp/Strongroom:{Uri.EscapeDataString(person.Name)}?secret={key}&issuer=Strongroom", "Open the key in an app on this device")}</p>"
+            ),
+            Field.Text("Code from the new key", "code")
+        );
+    }
+}

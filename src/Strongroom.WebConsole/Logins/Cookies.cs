@@ -1,0 +1,34 @@
+using Microsoft.AspNetCore.Http;
+
+namespace Strongroom.WebConsole.Logins;
+
+/// <summary>The console's cookies. Chromium and Firefox also accept Secure cookies from plain HTTP on a loopback address.</summary>
+internal sealed class Cookies(string purpose)
+{
+    public static Cookies Session { get; } = new("session");
+
+    /// <summary>Binds a login at the identity provider to the browser that began it.</summary>
+    public static Cookies CompanyLogin { get; } = new("login");
+
+    public string? Read(Site site, HttpContext http) => http.Request.Cookies[NameAt(site)];
+
+    public void Write(Visit visit, string value) => visit.Http.Response.Cookies.Append(NameAt(visit.Site), value, Options(visit.Site));
+
+    public void Delete(Visit visit) => visit.Http.Response.Cookies.Delete(NameAt(visit.Site), Options(visit.Site));
+
+    private static CookieOptions Options(Site site) =>
+        new()
+        {
+            HttpOnly = true,
+            Secure = true,
+            SameSite = SameSiteMode.Strict,
+            Path = site.Settings.PublicAddress.AbsolutePath,
+        };
+
+    // Browsers send a cookie to all ports of a host, so the name contains the port. With the prefix __Host-, no other host of the domain can set the cookie,
+    // but browsers allow this prefix only for the path /.
+    private string NameAt(Site site) =>
+        site.Settings.PublicAddress is var address && address.Scheme == Uri.UriSchemeHttps
+            ? $"{(address.AbsolutePath == "/" ? "__Host" : "__Secure")}-strongroom-{purpose}-{address.Port}"
+            : $"strongroom-{purpose}-{address.Port}";
+}

@@ -1,0 +1,44 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Strongroom.WebConsole.Logins;
+
+/// <summary>Time-based codes (RFC 6238) with the parameters that all authenticator apps support: HMAC-SHA-1, 6 digits, 30 seconds.</summary>
+internal static class Totp
+{
+    private const string Base32 = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
+
+    public static byte[] NewKey() => RandomNumberGenerator.GetBytes(20);
+
+    /// <summary>Returns a key from <see cref="NewKey"/> in base32 (RFC 4648).</summary>
+    public static string TextOf(byte[] key) =>
+        string.Concat(
+            Enumerable
+                .Range(0, key.Length * 8)
+                .Select(bit => (key[bit / 8] >> (7 - (bit % 8))) & 1)
+                .Chunk(5)
+                .Select(bits => Base32[bits.Aggregate((value, bit) => (value * 2) + bit)])
+        );
+
+    public static long StepOf(DateTimeOffset time) => time.ToUnixTimeSeconds() / 30;
+
+    public static string CodeOf(byte[] key, long step)
+    {
+        Span<byte> counter = stackalloc byte[8];
+        BinaryPrimitives.WriteInt64BigEndian(counter, step);
+#pragma warning disable CA5350 // Authenticator apps support only SHA-1, whose collisions do not affect HMAC.
+        var mac = HMACSHA1.HashData(key, counter);
+#pragma warning restore CA5350
+        return ((BinaryPrimitives.ReadInt32BigEndian(mac.AsSpan(mac[^1] & 15)) & int.MaxValue) % 1_000_000).ToString("D6", CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>Returns the time step of a code, or 0 if the code is wrong. The steps before and after the current one are accepted too (RFC 6238 5.2).</summary>
+    public static long Check(byte[] key, string code, DateTimeOffset now)
+    {
+        var typed = Encoding.UTF8.GetBytes(code.Replace(" ", "", StringComparison.Ordinal));
+        var steps = new[] { -1, 0, 1 }.Select(shift => StepOf(now) + shift);
+        return steps.Max(step => CryptographicOperations.FixedTimeEquals(typed, Encoding.UTF8.GetBytes(CodeOf(key, step))) ? step : 0);
+    }
+}

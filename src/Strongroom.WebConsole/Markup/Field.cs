@@ -1,0 +1,54 @@
+namespace Strongroom.WebConsole.Markup;
+
+/// <summary>The fields of forms. Each is inside its label, so none needs an id.</summary>
+internal static class Field
+{
+    public static Html Text(string label, string name, string value = "", string hint = "", bool required = true) =>
+        Labelled(label, hint, $"""<input name="{name}" value="{value}" autocomplete="off" spellcheck="false"{When(required, $" required")}>""");
+
+    public static Html Optional(string label, string name, string value = "", string hint = "") => Text(label, name, value, hint, required: false);
+
+    public static Html Number(string label, string name, long value, int least, int most, string hint = "") =>
+        Labelled(label, hint, $"""<input type="number" name="{name}" value="{value}" min="{least}" max="{most}" required>""");
+
+    public static Html Password(string label, string name, bool isNew = false, string hint = "") =>
+        Labelled(label, hint, $"""<input type="password" name="{name}" autocomplete="{(isNew ? "new-password" : "current-password")}" required>""");
+
+    /// <summary>Two fields, password and repeat. <see cref="Visit.NewPassword"/> compares them.</summary>
+    public static Html NewPassword(string hint = "") =>
+        Join(Password("New password", "password", isNew: true, hint), Password("Repeat the password", "repeat", isNew: true));
+
+    // Browsers drop the first line break in a textarea, so one is added.
+    public static Html Area(string label, string name, string value = "", int rows = 4, string hint = "") =>
+        Labelled(label, hint, $"<textarea name=\"{name}\" rows=\"{rows}\" spellcheck=\"false\">\n{value}</textarea>");
+
+    /// <summary>A small text file. The script sends its content as the field's value.</summary>
+    public static Html File(string label, string name, string hint = "") => Labelled(label, hint, $"""<input type="file" name="{name}" required>""");
+
+    public static Html Choice(string label, string name, IEnumerable<(string Value, string Text)> options, string chosen = "", string hint = "") =>
+        Labelled(
+            label,
+            hint,
+            $"""<select name="{name}">{options.Select(option => H($"<option value=\"{option.Value}\"{When(option.Value == chosen, $" selected")}>{option.Text}</option>"))}</select>"""
+        );
+
+    public static Html Choice(string label, string name, IEnumerable<string> options, string chosen = "", string hint = "") =>
+        Choice(label, name, options.Select(option => (option, option)), chosen, hint);
+
+    public static Html Check(string label, string name, bool isChecked = false, string value = "yes") =>
+        $"""<label class="check"><input type="checkbox" name="{name}" value="{value}"{When(isChecked, $" checked")}>{label}</label>""";
+
+    public static Html Checks(string legend, string name, IEnumerable<(string Value, string Text)> options, string hint = "") =>
+        $"""<fieldset><legend>{legend}</legend>{When(hint.Length > 0, Hint(hint))}<div class="checks">{options.Select(option => Check(option.Text, name, value: option.Value))}</div></fieldset>""";
+
+    public static Html Hidden(string name, string value) => $"""<input type="hidden" name="{name}" value="{value}">""";
+
+    /// <summary>A time in the reader's zone. The script sends it in UTC.</summary>
+    public static Html Moment(string label, string name, string utc) => Labelled(label, "", $"""<input type="datetime-local">{Hidden(name, utc)}""");
+
+    /// <summary>For acts that can't be undone. <see cref="Visit.RequireConfirmation"/> checks the text.</summary>
+    public static Html Confirmation(string name) => Text($"Type {name} to confirm", "confirmation");
+
+    private static Html Labelled(string label, string hint, Html input) =>
+        $"""<label class="field"><span>{label}</span>{input}{When(hint.Length > 0, $"<small>{hint}</small>")}</label>""";
+}

@@ -1,0 +1,36 @@
+namespace Strongroom.WebConsole.Markup;
+
+/// <summary>Forms. The script sends those that change something, and shows a refusal below the form. So typed text is never lost.</summary>
+internal static class Form
+{
+    /// <param name="action">The address that receives the form.</param>
+    /// <param name="buttons">From <see cref="Submit"/>.</param>
+    /// <param name="fields">The form's content.</param>
+    public static Html Of(string action, Html buttons, params Html?[] fields) =>
+        $"""<form method="post" action="{action}">{fields}<div class="actions">{buttons}</div></form><div class="result" aria-live="polite"></div>""";
+
+    /// <param name="text">The button's text.</param>
+    /// <param name="style">primary, danger or empty.</param>
+    /// <param name="action">Another address than the form's. Null for the form's own.</param>
+    public static Html Submit(string text, string style = "primary", string? action = null) =>
+        $"""<button class="{style}"{When(action is not null, $" formaction=\"{action}\"")}>{text}</button>""";
+
+    /// <summary>A button that acts at once. For acts that are easy to undo.</summary>
+    public static Html Button(string text, string action) => $"""<form method="post" action="{action}" class="single"><button>{text}</button></form>""";
+
+    /// <summary>A button that opens a form in a dialog.</summary>
+    public static Html Dialog(string text, string title, string action, params Html?[] fields) => Dialog(text, "", title, action, fields);
+
+    /// <summary>Like <see cref="Dialog(string, string, string, Html[])"/>, for acts that destroy something or take access away.</summary>
+    public static Html Danger(string text, string title, string action, params Html?[] fields) => Dialog(text, "danger", title, action, fields);
+
+    /// <summary>The filters of a list. They become part of the address, so that people can share it.</summary>
+    public static Html Filter(string action, params Html?[] fields) =>
+        $"""<form class="filter" action="{action}" role="search">{fields}<button>Search</button></form>""";
+
+    private static Html Dialog(string text, string style, string title, string action, Html?[] fields) =>
+        $"""
+            <button type="button" class="opens {style}" aria-haspopup="dialog">{text}</button><dialog aria-label="{title}"><h2>{title}</h2>
+            {Of(action, $"{Submit(text, "primary " + style)}<button type=\"button\" class=\"closes\">Close</button>", fields)}</dialog>
+            """;
+}

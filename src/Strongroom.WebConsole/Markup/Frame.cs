@@ -1,0 +1,57 @@
+using Strongroom.WebConsole.Logins;
+
+namespace Strongroom.WebConsole.Markup;
+
+/// <summary>The markup around every page. The base element makes all links relative to the console's public address.</summary>
+internal static class Frame
+{
+    private static readonly (string Name, string Address)[] Sections =
+    [
+        ("Overview", "./"),
+        ("Clusters", "clusters"),
+        ("KMS keys", "keys"),
+        ("Key stores", "stores"),
+        ("People and programs", "people"),
+        ("Activity", "activity"),
+    ];
+
+    public static Html Of(Page page, Visit visit) =>
+        $"""
+            <!doctype html>
+            <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
+            <title>{page.Title} · Strongroom</title><base href="{visit.Site.Settings.PublicAddress.AbsolutePath}">
+            {When(page.Continues is not null, $"<meta http-equiv=\"refresh\" content=\"0; url={page.Continues}\">")}
+            <link rel="icon" href="{Assets.AddressOf("icon.svg")}"><link rel="stylesheet" href="{Assets.AddressOf("console.css")}">
+            <script src="{Assets.AddressOf("console.js")}" defer></script></head>
+            {(visit.IsLoggedIn && page.Section.Length > 0 ? Inside(page, visit, visit.Session) : Outside(page))}</html>
+            """;
+
+    private static Html Brand => $"""<span class="brand"><img src="{Assets.AddressOf("icon.svg")}" alt="" width="26" height="26">Strongroom</span>""";
+
+    private static Html Outside(Page page) =>
+        $"""<body class="outside"><main>{Brand}<div class="card"><h1>{page.Title}</h1>{page.Body}</div>{NoScript}</main></body>""";
+
+    private static Html NoScript => $"<noscript>{Notice("warn", "The console's forms need JavaScript.")}</noscript>";
+
+    private static Html Inside(Page page, Visit visit, Session session) =>
+        $"""
+            <body class="inside" data-idle="{visit.Site.Settings.IdleMinutes * 60}"><a class="skip" href="{visit.Address}#main">Skip to the content</a>
+            <header class="side">{Brand}
+            <nav aria-label="Sections">{Sections.Select(section => NavigationLink(section.Address, section.Name, section.Name == page.Section))}</nav>
+            <div class="person"><div>{Below(Link("account", session.Person.Name), session.Region)}</div>{Form.Button("Log out", "logout")}</div></header>
+            <main id="main" data-watch="{page.Watch}">{NoScript}
+            <div id="idle" role="alert" hidden>{Notice(
+                "warn",
+                $"<p>Your session ends in two minutes.</p><button type=\"button\" id=\"stay\">Stay logged in</button>"
+            )}</div>
+            <header class="title"><div>{(page.Parent is var (name, address) ? H($"<div class=\"parent\">{Link(address, name)}</div>") : null)}
+            <h1>{page.Title}</h1>{page.State}</div>{Actions(page.Actions)}</header>
+            <div id="messages" role="status">{session.TakeMessage()}</div>
+            {page.Body}
+            {When(
+                page.Commands.Length > 0,
+                $"<details class=\"commands\"><summary>The same on the command line</summary>{page.Commands.Select(Code)}</details>"
+            )}
+            </main></body>
+            """;
+}

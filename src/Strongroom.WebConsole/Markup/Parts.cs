@@ -1,0 +1,122 @@
+using System.Globalization;
+
+namespace Strongroom.WebConsole.Markup;
+
+/// <summary>The parts from which all pages are built.</summary>
+internal static class Parts
+{
+    /// <summary>Makes an interpolated string markup in places where the compiler would make it a string.</summary>
+    public static Html H(Html html) => html;
+
+    public static Html Join(params IEnumerable<Html?> parts) => $"{parts}";
+
+    public static Html? When(bool condition, Html html) => condition ? html : null;
+
+    public static Html Card(string title, Html? body, params Html?[] actions) =>
+        $"""<section class="card"><header><h2>{title}</h2><div class="actions">{actions}</div></header>{body}</section>""";
+
+    /// <summary>A card whose data needs a permission of its own. A refusal is shown in the card, and the rest of the page still works.</summary>
+    public static async Task<Html> CardAsync(string title, Func<Task<Html>> body, params Html?[] actions)
+    {
+        try
+        {
+            return Card(title, await body(), actions);
+        }
+        catch (RefusedException refusal)
+        {
+            return Card(title, Refusal(refusal, "quiet"), actions);
+        }
+    }
+
+    public static Html Columns(params Html?[] cards) => $"""<div class="columns">{cards}</div>""";
+
+    /// <summary>Names with values. Facts without a value are left out.</summary>
+    public static Html Facts(params IEnumerable<(string Name, Html? Value)> facts) =>
+        $"""<dl class="facts">{facts.Where(fact => fact.Value?.ToString().Length > 0).Select(fact => H($"<div><dt>{fact.Name}</dt><dd>{fact.Value}</dd></div>"))}</dl>""";
+
+    public static Html Table(string[] headings, IEnumerable<Html?[]> rows, string empty)
+    {
+        var lines = rows.Select(row => H($"<tr>{row.Zip(headings, Cell)}</tr>")).ToList();
+        return lines.Count == 0
+            ? H($"""<p class="empty">{empty}</p>""")
+            : H($"""<table><thead><tr>{headings.Select(heading => H($"<th scope=\"col\">{heading}</th>"))}</tr></thead><tbody>{lines}</tbody></table>""");
+
+        static Html Cell(Html? cell, string heading) => $"""<td data-label="{heading}"><div>{cell}</div></td>""";
+    }
+
+    public static Html Actions(params Html?[] actions) => $"""<div class="actions">{actions}</div>""";
+
+    public static Html Link(string address, string text) => $"""<a href="{address}">{text}</a>""";
+
+    public static Html LinkButton(string address, string text, string style = "") => $"""<a class="button {style}" href="{address}">{text}</a>""";
+
+    /// <summary>Returns an address relative to the console's public address. Empty parameters are left out.</summary>
+    public static string To(string path, params (string Name, string? Value)[] query) =>
+        string.Join('&', query.Where(one => !string.IsNullOrEmpty(one.Value)).Select(one => $"{one.Name}={Uri.EscapeDataString(one.Value!)}"))
+            is { Length: > 0 } text
+            ? path + "?" + text
+            : path;
+
+    public static string To(string path, string id) => To(path, ("id", id));
+
+    /// <summary>A value with a button that copies it.</summary>
+    public static Html? Id(string text) =>
+        When(text.Length > 0, $"""<span class="id"><code>{text}</code><button type="button" class="copy" aria-label="Copy {text}"></button></span>""");
+
+    public static Html Code(string text) =>
+        $"""<div class="id block"><pre><code>{text}</code></pre><button type="button" class="copy" aria-label="Copy this text"></button></div>""";
+
+    /// <summary>A time in UTC. The script replaces it by the time in the reader's zone.</summary>
+    public static Html? Time(DateTimeOffset? time) =>
+        time?.UtcDateTime is { } utc
+            ? H(
+                $"""<time datetime="{utc.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture)}">{utc.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture)} UTC</time>"""
+            )
+            : null;
+
+    public static Html Quiet(string text) => $"""<span class="muted">{text}</span>""";
+
+    public static Html Below(Html? main, string detail) => $"""{main}{When(detail.Length > 0, $"<div class=\"muted\">{detail}</div>")}""";
+
+    public static Html Hint(Html text) => $"""<p class="muted">{text}</p>""";
+
+    public static string Count(double number) => number.ToString("#,0.##", CultureInfo.InvariantCulture);
+
+    /// <summary>A state as the API spells it, with a colour.</summary>
+    public static Html Badge(string state) =>
+        Badge(
+            state,
+            state.ToUpperInvariant() switch
+            {
+                "ENABLED" or "ACTIVE" or "READY" or "CONNECTED" or "OK" or "SERVING" => "good",
+                "DEGRADED" or "FAILED" or "DOWN" or "LOCKED" or "UNAVAILABLE" or "SEALED" => "bad",
+                "DISABLED" or "DISCONNECTED" or "DELETED" or "INACTIVE" => "quiet",
+                _ => "warn",
+            }
+        );
+
+    public static Html Badge(string text, string tone) => $"""<span class="badge {tone}">{text}</span>""";
+
+    /// <param name="tone">good, warn, bad or quiet.</param>
+    /// <param name="body">The message.</param>
+    public static Html Notice(string tone, Html body) => $"""<div class="notice {tone}">{body}</div>""";
+
+    public static Html Refusal(RefusedException refusal, string tone = "bad") =>
+        Notice(
+            tone,
+            $"""<p>{refusal.Message}</p>{When(refusal.Code.Length > 0, $"<p class=\"muted\">{refusal.Code}{When(refusal.Request.Length > 0, $" · request {Id(refusal.Request)}")}</p>")}"""
+        );
+
+    public static Html Tabs(string current, params (string Name, string Address)[] tabs) =>
+        $"""<nav class="tabs" aria-label="Parts of this page">{tabs.Select(tab => NavigationLink(tab.Address, tab.Name, tab.Name == current))}</nav>""";
+
+    public static Html NavigationLink(string address, string text, bool isCurrent) =>
+        $"""<a href="{address}"{When(isCurrent, $" aria-current=\"page\"")}>{text}</a>""";
+
+    /// <summary>Links to the first and the next page of a list. Either may be null.</summary>
+    public static Html? Pager(string? first, string? next) =>
+        When(
+            first is not null || next is not null,
+            $"""<div class="actions pager">{(first is null ? null : LinkButton(first, "First page"))}{(next is null ? null : LinkButton(next, "Next page"))}</div>"""
+        );
+}

@@ -1,0 +1,62 @@
+using System.Globalization;
+
+namespace Strongroom.WebConsole.People;
+
+/// <summary>The IAM users, groups and roles of the person's account.</summary>
+internal static class PeoplePage
+{
+    public const string Section = "People and programs";
+
+    private const int PageSize = 50;
+
+    /// <summary>User, Group or Role, as in the names of IAM's operations.</summary>
+    public static string KindOf(Visit visit) => visit["kind"] is "Group" or "Role" ? visit["kind"] : "User";
+
+    public static string AddressOf(string kind, string name) => To("person", ("kind", kind), ("id", name));
+
+    public static string Change(string kind, string operation, string? name = null, string? item = null) =>
+        To("people/change", ("kind", kind), ("do", operation), ("id", name), ("item", item));
+
+    public static async Task<Reply> ShowAsync(Visit visit)
+    {
+        var kind = KindOf(visit);
+        var word = kind.ToLowerInvariant();
+        var list = await CardAsync($"{kind}s of account {visit.Session.Person.Account}", async () =>
+        {
+            var all = (await visit.IamAsync($"List{kind}s", []))
+                .Items("Items")
+                .Where(one => one.Text("Name").Contains(visit["text"], StringComparison.OrdinalIgnoreCase))
+                .ToArray();
+            var skip = visit.IsSet("skip") ? visit.Number("skip") : 0;
+            var rows = all.Skip(skip)
+                .Take(PageSize)
+                .Select(one => new[] { Link(AddressOf(kind, one.Text("Name")), one.Text("Name")), Id(one.Text("Arn")), Time(one.Moment("Created")) });
+            return Join(
+                Form.Filter("people", Field.Hidden("kind", kind), Field.Optional("Name", "text", visit["text"])),
+                Table(kind == "Group" ? ["Name", "ARN"] : ["Name", "ARN", "Created"], rows, $"No {word}s were found."),
+                Pager(skip > 0 ? Address(0) : null, all.Length - skip > PageSize ? Address(skip + PageSize) : null)
+            );
+        });
+        var trust = When(kind == "Role", Field.Area("Trust policy", "document", UsualTrust(visit), rows: 12, "It names who may assume the role."));
+        var menu = Tabs(kind + "s", ("Users", "people"), ("Groups", "people?kind=Group"), ("Roles", "people?kind=Role"));
+        return new Page(Section, Section, Join(menu, list))
+        {
+            Actions = [Form.Dialog($"Create {word}", $"Create a {word}", Change(kind, "Create" + kind), Field.Text("Name", "id"), trust)],
+            Commands = [$"strongroom iam {word} list"],
+        };
+
+        string Address(int skip) => To("people", ("kind", kind), ("text", visit["text"]), ("skip", skip.ToString(CultureInfo.InvariantCulture)));
+    }
+
+    public static string PolicyOf(JsonObject statement) => new JsonObject { ["Version"] = "2012-10-17", ["Statement"] = new JsonArray(statement) }.Indented();
+
+    private static string UsualTrust(Visit visit) =>
+        PolicyOf(
+            new()
+            {
+                ["Effect"] = "Allow",
+                ["Principal"] = new JsonObject { ["AWS"] = visit.Session.Person.Arn },
+                ["Action"] = "sts:AssumeRole",
+            }
+        );
+}

@@ -1,0 +1,33 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+
+namespace Strongroom.WebConsole.Serving;
+
+/// <summary>Reads the answers of the APIs. A member that is absent is empty, so pages need no checks.</summary>
+internal static class Answers
+{
+    // The text is escaped later, when it becomes part of a page.
+    private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    public static string Text(this JsonNode? node, string name) => node?[name]?.ToString() ?? "";
+
+    public static bool Flag(this JsonNode? node, string name) => node.Text(name) == "true";
+
+    public static double Number(this JsonNode? node, string name) => node?[name]?.GetValue<double>() ?? 0;
+
+    public static DateTimeOffset? Moment(this JsonNode? node, string name) =>
+        node?[name] is null ? null : DateTimeOffset.FromUnixTimeMilliseconds((long)(node.Number(name) * 1000));
+
+    public static JsonNode[] Items(this JsonNode? node, string name) => [.. (node?[name] as JsonArray ?? []).OfType<JsonNode>()];
+
+    public static string[] Texts(this JsonNode? node, string name) => [.. node.Items(name).Select(item => item.ToString())];
+
+    public static JsonArray ToJson(this IEnumerable<string> texts) => new([.. texts.Select(text => (JsonNode)text)]);
+
+    public static string Indented(this JsonNode node) => node.ToJsonString(Readable);
+
+    /// <summary>Returns the last part of an ARN.</summary>
+    public static string ShortName(this string arn) => arn[(arn.IndexOf('/', StringComparison.Ordinal) + 1)..];
+
+    public static string? OrNull(this string text) => text.Length == 0 ? null : text;
+}

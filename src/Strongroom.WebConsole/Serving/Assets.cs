@@ -1,0 +1,26 @@
+using System.Security.Cryptography;
+
+namespace Strongroom.WebConsole.Serving;
+
+/// <summary>The style sheet, the script and the icon. Their addresses contain a hash, so browsers can cache them for ever.</summary>
+internal static class Assets
+{
+    private static readonly Dictionary<string, (string Address, Download File)> All = new[]
+    {
+        Read("console.css", "text/css; charset=utf-8"),
+        Read("console.js", "text/javascript; charset=utf-8"),
+        Read("icon.svg", "image/svg+xml"),
+    }.ToDictionary(asset => asset.File.Name);
+
+    public static string AddressOf(string name) => All[name].Address;
+
+    public static Download? Find(string path) => All.GetValueOrDefault(path).File;
+
+    private static (string Address, Download File) Read(string name, string type)
+    {
+        using var resource = typeof(Assets).Assembly.GetManifestResourceStream(name)!;
+        var content = new byte[resource.Length];
+        resource.ReadExactly(content);
+        return ($"{name}?v={Convert.ToHexStringLower(SHA256.HashData(content))[..12]}", new Download(name, type, content));
+    }
+}

@@ -1,0 +1,36 @@
+namespace Strongroom.WebConsole.Serving;
+
+/// <summary>A route's answer.</summary>
+internal abstract record Reply;
+
+/// <param name="Section">The entry of the menu to which the page belongs. Empty for a page without a menu.</param>
+/// <param name="Title">The page's heading.</param>
+/// <param name="Body">The page's content.</param>
+internal sealed record Page(string Section, string Title, Html Body) : Reply
+{
+    public (string Name, string Address)? Parent { get; init; }
+
+    /// <summary>Shown beside the title.</summary>
+    public Html? State { get; init; }
+
+    public Html?[] Actions { get; init; } = [];
+
+    /// <summary>The commands that show and do the same as the page.</summary>
+    public string[] Commands { get; init; } = [];
+
+    /// <summary>A state that will change soon. The browser loads the page again when it has changed.</summary>
+    public string Watch { get; init; } = "";
+
+    /// <summary>
+    /// An address to which the browser goes at once. Unlike a redirect, this is a navigation within the site, so the browser sends SameSite cookies.
+    /// </summary>
+    public string? Continues { get; init; }
+}
+
+/// <summary>A form has succeeded. The browser goes to an address, where it shows the message.</summary>
+internal sealed record Done(string Address, string Message = "", string Tone = "good") : Reply;
+
+/// <summary>Shown below the form that was sent.</summary>
+internal sealed record Fragment(Html Body) : Reply;
+
+internal sealed record Download(string Name, string Type, byte[] Content) : Reply;

@@ -1,0 +1,107 @@
+using System.Globalization;
+using System.Net;
+using Microsoft.AspNetCore.Http;
+using Strongroom.Aws.Delegation;
+using Strongroom.WebConsole.Logins;
+
+namespace Strongroom.WebConsole.Serving;
+
+/// <summary>One request of a browser. Pages read its input here, and call the APIs as the person who is logged in.</summary>
+internal sealed class Visit(Site site, HttpContext http, string path, Session? session)
+{
+    public Site Site => site;
+
+    public HttpContext Http => http;
+
+    public CancellationToken Cancel => http.RequestAborted;
+
+    public bool IsLoggedIn => session is not null;
+
+    public Session Session => session ?? throw new InvalidOperationException($"The route {path} is open to everybody, so it has no session.");
+
+    /// <summary>The request's address, relative to the console's public address.</summary>
+    public string Address => (path.Length == 0 ? "./" : path) + http.Request.QueryString;
+
+    public IFormCollection Form { get; set; } = FormCollection.Empty;
+
+    /// <summary>The id of the thing that the page is about.</summary>
+    public string Id => this["id"];
+
+    /// <summary>A parameter of the address or a field of the form, without surrounding white space. Empty if it is absent.</summary>
+    public string this[string name] => (http.Request.Query[name].FirstOrDefault() ?? Exact(name)).Trim();
+
+    /// <summary>The browser's IP address. X-Forwarded-For counts only if a configured proxy sent it, and only the entry that this proxy added.</summary>
+    public string Client =>
+        http.Connection.RemoteIpAddress?.ToString() is not { } peer ? ""
+        : site.Settings.Proxies.Contains(peer) && IPAddress.TryParse(http.Request.Headers["X-Forwarded-For"].ToString().Split(',')[^1].Trim(), out var browser)
+            ? browser.ToString()
+        : peer;
+
+    /// <summary>A field of the form as it was typed.</summary>
+    public string Exact(string name) => Form[name].FirstOrDefault() ?? "";
+
+    public string[] All(string name) => [.. Form[name].OfType<string>()];
+
+    public bool IsSet(string name) => this[name].Length > 0;
+
+    public int Number(string name) =>
+        int.TryParse(this[name], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : throw new RefusedException($"'{this[name]}' is not a whole number.");
+
+    /// <summary>Reads a field with one NAME=VALUE in each line.</summary>
+    public (string Name, string Value)[] Pairs(string name) =>
+        [
+            .. this[name]
+                .Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+                .Select(line =>
+                    line.Split('=', 2, StringSplitOptions.TrimEntries) is [var key, var value]
+                        ? (key, value)
+                        : throw new RefusedException($"The line '{line}' does not have the form name=value.")
+                ),
+        ];
+
+    public string NewPassword() => Exact("password") == Exact("repeat") ? Exact("password") : throw new RefusedException("The two passwords differ.");
+
+    public void RequireConfirmation(string name)
+    {
+        if (this["confirmation"] != name)
+        {
+            throw new RefusedException($"Nothing was changed. Type {name} to confirm.");
+        }
+    }
+
+    public Task<JsonObject> KmsAsync(string operation, JsonObject input) => CallAsync("kms", operation, input);
+
+    public Task<JsonObject> CloudHsmAsync(string operation, JsonObject input, string? region = null) => CallAsync("cloudhsm", operation, input, region);
+
+    public Task<JsonObject> IamAsync(string operation, JsonObject input) => CallAsync("iam", operation, input);
+
+    /// <summary>Calls an API. Members that are null are left out.</summary>
+    /// <exception cref="RefusedException">The API refused, or its server does not run.</exception>
+    public async Task<JsonObject> CallAsync(string api, string operation, JsonObject input, string? region = null)
+    {
+        var call = new DelegatedCall(Session.Person.Id, Session.Person.SessionName, Session.Began, api, operation, Aws.Members.Compact(input))
+        {
+            Address = Client,
+            IsSecure = site.Settings.PublicAddress.Scheme == Uri.UriSchemeHttps,
+            Region = region ?? Session.Region,
+            UserAgent = http.Request.Headers.UserAgent,
+        };
+        var answer = await DelegationSocket.AskAsync(site.Files.Socket, call, Cancel);
+        return answer.Output ?? throw new RefusedException(answer.Message, answer.Code, answer.Request);
+    }
+
+    /// <summary>Returns null if the call is refused. For data that only makes a form easier to fill in.</summary>
+    public async Task<JsonObject?> TryAsync(string api, string operation, JsonObject input)
+    {
+        try
+        {
+            return await CallAsync(api, operation, input);
+        }
+        catch (RefusedException)
+        {
+            return null;
+        }
+    }
+}
