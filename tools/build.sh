@@ -47,6 +47,7 @@ to_sign=(apt-ftparchive=apt-utils gpg=gpg gpg-agent=gpg-agent)
 to_cross=(aarch64-linux-gnu-gcc=gcc-aarch64-linux-gnu '/usr/aarch64-linux-gnu/include/stdio.h=libc6-dev-arm64-cross')
 to_test=(nginx=nginx-light '/usr/sbin/apache2=apache2-bin' ab=apache2-utils h2load=nghttp2-client '/usr/lib/*/engines-3/pkcs11.so=libengine-pkcs11-openssl' clang=clang '/usr/lib/llvm-*/lib/clang/*/lib/linux/libclang_rt.fuzzer*=libclang-rt-14-dev' llvm-cov=llvm
     valgrind=valgrind setsid=util-linux ip=iproute2 nft=nftables cryptsetup=cryptsetup-bin script=bsdutils zsh=zsh fish=fish curl=curl jarsigner=openjdk-17-jdk-headless ssh-keygen=openssh-client '/usr/sbin/sshd=openssh-server' p11tool=gnutls-bin modutil=libnss3-tools
+    '/usr/bin/chromium=chromium' '/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core'
     etcd=etcd-server etcdctl=etcd-client promtool=prometheus '/usr/sbin/rsyslogd=rsyslog' '/usr/lib/*/rsyslog/lmnsd_ossl.so=rsyslog-openssl'
     qemu-aarch64-static=qemu-user-static mandoc=mandoc debootstrap=debootstrap systemd-analyze=systemd dpkg-deb=dpkg osslsigncode=osslsigncode keymgr=knot ods-hsmutil=libhsm-bin pki=strongswan-pki
     p11-kit=p11-kit '/usr/lib/*/pkcs11/p11-kit-client.so=p11-kit-modules' haproxy=haproxy softhsm2-util=softhsm2 '/usr/lib/python3/dist-packages/PyKCS11=python3-pykcs11' psql=postgresql-client '/usr/lib/postgresql/*/bin/initdb=postgresql'

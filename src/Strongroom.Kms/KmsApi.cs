@@ -56,6 +56,7 @@ internal sealed class KmsApi
             ["CreateKey"] = creation.CreateAsync,
             ["DescribeKey"] = reading.DescribeAsync,
             ["ListKeys"] = reading.ListAsync,
+            ["ListKeyDetails"] = new KeySearch(parts).ListAsync,
             ["GetPublicKey"] = reading.GetPublicKeyAsync,
             ["GetKeyLastUsage"] = reading.GetLastUsageAsync,
             ["EnableKey"] = switches.EnableAsync,

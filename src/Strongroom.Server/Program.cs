@@ -24,6 +24,7 @@ using Strongroom.Server.Terminal;
 using Strongroom.Server.Usage;
 using Strongroom.Server.Vault;
 using Strongroom.Server.Volumes;
+using Strongroom.Server.WebConsole;
 using Strongroom.Server.Xks;
 using Strongroom.Volumes;
 
@@ -34,6 +35,7 @@ var root = new RootCommand("Strongroom: HSM clusters on machines of your own.")
     ApplyCommand.Create(),
     ApproveCommand.Create(),
     StatusCommand.Create(),
+    ConsoleCommand.Create(),
     DoctorCommand.Create(),
     UsageCommand.Create(),
     CeremonyCommand.Create(),

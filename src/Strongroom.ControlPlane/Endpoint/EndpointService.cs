@@ -46,6 +46,12 @@ public sealed class EndpointService(
     // Written by the loop, and read by all callers that ask for reports.
     private volatile ChildReport? _report;
 
+    // Written by the loop, and read by the console's calls.
+    private volatile IAwsApi? _clusters;
+
+    /// <summary>The APIs that are served now, without STS.</summary>
+    public IEnumerable<IAwsApi> Apis => _clusters is { } clusters ? [clusters, .. apis] : apis;
+
     public async Task<IReadOnlyList<ChildReport>> ReportAsync(CancellationToken cancel)
     {
         var reports = await others(cancel).ConfigureAwait(false);
@@ -66,6 +72,7 @@ public sealed class EndpointService(
         {
             try
             {
+                _clusters = null;
                 if (_files.Read() is { } endpoint)
                 {
                     await ServeAsync(endpoint, starts, stop).ConfigureAwait(false);
@@ -117,6 +124,7 @@ public sealed class EndpointService(
                     await using var server = ApiServer.Start(endpoint.Listens, certificate, identities, [clusters, .. apis], loggers, time, calls, ReadOrigins);
                     _report = new ChildReport(Name, ChildState.Running, 0, starts, "");
                     _log.EndpointServes(endpoint.Url);
+                    _clusters = clusters;
                     await WaitForChangeAsync(
                             () =>
                                 HasChanged(() =>

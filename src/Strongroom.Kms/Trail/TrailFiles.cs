@@ -35,17 +35,20 @@ public static class TrailFiles
     /// <summary>
     /// Returns the newest events, oldest first. It begins with the newest part and reads each part from its end. So the length of the log does not matter.
     /// </summary>
-    public static IReadOnlyList<string> ReadNewest(string folder, int count)
+    public static IReadOnlyList<string> ReadNewest(string folder, int count) => ReadNewest(folder, count, _ => true, _ => true);
+
+    /// <summary>Returns the newest events that match, oldest first. It reads only the parts of the wanted days.</summary>
+    public static IReadOnlyList<string> ReadNewest(string folder, int count, Func<string, bool> matches, Func<DateOnly, bool> isWanted)
     {
         var newest = new List<string>(); // newest first
-        foreach (var file in In(folder).Reverse())
+        foreach (var file in In(folder).Reverse().Where(file => Parse(file) is not { } part || isWanted(part.Day)))
         {
             if (newest.Count >= count)
             {
                 break;
             }
 
-            newest.AddRange(NewestLines(file, count - newest.Count));
+            newest.AddRange(NewestLines(file, count - newest.Count, line => IsEvent(line) && matches(line)));
         }
 
         newest.Reverse();
@@ -155,18 +158,18 @@ public static class TrailFiles
     }
 
     // Returns the newest line first. A compressed part can be read only from its beginning.
-    private static IEnumerable<string> NewestLines(string path, int count)
+    private static IEnumerable<string> NewestLines(string path, int count, Func<string, bool> takes)
     {
         try
         {
             return path.EndsWith(Compressed, StringComparison.Ordinal)
-                ? Lines(Open(path)).Where(IsEvent).TakeLast(count).Reverse()
-                : LinesFromEnd(OpenFile(path)).Where(IsEvent).Take(count);
+                ? Lines(Open(path)).Where(takes).TakeLast(count).Reverse()
+                : LinesFromEnd(OpenFile(path)).Where(takes).Take(count);
         }
         catch (FileNotFoundException)
         {
             // The part was deleted or compressed since it was listed.
-            return Lines(path)?.Where(IsEvent).TakeLast(count).Reverse() ?? [];
+            return Lines(path)?.Where(takes).TakeLast(count).Reverse() ?? [];
         }
     }
 
