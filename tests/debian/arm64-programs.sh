@@ -8,7 +8,7 @@ token='pkcs11-tool --module $STRONGROOM_PKCS11_MODULE --login --pin $STRONGROOM_
 sign="$token --sign --mechanism ECDSA-SHA256 --input-file /etc/debian_version --output-file signature"
 
 check "the packages are installed" dpkg -i "$1"/artifacts/packages/arm64/strongroom*_arm64.deb
-check "quickstart: two HSMs, a verified signature, a decryption by the KMS" as_owner "strongroom quickstart --hsms 2 --dir $dir"
+check "quickstart: two HSMs, a verified signature, a KMS that starts" as_owner "strongroom quickstart --hsms 2 --dir $dir"
 check "a key is made and signs" as_owner "$token --keypairgen --key-type EC:prime256v1 --label demo && $sign"
 check "cloudhsm-cli finds it" as_owner "cloudhsm-cli key list --filter attr.label=demo | grep '\"total_key_count\": 2'"
 check "a backup is written and read back" as_owner "strongroom backup --out backup"
