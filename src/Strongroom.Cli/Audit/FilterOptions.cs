@@ -4,6 +4,7 @@ using Strongroom.Audit;
 using Strongroom.Audit.Exports;
 using Strongroom.Cli.Keys;
 using Strongroom.Cli.Shell;
+using Strongroom.Files;
 
 namespace Strongroom.Cli.Audit;
 
@@ -99,25 +100,6 @@ internal static class FilterOptions
         );
     }
 
-    private static DateTimeOffset Time(string option, string text)
-    {
-        if (text.Length > 1 && Unit(text[^1]) is { } unit && int.TryParse(text.AsSpan(..^1), NumberStyles.None, CultureInfo.InvariantCulture, out var count))
-        {
-            return DateTimeOffset.UtcNow - (count * unit);
-        }
-
-        return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-            ? time
-            : throw new CommandRefusedException($"{option}: {text} is no time; write 2026-11-24T09:00:00Z or, for so long ago, 90s, 15m, 24h or 7d");
-    }
-
-    private static TimeSpan? Unit(char letter) =>
-        letter switch
-        {
-            's' => TimeSpan.FromSeconds(1),
-            'm' => TimeSpan.FromMinutes(1),
-            'h' => TimeSpan.FromHours(1),
-            'd' => TimeSpan.FromDays(1),
-            _ => null,
-        };
+    private static DateTimeOffset Time(string option, string text) =>
+        TypedTime.Parse(text, DateTimeOffset.UtcNow) ?? throw new CommandRefusedException($"{option}: {text} is not a time; write {TypedTime.Forms}");
 }

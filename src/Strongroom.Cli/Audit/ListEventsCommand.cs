@@ -71,7 +71,10 @@ internal static class ListEventsCommand
 
         var answer = new JsonObject
         {
-            ["events"] = new JsonArray([.. page.Select(e => JsonNode.Parse(JsonLines.ToText(e)))]),
+            ["events"] =
+                call.Get(CommonOptions.Output) == CommonOptions.Table
+                    ? await EventTable.RowsAsync(call, page).ConfigureAwait(false)
+                    : new JsonArray([.. page.Select(e => JsonNode.Parse(JsonLines.ToText(e)))]),
             ["returned_event_count"] = page.Count,
         };
         if (next is not null)

@@ -89,6 +89,8 @@ internal static class TableOutput
             null => "",
             JsonArray list => string.Join("\n", list.Select(Cell)),
             JsonObject fields => string.Join(", ", fields.Select(field => $"{field.Key} {Cell(field.Value)}")),
-            _ => value.ToString(),
+
+            // Labels come from other users. Control characters in them could change what the terminal shows.
+            _ => string.Concat(value.ToString().Select(letter => char.IsControl(letter) && letter != '\n' ? '?' : letter)),
         };
 }

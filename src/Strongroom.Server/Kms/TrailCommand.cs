@@ -5,6 +5,7 @@ using Strongroom.ControlPlane.Supervision;
 using Strongroom.Kms;
 using Strongroom.Kms.Trail;
 using Strongroom.Server.Terminal;
+using Strongroom.Server.Trail;
 
 namespace Strongroom.Server.Kms;
 
@@ -13,11 +14,10 @@ internal static class TrailCommand
 {
     private static readonly Option<int> Lines = new("--lines", "-n")
     {
-        Description = "how many of the newest",
+        Description = "how many of the newest calls that match",
         HelpName = "N",
         DefaultValueFactory = _ => 50,
     };
-    private static readonly Option<bool> Json = new("--json") { Description = "print each call as a line of JSON" };
 
     public static Command Create() =>
         ExampleHelp.Add(
@@ -26,59 +26,53 @@ internal static class TrailCommand
                 CommandLineOptions.Command(
                     "list",
                     "Show the newest calls; with --json as CloudTrail writes them.",
-                    "strongroom trail list --lines 100",
-                    List,
-                    CommandLineOptions.Directory,
-                    Lines,
-                    Json
+                    "strongroom trail list --user app --key alias/orders --since 24h",
+                    ListAsync,
+                    [CommandLineOptions.Directory, .. FilterOptions.All, Lines, CommandLineOptions.JsonLines]
                 ),
                 CommandLineOptions.Command(
                     "follow",
                     "Show calls as they come, until Ctrl-C, as CloudTrail writes them.",
-                    "strongroom trail follow",
+                    "strongroom trail follow --failures",
                     FollowAsync,
-                    CommandLineOptions.Directory
+                    [CommandLineOptions.Directory, .. FilterOptions.WithoutTimes]
                 ),
                 CommandLineOptions.Command(
                     "verify",
                     "Check that no line was changed, added or removed.",
                     "strongroom trail verify",
                     Verify,
-                    CommandLineOptions.Directory
+                    CommandLineOptions.Directory,
+                    CommandLineOptions.Json
                 ),
             },
             "strongroom trail list"
         );
 
-    private static Task<int> List(ParseResult parsed, CancellationToken cancel)
+    private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var newest = TrailFiles.ReadNewest(FolderOf(parsed), parsed.GetValue(Lines));
-        if (parsed.GetValue(Json))
+        var (folder, aliases) = (FolderOf(parsed), new KeyAliases(parsed.Layout()));
+        var filter = await FilterOptions.ReadAsync(parsed, aliases, cancel).ConfigureAwait(false);
+        var newest = TrailFiles.ReadNewest(folder, parsed.GetValue(Lines), Selection(filter), filter.Includes);
+        if (parsed.GetValue(CommandLineOptions.JsonLines))
         {
             foreach (var line in newest)
             {
                 Screen.Line(line);
             }
-        }
-        else
-        {
-            Screen.Table(["time", "caller", "operation", "key", "result", "request"], [.. newest.Select(line => Row(JsonNode.Parse(line)!))]);
+
+            return 0;
         }
 
-        return Task.FromResult(0);
+        LoggedCall[] calls = [.. newest.Select(LoggedCall.Parse)];
+        var needsAliases = calls.Any(call => call.Keys.Count > 0 && call.NamedAlias is null);
+        var (headings, rows) = CallTable.Of(calls, needsAliases ? await aliases.ReadAsync(cancel).ConfigureAwait(false) : [], Screen.Width);
+        Screen.Table(headings, rows);
+        return 0;
     }
 
-    private static Cell[] Row(JsonNode call) =>
-        [
-            Text(call["eventTime"]),
-            Text(call["userIdentity"]?["arn"] ?? call["userIdentity"]?["invokedBy"]),
-            Text(call["eventName"]),
-            Text(call["resources"]?[0]?["ARN"] ?? call["requestParameters"]?["keyId"]),
-            call["errorCode"] is { } error ? new Cell(Text(error), Tone.Bad) : new Cell("ok", Tone.Good),
-            Text(call["requestID"]),
-        ];
-
-    private static string Text(JsonNode? value) => value?.GetValue<string>() ?? "";
+    // Without a filter, no line is parsed. So --json also prints damaged lines.
+    private static Func<string, bool> Selection(CallFilter filter) => filter == new CallFilter() ? _ => true : line => filter.Takes(LoggedCall.Parse(line));
 
     private static async Task<int> FollowAsync(ParseResult parsed, CancellationToken cancel)
     {
@@ -88,15 +82,16 @@ internal static class TrailCommand
             throw new RefusalException($"There are no calls in {folder} yet.");
         }
 
+        var takes = Selection(await FilterOptions.ReadAsync(parsed, new KeyAliases(parsed.Layout()), cancel).ConfigureAwait(false));
         await LogTail.FollowAsync(() => TrailFiles.In(folder)[^1], ShowEvent, cancel).ConfigureAwait(false);
         return 0;
-    }
 
-    private static void ShowEvent(string line)
-    {
-        if (TrailFiles.IsEvent(line))
+        void ShowEvent(string line)
         {
-            Screen.Line(line);
+            if (TrailFiles.IsEvent(line) && takes(line))
+            {
+                Screen.Line(line);
+            }
         }
     }
 
@@ -104,6 +99,19 @@ internal static class TrailCommand
     {
         var folder = FolderOf(parsed);
         var (events, broken) = TrailFiles.Verify(folder);
+        if (parsed.GetValue(CommandLineOptions.Json))
+        {
+            Results.Print(
+                new JsonObject
+                {
+                    ["intact"] = broken is null,
+                    ["verified_calls"] = events,
+                    ["fault"] = broken,
+                }
+            );
+            return Task.FromResult(broken is null ? 0 : 1);
+        }
+
         if (broken is not null)
         {
             throw new RefusalException($"The log of calls is not whole: {broken}. The {events} calls before are.");

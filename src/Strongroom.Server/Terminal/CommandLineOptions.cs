@@ -26,6 +26,9 @@ internal static class CommandLineOptions
 
     public static Option<bool> Json { get; } = new("--json") { Description = "print one JSON document" };
 
+    /// <summary>The same option for commands that print a log.</summary>
+    public static Option<bool> JsonLines { get; } = new("--json") { Description = "print each entry as a line of JSON" };
+
     /// <summary>Adds the other names of the option for a user. Tools of AWS and CloudHSM use three names for it, and people try all of them.</summary>
     public static Option<string> WithOtherNames(this Option<string> user)
     {

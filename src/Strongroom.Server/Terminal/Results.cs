@@ -20,6 +20,19 @@ internal static class Results
         }
     }
 
+    /// <summary>Prints a single value: alone in a line, or with <c>--json</c> as the member <paramref name="name"/> of an object.</summary>
+    public static void Print(ParseResult parsed, string name, string value)
+    {
+        if (parsed.GetValue(CommandLineOptions.Json))
+        {
+            Print(new JsonObject { [name] = value });
+        }
+        else
+        {
+            Screen.Line(value);
+        }
+    }
+
     public static void Print(JsonNode document)
     {
         using var text = new MemoryStream();

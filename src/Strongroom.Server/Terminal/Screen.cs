@@ -9,10 +9,15 @@ namespace Strongroom.Server.Terminal;
 /// </summary>
 internal static class Screen
 {
+    private const int Gap = 2; // between the columns of a table
+
     private static readonly IAnsiConsole Results = Unwrapped(Console.Out);
     private static readonly IAnsiConsole Errors = Unwrapped(Console.Error);
 
     private static bool IsTerminal => !Console.IsOutputRedirected;
+
+    /// <summary>The number of columns of the terminal. Null in a pipe.</summary>
+    public static int? Width => IsTerminal ? AnsiConsole.Profile.Width : null;
 
     public static void Line(string text = "") => Console.Out.WriteLine(text);
 
@@ -92,7 +97,11 @@ internal static class Screen
         return result;
     }
 
-    /// <summary>Prints rows under headings. In a pipe, no text is cut off and no lines are drawn.</summary>
+    /// <summary>Returns how many columns of a terminal a table needs.</summary>
+    public static int WidthOf(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows) =>
+        headings.Select((heading, column) => Gap + rows.Select(row => row[column].Text.Length).Append(heading.Length).Max()).Sum();
+
+    /// <summary>Prints rows under headings. No text is cut off. If the table is wider than the terminal, each row becomes a block of lines.</summary>
     public static void Table(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
     {
         if (!IsTerminal)
@@ -101,11 +110,17 @@ internal static class Screen
             return;
         }
 
+        if (rows.Count > 0 && WidthOf(headings, rows) > Width)
+        {
+            Blocks(headings, rows);
+            return;
+        }
+
         // A frame would need 3 columns of the terminal for each column of the table.
         var table = new Table().NoBorder();
         foreach (var heading in headings)
         {
-            table.AddColumn(new TableColumn(new Text(heading, new Style(decoration: Decoration.Bold))).NoWrap().Padding(0, 0, 2, 0));
+            table.AddColumn(new TableColumn(new Text(heading, new Style(decoration: Decoration.Bold))).NoWrap().Padding(0, 0, Gap, 0));
         }
 
         foreach (var row in rows)
@@ -119,6 +134,26 @@ internal static class Screen
     // The spinner hides the cursor. Without this handler, Ctrl-C would end the process before the cursor is visible again.
     private static PosixSignalRegistration? ShowCursorAfterInterrupt() =>
         IsTerminal ? PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => Console.Out.Write("\e[?25h")) : null;
+
+    // Narrower columns would break ids into several lines, and then they could not be copied.
+    private static void Blocks(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
+    {
+        var indent = headings.Max(heading => heading.Length) + Gap;
+        foreach (var (at, row) in rows.Index())
+        {
+            if (at > 0)
+            {
+                Line();
+            }
+
+            foreach (var (heading, cell) in headings.Zip(row))
+            {
+                Results.Write(new Text(heading.PadRight(indent), new Style(decoration: Decoration.Bold)));
+                Results.Write(new Text(cell.Text, Tint(cell.Tone)));
+                Results.WriteLine();
+            }
+        }
+    }
 
     private static void PlainTable(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
     {

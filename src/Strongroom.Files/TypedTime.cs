@@ -1,0 +1,32 @@
+using System.Globalization;
+
+namespace Strongroom.Files;
+
+/// <summary>Reads a time as people type it on a command line: a date with an optional time of day, or how long ago it was.</summary>
+public static class TypedTime
+{
+    /// <summary>The accepted forms, for help texts and messages.</summary>
+    public const string Forms = "2026-11-24T09:00:00Z or, for so long ago, 90s, 15m, 24h or 7d";
+
+    /// <summary>Returns the time. Returns null if the text is not a time. A time without a zone is UTC.</summary>
+    public static DateTimeOffset? Parse(string text, DateTimeOffset now)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        if (text.Length > 1 && Seconds(text[^1]) is { } unit && int.TryParse(text.AsSpan(..^1), NumberStyles.None, CultureInfo.InvariantCulture, out var count))
+        {
+            return count * unit < now.ToUnixTimeSeconds() ? now.AddSeconds(-count * unit) : DateTimeOffset.UnixEpoch;
+        }
+
+        return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time : null;
+    }
+
+    private static long? Seconds(char unit) =>
+        unit switch
+        {
+            's' => 1,
+            'm' => 60,
+            'h' => 60 * 60,
+            'd' => 24 * 60 * 60,
+            _ => null,
+        };
+}
