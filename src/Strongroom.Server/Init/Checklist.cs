@@ -30,9 +30,10 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
                 ? $"Backups: they are on this machine only. Copy {layout.Regions} to another one every day."
                 : $"Backups: they go to {answers.Backups}. Keep {ProductionSetup.BackupKeyFile(answers)} apart from them."
         );
+        var secrets = answers.Kms == InitAnswers.None ? "PIN" : "PIN and its access key for the KMS";
         foreach (var application in answers.Applications!)
         {
-            Item($"{application}: give {new Applications(layout).EnvironmentOf(application)} to this application only. It has its PIN.");
+            Item($"{application}: give {new Applications(layout).EnvironmentOf(application)} to this application only. It has its {secrets}.");
         }
 
         ShowNext();
@@ -46,6 +47,15 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         if (answers.Applications is [var first, ..])
         {
             Screen.Command($". {ShellEnvironment.Quote(new Applications(layout).EnvironmentOf(first))}");
+        }
+
+        if (answers.Kms != InitAnswers.None && answers.Applications is [var application, ..])
+        {
+            Screen.Line($"To give {application} a KMS key, in your own shell:");
+            Screen.Command($". {ShellEnvironment.Quote(layout.EnvironmentFile)}");
+            Screen.Command(
+                $"aws kms create-alias --alias-name alias/{application} --target-key-id \"$(aws kms create-key --query KeyMetadata.KeyId --output text)\""
+            );
         }
 
         if (answers.RootOfTrust != "file")

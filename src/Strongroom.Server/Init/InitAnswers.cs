@@ -1,7 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Etcd;
 using Strongroom.Files;
+using Strongroom.Server.Stores;
 
 namespace Strongroom.Server.Init;
 
@@ -71,6 +73,9 @@ internal sealed record InitAnswers
 
     public string S3Region { get; set; } = "us-east-1";
 
+    /// <summary>The etcd for the cluster's records. Null: the records are stored in DIR.</summary>
+    public EtcdAccess? Etcd { get; init; }
+
     /// <summary>Reads a file with answers.</summary>
     /// <exception cref="RefusalException">The file is not valid. The message says where.</exception>
     public static InitAnswers Read(string path)
@@ -101,6 +106,7 @@ internal sealed record InitAnswers
             PasswordFiles = PasswordFiles.ToDictionary(file => file.Key, file => Path.GetFullPath(file.Value, folder)),
             Backups = Backups is null or None || Backups.Contains("://", StringComparison.Ordinal) ? Backups : Absolute(Backups),
             S3Credentials = Absolute(S3Credentials),
+            Etcd = Etcd is null ? null : StoreOption.Check(Etcd.Endpoints, Absolute(Etcd.Ca)!, Absolute(Etcd.Certificate)!, Absolute(Etcd.Key)!),
         };
 
         string? Absolute(string? path) => path is null ? null : Path.GetFullPath(path, folder);
@@ -112,6 +118,7 @@ internal sealed record InitAnswers
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
     RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     WriteIndented = true
 )]

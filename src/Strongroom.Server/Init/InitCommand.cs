@@ -1,5 +1,7 @@
 using System.CommandLine;
+using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Etcd;
 using Strongroom.Server.Stores;
 using Strongroom.Server.Terminal;
 
@@ -27,13 +29,14 @@ internal static class InitCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var etcd = StoreOption.Find(parsed);
         var kept = Path.Combine(layout.Root, "init.json");
         var begun =
             parsed.GetValue(AnswersFile) is { } file ? InitAnswers.Read(file)
             : File.Exists(kept) ? InitAnswers.Read(kept)
             : new InitAnswers();
         RefuseDevelopment(layout, kept);
+        begun = begun with { Etcd = ChooseEtcd(parsed, begun, kept) };
+        RefuseOtherStore(parsed, layout);
         Screen.Heading($"A production cluster in {layout.Root}");
         layout.Create();
         var hasAsked = false;
@@ -57,9 +60,31 @@ internal static class InitCommand
             answers = Interview.Run(InitAnswers.Read(kept), _ => { });
         }
 
-        await new ProductionSetup(layout, answers, etcd, OwnCommand.In(layout, "init")).RunAsync(cancel).ConfigureAwait(false);
+        await new ProductionSetup(layout, answers, OwnCommand.In(layout, "init")).RunAsync(cancel).ConfigureAwait(false);
         new Checklist(layout, answers).Show();
         return 0;
+    }
+
+    // The choice is stored with the answers. Otherwise a run that continues without the options would create the cluster in SQLite.
+    private static EtcdAccess? ChooseEtcd(ParseResult parsed, InitAnswers answers, string kept)
+    {
+        var named = StoreOption.Find(parsed);
+        return parsed.GetResult(StoreOption.Store) is { Implicit: false } ? named : answers.Etcd ?? (File.Exists(kept) ? InitAnswers.Read(kept).Etcd : null);
+    }
+
+    private static void RefuseOtherStore(ParseResult parsed, Layout layout)
+    {
+        if (
+            parsed.GetResult(StoreOption.Store) is { Implicit: false }
+            && DeploymentFile.Read(layout) is { Clusters: [var cluster, ..], Hsms.Length: > 0 }
+            && new ClusterStore(layout, cluster).IsEtcd != StoreOption.IsEtcd(parsed)
+        )
+        {
+            throw new RefusalException(
+                $"{cluster.Cluster} exists already, and its records are not in {parsed.GetValue(StoreOption.Store)}.",
+                "Leave out --store to continue with this cluster, or choose another --dir."
+            );
+        }
     }
 
     // The roots, the CA and the passwords of a development cluster are on this machine, and init would not move them.

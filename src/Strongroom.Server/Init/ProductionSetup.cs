@@ -6,7 +6,6 @@ using Strongroom.ControlPlane.Ceremony;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Endpoint;
-using Strongroom.ControlPlane.Etcd;
 using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Kms;
 using Strongroom.ControlPlane.Regions;
@@ -23,9 +22,8 @@ namespace Strongroom.Server.Init;
 /// <summary>Sets up a production cluster from the answers. Steps that are already done are skipped, so an interrupted run can be continued.</summary>
 /// <param name="layout">The deployment's directory, DIR.</param>
 /// <param name="answers">All answers.</param>
-/// <param name="etcd">The etcd for the records of a new cluster. Null: the records are stored in DIR.</param>
 /// <param name="again">The command that continues from here, for messages.</param>
-internal sealed class ProductionSetup(Layout layout, InitAnswers answers, EtcdAccess? etcd, string again)
+internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string again)
 {
     private const string SignedFile = "cluster.crt",
         AuthorityFile = "cluster-ca.crt";
@@ -58,6 +56,11 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, EtcdAc
         finally
         {
             CryptographicOperations.ZeroMemory(_ceremonyPassphrase);
+        }
+
+        foreach (var application in answers.Kms == InitAnswers.None ? [] : answers.Applications!)
+        {
+            new ApplicationAccess(layout).CreateMissing(application);
         }
 
         await EndpointStart.ShowAsync(layout, cancel).ConfigureAwait(false);
@@ -135,7 +138,7 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, EtcdAc
         var hsm = await steps
             .HsmAsync(
                 cluster,
-                new NewHsm(answers.RootOfTrust, "a", answers.Ceremony!, Address(answers.Hsms![0]), etcd?.StoreOf(ClusterId.Parse(cluster.Cluster))),
+                new NewHsm(answers.RootOfTrust, "a", answers.Ceremony!, Address(answers.Hsms![0]), answers.Etcd?.StoreOf(ClusterId.Parse(cluster.Cluster))),
                 cancel
             )
             .ConfigureAwait(false);

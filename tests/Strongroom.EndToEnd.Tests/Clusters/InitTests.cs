@@ -55,6 +55,11 @@ public sealed class InitTests : IDisposable
             StringComparison.Ordinal
         );
 
+        if (Environment.GetEnvironmentVariable("STRONGROOM_SOAK") is not null)
+        {
+            UseKms(done);
+        }
+
         // Two admins approve a change, with the keys that init has made.
         _deployment
             .Strongroom(
@@ -128,6 +133,34 @@ public sealed class InitTests : IDisposable
         terminal.Await("Store these now");
         Assert.Equal(0, terminal.AwaitEnd());
         Application("shop", "cloudhsm-cli key generate-symmetric aes --label orders --key-length-bytes 32").MustSucceed();
+    }
+
+    // The application uses the key that the printed command creates, and no other.
+    private void UseKms(Finished init)
+    {
+        var create = init.Output.Split('\n').Single(line => line.Contains("$ aws kms create-alias", StringComparison.Ordinal)).TrimStart(' ', '$');
+        var run = Application(
+            "web",
+            $$"""
+            (. {{_deployment.Dir}}/env; {{create}})
+            /usr/bin/python3 - <<'END'
+            import boto3, os
+            kms = boto3.client("kms", endpoint_url=os.environ["AWS_ENDPOINT_URL"])
+            made = kms.generate_data_key(KeyId="alias/web", KeySpec="AES_256")
+            assert kms.decrypt(CiphertextBlob=made["CiphertextBlob"])["Plaintext"] == made["Plaintext"]
+            key = kms.describe_key(KeyId="alias/web")["KeyMetadata"]["KeyId"]
+            for refused in (lambda: kms.disable_key(KeyId=key), lambda: kms.create_key()):
+                try:
+                    refused()
+                except kms.exceptions.ClientError as error:
+                    print(error.response["Error"]["Code"])
+            assert os.system(f". {{_deployment.Dir}}/env; aws kms delete-alias --alias-name alias/web") == 0
+            kms.decrypt(CiphertextBlob=made["CiphertextBlob"])
+            END
+            """
+        );
+        run.MustFail("not authorized to perform: kms:Decrypt");
+        Assert.Equal("AccessDeniedException\nAccessDeniedException\n", run.Output);
     }
 
     private static void Answer(PseudoTerminal terminal, string question, string answer)
