@@ -24,7 +24,8 @@ internal static class AccountCommands
                     "strongroom iam account create",
                     CreateAsync,
                     CommandLineOptions.Directory,
-                    Number
+                    Number,
+                    CommandLineOptions.Json
                 ),
                 CommandLineOptions.Command(
                     "list",
@@ -42,7 +43,7 @@ internal static class AccountCommands
     {
         var account = parsed.GetValue(Number);
         IamCommand.Change(parsed, record => account is null ? record.WithAccount(out account) : record.WithAccount(account));
-        Screen.Line(account!);
+        Results.Print(parsed, "account", account!);
         return Task.FromResult(0);
     }
 

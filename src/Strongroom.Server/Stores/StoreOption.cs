@@ -46,6 +46,12 @@ internal static class StoreOption
     public static EtcdAccess FindEtcd(ParseResult parsed) =>
         new([.. Required(parsed, Endpoints).Split(',').Select(Member)], FileOf(parsed, Ca), FileOf(parsed, Certificate), FileOf(parsed, Key));
 
+    /// <summary>Returns the etcd that a file of answers names, after the same checks as for the options.</summary>
+    public static EtcdAccess Check(IReadOnlyList<string> endpoints, string ca, string certificate, string key) =>
+        Array.Find([ca, certificate, key], file => !File.Exists(file)) is { } missing
+            ? throw new RefusalException($"There is no file {missing}, which \"etcd\" names.", "docs/etcd.md makes certificates for etcd.")
+            : new([.. string.Join(',', endpoints).Split(',').Select(Member)], ca, certificate, key);
+
     private static string FileOf(ParseResult parsed, Option<string?> option)
     {
         var file = Path.GetFullPath(Required(parsed, option));

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
 using Strongroom.ControlPlane;
@@ -56,7 +57,8 @@ internal static class SupervisorCommands
             CommandLineOptions.Directory,
             Hsm,
             Lines,
-            Follow
+            Follow,
+            CommandLineOptions.JsonLines
         );
         var supervise = CommandLineOptions.Command(
             "supervise",
@@ -150,16 +152,21 @@ internal static class SupervisorCommands
         {
             foreach (var line in LogTail.Read(path, parsed.GetValue(Lines)))
             {
-                Screen.Line($"{name}  {line}");
+                Show(name, line);
             }
         }
 
         if (parsed.GetValue(Follow))
         {
-            await Task.WhenAll(logs.Select(log => LogTail.FollowAsync(log.Path, line => Screen.Line($"{log.Name}  {line}"), cancel))).ConfigureAwait(false);
+            await Task.WhenAll(logs.Select(log => LogTail.FollowAsync(log.Path, line => Show(log.Name, line), cancel))).ConfigureAwait(false);
         }
 
         return 0;
+
+        void Show(string name, string line) =>
+            Screen.Line(
+                parsed.GetValue(CommandLineOptions.JsonLines) ? new JsonObject { ["source"] = name, ["line"] = line }.ToJsonString() : $"{name}  {line}"
+            );
     }
 
     private static async Task<int> SuperviseAsync(ParseResult parsed, CancellationToken cancel)

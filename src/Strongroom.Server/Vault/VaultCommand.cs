@@ -81,7 +81,8 @@ internal static partial class VaultCommand
                     CommandLineOptions.Directory,
                     IamCommand.Account,
                     User,
-                    Name
+                    Name,
+                    CommandLineOptions.Json
                 ),
                 CommandLineOptions.Command(
                     "delete-token",
@@ -162,7 +163,7 @@ internal static partial class VaultCommand
                     new VaultToken(Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(token))), user.Id, name, TimeProvider.System.GetUtcNow()),
                 ],
             });
-        Screen.Line(token);
+        Results.Print(parsed, "token", token);
         return Task.FromResult(0);
     }
 

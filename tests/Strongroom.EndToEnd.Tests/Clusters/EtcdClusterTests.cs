@@ -116,6 +116,30 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
         Assert.Contains("still in etcd", other.Strongroom("cluster", "delete", "--yes").MustSucceed().Output, StringComparison.Ordinal);
     }
 
+    [Fact(Explicit = true)]
+    public void Init_keeps_the_etcd_when_it_is_continued_without_the_options()
+    {
+        using var other = new Deployment();
+        using var scratch = new Scratch();
+        var answers = scratch.Write(
+            "answers.json",
+            """
+            { "organisation": "Example Ltd", "ceremony": "roots", "ceremony_passphrase_file": "secret", "ca": "ca", "mode": "NON_FIPS", "root_of_trust": "file",
+              "hsms": ["local", "local"], "admins": ["admin", "alice", "bob"], "admin_keys": "admins", "applications": ["app"], "kms": "local",
+              "password_files": { "admin": "secret", "alice": "secret", "bob": "secret" }, "backups": "none" }
+            """
+        );
+        other.Strongroom(["init", "--answers", answers, .. own.Options()]).MustFail(scratch["secret"]);
+        scratch.Write("secret", Passphrase + "\n");
+        other.Strongroom("init").MustSucceed();
+        other.Strongroom("init", "--store", "sqlite").MustFail("its records are not in sqlite");
+
+        var hsms = Directory.GetDirectories(Path.Combine(other.Dir, "hsms"));
+        Assert.Equal(2, hsms.Count(hsm => File.ReadAllText(Path.Combine(hsm, "hsm.json")).Contains("etcd://", StringComparison.Ordinal)));
+        Programs.Run("sh", ["-euc", $". {other.Dir}/customer/app.env; cloudhsm-cli key generate-symmetric aes --label a --key-length-bytes 32"]).MustSucceed();
+        other.Strongroom("status").MustSucceed();
+    }
+
     [Fact]
     public void A_backup_is_not_restored_over_the_records_of_its_cluster_but_into_another_store()
     {
