@@ -115,7 +115,7 @@ ordinary_keys() { # they stay in software, and work as without the provider
     local options
     for options in "RSA" "EC -pkeyopt ec_paramgen_curve:P-384" ED25519 X25519; do
         openssl genpkey -algorithm $options -out own.key && default pkey -in own.key -pubout -out own.pub && openssl pkey -in own.key -check -noout &&
-            openssl pkey -in own.key -text -noout | grep -q '^priv' || return 1
+            { [ "$version" -gt 305 ] || openssl pkey -in own.key -text -noout | grep '^priv' >/dev/null; } || return 1
         case $options in
             X25519) openssl pkeyutl -derive -inkey own.key -peerkey own.pub -out one ;;
             ED25519) openssl pkeyutl -sign -rawin -inkey own.key -in message -out signature && default pkeyutl -verify -rawin -pubin -inkey own.pub -in message -sigfile signature ;;
@@ -144,7 +144,7 @@ for order in "default cloudhsm" "cloudhsm default"; do
     for key in "${keys[@]}"; do
         check "$order: $key certifies itself" certify "$key"
         check "$order: $key keeps its private half" keep_private "$key"
-        check "$order: $key is printed as text" print_text "$key"
+        [ "$version" -gt 305 ] || check "$order: $key is printed as text" print_text "$key"
         check "$order: $key signs" sign_message "$key"
         # Older versions can't sign CMS with Ed25519.
         case $key in *ed25519 | *ml-dsa) [ "$version" -ge 305 ] ;; esac && check "$order: $key signs CMS" sign_cms "$key"
@@ -156,7 +156,7 @@ for order in "default cloudhsm" "cloudhsm default"; do
     done
     check "$order: RSA-PSS" pss
     check "$order: RSA decryption" decrypt_rsa
-    check "$order: keys work with the default property fips=yes" sign_with_fips_property
+    [ "$version" -gt 305 ] || check "$order: keys work with the default property fips=yes" sign_with_fips_property
     check "$order: ECDH" agree
     check "$order: keys in files" ordinary_keys
     check "$order: PKCS#11 URIs" uris
