@@ -98,7 +98,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
                 ["Until"] = _until?.ToString("O"),
             }
         );
-        Verification = found["Verification"];
+        Verification = found[nameof(Verification)];
         return found.Items("Events").Select(TimelineEvent.OfCall);
     }
 

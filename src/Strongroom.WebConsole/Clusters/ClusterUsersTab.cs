@@ -68,7 +68,7 @@ internal static class ClusterUsersTab
                             2,
                             1,
                             8,
-                            "So many admins must have registered a key, with: cloudhsm-cli user change-quorum token-sign register"
+                            "Raise the number for changes of the quorum first. Approvers register a key with: cloudhsm-cli user change-quorum token-sign register"
                         )
                     )
                 )

@@ -179,14 +179,21 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
         await RegisterAsync(cluster, "admin");
         await RegisterAsync(cluster, "second");
         await tab.GoAsync($"cluster?id={cluster}&tab=users");
-        await tab.DoAsync("Change quorum", null, ("Approvals", "2"));
+        await tab.DoAsync("Change quorum", null, ("For", "Quorum"), ("Approvals", "2"));
+        await using var second = await console.LogInAsync("operator");
+        await LogInAsync(second, cluster, "approvals", "second", "admin");
+        await tab.DoAsync("Change quorum", null, ("For", "User"), ("Approvals", "2"));
+        await SignAsync(tab, "admin");
+        await second.Page.ReloadAsync();
+        await SignAsync(second, "second");
+        await tab.FollowAsync("Users");
         await tab.DoAsync("Create user", null, [("Name", "carol"), .. NewPassword]);
         await SignAsync(tab, "admin");
         await tab.SeeAsync("1 of 2");
 
-        await using var second = await console.LogInAsync("operator");
+        await second.FollowAsync("Overview");
         await second.SeeAsync($"A change in {cluster} waits for approval");
-        await LogInAsync(second, cluster, "users", "second", "admin");
+        await second.GoAsync($"cluster?id={cluster}&tab=users");
         Assert.DoesNotContain("carol", await second.TextAsync("table"), StringComparison.Ordinal);
         await second.FollowAsync("Approvals");
         await second.CheckAsync("approvals");
@@ -204,7 +211,7 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
     private async Task SignAsync(Tab tab, string user, string? key = null)
     {
         var token = _files.Write("approval.token", await tab.DownloadAsync("Download approval.token"));
-        Assert.Contains("create the crypto-user carol", Sign(token, user, key ?? user), StringComparison.Ordinal);
+        Assert.Contains("approves one operation", Sign(token, user, key ?? user), StringComparison.Ordinal);
         await tab.FillAsync(("Signed token file", File.ReadAllText(token)));
         await tab.SubmitAsync("Approve");
     }

@@ -9,7 +9,7 @@ public sealed class KeyPageTests(ServedConsole console)
 {
     private const string Hostile = "=1+1 <img src=x onerror=alert(1)> \"</textarea>";
 
-    [Fact(Explicit = true)]
+    [Fact]
     public async Task New_key_admits_only_the_chosen_user_until_its_policy_is_changed()
     {
         var (alice, bob) = (console.AddUser("alice"), console.AddUser("bob", "kms:*"));

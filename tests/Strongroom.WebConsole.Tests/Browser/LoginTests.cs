@@ -8,7 +8,7 @@ namespace Strongroom.WebConsole.Tests.Browser;
 [Collection<InBrowser>]
 public sealed class LoginTests(ServedConsole console)
 {
-    [Fact(Explicit = true)]
+    [Fact]
     public async Task Printed_address_logs_in_once_with_a_protected_cookie()
     {
         Assert.Contains($"the web console is at {console.Settings.PublicAddress}", console.Quickstart, StringComparison.Ordinal);
@@ -28,7 +28,7 @@ public sealed class LoginTests(ServedConsole console)
         Assert.Empty(await second.Page.Context.CookiesAsync());
     }
 
-    [Fact(Explicit = true)]
+    [Fact]
     public async Task Every_closed_route_needs_a_session_and_every_form_the_own_origin()
     {
         await using var tab = await console.LogInAsync();
@@ -76,7 +76,7 @@ public sealed class LoginTests(ServedConsole console)
         }
     }
 
-    [Fact(Explicit = true)]
+    [Fact]
     public async Task Form_keeps_its_text_while_the_user_logs_in_again_with_password_and_code()
     {
         console.AddUser("dora", "kms:*");
