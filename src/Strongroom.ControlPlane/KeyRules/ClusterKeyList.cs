@@ -1,0 +1,98 @@
+using System.Buffers.Binary;
+using System.Text;
+using Strongroom.Client;
+using Strongroom.Wire;
+
+namespace Strongroom.ControlPlane.KeyRules;
+
+/// <summary>Lists the secret and private keys of a cluster.</summary>
+public static class ClusterKeyList
+{
+    // Numbers of PKCS#11.
+    private const ulong Class = 0x0,
+        Label = 0x3,
+        KeyType = 0x100,
+        Extractable = 0x162,
+        PrivateKey = 3,
+        SecretKey = 4,
+        ObjectHandleInvalid = 0x82;
+
+    private const int Page = 4096;
+    private const int ConcurrentRequests = 128;
+
+    private static readonly Dictionary<ulong, string> KeyTypes = new()
+    {
+        [0x0] = "RSA",
+        [0x3] = "EC",
+        [0x10] = "generic",
+        [0x15] = "3DES",
+        [0x1F] = "AES",
+        [0x40] = "EdDSA",
+        [0x41] = "Montgomery",
+        [0x49] = "ML-KEM",
+        [0x4A] = "ML-DSA",
+    };
+
+    /// <summary>Returns a key's reference as all commands print it.</summary>
+    public static string Reference(ulong handle) => $"0x{handle:x16}";
+
+    /// <summary>
+    /// Returns the keys of all users. The HSMs store no time with a key, so <see cref="KeyFacts.MaterialSince"/> is null. The audit logs have
+    /// this time.
+    /// </summary>
+    /// <param name="admin">A client that is logged in as an admin.</param>
+    /// <param name="cluster">The cluster's id.</param>
+    /// <param name="cancel">Stops waiting.</param>
+    public static async Task<IReadOnlyList<KeyFacts>> ReadAsync(HsmClient admin, string cluster, CancellationToken cancel)
+    {
+        // PKCS#11 gives an admin no read-only session.
+        await using var session = await admin.OpenSessionAsync(readWrite: true, cancel).ConfigureAwait(false);
+        var all = await SearchAsync(session, [], [Class, KeyType, Label], cancel).ConfigureAwait(false);
+
+        // Admins can search by CKA_EXTRACTABLE, but they can't read it.
+        WireQueryTerm[] query = [new((ulong)QueryOperator.Equal, Extractable, new byte[] { 1 })];
+        var extractable = (await SearchAsync(session, query, [], cancel).ConfigureAwait(false)).Select(key => key.Handle).ToHashSet();
+
+        var keys = new List<KeyFacts>();
+        foreach (var batch in all.Where(key => Number(key.Attributes[0]) is PrivateKey or SecretKey).Chunk(ConcurrentRequests))
+        {
+            keys.AddRange((await Task.WhenAll(batch.Select(DescribeAsync)).ConfigureAwait(false)).OfType<KeyFacts>());
+        }
+
+        return keys;
+
+        async Task<KeyFacts?> DescribeAsync(WireFoundKey key)
+        {
+            try
+            {
+                var info = await admin.GetKeyInfoAsync(key.Handle, cancel).ConfigureAwait(false);
+                var type = Number(key.Attributes[1]);
+                return new KeyFacts(cluster, Reference(key.Handle), Encoding.UTF8.GetString(key.Attributes[2].Value.GetValueOrDefault().Span))
+                {
+                    Owner = info.Owner,
+                    Kind = $"{KeyTypes.GetValueOrDefault(type, $"type 0x{type:x}")} {(Number(key.Attributes[0]) == SecretKey ? "secret" : "private")} key",
+                    IsExtractable = extractable.Contains(key.Handle),
+                    Approvals = (int)info.ManageQuorum,
+                };
+            }
+            catch (HsmRefusedException refused) when (refused.Rv == ObjectHandleInvalid)
+            {
+                return null; // The key was destroyed after the search.
+            }
+        }
+    }
+
+    private static ulong Number(WireAttributeResult attribute) => BinaryPrimitives.ReadUInt64LittleEndian(attribute.Value.GetValueOrDefault().Span);
+
+    private static async Task<List<WireFoundKey>> SearchAsync(HsmSession session, WireQueryTerm[] query, ulong[] types, CancellationToken cancel)
+    {
+        var found = new List<WireFoundKey>();
+        SearchKeysReply page;
+        do
+        {
+            page = await session.SearchAsync(query, found.Count == 0 ? 0 : found[^1].Handle, 0, Page, count: false, types, cancel).ConfigureAwait(false);
+            found.AddRange(page.Keys);
+        } while (page.More);
+        return found;
+    }
+}
