@@ -1,0 +1,60 @@
+using Strongroom.Audit.Records;
+
+namespace Strongroom.Audit.Verification;
+
+/// <summary>The shortest part of a log that proves one record: the record, all records up to the next mark, and the head that signs this mark.</summary>
+/// <param name="Before">The value of the hash chain before the first record.</param>
+/// <param name="Records">The records without their tags, which is the form in which they are hashed. The first one is the proven record.</param>
+/// <param name="Head">The signature over the value of the hash chain after the last record.</param>
+public sealed record LogExcerpt(AuditDigest Before, IReadOnlyList<byte[]> Records, AuditHead Head)
+{
+    /// <summary>Returns the excerpt for the first record that matches. This does not check the head's signature.</summary>
+    /// <param name="segments">Consecutive segments of one log.</param>
+    /// <param name="matches">Selects the record.</param>
+    /// <returns>Null if no record matches, if no head follows it, or if the hash chain is broken.</returns>
+    public static LogExcerpt? Find(IEnumerable<SegmentFile> segments, Predicate<AuditRecord> matches)
+    {
+        var (chain, before) = (default(AuditDigest), default(AuditDigest));
+        var records = new List<byte[]>();
+        var marks = new Dictionary<AuditDigest, int>(); // number of records before each mark
+        OpeningRecord? log = null;
+        foreach (var file in segments)
+        {
+            using var reader = LogFiles.Open(file);
+            while (reader.Next() == SegmentStep.Record)
+            {
+                var record = RecordReader.Read(reader.Record);
+                if (record is OpeningRecord opening)
+                {
+                    (log, chain) = (opening, records.Count == 0 ? opening.Before : chain);
+                }
+
+                if (log is null || !RecordChain.Follows(chain, reader.Record, out var after))
+                {
+                    return null;
+                }
+
+                if (record is HeadRecord head && marks.TryGetValue(head.Chain, out var count))
+                {
+                    var signed = new AuditHead(log.Cluster, log.Hsm, log.Reboot, head.Sequence, head.Chain, head.Time, head.Signature);
+                    return new LogExcerpt(before, records[..count], signed);
+                }
+
+                if (record is MarkRecord && records.Count > 0)
+                {
+                    marks[chain] = records.Count;
+                }
+
+                if (records.Count > 0 || matches(record))
+                {
+                    before = records.Count == 0 ? chain : before;
+                    records.Add(reader.Record[..^RecordLayout.TagSize].ToArray());
+                }
+
+                chain = after;
+            }
+        }
+
+        return null;
+    }
+}

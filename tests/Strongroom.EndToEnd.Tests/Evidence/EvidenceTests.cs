@@ -1,0 +1,159 @@
+using System.Text.Json.Nodes;
+using Strongroom.EndToEnd.Tests.Machine;
+
+namespace Strongroom.EndToEnd.Tests.Evidence;
+
+/// <summary><c>strongroom evidence</c>, and what an auditor does with its folder.</summary>
+public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<AuditedDeployment>
+{
+    [Fact]
+    public void Auditor_verifies_the_folder_and_asks_questions_as_the_manual_says()
+    {
+        var manual = ManualPage.Examples("evidence.md", "Verify the folder offline").Concat(ManualPage.Examples("evidence.md", "Answer questions with jq"));
+        var output = deployment.RunOffline("cd evidence\n" + string.Concat(manual.Select(example => example.Text))).MustSucceed().Output;
+
+        Assert.Contains("Verified: the admin admin of cluster-", output, StringComparison.Ordinal);
+        Assert.Contains("named entries are signed", output, StringComparison.Ordinal);
+        Assert.Contains("\"complete\": true", output, StringComparison.Ordinal);
+        Assert.Matches(@"(?m)^carol\t20\S+\t20\S+$", output);
+        Assert.Matches(@"(?m)^admin\t20\S+\t$", output);
+        deployment.Run("cloudhsm-cli audit verify --path evidence/logs").MustSucceed();
+    }
+
+    [Fact]
+    public void Statements_name_the_entries_of_what_happened()
+    {
+        var evidence = Read("evidence");
+
+        Assert.Equal(["CreateUser", "DeleteUser"], Operations(evidence, Single(evidence, "roles", "user", "carol")));
+        Assert.Equal(["Login"], Operations(evidence, Single(evidence, "failed_logins", "user", "carol")));
+        var gone = (string)Single(evidence, "key_exports", "operation", "WrapKey")["facts"]!["secondKeyReference"]!;
+        Assert.Equal(["GenerateKey"], Operations(evidence, Single(evidence, "key_creations", "keyReference", gone)));
+        Assert.Equal(["DestroyObject"], Operations(evidence, Single(evidence, "key_destructions", "keyReference", gone)));
+        Assert.Empty(Where(evidence, "key_ages", "key", gone));
+        Assert.Equal(["GenerateKey"], Operations(evidence, Single(evidence, "key_ages", "name", "fixed")));
+        Assert.Contains("BackupEnd", Operations(evidence, evidence["sections"]!["backups"]![0]!));
+        Assert.Equal(2, Where(evidence, "hsms", "root_of_trust", "file").Length);
+        Assert.Equal(2, Where(evidence, "logs", "intact", "true").Length);
+        Assert.Equal(2, Where(evidence, "time", "seconds_ahead", "0").Length);
+        Assert.Equal(1, (int)Single(evidence, "quorum", "service", "user")["facts"]!["approvals"]!);
+
+        // The age of a KMS key counts from its rotation, and the call names the HSM's signed part of it.
+        var rotation = Single(evidence, "kms_calls", "eventName", "RotateKeyOnDemand");
+        Assert.Equal(["MakeKeyToken"], Operations(evidence, rotation));
+        var made = evidence["entries"]![(string)rotation["entries"]![0]!]!["time"]!.GetValue<DateTimeOffset>();
+        var since = Single(evidence, "key_ages", "key", Text("rotated.id"))["facts"]!["material_since"]!.GetValue<DateTimeOffset>();
+        Assert.True(since >= made.AddMilliseconds(-1), $"{since:O} is before {made:O}");
+    }
+
+    [Fact]
+    public void Violations_are_listed_for_cluster_and_account()
+    {
+        var evidence = Read("evidence");
+
+        Assert.Equal(["non_extractable", "second_approver"], Rules("name", AuditedDeployment.HostileLabel));
+        Assert.Equal(["second_approver"], Rules("name", "fixed"));
+        Assert.Equal(["non_extractable"], Rules("key", Text("imported.id")));
+        Assert.Empty(Rules("key", Text("rotated.id")));
+
+        string[] Rules(string fact, string value) => [.. Where(evidence, "violations", fact, value).Select(finding => (string)finding["facts"]!["rule"]!)];
+    }
+
+    [Fact]
+    public void Page_shows_a_label_as_text()
+    {
+        var page = Text("evidence/evidence.html");
+
+        Assert.Contains("&lt;script&gt;alert(1)&lt;/script&gt;", page, StringComparison.Ordinal);
+        Assert.DoesNotContain("<script", page, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("sed -i s/carol/karol/ evidence.html", "evidence.html was changed")]
+    [InlineData("echo >>evidence.json; openssl dgst -sha256 -r evidence.json >SHA256SUMS", "SHA256SUMS was changed")]
+    [InlineData("edit seal.json '.records[0] |= sub(\"61646d696e\"; \"6361726f6c\")'", "has not signed the records")]
+    [InlineData("cp \"$DIR/ceremony/manufacturer-root.crt\" owner-root.crt", "the root has not certified")]
+    public void Verify_script_finds_a_change(string change, string message) => Changed(change, "bash verify.sh").MustFail(message);
+
+    [Theory]
+    [InlineData("edit evidence.json '.entries[.sections.key_exports[0].entries[0]].user = \"carol\"'", "differs from the log")]
+    [InlineData("edit evidence.json '.sections.failed_logins = []'", "no statement names these entries")]
+    [InlineData("edit evidence.json '.sections.key_exports[0].entries += [\"hsm-invented:1\"]'", "no signed log has these entries")]
+    [InlineData("gzip -df logs/*/*.gz || true; sed -i s/carol/karol/ logs/*/*.log", "was changed after entry")]
+    [InlineData("set -- logs/*/hsm.crt; cp \"$2\" \"$1\"", "has not signed its log")]
+    public void Log_script_finds_a_change(string change, string message) => Changed(change, "python3 verify-logs.py").MustFail(message);
+
+    [Fact]
+    public void Period_leaves_out_earlier_events_and_keeps_users_that_still_exist()
+    {
+        var first = Read("evidence");
+        var result = deployment.Run($"evidence --out later --rules rules.json --since {first["until"]}");
+
+        // Without --kms, the rules of the accounts can't be checked.
+        Assert.Equal(2, result.ExitCode);
+        Assert.Contains("rules for accounts were not checked", result.Errors, StringComparison.Ordinal);
+        var later = Read("later");
+        Assert.False((bool)later["complete"]!);
+        Assert.Empty(later["sections"]!["key_exports"]!.AsArray());
+        Assert.Empty(Where(later, "roles", "user", "carol"));
+        Assert.Equal(["Activate"], Operations(later, Single(later, "roles", "user", "admin")));
+        deployment.RunOffline("bash later/verify.sh; python3 later/verify-logs.py").MustSucceed();
+    }
+
+    [Fact]
+    public void Restore_test_is_proved_by_the_log_of_the_restored_cluster()
+    {
+        using var test = new Deployment();
+        deployment
+            .Run(
+                $"""
+                hsm=$(head -n 1 cluster.backup | cut -d ' ' -f 4)
+                strongroom restore --dir {test.Dir} --backup cluster.backup --ceremony "$DIR/ceremony" --root-key "$DIR/hsms/$hsm/root.key"
+                strongroom store accept --dir {test.Dir} --as-password-file "$DIR/customer/admin.password"
+                (. {test.Dir}/env; admin audit export --path restore-test)
+                evidence --out tested --restore-test restore-test
+                python3 tested/verify-logs.py
+                """
+            )
+            .MustSucceed();
+
+        var evidence = Read("tested");
+        Assert.Equal(["RestoreEnd"], Operations(evidence, Single(evidence, "backups", "restores", "1")));
+        Assert.Empty(Where(evidence, "backups", "operation", "AcceptStore"));
+    }
+
+    [Theory]
+    [InlineData("--out evidence", "exists already")]
+    [InlineData("--out refused --since yesterday", "is not a date or a time")]
+    [InlineData("--out refused --rules gone.wrapped", "Cannot read the key rules")]
+    [InlineData("--out refused --logs .", "does not contain an audit log")]
+    [InlineData("--out refused --restore-test evidence/logs", "is not from a restore test")]
+    public void Bad_input_is_refused_and_leaves_no_folder(string options, string message)
+    {
+        deployment.Run($"evidence {options}").MustFail(message);
+
+        Assert.Empty(Directory.GetDirectories(deployment.Work, "refused*"));
+    }
+
+    private static JsonNode[] Where(JsonNode evidence, string section, string fact, string value) =>
+        [.. evidence["sections"]![section]!.AsArray().OfType<JsonNode>().Where(statement => statement["facts"]![fact]?.ToString() == value)];
+
+    private static JsonNode Single(JsonNode evidence, string section, string fact, string value) => Assert.Single(Where(evidence, section, fact, value));
+
+    private static string[] Operations(JsonNode evidence, JsonNode statement) =>
+        [.. statement["entries"]!.AsArray().Select(name => (string)evidence["entries"]![(string)name!]!["operation"]!)];
+
+    private Finished Changed(string change, string verify) =>
+        deployment.RunOffline(
+            $$"""
+            edit() { jq "$2" "$1" >edited; mv edited "$1"; }
+            rm -rf changed; cp -r evidence changed; cd changed
+            {{change}}
+            {{verify}}
+            """
+        );
+
+    private string Text(string file) => File.ReadAllText(Path.Combine(deployment.Work, file)).Trim();
+
+    private JsonNode Read(string folder) => JsonNode.Parse(Text($"{folder}/evidence.json"))!;
+}
