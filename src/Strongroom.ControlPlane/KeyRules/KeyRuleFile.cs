@@ -27,7 +27,7 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
         try
         {
             var file = Members(SavedJson.ReadNode(path), "the file", ["format", "clusters", "accounts"]);
-            return file.ContainsKey("format") && Value<int>(file["format"]) != 1
+            return file.TryGetPropertyValue("format", out var format) && Value<int>(format) != 1
                 ? throw new JsonException("this version reads only format 1")
                 : new KeyRuleFile(Rules(file, "clusters", ClusterName()), Rules(file, "accounts", AccountName()));
         }
@@ -42,7 +42,7 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
     public KeyRule? OfAccount(string account) => Accounts.GetValueOrDefault(account) ?? Accounts.GetValueOrDefault(Others);
 
     private static Dictionary<string, KeyRule> Rules(JsonObject file, string kind, Regex names) =>
-        (file.ContainsKey(kind) ? Members(file[kind], kind, null) : []).ToDictionary(
+        (file.TryGetPropertyValue(kind, out var rules) ? Members(rules, kind, null) : []).ToDictionary(
             one => one.Key == Others || names.IsMatch(one.Key) ? one.Key : throw new JsonException($"\"{one.Key}\" in {kind} is not a valid id or \"*\""),
             one => Rule(one.Value, $"{kind}.{one.Key}", isOfCluster: kind == "clusters")
         );
