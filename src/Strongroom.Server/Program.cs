@@ -11,6 +11,7 @@ using Strongroom.Server.Backups;
 using Strongroom.Server.Ceremony;
 using Strongroom.Server.Clusters;
 using Strongroom.Server.Endpoint;
+using Strongroom.Server.Evidence;
 using Strongroom.Server.Iam;
 using Strongroom.Server.Init;
 using Strongroom.Server.Kms;
@@ -38,6 +39,7 @@ var root = new RootCommand("Strongroom: HSM clusters on machines of your own.")
     ConsoleCommand.Create(),
     DoctorCommand.Create(),
     UsageCommand.Create(),
+    EvidenceCommand.Create(),
     CeremonyCommand.Create(),
     ClusterCommand.Create(),
     HsmMembersCommand.Create(),

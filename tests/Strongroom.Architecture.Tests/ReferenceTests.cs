@@ -40,6 +40,7 @@ public sealed class ReferenceTests
         ["Strongroom.Kms"] = ["Strongroom.Aws", "Strongroom.Crypto", "Strongroom.Files", "Strongroom.Store", "Strongroom.Wire", "Strongroom.Client"],
         ["strongroom"] =
         [
+            "Strongroom.Audit",
             "Strongroom.Aws",
             "Strongroom.Metrics",
             "Strongroom.Store",

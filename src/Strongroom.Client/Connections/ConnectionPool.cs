@@ -42,6 +42,8 @@ internal sealed class ConnectionPool : IAsyncDisposable
         _listAt = options.FollowCluster ? Environment.TickCount64 : long.MaxValue;
     }
 
+    public InstanceKeyPair InstanceKey => _connector.InstanceKey;
+
     public LoginTicket? Ticket
     {
         get => _connector.Ticket;

@@ -20,6 +20,8 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
     // request.
     private ulong _lastId = options.InstanceKey is null ? 0 : (ulong)DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() << 20;
 
+    public InstanceKeyPair InstanceKey => _key;
+
     public HelloTimes Hellos { get; } = new(TimeProvider.System);
 
     public LoginTicket? Ticket
