@@ -20,8 +20,20 @@ internal static partial class Log
     [LoggerMessage(1002, LogLevel.Information, "{Hsm} is {State}")]
     public static partial void Reached(ILogger logger, string hsm, string state);
 
-    [LoggerMessage(1003, LogLevel.Information, "sealed: waits for its passphrase (strongroom-hsm unseal --state {State})")]
-    public static partial void Sealed(ILogger logger, string state);
+    [LoggerMessage(1003, LogLevel.Information, "sealed: {Cause} (strongroom-hsm unseal --state {State})")]
+    public static partial void Sealed(ILogger logger, string cause, string state);
+
+    [LoggerMessage(1030, LogLevel.Information, "took the share of {Holder}, {Given} of {Needed}")]
+    public static partial void ShareGiven(ILogger logger, string holder, int given, int needed);
+
+    [LoggerMessage(1031, LogLevel.Warning, "the root of trust is now {Description}")]
+    public static partial void RootOfTrustChanged(ILogger logger, string description);
+
+    [LoggerMessage(1032, LogLevel.Critical, "ZEROIZED {Reason}")]
+    public static partial void Zeroized(ILogger logger, string reason);
+
+    [LoggerMessage(1033, LogLevel.Error, "the TPM's counter was not advanced, and the next start may need recovery shares: {Cause}")]
+    public static partial void NotCounted(ILogger logger, string cause);
 
     [LoggerMessage(1004, LogLevel.Warning, "a wrong passphrase was given, {Times} in a row")]
     public static partial void WrongPassphrase(ILogger logger, int times);

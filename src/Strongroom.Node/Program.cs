@@ -2,6 +2,8 @@ using Strongroom.Crypto;
 using Strongroom.Node.CommandLine;
 using Strongroom.Node.Start;
 using Strongroom.Node.State;
+using Strongroom.Node.Trust.Shares;
+using Strongroom.Node.Trust.Tpm;
 using Strongroom.Store;
 
 // strongroom-hsm runs one HSM. Exit status: 0 if it stopped as requested; 1 if a request was refused (unseal, restore); 2 if it can't run
@@ -15,6 +17,9 @@ try
         "create" => await CreateCommand.RunAsync(arguments),
         "unseal" => await UnsealCommand.RunAsync(arguments),
         "restore" => await RestoreCommand.RunAsync(arguments),
+        "create-shares" => SharesCommand.Run(arguments),
+        "set-root-of-trust" => await SetRootOfTrustCommand.RunAsync(arguments),
+        "zeroize" => await ZeroizeCommand.RunAsync(arguments),
         _ => Usage.Print(Console.Out),
     };
 }
@@ -24,7 +29,7 @@ catch (UsageException e)
     Usage.Print(Console.Error);
     return 2;
 }
-catch (Exception e) when (e is PassphraseException or StartRefusedException or StateException or StoreException or CryptoException)
+catch (Exception e) when (e is PassphraseException or ShareException or TpmException or StartRefusedException or StateException or StoreException or CryptoException)
 {
     await Console.Error.WriteLineAsync($"strongroom-hsm: {e.Message}");
     return 2;

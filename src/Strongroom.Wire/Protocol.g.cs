@@ -265,6 +265,9 @@ public enum Function : ulong
     RestoreWithKms = 218,
     ReleaseHsm = 219,
     ApproveRepair = 220,
+    GiveShare = 221,
+    SetRootOfTrust = 222,
+    Zeroize = 223,
 }
 
 /// <summary>Tells which requests a client may send again if the reply was lost.</summary>
@@ -3297,7 +3300,7 @@ public readonly record struct GetClusterInfoRequest() : IWireRequest<GetClusterI
 /// <param name="State">HsmState</param>
 /// <param name="Mode">FIPS or NON_FIPS</param>
 /// <param name="FipsProvider">whether a FIPS provider is loaded and its self-test ran</param>
-/// <param name="RootOfTrust">file or passphrase</param>
+/// <param name="RootOfTrust">file, passphrase, shares, tpm2 or tpm2+passphrase</param>
 /// <param name="Version">of the HSM's software</param>
 public readonly record struct GetClusterInfoReply(string Cluster, string Hsm, ulong State, string Mode, bool FipsProvider, string RootOfTrust, string Version) : IWireFields<GetClusterInfoReply>
 {
@@ -6411,7 +6414,7 @@ public readonly record struct DescribeHsmRequest() : IWireRequest<DescribeHsmReq
 /// <param name="Cluster">cluster id, or empty</param>
 /// <param name="State">HsmState</param>
 /// <param name="Cause">why the HSM is Failed, Sealed or Unaccepted, or can't read the store; else empty</param>
-/// <param name="RootOfTrust">file or passphrase</param>
+/// <param name="RootOfTrust">file, passphrase, shares, tpm2 or tpm2+passphrase</param>
 /// <param name="Address">address at which it serves applications</param>
 /// <param name="Uptime">seconds</param>
 /// <param name="Counters">the same values as in /metrics</param>
@@ -6765,7 +6768,7 @@ public readonly record struct BackupReply(ulong Records, ulong Epoch, ulong Sequ
 
 /// <summary>Restores a backup into a blank HSM. The HSM serves after an admin has accepted the store (AcceptStore).</summary>
 /// <param name="Path">absolute</param>
-/// <param name="Passphrase">of the HSM that made the backup; empty if its root of trust was a file</param>
+/// <param name="Passphrase">of the HSM that made the backup, or its combined shares; empty if its root of trust was a file</param>
 /// <param name="RootKeyFile">copy of root.key of the HSM that made the backup; empty if its root of trust was a passphrase</param>
 public readonly record struct RestoreRequest(string Path, ReadOnlyMemory<byte> Passphrase, string RootKeyFile) : IWireRequest<RestoreRequest, RestoreReply>
 {
@@ -7366,5 +7369,161 @@ public readonly record struct ApproveRepairReply(ReadOnlyMemory<byte> Approval) 
     public void Write(CborWriter writer)
     {
         Fields.Write(writer, Approval);
+    }
+}
+
+/// <summary>Gives one key share to a sealed HSM. The share that reaches the threshold unseals it. The HSM forgets the shares an hour after the first one.</summary>
+/// <param name="Share">the share's line of text</param>
+public readonly record struct GiveShareRequest(ReadOnlyMemory<byte> Share) : IWireRequest<GiveShareRequest, GiveShareReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<GiveShareRequest>.Count => FieldCount;
+
+    static Function IWireRequest<GiveShareRequest, GiveShareReply>.Function => Function.GiveShare;
+
+    public static GiveShareRequest Read(CborReader reader)
+    {
+        var @share = Fields.Bytes(reader, 1024, "GiveShareRequest.Share");
+        return new GiveShareRequest(@share);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Share);
+    }
+}
+
+/// <summary>Answers GiveShare.</summary>
+/// <param name="Holder">name of the share's holder</param>
+/// <param name="Given">number of different shares that the HSM has got</param>
+/// <param name="Needed">the threshold</param>
+public readonly record struct GiveShareReply(string Holder, ulong Given, ulong Needed) : IWireFields<GiveShareReply>
+{
+    public const int FieldCount = 3;
+
+    static int IWireFields<GiveShareReply>.Count => FieldCount;
+
+    public static GiveShareReply Read(CborReader reader)
+    {
+        var @holder = Fields.Text(reader, 128, "GiveShareReply.Holder");
+        var @given = Fields.UInt(reader);
+        var @needed = Fields.UInt(reader);
+        return new GiveShareReply(@holder, @given, @needed);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Holder);
+        Fields.Write(writer, Given);
+        Fields.Write(writer, Needed);
+    }
+}
+
+/// <summary>Encrypts the root key of an unsealed HSM under another root of trust. The caller must be able to open the present one.</summary>
+/// <param name="RootOfTrust">passphrase, shares, tpm2 or tpm2+passphrase</param>
+/// <param name="ShareSet">content of share-set.json; the present set if absent</param>
+/// <param name="Tpm">how the TPM is reached; as before if absent</param>
+/// <param name="Pcrs">numbers with commas, or none; as before if absent</param>
+/// <param name="Passphrase">the present passphrase, or empty</param>
+/// <param name="Shares">the combined shares of the present set, or empty</param>
+/// <param name="NewPassphrase">empty if the new type has none</param>
+/// <param name="NewShares">the combined shares of the new set; empty if the set does not change</param>
+public readonly record struct SetRootOfTrustRequest(string RootOfTrust, string? ShareSet, string? Tpm, string? Pcrs, ReadOnlyMemory<byte> Passphrase, ReadOnlyMemory<byte> Shares, ReadOnlyMemory<byte> NewPassphrase, ReadOnlyMemory<byte> NewShares) : IWireRequest<SetRootOfTrustRequest, SetRootOfTrustReply>
+{
+    public const int FieldCount = 8;
+
+    static int IWireFields<SetRootOfTrustRequest>.Count => FieldCount;
+
+    static Function IWireRequest<SetRootOfTrustRequest, SetRootOfTrustReply>.Function => Function.SetRootOfTrust;
+
+    public static SetRootOfTrustRequest Read(CborReader reader)
+    {
+        var @rootOfTrust = Fields.Text(reader, 16, "SetRootOfTrustRequest.RootOfTrust");
+        var @shareSet = Fields.OptionalText(reader, 16384, "SetRootOfTrustRequest.ShareSet");
+        var @tpm = Fields.OptionalText(reader, 512, "SetRootOfTrustRequest.Tpm");
+        var @pcrs = Fields.OptionalText(reader, 512, "SetRootOfTrustRequest.Pcrs");
+        var @passphrase = Fields.Bytes(reader, 1024, "SetRootOfTrustRequest.Passphrase");
+        var @shares = Fields.Bytes(reader, 48, "SetRootOfTrustRequest.Shares");
+        var @newPassphrase = Fields.Bytes(reader, 1024, "SetRootOfTrustRequest.NewPassphrase");
+        var @newShares = Fields.Bytes(reader, 48, "SetRootOfTrustRequest.NewShares");
+        return new SetRootOfTrustRequest(@rootOfTrust, @shareSet, @tpm, @pcrs, @passphrase, @shares, @newPassphrase, @newShares);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, RootOfTrust);
+        Fields.Write(writer, ShareSet);
+        Fields.Write(writer, Tpm);
+        Fields.Write(writer, Pcrs);
+        Fields.Write(writer, Passphrase);
+        Fields.Write(writer, Shares);
+        Fields.Write(writer, NewPassphrase);
+        Fields.Write(writer, NewShares);
+    }
+}
+
+/// <summary>Answers SetRootOfTrust.</summary>
+/// <param name="Description">the new root of trust, for people</param>
+/// <param name="Warning">why the previous key is still in a TPM, or empty</param>
+public readonly record struct SetRootOfTrustReply(string Description, string Warning) : IWireFields<SetRootOfTrustReply>
+{
+    public const int FieldCount = 2;
+
+    static int IWireFields<SetRootOfTrustReply>.Count => FieldCount;
+
+    public static SetRootOfTrustReply Read(CborReader reader)
+    {
+        var @description = Fields.Text(reader, 256, "SetRootOfTrustReply.Description");
+        var @warning = Fields.Text(reader, 1024, "SetRootOfTrustReply.Warning");
+        return new SetRootOfTrustReply(@description, @warning);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Description);
+        Fields.Write(writer, Warning);
+    }
+}
+
+/// <summary>Destroys this HSM's root key at once and ends its process. Unlike Erase, it works in every state, also on the last HSM of a cluster, and gives no receipt.</summary>
+/// <param name="Hsm">its id, to prevent that another HSM is zeroized by mistake</param>
+/// <param name="Reason">for the logs</param>
+public readonly record struct ZeroizeRequest(string Hsm, string Reason) : IWireRequest<ZeroizeRequest, ZeroizeReply>
+{
+    public const int FieldCount = 2;
+
+    static int IWireFields<ZeroizeRequest>.Count => FieldCount;
+
+    static Function IWireRequest<ZeroizeRequest, ZeroizeReply>.Function => Function.Zeroize;
+
+    public static ZeroizeRequest Read(CborReader reader)
+    {
+        var @hsm = Fields.Text(reader, 32, "ZeroizeRequest.Hsm");
+        var @reason = Fields.Text(reader, 256, "ZeroizeRequest.Reason");
+        return new ZeroizeRequest(@hsm, @reason);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Hsm);
+        Fields.Write(writer, Reason);
+    }
+}
+
+/// <summary>Answers Zeroize.</summary>
+public readonly record struct ZeroizeReply() : IWireFields<ZeroizeReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<ZeroizeReply>.Count => FieldCount;
+
+    public static ZeroizeReply Read(CborReader reader)
+    {
+        return new ZeroizeReply();
+    }
+
+    public void Write(CborWriter writer)
+    {
     }
 }

@@ -220,6 +220,7 @@ internal static class HealthCommand
         json["status"] = isInTrouble ? "warning" : "ok";
         json["state"] = ((HsmState)health.State).ToString().ToLowerInvariant();
         json["version"] = health.Version;
+        json["root-of-trust"] = answer.RootOfTrust;
         json["reads-record-form"] = answer.ReadForm;
         json["uptime-seconds"] = health.Uptime;
         json["latency-microseconds"] = (long)answer.Latency.TotalMicroseconds;

@@ -31,6 +31,9 @@ internal sealed record HsmHealth(
 {
     private const string ClusterCertificate = "cluster";
 
+    /// <summary>What unseals the HSM when it starts.</summary>
+    public string? RootOfTrust { get; private init; }
+
     /// <summary>The time at which the certificate that the HSM presents to clients expires.</summary>
     public DateTimeOffset? CertificateEnds =>
         Health
@@ -48,6 +51,7 @@ internal sealed record HsmHealth(
         var disks = await OptionalAsync<GetFullDisksRequest, GetFullDisksReply>(client, new(), cancel).ConfigureAwait(false);
         var members = await OptionalAsync<GetStoreMembersRequest, GetStoreMembersReply>(client, new(), cancel).ConfigureAwait(false);
         var gcm = await OptionalAsync<GetEarlierGcmUseRequest, GetEarlierGcmUseReply>(client, new(), cancel).ConfigureAwait(false);
+        var info = await OptionalAsync<GetClusterInfoRequest, GetClusterInfoReply>(client, new(), cancel).ConfigureAwait(false);
         return new HsmHealth(
             health,
             latency,
@@ -59,7 +63,7 @@ internal sealed record HsmHealth(
             cluster?.WrittenForm ?? 0,
             [.. (members?.Members ?? []).Where(member => !member.Up).Select(member => member.Name)],
             gcm
-        );
+        ) { RootOfTrust = info?.RootOfTrust };
     }
 
     /// <summary>Returns how many commits an HSM is behind the newest commit of any HSM. Null if the HSM did not answer.</summary>

@@ -37,15 +37,12 @@ public sealed class ClusterControl(Layout layout)
     public HsmRecord[] Hsms(DeployedCluster cluster) => [.. DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)];
 
     /// <summary>
-    /// The root of trust of a cluster's HSMs. A new HSM uses the same one, unless its creator chooses another. It is a passphrase if any of the HSMs has one,
-    /// because a key in a file next to the data would open what the passphrase protects.
+    /// The root of trust of a cluster's HSMs. A new HSM uses the same one, unless its creator chooses another. It is a file only if all HSMs use one,
+    /// because a key in a file next to the data would open what the others protect.
     /// </summary>
-    /// <returns>file or passphrase.</returns>
+    /// <returns>One of <see cref="RootsOfTrust.All"/>.</returns>
     public string RootOfTrust(DeployedCluster cluster)
-    {
-        const string InFile = "file";
-        return Hsms(cluster).Select(hsm => hsm.RootOfTrust).FirstOrDefault(root => root != InFile) ?? InFile;
-    }
+        => Hsms(cluster).Select(hsm => hsm.RootOfTrust).FirstOrDefault(root => root != RootsOfTrust.InFile) ?? RootsOfTrust.InFile;
 
     /// <summary>Returns a new cluster. strongroom.json lists it only after its first HSM was created.</summary>
     public static DeployedCluster New(string mode) => new(ClusterId.New().Value, mode, TimeProvider.System.GetUtcNow());

@@ -36,6 +36,7 @@ public sealed class ClusterDeletion(Layout layout)
         var left = Directory.GetDirectories(layout.Hsms).Except(others).Where(folder => ClusterStore.ClusterOf(folder) == cluster.Cluster);
         foreach (var folder in hsms.Select(FolderOf).Union(left).Append(layout.Cluster(ClusterId.Parse(cluster.Cluster))).Where(Directory.Exists))
         {
+            await RootsOfTrust.ReleaseTpmAsync(folder, cancel).ConfigureAwait(false);
             Directory.Delete(folder, recursive: true);
         }
 

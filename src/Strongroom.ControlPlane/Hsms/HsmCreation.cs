@@ -49,11 +49,13 @@ public sealed class HsmCreation(Layout layout, Func<IReadOnlyList<string>, bool,
                 wanted.Store ?? new ClusterStore(layout, cluster).Location,
                 "--root-of-trust",
                 record.RootOfTrust,
+                .. wanted.TrustDetails,
+                .. Like(cluster, record, wanted) is { } like ? ["--like", like] : Array.Empty<string>(),
                 "--zone",
                 record.Zone,
                 .. cluster.Mode == DeployedCluster.UnknownMode ? ["--store-exists"] : Array.Empty<string>(),
             ];
-            await run(arguments, record.RootOfTrust == "passphrase", cancel).ConfigureAwait(false);
+            await run(arguments, RootsOfTrust.HasPassphrase(record.RootOfTrust), cancel).ConfigureAwait(false);
             draft.Place();
             Directory.CreateDirectory(layout.Cluster(id), PrivateFile.OwnerOnlyDirectory);
             DeploymentFile.Change(layout, deployment =>
@@ -73,4 +75,15 @@ public sealed class HsmCreation(Layout layout, Func<IReadOnlyList<string>, bool,
         draft.Finish();
         return record;
     }
+
+    // Returns the backup or the other HSM that supplies the details of the root of trust that were not given.
+    private string? Like(DeployedCluster cluster, HsmRecord record, NewHsm wanted) =>
+        record.RootOfTrust is RootsOfTrust.InFile or RootsOfTrust.Passphrase
+            ? null
+            : wanted.Backup
+                ?? new ClusterControl(layout)
+                    .Hsms(cluster)
+                    .OrderByDescending(other => other.RootOfTrust == record.RootOfTrust)
+                    .Select(other => layout.Hsm(HsmId.Parse(other.Hsm)))
+                    .FirstOrDefault(other => RootsOfTrust.SetOf(other) is not null);
 }

@@ -142,6 +142,7 @@ public sealed class HsmMembership(Layout layout)
         await new SupervisorControl(layout).DropAsync([hsm], cancel).ConfigureAwait(false);
         if (Directory.Exists(layout.Hsm(HsmId.Parse(hsm))))
         {
+            await RootsOfTrust.ReleaseTpmAsync(layout.Hsm(HsmId.Parse(hsm)), cancel).ConfigureAwait(false);
             Directory.Delete(layout.Hsm(HsmId.Parse(hsm)), recursive: true);
         }
 

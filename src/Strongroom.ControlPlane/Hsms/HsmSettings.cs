@@ -6,7 +6,7 @@ using Strongroom.Files;
 
 namespace Strongroom.ControlPlane.Hsms;
 
-/// <summary>The address in an HSM's hsm.json. The HSM reads the file when it starts, so it may still serve at another address.</summary>
+/// <summary>The address and the root of trust in an HSM's hsm.json. The HSM reads the file when it starts, so it may still serve at another address.</summary>
 internal static class HsmSettings
 {
     private const string Address = "address";
@@ -26,14 +26,19 @@ internal static class HsmSettings
 
     /// <summary>Replaces the address. Everything else stays, including an administrator's comments.</summary>
     /// <exception cref="ControlPlaneException">The file can't be read.</exception>
-    public static void WriteAddress(Layout layout, HsmId hsm, IPAddress address)
+    public static void WriteAddress(Layout layout, HsmId hsm, IPAddress address) => Write(layout, hsm, Address, address.ToString());
+
+    /// <summary>Replaces the name of the root of trust, in the same way as <see cref="WriteAddress"/>.</summary>
+    public static void WriteRootOfTrust(Layout layout, HsmId hsm, string name) => Write(layout, hsm, "rootOfTrust", name);
+
+    private static void Write(Layout layout, HsmId hsm, string field, string value)
     {
         var file = layout.HsmSettings(hsm);
         try
         {
             var text = SavedText.ToUtf8(File.ReadAllBytes(file));
-            var (start, end) = FindAddress(text);
-            PrivateFile.Write(file, $"{Encoding.UTF8.GetString(text.AsSpan(0, start))}\"{address}\"{Encoding.UTF8.GetString(text.AsSpan(end))}");
+            var (start, end) = Find(text, field);
+            PrivateFile.Write(file, $"{Encoding.UTF8.GetString(text.AsSpan(0, start))}\"{value}\"{Encoding.UTF8.GetString(text.AsSpan(end))}");
         }
         catch (Exception broken) when (broken is IOException or JsonException)
         {
@@ -42,18 +47,18 @@ internal static class HsmSettings
     }
 
     // The start and end of the value, including its quotation marks.
-    private static (int Start, int End) FindAddress(ReadOnlySpan<byte> text)
+    private static (int Start, int End) Find(ReadOnlySpan<byte> text, string field)
     {
         var reader = new Utf8JsonReader(text, new JsonReaderOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
         while (reader.Read())
         {
-            if (reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 1 } && reader.ValueTextEquals(Address))
+            if (reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 1 } && reader.ValueTextEquals(field))
             {
                 reader.Read();
                 return ((int)reader.TokenStartIndex, (int)reader.BytesConsumed);
             }
         }
 
-        throw new JsonException("it has no address");
+        throw new JsonException($"it has no {field}");
     }
 }

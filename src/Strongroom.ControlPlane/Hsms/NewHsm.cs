@@ -3,7 +3,7 @@ using System.Net;
 namespace Strongroom.ControlPlane.Hsms;
 
 /// <summary>The choices of a client for an HSM that is to be created.</summary>
-/// <param name="RootOfTrust">file or passphrase. Null for the same as the cluster's other HSMs.</param>
+/// <param name="RootOfTrust">One of <see cref="RootsOfTrust.All"/>. Null for the same as the cluster's other HSMs.</param>
 /// <param name="Zone">The availability zone.</param>
 /// <param name="Ceremony">The folder of the roots that certify it.</param>
 /// <param name="Address">The address of this machine at which the HSM serves. Null for an unused loopback address.</param>
@@ -13,4 +13,10 @@ public sealed record NewHsm(string? RootOfTrust, string Zone, string Ceremony, I
 {
     /// <summary>The HSM's id, if it is already chosen. Null to generate one.</summary>
     public HsmId? Id { get; init; }
+
+    /// <summary>Options of <c>strongroom-hsm create</c> that describe the shares and the TPM.</summary>
+    public IReadOnlyList<string> TrustDetails { get; init; } = [];
+
+    /// <summary>A backup whose set of shares the HSM uses, unless another set is given.</summary>
+    public string? Backup { get; init; }
 }

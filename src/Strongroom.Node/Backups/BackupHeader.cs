@@ -11,7 +11,7 @@ namespace Strongroom.Node.Backups;
 /// <param name="Cluster">The cluster's id.</param>
 /// <param name="Hsm">The id of the HSM that made the backup. Only its root of trust can open the backup.</param>
 /// <param name="Mode">The cluster's mode: FIPS or NON_FIPS.</param>
-/// <param name="RootOfTrust">The type of the HSM's root of trust: "file" or "passphrase".</param>
+/// <param name="RootOfTrust">What opens the backup: "file", "passphrase" or "shares".</param>
 /// <param name="Made">When the backup was made, in UTC.</param>
 internal sealed record BackupHeader(string Cluster, string Hsm, string Mode, string RootOfTrust, DateTimeOffset Made)
 {
@@ -48,7 +48,7 @@ internal sealed record BackupHeader(string Cluster, string Hsm, string Mode, str
         return words switch
         {
             [Name, not ("1" or "2" or "3"), ..] => throw new StateException($"{path} is a backup of form {words[1]}, which is not known to this program"),
-            [Name, var form, var cluster, var hsm, "FIPS" or "NON_FIPS", "file" or "passphrase", var made]
+            [Name, var form, var cluster, var hsm, "FIPS" or "NON_FIPS", "file" or "passphrase" or "shares", var made]
                 when DateTimeOffset.TryParseExact(made, Time, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) => new(
                 cluster,
                 hsm,

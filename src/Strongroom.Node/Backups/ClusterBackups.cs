@@ -10,7 +10,7 @@ using Strongroom.Store.Backups;
 namespace Strongroom.Node.Backups;
 
 /// <summary>Writes the backup file of a cluster, and restores a blank HSM from one. The caller must check that this is allowed.</summary>
-internal sealed class ClusterBackups(StateDirectory state, RootOfTrust trust, TimeProvider clock)
+internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> trust, TimeProvider clock)
 {
     private const int Attempts = 3;
 
@@ -58,7 +58,7 @@ internal sealed class ClusterBackups(StateDirectory state, RootOfTrust trust, Ti
 
     /// <summary>Restores the cluster's keys and its store from a backup.</summary>
     /// <param name="path">The path of the backup.</param>
-    /// <param name="passphrase">The passphrase of the HSM that made the backup. Empty if its root of trust was a file.</param>
+    /// <param name="passphrase">The passphrase or the combined shares of the HSM that made the backup. Empty if its root of trust was a file.</param>
     /// <param name="rootKeyFile">A copy of that HSM's root.key. Empty if its root of trust was a passphrase.</param>
     /// <param name="kms">Where to restore the KMS. Null: do not restore it.</param>
     /// <param name="root">The root key of this HSM.</param>
@@ -138,12 +138,12 @@ internal sealed class ClusterBackups(StateDirectory state, RootOfTrust trust, Ti
         var mode = cluster.Module.Mode == ClusterMode.Fips ? "FIPS" : "NON_FIPS";
         var tokenKeyItem = new TokenKeyItem(state, root);
         using var tokenKeys = tokenKeyItem.Read();
-        var header = new BackupHeader(cluster.Identity.Cluster.Value, state.Hsm.Hsm, mode, trust.Name, clock.GetUtcNow())
+        var (openedBy, opener) = trust().Opener();
+        var header = new BackupHeader(cluster.Identity.Cluster.Value, state.Hsm.Hsm, mode, openedBy, clock.GetUtcNow())
         {
             HasTokenKeys = tokenKeys is not null || kms is not null,
             HasKms = kms is not null,
         };
-        var opener = trust.Opener();
         using var seal = BackupSeal.Draw(root, header, opener, out var sealedKey);
         using var writer = new BackupWriter(path, header, opener, sealedKey, seal);
         ClusterIdentity.Export(state, root, writer.WriteItem);

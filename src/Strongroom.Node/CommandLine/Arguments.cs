@@ -9,12 +9,17 @@ internal sealed class Arguments
         ["create"] = ["--state", "--hsm", "--address", "--store", "--root-of-trust"],
         ["unseal"] = ["--state"],
         ["restore"] = ["--state", "--backup"],
+        ["create-shares"] = ["--out", "--holders", "--threshold"],
+        ["set-root-of-trust"] = ["--state"],
+        ["zeroize"] = ["--state", "--hsm"],
         ["help"] = [],
     };
 
     private static readonly Dictionary<string, string[]> Optional = new()
     {
-        ["create"] = ["--zone"],
+        ["create"] = ["--zone", "--share-set", "--tpm", "--pcrs", "--like"],
+        ["set-root-of-trust"] = ["--root-of-trust", "--share-set", "--tpm", "--pcrs"],
+        ["zeroize"] = ["--reason"],
         ["restore"] = ["--root-key", "--kms-store", "--kms-files"],
     };
 
@@ -22,9 +27,9 @@ internal sealed class Arguments
     {
         ["run"] = ["--exit-with-parent"],
         ["create"] = ["--passphrase-stdin", "--store-exists"],
-        ["unseal"] = ["--passphrase-stdin"],
+        ["unseal"] = ["--passphrase-stdin", "--shares", "--siblings"],
+        ["set-root-of-trust"] = ["--passphrase-stdin", "--shares"],
         ["restore"] = ["--passphrase-stdin"],
-        ["help"] = [],
     };
 
     private readonly Dictionary<string, string> _values = [];
@@ -32,7 +37,7 @@ internal sealed class Arguments
 
     private Arguments(string verb) => Verb = verb;
 
-    /// <summary>The command: run, create, unseal, restore or help.</summary>
+    /// <summary>The command, for example run or create.</summary>
     public string Verb { get; }
 
     /// <summary>Reads a command line. The default command is "run".</summary>
@@ -53,7 +58,7 @@ internal sealed class Arguments
         for (var i = hasVerb || verb == "help" ? 1 : 0; i < arguments.Length; i++)
         {
             var option = arguments[i];
-            if (Switches[verb].Contains(option))
+            if (Switches.GetValueOrDefault(verb, []).Contains(option))
             {
                 parsed._switches.Add(option);
             }

@@ -1,10 +1,12 @@
 using System.Security.Cryptography;
 using Strongroom.Crypto;
+using Strongroom.Node.Backups;
 using Strongroom.Node.Birth;
 using Strongroom.Node.Life;
 using Strongroom.Node.Start;
 using Strongroom.Node.State;
 using Strongroom.Node.Trust;
+using Strongroom.Node.Trust.Shares;
 using Strongroom.Store;
 
 namespace Strongroom.Node.CommandLine;
@@ -17,17 +19,12 @@ internal static class CreateCommand
         ClosedStart.Require();
         SecretArena.Initialize();
         SelfTests.Run();
-        var kind = arguments["--root-of-trust"] switch
-        {
-            "file" => RootOfTrustKind.File,
-            "passphrase" => RootOfTrustKind.Passphrase,
-            var other => throw new UsageException($"{other} is not a root of trust: file or passphrase"),
-        };
+        var choice = ReadChoice(arguments, default, arguments.Find("--like") is { } other ? Like(other) : null);
         var path = Path.GetFullPath(arguments["--state"]);
         var hsm = new HsmFile(
             arguments["--hsm"],
             arguments["--address"],
-            kind,
+            choice.Kind,
             arguments["--store"] is var store && store.Contains("://", StringComparison.Ordinal) ? store : Path.GetFullPath(store)
         )
         {
@@ -40,14 +37,18 @@ internal static class CreateCommand
             throw new StoreException($"There is no cluster at {new ClusterStore(hsm.Store).Name}. Check the cluster's id and the addresses of etcd.");
         }
 
-        var passphrase = kind == RootOfTrustKind.Passphrase ? PassphraseInput.ReadNew(hsm.Hsm, arguments.Has("--passphrase-stdin")) : default;
+        var passphrase = choice.Kind.HasPassphrase() ? PassphraseInput.ReadNew(hsm.Hsm, arguments.Has("--passphrase-stdin")) : default;
         try
         {
             using var state = StateDirectory.Create(path, hsm);
-            var trust = RootOfTrust.Of(kind, path, hsm.Hsm);
-            using var root = await trust.CreateAsync(passphrase, CancellationToken.None).ConfigureAwait(false);
+            using var root = await RootOfTrust.CreateAsync(choice, path, hsm.Hsm, passphrase, CancellationToken.None).ConfigureAwait(false);
             using var identity = HardwareIdentity.Create(state, root);
-            if (trust.Banner is { } banner)
+            if (choice.Set is not null)
+            {
+                await Console.Error.WriteLineAsync($"the root of trust of {hsm.Hsm} is {choice}").ConfigureAwait(false);
+            }
+
+            if (RootOfTrust.Of(choice.Kind, path, hsm.Hsm).Banner is { } banner)
             {
                 await Console.Error.WriteLineAsync(banner).ConfigureAwait(false);
             }
@@ -58,5 +59,33 @@ internal static class CreateCommand
         {
             CryptographicOperations.ZeroMemory(passphrase.Span);
         }
+    }
+
+    /// <summary>Reads the options that describe a root of trust.</summary>
+    /// <param name="arguments">The command line.</param>
+    /// <param name="usual">The type if --root-of-trust is not given.</param>
+    /// <param name="existing">Supplies the other options that are not given.</param>
+    public static RootChoice ReadChoice(Arguments arguments, RootOfTrustKind usual, RootFile? existing) =>
+        RootChoice.Of(
+            arguments.Find("--root-of-trust") is { } name
+                ? RootOfTrustKinds.Find(name) ?? throw new UsageException($"{name} is not a root of trust: {RootOfTrustKinds.Names}")
+                : usual,
+            arguments.Find("--share-set") is { } set ? ShareSet.Read(set) : null,
+            arguments.Find("--tpm"),
+            arguments.Find("--pcrs"),
+            existing
+        );
+
+    // The path names the state directory of another HSM, or a backup.
+    private static RootFile? Like(string path)
+    {
+        if (!File.Exists(path))
+        {
+            return RootFile.Find(path);
+        }
+
+        using var backup = BackupReader.Open(path);
+        var shares = RootOfTrustKind.Shares.Name();
+        return backup.Header.RootOfTrust == shares ? new RootFile(1, shares, ShareSlot.Decode(backup.Opener), null, null, null, []) : null;
     }
 }

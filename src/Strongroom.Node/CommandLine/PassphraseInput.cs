@@ -43,9 +43,15 @@ internal static class PassphraseInput
     /// <param name="prompt">The text to show on standard error.</param>
     /// <param name="send">Sends the passphrase. Returns the cause if it was refused.</param>
     /// <returns>Null if the passphrase was accepted, otherwise the cause of the first refusal.</returns>
-    public static async Task<string?> SendExistingAsync(bool fromPipe, string prompt, Func<ReadOnlyMemory<byte>, Task<string?>> send)
+    public static Task<string?> SendExistingAsync(bool fromPipe, string prompt, Func<ReadOnlyMemory<byte>, Task<string?>> send) =>
+        SendEachAsync(ReadExisting(fromPipe, prompt), send);
+
+    /// <summary>The first half of <see cref="SendExistingAsync"/>: returns the forms of the passphrase.</summary>
+    public static Memory<byte>[] ReadExisting(bool fromPipe, string prompt) => fromPipe ? FromPipe(isNew: false) : Forms(FromTerminal(prompt).Span);
+
+    /// <summary>The second half of <see cref="SendExistingAsync"/>: sends the forms until one is accepted, and clears them.</summary>
+    public static async Task<string?> SendEachAsync(Memory<byte>[] passphrases, Func<ReadOnlyMemory<byte>, Task<string?>> send)
     {
-        var passphrases = fromPipe ? FromPipe(isNew: false) : Forms(FromTerminal(prompt).Span);
         try
         {
             var refused = await send(passphrases[0]).ConfigureAwait(false);
@@ -79,26 +85,31 @@ internal static class PassphraseInput
     private static Memory<byte>[] Forms(ReadOnlySpan<byte> text) =>
         TypedText.Normalize(text) is var composed && text.SequenceEqual(composed) ? [composed] : [composed, Pinned(text)];
 
-    private static Memory<byte> Pinned(ReadOnlySpan<byte> secret)
+    /// <summary>Copies a secret into pinned memory, which the caller must clear.</summary>
+    public static Memory<byte> Pinned(ReadOnlySpan<byte> secret)
     {
         var copy = GC.AllocateUninitializedArray<byte>(secret.Length, pinned: true);
         secret.CopyTo(copy);
         return copy;
     }
 
-    private static Memory<byte> FromTerminal(string prompt)
+    /// <summary>Reads a line from the terminal without showing it. The line can be empty.</summary>
+    /// <param name="prompt">The text to show on standard error.</param>
+    /// <param name="what">Names the secret in messages.</param>
+    public static Memory<byte> ReadHidden(string prompt, string what)
     {
         if (Console.IsInputRedirected)
         {
-            throw new PassphraseException("there is no terminal to ask for the passphrase; give it on standard input with --passphrase-stdin");
+            throw new PassphraseException($"there is no terminal to ask for {what}; give it on standard input with --passphrase-stdin");
         }
 
         var bytes = GC.AllocateArray<byte>(Longest + 4, pinned: true);
         var length = FromTerminal(bytes, prompt);
-        return length is > 0 and <= Longest
-            ? bytes.AsMemory(0, length)
-            : throw new PassphraseException(length == 0 ? "no passphrase was given" : $"a passphrase has at most {Longest} bytes");
+        return length <= Longest ? bytes.AsMemory(0, length) : throw new PassphraseException($"a passphrase has at most {Longest} bytes");
     }
+
+    private static Memory<byte> FromTerminal(string prompt) =>
+        ReadHidden(prompt, "the passphrase") is { IsEmpty: false } typed ? typed : throw new PassphraseException("no passphrase was given");
 
     private static int FromTerminal(byte[] bytes, string prompt)
     {

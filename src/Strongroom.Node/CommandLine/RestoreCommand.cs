@@ -2,13 +2,14 @@ using Strongroom.Node.Backups;
 using Strongroom.Node.Control;
 using Strongroom.Node.Start;
 using Strongroom.Node.State;
+using Strongroom.Node.Trust.Shares;
 using Strongroom.Wire;
 
 namespace Strongroom.Node.CommandLine;
 
 /// <summary>
-/// strongroom-hsm restore: asks for the passphrase that opens a backup, and sends it directly to the blank HSM that is to be restored. So
-/// no other program sees it.
+/// strongroom-hsm restore: asks for the passphrase or shares that open a backup, and sends them directly to the blank HSM that is to be
+/// restored. So no other program sees them.
 /// </summary>
 internal static class RestoreCommand
 {
@@ -37,12 +38,14 @@ internal static class RestoreCommand
                     new RestoreWithKmsRequest(path, passphrase, rootKey, kmsStore, Path.GetFullPath(kmsFiles!))
                 )
                 : OwnRequests.SendAsync<RestoreRequest, RestoreReply>(arguments["--state"], new RestoreRequest(path, passphrase, rootKey));
-        var refused =
-            reader.Header.RootOfTrust == "passphrase"
-                ? await PassphraseInput
-                    .SendExistingAsync(arguments.Has("--passphrase-stdin"), $"Passphrase of {reader.Header.Hsm}, which made the backup: ", SendAsync)
-                    .ConfigureAwait(false)
-                : await SendAsync(default).ConfigureAwait(false);
+        var fromPipe = arguments.Has("--passphrase-stdin");
+        var secrets = reader.Header.RootOfTrust switch
+        {
+            "passphrase" => PassphraseInput.ReadExisting(fromPipe, $"Passphrase of {reader.Header.Hsm}, which made the backup: "),
+            "shares" => [ShareInput.ReadEnough(ShareSlot.Decode(reader.Opener).Set, fromPipe, "to open the backup")],
+            _ => [default],
+        };
+        var refused = await PassphraseInput.SendEachAsync(secrets, SendAsync).ConfigureAwait(false);
         await Console
             .Error.WriteLineAsync(refused is null ? "restored; it serves once an admin has accepted it: strongroom store accept" : $"strongroom-hsm: {refused}")
             .ConfigureAwait(false);

@@ -17,6 +17,10 @@ internal static class RunCommand
     // After a failure, the control socket stays open for this time, so that a status request can still get the cause.
     private static readonly TimeSpan FailedLingers = TimeSpan.FromSeconds(5);
 
+    // After a zeroization, a clean stop overwrites the keys in memory. But a running step must not keep the process alive.
+    private static readonly TimeSpan AnswerLeavesWithin = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan CleanStopWithin = TimeSpan.FromSeconds(2);
+
     public static async Task<int> RunAsync(Arguments arguments)
     {
         ClosedStart.Require();
@@ -54,7 +58,13 @@ internal static class RunCommand
 
                 if (await Task.WhenAny(stopCause.Task, life.Failed).ConfigureAwait(false) == life.Failed)
                 {
-                    await Task.WhenAny(stopCause.Task, Task.Delay(FailedLingers)).ConfigureAwait(false);
+                    await Task.WhenAny(stopCause.Task, Task.Delay(FailedLingers), life.Zeroized).ConfigureAwait(false);
+                    if (life.Zeroized.IsCompleted)
+                    {
+                        await Task.Delay(AnswerLeavesWithin).ConfigureAwait(false);
+                        _ = ExitAfterAsync(CleanStopWithin);
+                    }
+
                     return FailedExitCode;
                 }
 
@@ -75,6 +85,12 @@ internal static class RunCommand
             stopCause.TrySetResult(cause);
             starting.Cancel();
         }
+    }
+
+    private static async Task ExitAfterAsync(TimeSpan delay)
+    {
+        await Task.Delay(delay).ConfigureAwait(false);
+        Environment.Exit(FailedExitCode);
     }
 
     // The supervisor has the other end of standard input. The kernel closes it when the supervisor ends, for whatever reason.

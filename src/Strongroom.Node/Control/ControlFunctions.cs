@@ -12,6 +12,8 @@ internal static class ControlFunctions
 {
     private static readonly Cause WrongPassphrase = new(Rv.PinIncorrect, "the passphrase is wrong, or root.sealed was changed");
 
+    private static readonly Cause NotProven = new(Rv.PinIncorrect, "the root of trust was not changed: the present passphrase or shares are wrong");
+
     private static readonly Cause NotItsRoot = new(
         Rv.PinIncorrect,
         "the backup does not open: the passphrase is wrong, or it is not the root.key of the HSM that made it"
@@ -43,6 +45,17 @@ internal static class ControlFunctions
         ),
         Of<UnsealRequest, UnsealReply>(
             async (life, request, cancel) => await life.UnsealAsync(request.Passphrase, cancel).ConfigureAwait(false) ? new UnsealReply() : WrongPassphrase
+        ),
+        Of<GiveShareRequest, GiveShareReply>(async (life, request, cancel) => await life.GiveShareAsync(request.Share, cancel).ConfigureAwait(false)),
+        Of<SetRootOfTrustRequest, SetRootOfTrustReply>(
+            async (life, request, cancel) => await life.SetRootOfTrustAsync(request, cancel).ConfigureAwait(false) is { } changed ? changed : NotProven
+        ),
+        Of<ZeroizeRequest, ZeroizeReply>(
+            async (life, request, _) =>
+            {
+                await life.ZeroizeAsync(request.Hsm, request.Reason.ReplaceLineEndings(" ")).ConfigureAwait(false);
+                return new ZeroizeReply();
+            }
         ),
         Of<BackupRequest, BackupReply>(
             async (life, request, cancel) =>

@@ -9,6 +9,7 @@ using Strongroom.Node.Birth;
 using Strongroom.Node.Data;
 using Strongroom.Node.Life;
 using Strongroom.Node.State;
+using Strongroom.Node.Trust.Shares;
 using Strongroom.Wire;
 
 namespace Strongroom.Node.Control;
@@ -127,7 +128,7 @@ internal sealed class ControlListener : IAsyncDisposable
         {
             Refuse(new Cause(Rv.ActionProhibited, e.Message));
         }
-        catch (BirthException e)
+        catch (Exception e) when (e is BirthException or ShareException)
         {
             Refuse(new Cause(Rv.ArgumentsBad, e.Message));
         }

@@ -6,7 +6,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.Node.Control;
 
-/// <summary>Sends requests from strongroom-hsm itself to a running HSM. These are the requests that contain a passphrase.</summary>
+/// <summary>Sends requests from strongroom-hsm itself to a running HSM. These are the requests that contain a passphrase or shares.</summary>
 internal static class OwnRequests
 {
     /// <summary>Sends a request to the HSM that runs on a state directory, and waits for the answer.</summary>
@@ -14,7 +14,12 @@ internal static class OwnRequests
     /// <exception cref="StateException">No HSM runs on this directory, or it did not answer.</exception>
     public static async Task<string?> SendAsync<TRequest, TReply>(string state, TRequest request)
         where TRequest : IWireRequest<TRequest, TReply>
-        where TReply : IWireFields<TReply>
+        where TReply : struct, IWireFields<TReply> => (await CallAsync<TRequest, TReply>(state, request).ConfigureAwait(false)).Refusal;
+
+    /// <summary>Like <see cref="SendAsync"/>, and also returns the reply if there is no refusal.</summary>
+    public static async Task<(TReply Reply, string? Refusal)> CallAsync<TRequest, TReply>(string state, TRequest request)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : struct, IWireFields<TReply>
     {
         var path = Path.Combine(Path.GetFullPath(state), StateDirectory.ControlSocketName);
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -38,9 +43,9 @@ internal static class OwnRequests
         }
     }
 
-    private static async Task<string?> ExchangeAsync<TRequest, TReply>(Stream stream, TRequest fields)
+    private static async Task<(TReply, string?)> ExchangeAsync<TRequest, TReply>(Stream stream, TRequest fields)
         where TRequest : IWireRequest<TRequest, TReply>
-        where TReply : IWireFields<TReply>
+        where TReply : struct, IWireFields<TReply>
     {
         var request = new FrameBuffer();
         new FrameWriter().Request<TRequest, TReply>(request, 1, 0, 0, fields);
@@ -55,7 +60,7 @@ internal static class OwnRequests
             {
                 var reader = new FrameReader();
                 var head = reader.Reply(frame.ToArray());
-                return head.Rv == 0 ? null : reader.Cause();
+                return head.Rv == 0 ? (reader.Fields<TReply>(), null) : (default, reader.Cause());
             }
 
             if (result.IsCompleted)

@@ -9,7 +9,7 @@ namespace Strongroom.Node.Data;
 /// <param name="Module">The module of the HSM.</param>
 /// <param name="Cluster">The cluster's id, cluster-….</param>
 /// <param name="Hsm">The HSM's id, hsm-….</param>
-/// <param name="RootOfTrust">The type of the root of trust: "file" or "passphrase".</param>
+/// <param name="RootOfTrust">Returns the type of the root of trust, which can change while the HSM runs.</param>
 /// <param name="Counters">The counters of the listener.</param>
 /// <param name="Vouching">Signs attestations and manages the certificates of the HSM and its cluster.</param>
 /// <param name="Heads">Compares with other HSMs what they have read from the store.</param>
@@ -20,7 +20,7 @@ internal sealed record ServingHsm(
     Module Module,
     string Cluster,
     string Hsm,
-    string RootOfTrust,
+    Func<string> RootOfTrust,
     ListenerCounters Counters,
     Vouching Vouching,
     HeadComparison Heads,

@@ -63,7 +63,7 @@ internal static class Users
             (ulong)(info.Active ? HsmState.Active : HsmState.Initialized),
             info.Mode == ClusterMode.Fips ? "FIPS" : "NON_FIPS",
             info.FipsProvider,
-            exchange.Peer.Hsm.RootOfTrust,
+            exchange.Peer.Hsm.RootOfTrust(),
             Product.Version
         );
     }

@@ -9,6 +9,7 @@ using Strongroom.Node.Backups;
 using Strongroom.Node.Birth;
 using Strongroom.Node.Membership;
 using Strongroom.Node.State;
+using Strongroom.Node.Trust;
 using Strongroom.Store;
 using Strongroom.Store.Sealing;
 
@@ -262,7 +263,11 @@ internal sealed partial class HsmLife
     // destroyed, so that it never confirms an incomplete erasure.
     private void FinishErasure()
     {
-        _trust.Destroy();
+        if (Zeroization.DestroyRootKey(_state.Path) is { } trouble)
+        {
+            Log.Banner(_logger, trouble);
+        }
+
         ClusterIdentity.Discard(_state);
         OpenCluster.Forget(_state);
         File.Move(_state.File(ErasingItem), _state.File(ReceiptItem), overwrite: true);

@@ -7,7 +7,6 @@ namespace Strongroom.Node.Life;
 // Handles a store that does not answer, or that already exists.
 internal sealed partial class HsmLife
 {
-    private const string WaitsForPassphrase = "waits for its passphrase";
     private static readonly TimeSpan AgainAfter = TimeSpan.FromSeconds(1);
 
     // Repeats an action until the store and the disk are available. It is for actions that have begun and can't be undone. An etcd that is
@@ -39,7 +38,7 @@ internal sealed partial class HsmLife
         }
     }
 
-    // Opens the HSM after a passphrase was entered. It does not wait for the store, because a person is waiting for the answer.
+    // Opens the HSM after a passphrase or shares were entered. It does not wait for the store, because a person is waiting for the answer.
     private async Task OpenOnceAsync(RootKey root, CancellationToken cancel)
     {
         _waitsFor = "is being opened";
@@ -51,7 +50,7 @@ internal sealed partial class HsmLife
         catch (Exception passing) when (PassingFault.Is(passing) && _cluster is null)
         {
             root.Dispose();
-            _waitsFor = WaitsForPassphrase;
+            _waitsFor = SealedCause();
             throw new NotNowException($"{PassingFault.Describe(passing)}. Unseal this HSM again then");
         }
     }

@@ -25,7 +25,8 @@ namespace Strongroom.Node.Life;
 internal sealed partial class HsmLife : IAsyncDisposable
 {
     private readonly StateDirectory _state;
-    private readonly RootOfTrust _trust;
+    private readonly StateException? _trustDamage; // Why there is no root of trust. The start reports it.
+    private readonly FailedUnseals _failedUnseals;
     private readonly ILoggerFactory _loggers;
     private readonly ILogger _logger;
     private readonly TimeProvider _clock;
@@ -41,6 +42,7 @@ internal sealed partial class HsmLife : IAsyncDisposable
     // Only steps change these fields, one at a time. Describe also reads them outside of steps, and returns their current values.
     private volatile string _waitsFor = "starts";
     private volatile bool _isWaiting; // Whether the HSM waits for its store or a disk before it can open the cluster.
+    private volatile RootOfTrust? _trust;
     private volatile RootKey? _root;
     private volatile HardwareIdentity? _identity;
     private volatile OpenCluster? _cluster;
@@ -51,14 +53,23 @@ internal sealed partial class HsmLife : IAsyncDisposable
     public HsmLife(StateDirectory state, ILoggerFactory loggers, TimeProvider clock)
     {
         _state = state;
-        _trust = RootOfTrust.Of(state.Hsm.RootOfTrust, state.Path, state.Hsm.Hsm);
+        try
+        {
+            _trust = RootOfTrust.Of(state.Hsm.RootOfTrust, state.Path, state.Hsm.Hsm);
+        }
+        catch (StateException damaged)
+        {
+            _trustDamage = damaged;
+        }
+
+        _failedUnseals = new FailedUnseals(state);
         _loggers = loggers;
         _logger = loggers.CreateLogger("Strongroom.Life");
         _steps = new LifeSteps(_logger, () => _service is not null, () => _ = _service?.StopListeningAsync());
         _clock = clock;
         _guesses = new SlowedGuesses(clock);
         _started = clock.GetTimestamp();
-        _backups = new ClusterBackups(state, _trust, clock);
+        _backups = new ClusterBackups(state, () => Trust, clock);
         _store = new ClusterStore(state);
         _disks = new Disks(clock, [("state", state.Path), .. _store.Folder is { } folder ? [("store", folder)] : Array.Empty<(string, string)>()]);
         _readings = new HsmMetrics(state, _counters, _disks, clock);
@@ -83,13 +94,14 @@ internal sealed partial class HsmLife : IAsyncDisposable
         StepAsync(
             async () =>
             {
-                Log.Starting(_logger, _state.Hsm.Hsm, Product.Version, _trust.Name);
+                Log.Starting(_logger, _state.Hsm.Hsm, Product.Version, TrustName);
+                RefuseIfZeroized();
                 if (OpenCluster.KeepsNoLog)
                 {
                     Log.Banner(_logger, "NO AUDIT LOG: these programs are for measurements, never for keys");
                 }
 
-                if (_trust.Banner is { } banner)
+                if (_trust?.Banner is { } banner)
                 {
                     Log.Banner(_logger, banner);
                 }
@@ -107,47 +119,7 @@ internal sealed partial class HsmLife : IAsyncDisposable
 
                 SecretArena.Initialize();
                 SelfTests.Run();
-                if (_trust.OpenUnattended() is { } root)
-                {
-                    await WhenPossibleAsync(() => OpenAsync(root, cancel), cancel).ConfigureAwait(false);
-                    Log.Reached(_logger, _state.Hsm.Hsm, State.ToString());
-                }
-                else
-                {
-                    _waitsFor = WaitsForPassphrase;
-                    Log.Sealed(_logger, _state.Path);
-                }
-            },
-            cancel
-        );
-
-    /// <summary>Unseals the HSM with its passphrase.</summary>
-    /// <returns>False if the passphrase is wrong. This answer is delayed longer after each wrong passphrase.</returns>
-    public Task<bool> UnsealAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel) =>
-        StepAsync(
-            async () =>
-            {
-                if (_root is not null)
-                {
-                    throw new NotNowException("this HSM is not sealed");
-                }
-
-                if (await _trust.UnsealAsync(passphrase, cancel).ConfigureAwait(false) is not { } root)
-                {
-                    await _guesses.PunishAsync(cancel).ConfigureAwait(false);
-                    Log.WrongPassphrase(_logger, _guesses.Wrong);
-                    return false;
-                }
-
-                _guesses.Forgive();
-                await OpenOnceAsync(root, cancel).ConfigureAwait(false);
-                Log.Reached(_logger, _state.Hsm.Hsm, State.ToString());
-                if (_cluster is { } cluster)
-                {
-                    await cluster.Module.Audit.RecordAsync(AuditOperation.Unseal, _trust.Name).ConfigureAwait(false);
-                }
-
-                return true;
+                await OpenUnattendedAsync(cancel).ConfigureAwait(false);
             },
             cancel
         );
@@ -272,7 +244,7 @@ internal sealed partial class HsmLife : IAsyncDisposable
             _cluster?.Identity.Cluster.Value ?? "",
             (ulong)state,
             cause,
-            _trust.Name,
+            TrustName,
             _state.Hsm.DataEndPoint.ToString(),
             position.Epoch,
             position.Sequence,
@@ -281,6 +253,7 @@ internal sealed partial class HsmLife : IAsyncDisposable
                 .. _readings
                     .Counters(state, _cluster)
                     .Append(new Counter("strongroom_copied_records", _backups.Copied, IsGauge: true))
+                    .Concat(TrustName.StartsWith("tpm2", StringComparison.Ordinal) ? [new Counter("strongroom_tpm_unused", _isRecovered || _tpmTrouble is not null ? 1ul : 0, IsGauge: true)] : [])
                     .Take(256)
                     .Select(c => new WireCounter(c.Name, c.Value)),
             ]
@@ -316,9 +289,11 @@ internal sealed partial class HsmLife : IAsyncDisposable
 
         if (_cluster is { } cluster)
         {
+            _ = !Failed.IsCompleted && CountNewHead();
             await cluster.DisposeAsync().ConfigureAwait(false);
         }
 
+        ForgetShares();
         _identity?.Dispose();
         _root?.Dispose();
     }
@@ -326,7 +301,7 @@ internal sealed partial class HsmLife : IAsyncDisposable
     private HardwareIdentity Unsealed()
     {
         _steps.RequireNoFailure();
-        return _identity ?? throw new NotNowException("this HSM is sealed: it waits for its passphrase");
+        return _identity ?? throw new NotNowException($"this HSM is sealed: {(_waitsFor == WaitsForPassphrase ? "it " : "")}{_waitsFor}");
     }
 
     // Can be repeated after a problem with the store or a disk.
@@ -349,6 +324,8 @@ internal sealed partial class HsmLife : IAsyncDisposable
         }
 
         _root = root;
+        Trust.RemoveEarlierFiles();
+        BeginCounting();
     }
 
     // If the store is consistent but is not what this HSM remembers, an admin must decide about it. Any other damage makes this HSM fail.
@@ -393,7 +370,7 @@ internal sealed partial class HsmLife : IAsyncDisposable
             cluster.Module,
             cluster.Identity.Cluster.Value,
             _state.Hsm.Hsm,
-            _trust.Name,
+            () => TrustName,
             _counters,
             vouching,
             heads,

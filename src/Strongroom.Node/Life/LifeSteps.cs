@@ -3,6 +3,7 @@ using Strongroom.Crypto;
 using Strongroom.Hsm.Audit;
 using Strongroom.Node.Birth;
 using Strongroom.Node.State;
+using Strongroom.Node.Trust.Shares;
 using Strongroom.Store;
 
 namespace Strongroom.Node.Life;
@@ -43,7 +44,7 @@ internal sealed class LifeSteps(ILogger logger, Func<bool> watchesStore, Action 
         {
             throw new NotNowException($"{PassingFault.Describe(e)}. Try again later");
         }
-        catch (Exception e) when (e is not (BirthException or NotNowException or OperationCanceledException))
+        catch (Exception e) when (e is not (BirthException or ShareException or NotNowException or OperationCanceledException))
         {
             Fail(e);
             throw new NotNowException($"this HSM has failed: {e.Message}");

@@ -11,6 +11,7 @@ using Strongroom.Node.Forwarding;
 using Strongroom.Node.Membership;
 using Strongroom.Node.State;
 using Strongroom.Node.Trust;
+using Strongroom.Node.Trust.Tpm;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Backups;
@@ -399,6 +400,11 @@ internal sealed class OpenCluster : IAsyncDisposable
 
         try
         {
+            if (RootFile.Find(state.Path)?.Tpm is { } tpm && new RollbackCounter(state.Path, tpm, root).ReadHead() is var (position, hash))
+            {
+                anchor.Remember(position, hash);
+            }
+
             await prepare(store, anchor).ConfigureAwait(false);
         }
         catch
@@ -470,7 +476,7 @@ internal sealed class OpenCluster : IAsyncDisposable
         return new(identity.Cluster.Value, state.Hsm.Hsm)
         {
             Clock = clock,
-            Passwords = state.Hsm.RootOfTrust == RootOfTrustKind.File ? PasswordCost.DevelopmentLogin : PasswordCost.Login,
+            Passwords = state.Hsm.RootOfTrust == RootOfTrustKind.File && !state.Has(RootFile.Item) ? PasswordCost.DevelopmentLogin : PasswordCost.Login,
             FipsProvider = SelfTests.FipsProvider,
             Notice = notice,
             Passed = passed,

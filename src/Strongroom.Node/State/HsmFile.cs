@@ -33,6 +33,11 @@ internal sealed partial record HsmFile(
     [JsonPropertyName("zone")]
     public string Zone { get; set; } = "a";
 
+    /// <summary>The number of consecutive wrong passphrases after which the HSM zeroizes itself. Null: never.</summary>
+    [JsonPropertyName("zeroizeAfterFailedUnseals")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? ZeroizeAfterFailedUnseals { get; set; }
+
     /// <summary>The address to which applications connect.</summary>
     [JsonIgnore]
     public IPEndPoint DataEndPoint => new(IPAddress.Parse(Address), 2223);
@@ -71,6 +76,7 @@ internal sealed partial record HsmFile(
             { Store.Length: 0 } => "there is no path of a store",
             { Zone: null } => "the availability zone is missing",
             _ when !ZoneName().IsMatch(Zone) => $"{Zone} is not the name of a zone (1 to 32 of a-z, A-Z, 0-9 and -)",
+            { ZeroizeAfterFailedUnseals: < 3 or > 1000 } => "zeroizeAfterFailedUnseals is 3 to 1000, or is left out",
             _ => Audit.Check(),
         };
 

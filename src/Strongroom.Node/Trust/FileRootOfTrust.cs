@@ -9,27 +9,21 @@ namespace Strongroom.Node.Trust;
 /// </summary>
 internal sealed class FileRootOfTrust(string directory, string hsm) : RootOfTrust
 {
+    public const string Item = "root.key";
     private const UnixFileMode Others = ~(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-    private readonly string _path = Path.Combine(directory, "root.key");
+    private readonly string _path = Path.Combine(directory, Item);
 
-    public override string Name => "file";
-
-    private protected override string KeyFile => _path;
+    public override RootOfTrustKind Kind => RootOfTrustKind.File;
 
     public override string? Banner =>
         "DEVELOPMENT: the root of trust is a file beside the data; whoever can read the HSM's directory has its keys. Create HSMs with --root-of-trust passphrase for anything that matters.";
 
-    public override Task<RootKey> CreateAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
-    {
-        var key = SecretBuffer.Random(Aead.KeySize);
-        DurableFile.Write(_path, key.Span);
-        return Task.FromResult(new RootKey(key, hsm));
-    }
+    public void Store(RootKey root) => DurableFile.Write(_path, root.Bytes);
 
     public override RootKey? OpenUnattended() => Open(_path, hsm);
 
     // The backup does not contain the key. Otherwise, anybody who stole a backup could open it.
-    public override byte[] Opener() => [];
+    public override (string Name, byte[] Data) Opener() => (Name, []);
 
     /// <summary>Reads root.key or a copy of it.</summary>
     public static RootKey Open(string path, string hsm)

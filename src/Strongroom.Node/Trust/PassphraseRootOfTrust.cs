@@ -16,27 +16,25 @@ internal sealed class PassphraseRootOfTrust(string directory, string hsm) : Root
     /// </summary>
     public const int ShortestPassphrase = 12;
 
-    private const string Item = "root.sealed";
+    public const string Item = "root.sealed";
     private readonly string _path = Path.Combine(directory, Item);
 
-    public override string Name => "passphrase";
+    public override RootOfTrustKind Kind => RootOfTrustKind.Passphrase;
 
-    private protected override string KeyFile => _path;
-
-    public override async Task<RootKey> CreateAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
-    {
-        if (passphrase.Length < ShortestPassphrase)
-        {
-            throw new StateException(
+    /// <summary>Checks a new passphrase, and returns new parameters for it.</summary>
+    /// <exception cref="StateException">The passphrase is too short.</exception>
+    public static PasswordParameters NewParameters(ReadOnlyMemory<byte> passphrase) =>
+        passphrase.Length < ShortestPassphrase
+            ? throw new StateException(
                 $"the passphrase has {passphrase.Length} bytes; at least {ShortestPassphrase} are needed, since a thief of the directory can try at will"
-            );
-        }
+            )
+            : PasswordParameters.Draw(PasswordCost.RootOfTrust, fips: false);
 
-        var parameters = PasswordParameters.Draw(PasswordCost.RootOfTrust, fips: false);
+    public async Task StoreAsync(RootKey root, ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
+    {
+        var parameters = NewParameters(passphrase);
         using var wrapping = new RootKey(await PasswordHash.DeriveKeyAsync(passphrase, parameters, Aead.KeySize, cancel).ConfigureAwait(false), hsm);
-        var key = SecretBuffer.Random(Aead.KeySize);
-        DurableFile.Write(_path, [.. parameters.Encoded, .. wrapping.Seal(Item, key.Span)]);
-        return new RootKey(key, hsm);
+        DurableFile.Write(_path, [.. parameters.Encoded, .. wrapping.Seal(Item, root.Bytes)]);
     }
 
     public override RootKey? OpenUnattended()
@@ -47,7 +45,7 @@ internal sealed class PassphraseRootOfTrust(string directory, string hsm) : Root
 
     public override Task<RootKey?> UnsealAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel) => OpenAsync(Load(), hsm, passphrase, cancel);
 
-    public override byte[] Opener() => Load();
+    public override (string Name, byte[] Data) Opener() => (Name, Load());
 
     /// <summary>Opens the content of root.sealed. Returns null if the passphrase is wrong.</summary>
     public static async Task<RootKey?> OpenAsync(byte[] content, string hsm, ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
@@ -60,6 +58,18 @@ internal sealed class PassphraseRootOfTrust(string directory, string hsm) : Root
         var parameters = PasswordParameters.Parse(content.AsSpan(0, PasswordParameters.Size));
         using var wrapping = new RootKey(await PasswordHash.DeriveKeyAsync(passphrase, parameters, Aead.KeySize, cancel).ConfigureAwait(false), hsm);
         return wrapping.TryOpen(Item, content.AsSpan(PasswordParameters.Size)) is { } key ? new RootKey(key, hsm) : null;
+    }
+
+    private static byte[] ReadFile(string path)
+    {
+        try
+        {
+            return File.ReadAllBytes(path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new StateException($"{path}: {e.Message}", e);
+        }
     }
 
     private byte[] Load()

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using Strongroom.Crypto;
 using Strongroom.Node.State;
@@ -14,6 +15,13 @@ internal sealed class RootKey(SecretBuffer key, string hsm) : IDisposable
     private const byte FormatVersion = 1;
     private const int HeaderSize = 1 + SaltSize + Aead.NonceSize;
     private const int SaltSize = 16;
+
+    /// <summary>The key itself. Use it only to store it under a root of trust.</summary>
+    public ReadOnlySpan<byte> Bytes => key.Span;
+
+    public static RootKey Generate(string hsm) => new(SecretBuffer.Random(Aead.KeySize), hsm);
+
+    public bool IsSameAs(RootKey other) => CryptographicOperations.FixedTimeEquals(Bytes, other.Bytes);
 
     /// <summary>Encrypts an item. Returns version, salt, nonce, ciphertext and tag.</summary>
     public byte[] Seal(string item, ReadOnlySpan<byte> plaintext)

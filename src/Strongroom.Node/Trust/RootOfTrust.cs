@@ -1,50 +1,95 @@
-using Strongroom.Crypto;
-using Strongroom.Files;
 using Strongroom.Node.State;
+using Strongroom.Node.Trust.Shares;
+using Strongroom.Node.Trust.Tpm;
 
 namespace Strongroom.Node.Trust;
 
 /// <summary>The source of the key under which an HSM's state directory is encrypted.</summary>
 internal abstract class RootOfTrust
 {
+    public abstract RootOfTrustKind Kind { get; }
+
     /// <summary>The name on the command line, in hsm.json and in `strongroom status`.</summary>
-    public abstract string Name { get; }
+    public string Name => Kind.Name();
 
     /// <summary>A warning to print at every start. Null if there is none.</summary>
     public virtual string? Banner => null;
 
-    /// <summary>Returns the root of trust of this type, whose files are in the given state directory.</summary>
-    public static RootOfTrust Of(RootOfTrustKind kind, string directory, string hsm) =>
-        kind switch
+    /// <summary>The content of root.json. Null if this root of trust has no such file.</summary>
+    public virtual RootFile? Described => null;
+
+    /// <summary>Returns the root of trust of a state directory.</summary>
+    /// <param name="configured">The type in hsm.json. It applies only if there is no root.json.</param>
+    /// <param name="directory">The state directory.</param>
+    /// <param name="hsm">The HSM's id.</param>
+    /// <exception cref="StateException">root.json is missing or damaged.</exception>
+    public static RootOfTrust Of(RootOfTrustKind configured, string directory, string hsm) =>
+        (RootFile.Find(directory), configured) switch
         {
-            RootOfTrustKind.File => new FileRootOfTrust(directory, hsm),
-            RootOfTrustKind.Passphrase => new PassphraseRootOfTrust(directory, hsm),
-            _ => throw new ArgumentOutOfRangeException(nameof(kind)),
+            ({ } file, _) => new DescribedRootOfTrust(directory, hsm, file),
+            (_, RootOfTrustKind.File) => new FileRootOfTrust(directory, hsm),
+            (_, RootOfTrustKind.Passphrase) => new PassphraseRootOfTrust(directory, hsm),
+            _ => throw new StateException($"{Path.Combine(directory, RootFile.Item)} is missing. Put back a copy of it, or restore a backup"),
         };
 
-    /// <summary>Creates a new root of trust. Called only when an HSM is created.</summary>
-    /// <param name="passphrase">The passphrase in UTF-8. Empty if this type does not need one.</param>
+    /// <summary>Generates the root key of a new HSM, and stores it under a root of trust.</summary>
+    /// <param name="choice">The root of trust.</param>
+    /// <param name="directory">The state directory.</param>
+    /// <param name="hsm">The HSM's id.</param>
+    /// <param name="passphrase">The passphrase in UTF-8. Empty if the type has none.</param>
     /// <param name="cancel">Cancels the call before anything is written.</param>
-    public abstract Task<RootKey> CreateAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel);
+    public static async Task<RootKey> CreateAsync(RootChoice choice, string directory, string hsm, ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
+    {
+        var root = RootKey.Generate(hsm);
+        switch (choice.Kind)
+        {
+            case RootOfTrustKind.File:
+                new FileRootOfTrust(directory, hsm).Store(root);
+                break;
+            case RootOfTrustKind.Passphrase:
+                await new PassphraseRootOfTrust(directory, hsm).StoreAsync(root, passphrase, cancel).ConfigureAwait(false);
+                break;
+            default:
+                (await DescribedRootOfTrust.PrepareAsync(directory, hsm, root, choice, passphrase, default, cancel).ConfigureAwait(false)).Install();
+                break;
+        }
 
-    /// <summary>Returns the key if no passphrase is needed. Returns null if <see cref="UnsealAsync"/> must be called.</summary>
+        return root;
+    }
+
+    /// <summary>Returns the key if no person is needed. Returns null if a passphrase or shares are needed.</summary>
     /// <exception cref="StateException">The file is missing, damaged, or readable by other users.</exception>
+    /// <exception cref="TpmException">The TPM does not release the key.</exception>
     public abstract RootKey? OpenUnattended();
 
     /// <summary>Returns the key for a passphrase. Returns null if the passphrase is wrong.</summary>
+    /// <exception cref="TpmException">The TPM does not release the key.</exception>
     public abstract Task<RootKey?> UnsealAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel);
 
-    /// <summary>
-    /// Returns the data that a backup must contain so that <see cref="OpenElsewhereAsync"/> can open it on another machine. The data is
-    /// useless without the passphrase or key file.
-    /// </summary>
-    public abstract byte[] Opener();
+    /// <summary>Returns the key for the combined shares. Returns null if they are wrong.</summary>
+    public virtual RootKey? OpenWithShares(ReadOnlySpan<byte> combined) => null;
 
-    /// <summary>Opens the root of trust of another HSM, to read its backup. Returns null if the passphrase is wrong.</summary>
-    /// <param name="name">The type of the root of trust: "file" or "passphrase".</param>
-    /// <param name="opener">The result of <see cref="Opener"/>.</param>
+    /// <summary>Returns the TPM's counter. Null if there is no TPM.</summary>
+    public virtual RollbackCounter? CounterOf(RootKey root) => null;
+
+    /// <summary>Destroys the files of an earlier root of trust. Call it only after this one has opened the HSM.</summary>
+    public virtual void RemoveEarlierFiles() { }
+
+    /// <summary>Removes the TPM's part of a root of trust that is not used any more.</summary>
+    /// <returns>Null, or the cause why it could not be removed.</returns>
+    public virtual string? Retire(RootKey root) => null;
+
+    /// <summary>
+    /// Returns what a backup must contain so that <see cref="OpenElsewhereAsync"/> can open it on another machine. The data is useless without
+    /// the passphrase, the shares or the key file.
+    /// </summary>
+    public abstract (string Name, byte[] Data) Opener();
+
+    /// <summary>Opens the root of trust of another HSM, to read its backup. Returns null if the secret is wrong.</summary>
+    /// <param name="name">What opens the backup: "file", "passphrase" or "shares".</param>
+    /// <param name="opener">The data from <see cref="Opener"/>.</param>
     /// <param name="hsm">The id of the other HSM.</param>
-    /// <param name="passphrase">The passphrase in UTF-8.</param>
+    /// <param name="secret">The passphrase in UTF-8, or the combined shares.</param>
     /// <param name="rootKeyFile">The path of a copy of root.key.</param>
     /// <param name="cancel">Cancels the call.</param>
     /// <exception cref="StateException">The opener or the file is damaged.</exception>
@@ -52,49 +97,15 @@ internal abstract class RootOfTrust
         string name,
         byte[] opener,
         string hsm,
-        ReadOnlyMemory<byte> passphrase,
+        ReadOnlyMemory<byte> secret,
         string rootKeyFile,
         CancellationToken cancel
     ) =>
-        name switch
+        RootOfTrustKinds.Find(name) switch
         {
-            "file" => FileRootOfTrust.Open(rootKeyFile, hsm),
-            "passphrase" => await PassphraseRootOfTrust.OpenAsync(opener, hsm, passphrase, cancel).ConfigureAwait(false),
+            RootOfTrustKind.File => FileRootOfTrust.Open(rootKeyFile, hsm),
+            RootOfTrustKind.Passphrase => await PassphraseRootOfTrust.OpenAsync(opener, hsm, secret, cancel).ConfigureAwait(false),
+            RootOfTrustKind.Shares => ShareSlot.Decode(opener).TryOpen(secret.Span, hsm),
             _ => throw new StateException($"a root of trust '{name}' is not known to this program"),
         };
-
-    /// <summary>Destroys the key of the state directory. Afterwards, nobody can ever decrypt its content.</summary>
-    public void Destroy()
-    {
-        if (!File.Exists(KeyFile))
-        {
-            return; // An interrupted erasure has already deleted the file.
-        }
-
-        using (var file = File.OpenHandle(KeyFile, FileMode.Open, FileAccess.ReadWrite))
-        {
-            var noise = new byte[RandomAccess.GetLength(file)];
-            RandomSource.Fill(noise);
-            RandomAccess.Write(file, noise, 0);
-            DiskSync.Data(file, KeyFile);
-        }
-
-        File.Delete(KeyFile);
-        DiskSync.DirectoryOf(KeyFile);
-    }
-
-    /// <summary>The file without which the state directory can't be decrypted.</summary>
-    private protected abstract string KeyFile { get; }
-
-    private protected static byte[] ReadFile(string path)
-    {
-        try
-        {
-            return File.ReadAllBytes(path);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new StateException($"{path}: {e.Message}", e);
-        }
-    }
 }

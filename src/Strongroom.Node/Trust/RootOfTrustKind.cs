@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Strongroom.Node.Trust;
 
 /// <summary>The types of roots of trust, which unseal an HSM when it starts.</summary>
@@ -11,4 +13,14 @@ public enum RootOfTrustKind
 
     /// <summary>A passphrase, which a person enters at every start.</summary>
     Passphrase,
+
+    /// <summary>Key shares, which m of n people enter at every start.</summary>
+    Shares,
+
+    /// <summary>The machine's TPM 2.0. Recovery shares open the HSM if the TPM does not.</summary>
+    Tpm2,
+
+    /// <summary>The TPM together with a passphrase. Recovery shares replace both.</summary>
+    [JsonStringEnumMemberName("tpm2+passphrase")]
+    Tpm2AndPassphrase,
 }

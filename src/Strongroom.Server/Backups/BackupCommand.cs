@@ -6,6 +6,7 @@ using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Backups;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Regions;
 using Strongroom.Server.Clusters;
 using Strongroom.Server.Terminal;
@@ -116,6 +117,11 @@ internal static class BackupCommand
         if (hsm.RootOfTrust == "file")
         {
             Screen.Warning($"Only the HSM's root.key opens it: keep a copy of that file elsewhere, apart from backups ({rootKey}).");
+        }
+
+        if (RootsOfTrust.SetOf(layout.Hsm(HsmId.Parse(hsm.Hsm))) is { } set)
+        {
+            Screen.Line($"The shares of set {set} open it, on any machine.");
         }
 
         Screen.Line("To try it, restore it into a folder of its own. On another machine, name your copies of the files:");

@@ -34,11 +34,7 @@ internal static class RestoreCommand
         Description = "copy of the lost HSM's root.key, if its root of trust was a file",
         HelpName = "FILE",
     };
-    private static readonly Option<string?> RootOfTrust = new Option<string?>("--root-of-trust")
-    {
-        Description = "what unseals the new HSM when it starts: file (development) or passphrase; the lost HSM's if not given",
-        HelpName = "file|passphrase",
-    }.AcceptOnlyFromAmong("file", "passphrase");
+    private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.Kind("what opens the backup");
     private static readonly Option<string> Zone = new("--zone")
     {
         Description = "availability zone of the new HSM",
@@ -58,10 +54,10 @@ internal static class RestoreCommand
     public static Command Create() =>
         CommandLineOptions.Command(
             "restore",
-            "Restore a cluster from a backup into a new HSM. The backup's passphrase is asked for by the HSM's own program, or read from a pipe. Repeat the command to go on after a break.",
+            "Restore a cluster from a backup into a new HSM. The HSM's own program asks for the backup's passphrase or shares, or reads them from a pipe. Repeat the command to go on after a break.",
             "strongroom restore --dir /srv/strongroom --backup /media/vault/cluster.backup --ceremony /media/vault/roots",
             RunAsync,
-            [CommandLineOptions.Directory, Backup, RootKey, RootOfTrust, Zone, WithoutKms, Address, .. RootsOption.All, .. StoreOption.All]
+            [CommandLineOptions.Directory, Backup, RootKey, RootOfTrust, .. RootOfTrustOptions.Details, Zone, WithoutKms, Address, .. RootsOption.All, .. StoreOption.All]
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
@@ -83,7 +79,7 @@ internal static class RestoreCommand
         var cluster = clusters.Adopt(backup.Cluster, backup.Mode);
         var steps = HsmBirth.Steps(layout);
         var hsm = await steps
-            .HsmAsync(cluster, new NewHsm(parsed.GetValue(RootOfTrust) ?? backup.RootOfTrust, parsed.GetValue(Zone)!, ceremony, address, store), cancel)
+            .HsmAsync(cluster, new NewHsm(parsed.GetValue(RootOfTrust) ?? backup.RootOfTrust, parsed.GetValue(Zone)!, ceremony, address, store) { TrustDetails = RootOfTrustOptions.Given(parsed), Backup = path }, cancel)
             .ConfigureAwait(false);
         string[] key = parsed.GetValue(RootKey) is { } rootKey ? ["--root-key", Path.GetFullPath(rootKey)] : [];
         string[] at = address is null ? [] : ["--address", address.ToString()];

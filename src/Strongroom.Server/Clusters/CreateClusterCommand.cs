@@ -16,12 +16,7 @@ namespace Strongroom.Server.Clusters;
 internal static class CreateClusterCommand
 {
     private static readonly Option<string> Mode = OneOf("--mode", "fixed for the cluster's life", "NON_FIPS", "FIPS");
-    private static readonly Option<string> RootOfTrust = OneOf(
-        "--root-of-trust",
-        "what unseals the HSM when it starts: file (development) or passphrase",
-        "file",
-        "passphrase"
-    );
+    private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.Kind("file, which is only for development");
     private static readonly Option<string> Zone = new("--zone")
     {
         Description = "availability zone of the HSM",
@@ -40,6 +35,7 @@ internal static class CreateClusterCommand
                 ClusterCommand.Cluster,
                 Mode,
                 RootOfTrust,
+                .. RootOfTrustOptions.Details,
                 Zone,
                 AddressOption.Address,
                 .. RootsOption.All,
@@ -62,12 +58,12 @@ internal static class CreateClusterCommand
             .HsmAsync(
                 cluster,
                 new NewHsm(
-                    parsed.GetValue(RootOfTrust)!,
+                    parsed.GetValue(RootOfTrust) ?? RootsOfTrust.InFile,
                     parsed.GetValue(Zone)!,
                     ceremony,
                     parsed.GetValue(AddressOption.Address),
                     etcd?.StoreOf(ClusterId.Parse(cluster.Cluster))
-                ),
+                ) { TrustDetails = RootOfTrustOptions.Given(parsed) },
                 cancel
             )
             .ConfigureAwait(false);

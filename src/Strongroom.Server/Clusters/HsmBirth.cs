@@ -37,11 +37,12 @@ internal static class HsmBirth
     )
     {
         var state = await StartAsync(steps, layout, hsm, cancel).ConfigureAwait(false);
+        var secret = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? "passphrase" : "shares";
         if (state == "sealed" && (passphraseFile is not null || !Console.IsInputRedirected))
         {
             if (passphraseFile is null)
             {
-                Screen.Note($"{hsm.Hsm} runs. After every start it waits for its passphrase, also now:");
+                Screen.Note($"{hsm.Hsm} runs. After every start it waits for its {secret}, also now:");
             }
 
             string[] unseal = ["unseal", "--state", layout.Hsm(HsmId.Parse(hsm.Hsm))];
@@ -53,7 +54,7 @@ internal static class HsmBirth
 
         return state == "sealed"
             ? throw new RefusalException(
-                $"{hsm.Hsm} of {hsm.Cluster} is made and waits, sealed, for its passphrase. Next:",
+                $"{hsm.Hsm} of {hsm.Cluster} is made and waits, sealed, for its {secret}. Next:",
                 $"{OwnCommand.In(layout, "unseal")}\n{again}"
             )
             : state;

@@ -23,13 +23,7 @@ internal static class HsmMembersCommand
             HelpName = "ZONE",
             DefaultValueFactory = _ => "b",
         };
-    public static Option<string?> RootOfTrust { get; } =
-        new Option<string?>("--root-of-trust")
-        {
-            Description =
-                "what unseals the HSM when it starts: file (development) or passphrase; if not given, what unseals the cluster's other HSMs of this machine",
-            HelpName = "file|passphrase",
-        }.AcceptOnlyFromAmong("file", "passphrase");
+    public static Option<string?> RootOfTrust { get; } = RootOfTrustOptions.Kind("what unseals the cluster's other HSMs of this machine");
     private static readonly Option<string> Hsm = new("--hsm")
     {
         Description = "HSM id",
@@ -56,7 +50,7 @@ internal static class HsmMembersCommand
                 "Make another HSM and have it join the cluster: same users, keys and answers from then on. An admin says so, or nobody where the cluster's setting auto-join is on. Repeat the command to go on after an interruption.",
                 "strongroom hsm add --zone b --as admin",
                 AddAsync,
-                [CommandLineOptions.Directory, ClusterCommand.Cluster, Zone, RootOfTrust, AddressOption.Address, .. RootsOption.All, .. AdminWordsInput.Options]
+                [CommandLineOptions.Directory, ClusterCommand.Cluster, Zone, RootOfTrust, .. RootOfTrustOptions.Details, AddressOption.Address, .. RootsOption.All, .. AdminWordsInput.Options]
             ),
             CommandLineOptions.Command(
                 "remove",
@@ -67,6 +61,8 @@ internal static class HsmMembersCommand
             ),
             RestartCommand.Create(),
             SetAddressCommand.Create(),
+            SetRootOfTrustCommand.Create(),
+            ZeroizeCommand.Create(),
             CommandLineOptions.Command(
                 "list",
                 "Show the cluster's HSMs, also those of other machines, where each stands and serves.",
@@ -96,11 +92,11 @@ internal static class HsmMembersCommand
             using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
             var clusters = new ClusterControl(layout);
             var cluster = clusters.Find(parsed.GetValue(ClusterCommand.Cluster));
-            var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, parsed.GetValue(AddressOption.Address));
+            var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, parsed.GetValue(AddressOption.Address)) { TrustDetails = RootOfTrustOptions.Given(parsed) };
             if (wanted.RootOfTrust == "file" && clusters.RootOfTrust(cluster) != "file")
             {
                 Screen.Warning(
-                    "The cluster's other HSMs wait for a passphrase when they start. The new one has its key in a file beside its data, and so whoever copies that folder has the cluster's keys."
+                    $"The cluster's other HSMs have the root of trust {clusters.RootOfTrust(cluster)}. The new one has its key in a file beside its data, and so whoever copies that folder has the cluster's keys."
                 );
             }
 

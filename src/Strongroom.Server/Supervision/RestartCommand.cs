@@ -2,6 +2,7 @@ using System.CommandLine;
 using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Status;
 using Strongroom.ControlPlane.Supervision;
 using Strongroom.Server.Clusters;
@@ -30,7 +31,7 @@ internal static class RestartCommand
     public static Command Create() =>
         CommandLineOptions.Command(
             "restart",
-            "Start one HSM anew, with the program that is installed now, and wait until it serves; with a passphrase, the HSM's own program asks for it. So a cluster of several is upgraded one HSM after the other, while the rest goes on.",
+            "Start one HSM anew, with the program that is installed now, and wait until it serves; the HSM's own program asks for its passphrase or shares. So a cluster of several is upgraded one HSM after the other, while the rest goes on.",
             "strongroom hsm restart --hsm hsm-abcdefghijk",
             RunAsync,
             CommandLineOptions.Directory,
@@ -117,11 +118,12 @@ internal static class RestartCommand
             throw new RefusalException($"No other HSM of {cluster.Cluster} serves, so {hsm.Hsm} is not restarted.", OwnCommand.In(layout, "status"));
         }
 
-        if (hsm.RootOfTrust == "passphrase" && new FileInfo("/proc/self/fd/0").LinkTarget == "/dev/null")
+        if (RootsOfTrust.NeedsPerson(hsm.RootOfTrust) && new FileInfo("/proc/self/fd/0").LinkTarget == "/dev/null")
         {
+            var secret = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? "passphrase" : "shares";
             throw new RefusalException(
-                $"{hsm.Hsm} needs its passphrase after the restart, and nobody can type it here, so it is not restarted.",
-                "Run the command in a terminal, or give it the passphrase on standard input."
+                $"{hsm.Hsm} needs its {secret} after the restart, and nobody can type it here, so it is not restarted.",
+                $"Run the command in a terminal, or give it the {secret} on standard input."
             );
         }
     }

@@ -1,21 +1,26 @@
 using System.CommandLine;
 using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Status;
+using Strongroom.Server.Clusters;
 using Strongroom.Server.Status;
 using Strongroom.Server.Terminal;
 
 namespace Strongroom.Server.Supervision;
 
-/// <summary><c>strongroom unseal</c> unseals the deployment's HSMs with their passphrases after a start.</summary>
+/// <summary><c>strongroom unseal</c> unseals the deployment's HSMs with their passphrases or shares after a start.</summary>
 internal static class UnsealCommand
 {
+    private static readonly Option<bool> Shares = new("--shares") { Description = "use the recovery shares, because the TPM or the passphrase is not available" };
+
     public static Command Create() =>
         CommandLineOptions.Command(
             "unseal",
-            "Unseal the HSMs of DIR, which wait for their passphrase after every start. The HSM's own program asks for it, or reads a line for each HSM from a pipe.",
+            "Unseal the HSMs of DIR, which wait for their passphrase or shares. The HSM's own program asks for them, or reads them from a pipe. Each share counts for all HSMs of its set, and holders can run the command one after the other.",
             "strongroom unseal --dir /srv/strongroom",
             RunAsync,
-            CommandLineOptions.Directory
+            CommandLineOptions.Directory,
+            Shares
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
@@ -29,10 +34,19 @@ internal static class UnsealCommand
         }
 
         var waiting = before.Hsms.Where(hsm => hsm.State == "sealed").ToArray();
+        var askedSets = new HashSet<string>();
         foreach (var hsm in waiting)
         {
+            var state = layout.Hsm(HsmId.Parse(hsm.Hsm));
+            var set = parsed.GetValue(Shares) || !RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? RootsOfTrust.SetOf(state) : null;
+            if (set is not null && !askedSets.Add(set))
+            {
+                continue;
+            }
+
             Screen.Note($"{hsm.Hsm} of {hsm.Cluster}");
-            if (!await HsmCommand.RunAsync(["unseal", "--state", layout.Hsm(HsmId.Parse(hsm.Hsm))], takesPassphrase: true, cancel).ConfigureAwait(false))
+            string[] shares = set is not null || parsed.GetValue(Shares) ? ["--shares", "--siblings"] : [];
+            if (!await HsmCommand.RunAsync(["unseal", "--state", state, .. shares], takesPassphrase: true, cancel).ConfigureAwait(false))
             {
                 throw new RefusalException($"{hsm.Hsm} is still sealed; the line above says why.");
             }
@@ -43,7 +57,14 @@ internal static class UnsealCommand
             Screen.Line("No HSM is sealed.");
         }
 
-        StatusCommand.Show(await reader.ReadAsync(cancel).ConfigureAwait(false));
+        var after = await reader.ReadAsync(cancel).ConfigureAwait(false);
+        StatusCommand.Show(after);
+        foreach (var hsm in after.Hsms.Where(hsm => hsm.State != "sealed" && RootsOfTrust.IsTpmUnused(hsm.Counters)))
+        {
+            Screen.Line($"{hsm.Hsm} runs without its TPM. If you trust the present state of this machine, seal the key to it again:");
+            Screen.Command(SetRootOfTrustCommand.ToSealAgain(layout.Root, hsm));
+        }
+
         return 0;
     }
 }

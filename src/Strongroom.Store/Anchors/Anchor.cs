@@ -12,7 +12,7 @@ namespace Strongroom.Store.Anchors;
 /// notices when the store is rolled back.
 /// The file has two slots, which are written in turn; the newer one is valid. A slot is durable after the commit and before the commit is
 /// acknowledged. Both slots exist from the beginning, so that a full disk does not prevent writing.
-/// If somebody rolls back the store and this file together, the HSM can't notice it.
+/// If somebody rolls back the store and this file together, only an HSM with a TPM can notice it.
 /// </summary>
 public sealed class Anchor : IDisposable
 {
@@ -149,6 +149,10 @@ public sealed class Anchor : IDisposable
             }
         }
     }
+
+    /// <summary>Remembers a head that this HSM has recorded in another place, if it is newer.</summary>
+    /// <exception cref="StoreException">The file could not be written durably.</exception>
+    public void Remember(HeadPosition position, HeadHash hash) => Advance(position, hash);
 
     /// <summary>Returns the decision that admins would have to make, so that this head can replace the remembered one.</summary>
     internal Acceptance Ask(HeadPosition position, HeadHash hash)

@@ -10,7 +10,7 @@ public sealed class RootOfTrustTests : IDisposable
     public async Task A_file_opens_by_itself_what_it_sealed()
     {
         var trust = RootOfTrust.Of(RootOfTrustKind.File, _folder.Path, "hsm-testtesttes");
-        using var made = await trust.CreateAsync(default, TestContext.Current.CancellationToken);
+        using var made = await CreateAsync(trust, default);
         using var opened = trust.OpenUnattended();
         using var plain = opened!.Open("x", made.Seal("x", "secret"u8));
         Assert.True(plain.Span.SequenceEqual("secret"u8));
@@ -21,7 +21,7 @@ public sealed class RootOfTrustTests : IDisposable
     public async Task A_file_that_others_may_read_is_refused()
     {
         var trust = RootOfTrust.Of(RootOfTrustKind.File, _folder.Path, "hsm-testtesttes");
-        (await trust.CreateAsync(default, TestContext.Current.CancellationToken)).Dispose();
+        (await CreateAsync(trust, default)).Dispose();
         File.SetUnixFileMode(_folder.File("root.key"), UnixFileMode.UserRead | UnixFileMode.GroupRead);
         Assert.Contains("root.key", Assert.Throws<StateException>(trust.OpenUnattended).Message, StringComparison.Ordinal);
     }
@@ -30,7 +30,7 @@ public sealed class RootOfTrustTests : IDisposable
     public async Task A_passphrase_opens_what_it_sealed_and_a_wrong_one_does_not()
     {
         var trust = RootOfTrust.Of(RootOfTrustKind.Passphrase, _folder.Path, "hsm-testtesttes");
-        using var made = await trust.CreateAsync("correct horse"u8.ToArray(), TestContext.Current.CancellationToken);
+        using var made = await CreateAsync(trust, "correct horse"u8.ToArray());
         Assert.Null(trust.OpenUnattended());
         Assert.Null(await trust.UnsealAsync("correct horsf"u8.ToArray(), TestContext.Current.CancellationToken));
         using var opened = await trust.UnsealAsync("correct horse"u8.ToArray(), TestContext.Current.CancellationToken);
@@ -43,7 +43,7 @@ public sealed class RootOfTrustTests : IDisposable
     public async Task After_any_changed_bit_the_passphrase_no_longer_opens_the_HSM()
     {
         var trust = RootOfTrust.Of(RootOfTrustKind.Passphrase, _folder.Path, "hsm-testtesttes");
-        (await trust.CreateAsync("correct horse"u8.ToArray(), TestContext.Current.CancellationToken)).Dispose();
+        (await CreateAsync(trust, "correct horse"u8.ToArray())).Dispose();
         var path = _folder.File("root.sealed");
         var whole = await File.ReadAllBytesAsync(path, TestContext.Current.CancellationToken);
         var refused = 0;
@@ -74,8 +74,11 @@ public sealed class RootOfTrustTests : IDisposable
     public async Task A_short_passphrase_is_refused()
     {
         var trust = RootOfTrust.Of(RootOfTrustKind.Passphrase, _folder.Path, "hsm-testtesttes");
-        await Assert.ThrowsAsync<StateException>(() => trust.CreateAsync("12345678901"u8.ToArray(), TestContext.Current.CancellationToken));
+        await Assert.ThrowsAsync<StateException>(() => CreateAsync(trust, "12345678901"u8.ToArray()));
     }
 
     public void Dispose() => _folder.Dispose();
+
+    private Task<RootKey> CreateAsync(RootOfTrust trust, ReadOnlyMemory<byte> passphrase) =>
+        RootOfTrust.CreateAsync(new(trust.Kind, null, null, []), _folder.Path, "hsm-testtesttes", passphrase, TestContext.Current.CancellationToken);
 }

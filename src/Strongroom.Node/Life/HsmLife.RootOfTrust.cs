@@ -1,0 +1,212 @@
+using Strongroom.Audit;
+using Strongroom.Node.State;
+using Strongroom.Node.Trust;
+using Strongroom.Node.Trust.Shares;
+using Strongroom.Node.Trust.Tpm;
+using Strongroom.Store.Heads;
+using Strongroom.Wire;
+
+namespace Strongroom.Node.Life;
+
+// Changes the root of trust, advances the TPM's counter, and zeroizes the HSM.
+internal sealed partial class HsmLife
+{
+    // A TPM's flash memory lasts for about 500,000 writes. At this rate, that is more than nine years.
+    private static readonly TimeSpan CountAtMostEvery = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan LookForNewHead = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ZeroizeWithin = TimeSpan.FromSeconds(1);
+
+    private readonly TaskCompletionSource _zeroized = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // Only steps use these fields.
+    private HeadPosition? _counted;
+    private bool _isCounting;
+
+    /// <summary>Completes when this process has zeroized the HSM. The process must then end at once, because its memory contains keys.</summary>
+    public Task Zeroized => _zeroized.Task;
+
+    /// <summary>Encrypts the root key under another root of trust. The caller must prove that it can open the present one.</summary>
+    /// <returns>Null if the proof is wrong.</returns>
+    public Task<SetRootOfTrustReply?> SetRootOfTrustAsync(SetRootOfTrustRequest request, CancellationToken cancel) =>
+        StepAsync<SetRootOfTrustReply?>(
+            async () =>
+            {
+                _ = Unsealed();
+                var (previous, root) = (Trust, _root!);
+                RootChoice choice;
+                DescribedRootOfTrust next;
+                try
+                {
+                    choice = ChoiceOf(request);
+                    if (!await IsProvenAsync(request, choice, cancel).ConfigureAwait(false))
+                    {
+                        await _guesses.PunishAsync(cancel).ConfigureAwait(false);
+                        Log.WrongPassphrase(_logger, _guesses.Wrong);
+                        return null;
+                    }
+
+                    _guesses.Forgive();
+                    RequireWorkingShares(choice.Set, request.NewShares.Span);
+
+                    // The event comes first, so that no change is missing from the log.
+                    await RecordAsync(AuditOperation.ChangeSetting, $"root of trust of {_state.Hsm.Hsm}: from {previous.Name} to {choice}").ConfigureAwait(false);
+                    next = await DescribedRootOfTrust
+                        .PrepareAsync(_state.Path, _state.Hsm.Hsm, root, choice, request.NewPassphrase, _cluster?.Module.Newest ?? default, cancel)
+                        .ConfigureAwait(false);
+                }
+                catch (Exception refused) when (refused is StateException or TpmException)
+                {
+                    throw new NotNowException(LifeSteps.Shorten($"the root of trust was not changed: {refused.Message}"));
+                }
+
+                Install(next, root);
+                Log.RootOfTrustChanged(_logger, choice.ToString());
+                return new SetRootOfTrustReply(choice.ToString(), LifeSteps.Shorten(previous.Retire(root) ?? ""));
+            },
+            cancel
+        );
+
+    /// <summary>Stops serving and destroys the root key. This is not a step, because it must not wait for a backup or for the store.</summary>
+    /// <param name="hsm">The id of this HSM, to confirm it.</param>
+    /// <param name="reason">Completes the sentence "This HSM was zeroized".</param>
+    public async Task ZeroizeAsync(string hsm, string reason)
+    {
+        if (hsm != _state.Hsm.Hsm)
+        {
+            throw new NotNowException($"this is {_state.Hsm.Hsm}, not {hsm}; nothing was zeroized");
+        }
+
+        var destruction = Task.Run(() => Zeroization.Run(_state.Path, reason, _clock.GetUtcNow()));
+        _steps.TryFail($"this HSM was zeroized {reason}");
+        _ = _service?.StopListeningAsync();
+        Log.Zeroized(_logger, reason);
+
+        // The next start completes what takes longer, and reports what fails.
+        var all = Task.WhenAll(destruction, Task.Run(() => RecordAsync(AuditOperation.EraseHsm, $"{hsm} zeroized {reason}")));
+        await Task.WhenAny(all, Task.Delay(ZeroizeWithin, _clock)).ConfigureAwait(false);
+        _zeroized.TrySetResult();
+    }
+
+    private void RefuseIfZeroized()
+    {
+        if (Zeroization.HasBegun(_state.Path))
+        {
+            var trouble = Zeroization.Run(_state.Path, "", _clock.GetUtcNow());
+            throw new StateException(Zeroization.Describe(_state.Path) + (trouble is null ? "" : $". Also, {trouble}"));
+        }
+    }
+
+    private RootChoice ChoiceOf(SetRootOfTrustRequest request) =>
+        RootOfTrustKinds.Find(request.RootOfTrust) is { } kind and not RootOfTrustKind.File
+            ? RootChoice.Of(
+                kind,
+                request.ShareSet is { } set ? ShareSet.Parse(set, "the set") : null,
+                request.Tpm,
+                request.Pcrs,
+                Trust.Described
+            )
+            : throw new StateException($"'{request.RootOfTrust}' can't be chosen. Choose passphrase, shares, tpm2 or tpm2+passphrase");
+
+    private async Task<bool> IsProvenAsync(SetRootOfTrustRequest request, RootChoice choice, CancellationToken cancel)
+    {
+        // The holders have just approved this state of the machine, so they need not come again to seal the key to it.
+        if (
+            _isRecovered
+            && Trust.Described is { Kind: RootOfTrustKind.Tpm2 } present
+            && (choice.Kind, choice.Device, choice.Set?.Statement) == (present.Kind, present.Tpm!.Device, present.Shares!.Set.Statement)
+        )
+        {
+            return true;
+        }
+
+        try
+        {
+            using var opened =
+                !request.Shares.IsEmpty ? Trust.OpenWithShares(request.Shares.Span)
+                : Trust.Kind.HasPassphrase() ? await Trust.UnsealAsync(request.Passphrase, cancel).ConfigureAwait(false)
+                : Trust.OpenUnattended();
+            return opened is not null && opened.IsSameAs(_root!);
+        }
+        catch (TpmException refused)
+        {
+            throw new TpmException($"{refused.Message}. Add --shares to use the recovery shares");
+        }
+    }
+
+    // A set whose shares were lost or encrypted for wrong keys would lock everybody out at the next start.
+    private void RequireWorkingShares(ShareSet? set, ReadOnlySpan<byte> combined)
+    {
+        if (set is not null && set.Statement != Trust.Described?.Shares?.Set.Statement)
+        {
+            using var opened = ShareSlot.Seal(set, _root!, _state.Hsm.Hsm).TryOpen(combined, _state.Hsm.Hsm)
+                ?? throw new StateException($"the shares of the new {set.Summary} were not given");
+        }
+    }
+
+    private void Install(DescribedRootOfTrust next, RootKey root)
+    {
+        try
+        {
+            next.Install();
+        }
+        catch (StateException full) when (full.IsFullDisk && RootFile.Find(_state.Path)?.Tag.AsSpan().SequenceEqual(next.Described.Tag) != true)
+        {
+            _ = next.Retire(root);
+            throw;
+        }
+
+        (_trust, _isRecovered, _tpmTrouble) = (next, false, null);
+        BeginCounting();
+    }
+
+    private async Task RecordAsync(AuditOperation operation, string text)
+    {
+        if (_cluster is { } cluster)
+        {
+            await cluster.Module.Audit.RecordAsync(operation, text).ConfigureAwait(false);
+        }
+    }
+
+    private void BeginCounting()
+    {
+        _counted = Trust.CounterOf(_root!)?.ReadHead()?.Position;
+        if (Trust.Kind.HasTpm() && !_isCounting)
+        {
+            _isCounting = true;
+            CountLater(LookForNewHead);
+        }
+    }
+
+    private void CountLater(TimeSpan delay) =>
+        _ = LaterAsync(
+            delay,
+            () =>
+            {
+                CountLater(CountNewHead() ? CountAtMostEvery : LookForNewHead);
+                return Task.CompletedTask;
+            },
+            CancellationToken.None
+        );
+
+    // Returns whether it has used the TPM. A TPM that fails does not stop a running HSM, but the next start will need recovery shares.
+    private bool CountNewHead()
+    {
+        if (_isRecovered || _cluster?.Module.Newest is not { } head || head.Position == _counted || Trust.CounterOf(_root!) is not { } counter)
+        {
+            return false;
+        }
+
+        try
+        {
+            counter.Advance(head);
+            (_counted, _tpmTrouble) = (head.Position, null);
+        }
+        catch (Exception failed) when (failed is TpmException or StateException)
+        {
+            _tpmTrouble = failed.Message;
+            Log.NotCounted(_logger, failed.Message);
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,50 @@
+using Strongroom.Node.State;
+using Strongroom.Node.Trust.Shares;
+using Strongroom.Node.Trust.Tpm;
+
+namespace Strongroom.Node.Trust;
+
+/// <summary>The root of trust that an HSM is to get.</summary>
+/// <param name="Kind">Its type.</param>
+/// <param name="Set">Its shares or recovery shares. Null if the type has none.</param>
+/// <param name="Device">The TPM. Null if the type has none.</param>
+/// <param name="Pcrs">The PCRs to which the key is bound.</param>
+internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? Device, int[] Pcrs)
+{
+    /// <summary>Checks a user's options. Options that were not given are taken from an existing root of trust.</summary>
+    /// <exception cref="StateException">An option is missing, or does not apply to the type.</exception>
+    /// <exception cref="TpmException">The list of PCRs is invalid.</exception>
+    public static RootChoice Of(RootOfTrustKind kind, ShareSet? set, string? device, string? pcrs, RootFile? existing)
+    {
+        if (set is not null && !kind.HasShares())
+        {
+            throw new StateException($"the root of trust {kind.Name()} has no shares. Leave out --share-set, or choose shares, tpm2 or tpm2+passphrase");
+        }
+
+        if ((device ?? pcrs) is not null && !kind.HasTpm())
+        {
+            throw new StateException($"the root of trust {kind.Name()} uses no TPM. Leave out --tpm and --pcrs, or choose tpm2 or tpm2+passphrase");
+        }
+
+        set ??= kind.HasShares() ? existing?.Shares?.Set : null;
+        if (kind.HasShares() && set is null)
+        {
+            throw new StateException(
+                $"the root of trust {kind.Name()} needs {(kind.HasTpm() ? "recovery shares, because a TPM can fail" : "shares")}. Create them with `strongroom ceremony shares`, and add --share-set FOLDER"
+            );
+        }
+
+        if (kind == RootOfTrustKind.Shares && set!.Threshold < 2)
+        {
+            throw new StateException($"one share of {set.Summary} would unseal the HSM. Create a set with a threshold of at least 2, or choose passphrase");
+        }
+
+        return kind.HasTpm()
+            ? new(kind, set, device ?? existing?.Tpm?.Device ?? TpmConnection.UsualDevice, TpmSlot.ParsePcrs(pcrs ?? existing?.Tpm?.PcrList ?? TpmSlot.UsualPcrs))
+            : new(kind, set, null, []);
+    }
+
+    /// <summary>Describes the choice for people and the audit log.</summary>
+    public override string ToString() =>
+        Kind.Name() + (Device is null ? "" : $", PCRs {(Pcrs.Length == 0 ? "none" : string.Join(',', Pcrs))}") + (Set is null ? "" : $", {Set.Summary}");
+}

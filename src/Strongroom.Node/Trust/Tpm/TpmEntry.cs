@@ -1,0 +1,36 @@
+using System.Buffers.Binary;
+using Strongroom.Crypto;
+
+namespace Strongroom.Node.Trust.Tpm;
+
+/// <summary>An object or counter in a TPM's permanent memory.</summary>
+/// <param name="Handle">Its place.</param>
+/// <param name="Name">The hash of its public part. It tells our entry from another program's entry at the same place.</param>
+internal sealed record TpmEntry(uint Handle, byte[] Name)
+{
+    private const uint PlaceIsTaken = 0x14C;
+    private const int Attempts = 16;
+
+    /// <summary>Stores an entry at a random free place, because other HSMs and programs use the same TPM.</summary>
+    /// <param name="tpm">The TPM.</param>
+    /// <param name="first">The first handle of the range.</param>
+    /// <param name="count">The size of the range.</param>
+    /// <param name="store">Stores the entry at a handle, and returns the TPM's response code.</param>
+    public static uint StoreAnywhere(TpmConnection tpm, uint first, uint count, Func<uint, uint> store)
+    {
+        Span<byte> random = stackalloc byte[sizeof(uint)];
+        for (var attempt = 1; ; attempt++)
+        {
+            RandomSource.Fill(random);
+            var handle = first + (BinaryPrimitives.ReadUInt32BigEndian(random) % count);
+            var code = store(handle);
+            if (TpmConnection.Reason(code) != PlaceIsTaken || attempt == Attempts)
+            {
+                tpm.Must(code);
+                return handle;
+            }
+        }
+    }
+
+    public override string ToString() => $"0x{Handle:x8}:{Convert.ToHexString(Name)}";
+}

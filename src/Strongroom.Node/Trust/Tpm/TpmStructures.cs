@@ -1,0 +1,105 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using Strongroom.Crypto;
+
+namespace Strongroom.Node.Trust.Tpm;
+
+/// <summary>
+/// The C structures that tpm2-tss takes and returns. They contain large unions, so libtss2-mu fills them from their wire format (TPM 2.0
+/// Library, part 2).
+/// </summary>
+internal static unsafe class TpmStructures
+{
+    // Larger than each structure that is used here.
+    private const int Room = 1024;
+
+    /// <summary>An empty TPM2B or TPML of any type.</summary>
+    public static byte[] Empty => new byte[Room];
+
+    /// <summary>
+    /// A storage key: ECC P-256, SHA-256, AES-128-CFB; fixedTPM, fixedParent, sensitiveDataOrigin, userWithAuth, noDA, restricted, decrypt.
+    /// </summary>
+    public static byte[] StorageKey() => Public("0023" + "000B" + "00030472" + "0000" + "000600800043" + "0010" + "0003" + "0010" + "00000000");
+
+    /// <summary>Sealed data that only a policy opens: fixedTPM, fixedParent, adminWithPolicy, noDA.</summary>
+    public static byte[] SealedData(ReadOnlySpan<byte> policy) => Public("0008" + "000B" + "00000492" + "0020" + Convert.ToHexString(policy) + "0010" + "0000");
+
+    /// <summary>A counter of 8 bytes that needs its password: authWrite, authRead, noDA.</summary>
+    public static byte[] Counter(uint index)
+    {
+        var (wire, structure) = (Convert.FromHexString($"000E{index:X8}000B0204001400000008"), Empty);
+        Must(Tss.Tss2_MU_TPM2B_NV_PUBLIC_Unmarshal(wire, (nuint)wire.Length, 0, structure));
+        return structure;
+    }
+
+    /// <summary>A selection of PCRs in the SHA-256 bank.</summary>
+    public static byte[] Pcrs(IEnumerable<int> pcrs)
+    {
+        var bits = pcrs.Aggregate(0, (all, pcr) => all | (1 << pcr));
+        byte[] wire = [0, 0, 0, 1, 0, 0x0B, 3, (byte)bits, (byte)(bits >> 8), (byte)(bits >> 16)];
+        var structure = Empty;
+        Must(Tss.Tss2_MU_TPML_PCR_SELECTION_Unmarshal(wire, (nuint)wire.Length, 0, structure));
+        return structure;
+    }
+
+    /// <summary>The secret of an object that has no password.</summary>
+    public static SecretBuffer Sensitive(ReadOnlySpan<byte> secret)
+    {
+        using var wire = SecretBuffer.Allocate(6 + secret.Length);
+        BinaryPrimitives.WriteUInt16BigEndian(wire.Span, (ushort)(4 + secret.Length));
+        BinaryPrimitives.WriteUInt16BigEndian(wire.Span[4..], (ushort)secret.Length);
+        secret.CopyTo(wire.Span[6..]);
+        var structure = SecretBuffer.Allocate(Room);
+        Must(Tss.Tss2_MU_TPM2B_SENSITIVE_CREATE_Unmarshal(wire.Span, (nuint)wire.Length, 0, structure.Span));
+        return structure;
+    }
+
+    /// <summary>A TPM2B_AUTH.</summary>
+    public static SecretBuffer Auth(ReadOnlySpan<byte> password)
+    {
+        var structure = SecretBuffer.Allocate(Room);
+        _ = BitConverter.TryWriteBytes(structure.Span, (ushort)password.Length);
+        password.CopyTo(structure.Span[sizeof(ushort)..]);
+        return structure;
+    }
+
+    /// <summary>Copies the content of a TPM2B that tpm2-tss returned, and frees it.</summary>
+    public static byte[] Take(byte* result)
+    {
+        using var content = TakeSecret(result);
+        return content.Span.ToArray();
+    }
+
+    /// <inheritdoc cref="Take"/>
+    public static SecretBuffer TakeSecret(byte* result)
+    {
+        var content = new Span<byte>(result + sizeof(ushort), *(ushort*)result);
+        var copy = SecretBuffer.CopyOf(content);
+        CryptographicOperations.ZeroMemory(content);
+        Tss.Esys_Free(result);
+        return copy;
+    }
+
+    /// <summary>Copies the first digest of a TPML_DIGEST, and frees the list. Returns null if it is empty.</summary>
+    public static byte[]? TakeFirstDigest(byte* list)
+    {
+        var first = *(uint*)list == 0 ? null : new Span<byte>(list + sizeof(uint) + sizeof(ushort), *(ushort*)(list + sizeof(uint))).ToArray();
+        Tss.Esys_Free(list);
+        return first;
+    }
+
+    private static byte[] Public(string hex)
+    {
+        var (wire, structure) = (Convert.FromHexString($"{hex.Length / 2:X4}{hex}"), Empty);
+        Must(Tss.Tss2_MU_TPM2B_PUBLIC_Unmarshal(wire, (nuint)wire.Length, 0, structure));
+        return structure;
+    }
+
+    private static void Must(uint code)
+    {
+        if (code != 0)
+        {
+            throw new TpmException($"libtss2-mu refuses a structure (code 0x{code:x})");
+        }
+    }
+}

@@ -1,0 +1,173 @@
+using Strongroom.Faults;
+using Strongroom.Wire;
+using static Strongroom.Node.Trust.TrustedHsm;
+
+namespace Strongroom.Node.Trust;
+
+public sealed class TpmTests : IAsyncDisposable
+{
+    private const string Passphrase = "correct horse battery\n";
+    private readonly SimulatedTpm _tpm = new();
+    private readonly TrustedHsm _hsm = new();
+    private readonly TestShares _recovery = new(2, "ana", "ben", "cem");
+
+    [Fact]
+    public async Task Hsm_waits_for_its_tpm_and_starts_without_a_person_after_a_reboot()
+    {
+        await CreateAsync("tpm2");
+        Assert.Equal((ulong)HsmState.Blank, (await _hsm.StartAsync()).State);
+        await _hsm.StopAsync();
+        _tpm.PowerOff();
+        AssertSealed(await _hsm.StartAsync(), "can't be reached");
+        _tpm.PowerOn();
+        await _hsm.Process.WaitForAsync(_hsm.State, hsm => hsm.State == (ulong)HsmState.Blank);
+    }
+
+    [Fact]
+    public async Task Recovery_shares_open_the_hsm_when_a_pcr_has_changed_or_the_tpm_was_cleared()
+    {
+        await CreateAsync("tpm2", "--pcrs", "0,7");
+        _tpm.Extend(4);
+        Assert.Equal((ulong)HsmState.Blank, (await _hsm.StartAsync()).State);
+
+        _tpm.Extend(7);
+        AssertSealed(await _hsm.RestartAsync(), "PCR 7 changed");
+        await RecoverAsync();
+
+        _tpm.Run("clear");
+        AssertSealed(await _hsm.RestartAsync(), "it was cleared or replaced");
+        await RecoverAsync();
+
+        async Task RecoverAsync()
+        {
+            await SucceedsAsync(_hsm.DoAsync("unseal", _recovery.Enough));
+            await SucceedsAsync(_hsm.DoAsync("set-root-of-trust", ""));
+            Assert.Equal((ulong)HsmState.Blank, (await _hsm.RestartAsync()).State);
+            Assert.Equal(2, _tpm.Entries);
+        }
+    }
+
+    [Fact]
+    public async Task Firmware_update_needs_no_shares_when_the_pcrs_are_released_first()
+    {
+        await CreateAsync("tpm2");
+        await _hsm.StartAsync();
+        await SucceedsAsync(_hsm.DoAsync("set-root-of-trust", "", "--pcrs", "none"));
+        await _hsm.StopAsync();
+        Copy(_hsm.Disk, _hsm.Folder.File("released"));
+        _tpm.Extend(7);
+        Assert.Equal((ulong)HsmState.Blank, (await _hsm.StartAsync()).State);
+        await SucceedsAsync(_hsm.DoAsync("set-root-of-trust", "", "--pcrs", "7"));
+        await _hsm.StopAsync();
+
+        Copy(_hsm.Folder.File("released"), _hsm.Disk);
+        AssertSealed(await _hsm.StartAsync(), "is not in the TPM");
+    }
+
+    [Fact]
+    public async Task Disk_does_not_open_with_another_tpm()
+    {
+        await CreateAsync("tpm2");
+        using var other = new SimulatedTpm();
+        var path = Path.Combine(_hsm.State, RootFile.Item);
+        var file = RootFile.Find(_hsm.State)!;
+        await File.WriteAllBytesAsync(path, (file with { Tpm = file.Tpm! with { Device = other.Device } }).Encode(), TestContext.Current.CancellationToken);
+        AssertSealed(await _hsm.StartAsync(), "the disk is in another machine");
+    }
+
+    [Fact]
+    public async Task Rollback_of_store_and_state_directory_together_is_detected()
+    {
+        await CreateAsync("tpm2");
+        await _hsm.StartAsync();
+        await _hsm.ActivateAsync();
+        await _hsm.StopAsync();
+        Copy(_hsm.Disk, _hsm.Folder.File("old"));
+        Assert.Equal((ulong)HsmState.Active, (await _hsm.StartAsync()).State);
+        await _hsm.CreateUserAsync("newer");
+        await _hsm.StopAsync();
+        var counter = Assert.Single(Directory.GetFiles(_hsm.State, "counter-*.sealed"));
+        File.Copy(counter, _hsm.Folder.File("counter"));
+
+        Copy(_hsm.Folder.File("old"), _hsm.Disk);
+        AssertSealed(await _hsm.StartAsync(), "was rolled back");
+
+        // With the current counter file on the old disk, the anchor refuses the old store.
+        File.Copy(_hsm.Folder.File("counter"), counter, overwrite: true);
+        await _hsm.RestartAsync();
+        Assert.Equal(HsmState.Unaccepted, await _hsm.StateAsync());
+    }
+
+    [Fact]
+    public async Task Combination_needs_both_the_passphrase_and_the_tpm_and_ignores_a_lockout()
+    {
+        await CreateAsync("tpm2+passphrase");
+        _tpm.Run("dictionarylockout", "--setup-parameters", "--max-tries=1", "--recovery-time=9999", "--lockout-recovery-time=9999");
+        _tpm.Run("nvdefine", "0x1500001", "--size=8", "--index-auth=right", "--attributes=authread|authwrite|nt=1");
+        Assert.NotEqual(0, _tpm.TryRun("nvincrement", "0x1500001", "--auth=wrong").Code);
+        Assert.Matches(@"inLockout:\s+1", _tpm.Run("getcap", "properties-variable"));
+
+        Assert.Equal("waits for its passphrase", (await _hsm.StartAsync()).Cause);
+        await FailsAsync(_hsm.DoAsync("unseal", "a wrong passphrase\n"), "passphrase is wrong");
+        await SucceedsAsync(_hsm.DoAsync("unseal", Passphrase));
+
+        _tpm.Extend(7);
+        await _hsm.RestartAsync();
+        await FailsAsync(_hsm.DoAsync("unseal", Passphrase), "PCR 7 changed");
+        await SucceedsAsync(_hsm.DoAsync("unseal", _recovery.Enough, "--shares"));
+        Assert.Equal(HsmState.Blank, await _hsm.StateAsync());
+    }
+
+    [Fact]
+    public async Task Zeroize_removes_the_key_from_the_tpm_so_that_an_earlier_copy_does_not_start()
+    {
+        await CreateAsync("tpm2");
+        Copy(_hsm.Disk, _hsm.Folder.File("copy"));
+        _tpm.PowerOff();
+        await FailsAsync(_hsm.DoAsync("zeroize", "", "--hsm", TestHsm.Hsm), "may still be in the TPM");
+        Assert.False(File.Exists(Path.Combine(_hsm.State, RootFile.Item)));
+        _tpm.PowerOn();
+        await SucceedsAsync(_hsm.DoAsync("zeroize", "", "--hsm", TestHsm.Hsm));
+        Assert.Equal(0, _tpm.Entries);
+
+        Copy(_hsm.Folder.File("copy"), _hsm.Disk);
+        AssertSealed(await _hsm.StartAsync(), "is not in the TPM");
+    }
+
+    [Fact]
+    public async Task Create_is_refused_when_the_options_or_the_tpm_do_not_fit()
+    {
+        string[] set = ["--share-set", _recovery.WriteTo(_hsm.Folder)];
+        await FailsAsync(_hsm.CreateAsync("tpm2", "", "--tpm", _tpm.Device), "needs recovery shares");
+        await FailsAsync(_hsm.CreateAsync("tpm2", "", ["--tpm", _tpm.Device, "--pcrs", "7,24", .. set]), "not a list of PCRs");
+        await FailsAsync(_hsm.CreateAsync("shares", "", ["--tpm", _tpm.Device, .. set]), "uses no TPM");
+        _tpm.Run("changeauth", "--object-context=owner", "theirs");
+        await FailsAsync(_hsm.CreateAsync("tpm2", "", ["--tpm", _tpm.Device, .. set]), "owner hierarchy has no password");
+        Assert.Equal(0, _tpm.Entries);
+    }
+
+    [Theory]
+    [InlineData("device:/dev/tpmrm0", true)]
+    [InlineData("swtpm:path=/run/tpm/socket", true)]
+    [InlineData("cmd:true", false)]
+    [InlineData("libother.so", false)]
+    [InlineData("device:/dev/tpmrm0\n", false)]
+    [InlineData("", false)]
+    public void Only_devices_and_the_simulator_are_names_of_a_tpm(string text, bool isName) => Assert.Equal(isName, Tpm.TpmConnection.IsDevice(text));
+
+    public async ValueTask DisposeAsync()
+    {
+        await _hsm.DisposeAsync();
+        _tpm.Dispose();
+    }
+
+    private static void AssertSealed(DescribeHsmReply hsm, string cause)
+    {
+        Assert.Contains(cause, hsm.Cause, StringComparison.Ordinal);
+        Assert.Contains("enter recovery shares", hsm.Cause, StringComparison.Ordinal);
+        Assert.Equal((ulong)HsmState.Sealed, hsm.State);
+    }
+
+    private Task<string> CreateAsync(string root, params string[] options) =>
+        SucceedsAsync(_hsm.CreateAsync(root, root == "tpm2" ? "" : Passphrase, ["--tpm", _tpm.Device, "--share-set", _recovery.WriteTo(_hsm.Folder), .. options]));
+}

@@ -1,0 +1,80 @@
+using Strongroom.Wire;
+using static Strongroom.Node.Trust.TrustedHsm;
+
+namespace Strongroom.Node.Trust;
+
+public sealed class ZeroizeTests
+{
+    private const string Passphrase = "correct horse battery\n";
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Zeroize_ends_a_serving_hsm_and_overwrites_every_key_file()
+    {
+        await using var hsm = new TrustedHsm();
+        await SucceedsAsync(hsm.CreateAsync("file", ""));
+        await hsm.StartAsync();
+        await hsm.ActivateAsync();
+        await FailsAsync(hsm.DoAsync("zeroize", "", "--hsm", "hsm-anotherhsmx"), "nothing was zeroized");
+        Assert.Equal(HsmState.Active, await hsm.StateAsync());
+
+        // Open files show what remains in the blocks after the names are deleted.
+        var files = KeyFiles(hsm).Select(path => File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete)).ToList();
+        Assert.True(files.Count >= 4);
+        await SucceedsAsync(hsm.DoAsync("zeroize", "", "--hsm", TestHsm.Hsm, "--reason", "case opened"));
+        Assert.Equal(3, await hsm.Process.ExitAsync());
+        Assert.Empty(KeyFiles(hsm));
+        foreach (var file in files)
+        {
+            var content = new byte[RandomAccess.GetLength(file)];
+            Assert.Equal(content.Length, await RandomAccess.ReadAsync(file, content, 0, Cancel));
+            Assert.All(content, value => Assert.Equal(0, value));
+            file.Dispose();
+        }
+
+        await AssertRefusesToStartAsync(hsm, "because of: case opened");
+    }
+
+    [Fact]
+    public async Task Sealed_hsm_zeroizes_itself_after_too_many_wrong_passphrases_across_restarts()
+    {
+        await using var hsm = new TrustedHsm();
+        await SucceedsAsync(hsm.CreateAsync("passphrase", Passphrase));
+        var settings = Path.Combine(hsm.State, "hsm.json");
+        await File.WriteAllTextAsync(settings, "{ \"zeroizeAfterFailedUnseals\": 3," + (await File.ReadAllTextAsync(settings, Cancel))[1..], Cancel);
+        await hsm.StartAsync();
+        await WrongAsync();
+        await SucceedsAsync(hsm.DoAsync("unseal", Passphrase));
+
+        await hsm.RestartAsync();
+        await WrongAsync();
+        await hsm.RestartAsync();
+        await WrongAsync();
+        Assert.NotEmpty(KeyFiles(hsm));
+        Assert.NotEqual(0, (await hsm.DoAsync("unseal", "a wrong passphrase\n")).Code);
+        Assert.Equal(3, await hsm.Process.ExitAsync());
+        await AssertRefusesToStartAsync(hsm, "after 3 wrong passphrases");
+
+        Task WrongAsync() => FailsAsync(hsm.DoAsync("unseal", "a wrong passphrase\n"), "passphrase is wrong");
+    }
+
+    [Fact]
+    public async Task Start_completes_a_zeroization_that_was_interrupted()
+    {
+        await using var hsm = new TrustedHsm();
+        await SucceedsAsync(hsm.CreateAsync("file", ""));
+        await File.WriteAllTextAsync(Path.Combine(hsm.State, "zeroized"), "by a test\n", Cancel);
+        await AssertRefusesToStartAsync(hsm, "zeroized by a test");
+    }
+
+    private static string[] KeyFiles(TrustedHsm hsm) => [.. Directory.GetFiles(hsm.State, "*.sealed").Union(Directory.GetFiles(hsm.State, "root.*"))];
+
+    private static async Task AssertRefusesToStartAsync(TrustedHsm hsm, string reason)
+    {
+        await using var process = HsmProcess.Start(["run", "--state", hsm.State]);
+        Assert.Equal(3, await process.ExitAsync());
+        Assert.Contains(reason, process.Log, StringComparison.Ordinal);
+        Assert.Empty(KeyFiles(hsm));
+    }
+}
