@@ -3619,6 +3619,34 @@ bool sr_read_get_store_members(sr_reader *r, sr_arena *a, sr_get_store_members_r
     return true;
 }
 
+bool sr_write_get_fips_module(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_fips_module_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 4u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_GET_FIPS_MODULE);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    (void)r;
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_get_fips_module(sr_reader *r, sr_arena *a, sr_get_fips_module_reply *out)
+{
+    (void)a;
+    if (!sr_get_text(r, &out->name, 256u)) {
+        return false;
+    }
+    if (!sr_get_text(r, &out->version, 256u)) {
+        return false;
+    }
+    if (!sr_get_uint(r, &out->certificate)) {
+        return false;
+    }
+    return true;
+}
+
 bool sr_write_get_earlier_gcm_use(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_earlier_gcm_use_request *r)
 {
     size_t mark = sr_frame_begin(w);

@@ -195,6 +195,7 @@
 #define SR_FUNCTION_LIST_HSMS 180u
 #define SR_FUNCTION_GET_CLUSTER_HEALTH 181u
 #define SR_FUNCTION_GET_STORE_MEMBERS 184u
+#define SR_FUNCTION_GET_FIPS_MODULE 185u
 #define SR_FUNCTION_GET_EARLIER_GCM_USE 183u
 #define SR_FUNCTION_COMPARE_HEADS 182u
 #define SR_FUNCTION_GENERATE_QUORUM_TOKEN 103u
@@ -309,6 +310,7 @@
 #define SR_RETRY_OF_list_hsms SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_cluster_health SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_store_members SR_RETRY_ALWAYS
+#define SR_RETRY_OF_get_fips_module SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_earlier_gcm_use SR_RETRY_ALWAYS
 #define SR_RETRY_OF_compare_heads SR_RETRY_ALWAYS
 #define SR_RETRY_OF_generate_quorum_token SR_RETRY_UNSENT
@@ -1966,6 +1968,20 @@ typedef struct sr_get_store_members_reply {
 } sr_get_store_members_reply;
 bool sr_write_get_store_members(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_store_members_request *r);
 bool sr_read_get_store_members(sr_reader *r, sr_arena *a, sr_get_store_members_reply *out);
+
+/* Returns the FIPS provider of OpenSSL that this HSM uses. Needs no login. */
+typedef struct sr_get_fips_module_request {
+    char unused; /* no fields */
+} sr_get_fips_module_request;
+
+/* Answers GetFipsModule. */
+typedef struct sr_get_fips_module_reply {
+    sr_bytes name; /* as the module reports it; empty if none is loaded */
+    sr_bytes version; /* as the module reports it */
+    uint64_t certificate; /* number of its CMVP certificate, as the operator states it; 0 if not stated */
+} sr_get_fips_module_reply;
+bool sr_write_get_fips_module(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_fips_module_request *r);
+bool sr_read_get_fips_module(sr_reader *r, sr_arena *a, sr_get_fips_module_reply *out);
 
 /* Returns whether this HSM's audit log contains keys that an earlier release used with CKM_AES_GCM when it did not yet replace an IV of zeros with a generated one. No login needed. The log does not record the IVs. */
 typedef struct sr_get_earlier_gcm_use_request {

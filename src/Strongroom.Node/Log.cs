@@ -23,6 +23,9 @@ internal static partial class Log
     [LoggerMessage(1003, LogLevel.Information, "sealed: {Cause} (strongroom-hsm unseal --state {State})")]
     public static partial void Sealed(ILogger logger, string cause, string state);
 
+    [LoggerMessage(1034, LogLevel.Information, "cryptography by {Module}")]
+    public static partial void FipsModule(ILogger logger, string module);
+
     [LoggerMessage(1030, LogLevel.Information, "took the share of {Holder}, {Given} of {Needed}")]
     public static partial void ShareGiven(ILogger logger, string holder, int given, int needed);
 

@@ -29,7 +29,8 @@ catch (UsageException e)
     Usage.Print(Console.Error);
     return 2;
 }
-catch (Exception e) when (e is PassphraseException or ShareException or TpmException or StartRefusedException or StateException or StoreException or CryptoException)
+catch (Exception e)
+    when (e is PassphraseException or ShareException or TpmException or StartRefusedException or StateException or StoreException or CryptoException)
 {
     await Console.Error.WriteLineAsync($"strongroom-hsm: {e.Message}");
     return 2;

@@ -229,6 +229,7 @@ public enum Function : ulong
     ListHsms = 180,
     GetClusterHealth = 181,
     GetStoreMembers = 184,
+    GetFipsModule = 185,
     GetEarlierGcmUse = 183,
     CompareHeads = 182,
     GenerateQuorumToken = 103,
@@ -5758,6 +5759,51 @@ public readonly record struct GetStoreMembersReply(WireStoreMember[] Members) : 
     public void Write(CborWriter writer)
     {
         Fields.WriteList(writer, Members, static (w, item) => item.Write(w));
+    }
+}
+
+/// <summary>Returns the FIPS provider of OpenSSL that this HSM uses. Needs no login.</summary>
+public readonly record struct GetFipsModuleRequest() : IWireRequest<GetFipsModuleRequest, GetFipsModuleReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<GetFipsModuleRequest>.Count => FieldCount;
+
+    static Function IWireRequest<GetFipsModuleRequest, GetFipsModuleReply>.Function => Function.GetFipsModule;
+
+    public static GetFipsModuleRequest Read(CborReader reader)
+    {
+        return new GetFipsModuleRequest();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Answers GetFipsModule.</summary>
+/// <param name="Name">as the module reports it; empty if none is loaded</param>
+/// <param name="Version">as the module reports it</param>
+/// <param name="Certificate">number of its CMVP certificate, as the operator states it; 0 if not stated</param>
+public readonly record struct GetFipsModuleReply(string Name, string Version, ulong Certificate) : IWireFields<GetFipsModuleReply>
+{
+    public const int FieldCount = 3;
+
+    static int IWireFields<GetFipsModuleReply>.Count => FieldCount;
+
+    public static GetFipsModuleReply Read(CborReader reader)
+    {
+        var @name = Fields.Text(reader, 256, "GetFipsModuleReply.Name");
+        var @version = Fields.Text(reader, 256, "GetFipsModuleReply.Version");
+        var @certificate = Fields.UInt(reader);
+        return new GetFipsModuleReply(@name, @version, @certificate);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Name);
+        Fields.Write(writer, Version);
+        Fields.Write(writer, Certificate);
     }
 }
 

@@ -23,7 +23,20 @@ internal sealed class SimulatedTpm : IDisposable
     {
         _process = Process.Start(
             "swtpm",
-            ["socket", "--tpm2", "--tpmstate", $"dir={_folder}", "--server", $"type=unixio,path={Socket}", "--ctrl", $"type=unixio,path={Socket}.ctrl", "--log", $"file={_folder}/log", "--flags", "not-need-init,startup-clear"]
+            [
+                "socket",
+                "--tpm2",
+                "--tpmstate",
+                $"dir={_folder}",
+                "--server",
+                $"type=unixio,path={Socket}",
+                "--ctrl",
+                $"type=unixio,path={Socket}.ctrl",
+                "--log",
+                $"file={_folder}/log",
+                "--flags",
+                "not-need-init,startup-clear",
+            ]
         );
         for (var watch = Stopwatch.StartNew(); !File.Exists(Socket) || TryRun("getcap", "handles-transient").Code != 0; Thread.Sleep(20))
         {

@@ -63,7 +63,10 @@ internal sealed record HsmHealth(
             cluster?.WrittenForm ?? 0,
             [.. (members?.Members ?? []).Where(member => !member.Up).Select(member => member.Name)],
             gcm
-        ) { RootOfTrust = info?.RootOfTrust };
+        )
+        {
+            RootOfTrust = info?.RootOfTrust,
+        };
     }
 
     /// <summary>Returns how many commits an HSM is behind the newest commit of any HSM. Null if the HSM did not answer.</summary>
@@ -73,8 +76,8 @@ internal sealed record HsmHealth(
     /// <summary>Formats a time as this program prints it.</summary>
     public static string Text(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
-    // Returns null for functions that HSMs of older releases do not have.
-    private static async Task<TReply?> OptionalAsync<TRequest, TReply>(HsmClient client, TRequest request, CancellationToken cancel)
+    /// <summary>Calls a function. Returns null if the HSM is of an older release that does not have it.</summary>
+    public static async Task<TReply?> OptionalAsync<TRequest, TReply>(HsmClient client, TRequest request, CancellationToken cancel)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : struct, IWireFields<TReply>
     {

@@ -31,12 +31,23 @@ internal static class HsmInfoCommand
         new(
             info,
             await client.CallAsync<GetTokenInfoRequest, GetTokenInfoReply>(new(), cancel).ConfigureAwait(false),
-            await HsmHealth.AskAsync(client, cancel).ConfigureAwait(false)
+            await HsmHealth.AskAsync(client, cancel).ConfigureAwait(false),
+            info.FipsProvider ? await HsmHealth.OptionalAsync<GetFipsModuleRequest, GetFipsModuleReply>(client, new(), cancel).ConfigureAwait(false) : null
         );
 
     private static JsonObject Describe(HsmAnswer<Description> hsm, ulong? behind)
     {
         var json = hsm.Value is { } known ? Describe(known.Info, known.Token) : [];
+        if (hsm.Value?.Fips is { } fips)
+        {
+            json["fips-module"] = new JsonObject
+            {
+                ["name"] = fips.Name,
+                ["version"] = fips.Version,
+                ["certificate"] = fips.Certificate == 0 ? null : fips.Certificate,
+            };
+        }
+
         json["hsm-id"] = hsm.Hsm;
         json["address"] = hsm.Address.ToString();
         json["zone"] = hsm.Zone;
@@ -70,5 +81,5 @@ internal static class HsmInfoCommand
             ["fips-state"] = info.FipsProvider && info.Mode == "FIPS" ? FipsMode : NonFipsMode,
         };
 
-    private sealed record Description(GetClusterInfoReply Info, GetTokenInfoReply Token, HsmHealth Health);
+    private sealed record Description(GetClusterInfoReply Info, GetTokenInfoReply Token, HsmHealth Health, GetFipsModuleReply? Fips);
 }

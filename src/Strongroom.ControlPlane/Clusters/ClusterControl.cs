@@ -41,8 +41,8 @@ public sealed class ClusterControl(Layout layout)
     /// because a key in a file next to the data would open what the others protect.
     /// </summary>
     /// <returns>One of <see cref="RootsOfTrust.All"/>.</returns>
-    public string RootOfTrust(DeployedCluster cluster)
-        => Hsms(cluster).Select(hsm => hsm.RootOfTrust).FirstOrDefault(root => root != RootsOfTrust.InFile) ?? RootsOfTrust.InFile;
+    public string RootOfTrust(DeployedCluster cluster) =>
+        Hsms(cluster).Select(hsm => hsm.RootOfTrust).FirstOrDefault(root => root != RootsOfTrust.InFile) ?? RootsOfTrust.InFile;
 
     /// <summary>Returns a new cluster. strongroom.json lists it only after its first HSM was created.</summary>
     public static DeployedCluster New(string mode) => new(ClusterId.New().Value, mode, TimeProvider.System.GetUtcNow());

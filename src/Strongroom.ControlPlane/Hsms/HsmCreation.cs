@@ -49,7 +49,8 @@ public sealed class HsmCreation(Layout layout, Func<IReadOnlyList<string>, bool,
                 wanted.Store ?? new ClusterStore(layout, cluster).Location,
                 "--root-of-trust",
                 record.RootOfTrust,
-                .. wanted.TrustDetails,
+                .. wanted.Options,
+                .. WithFipsModule(cluster) is { } other ? ["--fips-like", other] : Array.Empty<string>(),
                 .. Like(cluster, record, wanted) is { } like ? ["--like", like] : Array.Empty<string>(),
                 "--zone",
                 record.Zone,
@@ -75,6 +76,15 @@ public sealed class HsmCreation(Layout layout, Func<IReadOnlyList<string>, bool,
         draft.Finish();
         return record;
     }
+
+    // Returns the state directory of another HSM that uses a FIPS provider.
+    private string? WithFipsModule(DeployedCluster cluster) =>
+        new ClusterControl(layout)
+            .Hsms(cluster)
+            .Select(other => HsmId.Parse(other.Hsm))
+            .Where(other => HsmSettings.HasFipsModule(layout, other))
+            .Select(layout.Hsm)
+            .FirstOrDefault();
 
     // Returns the backup or the other HSM that supplies the details of the root of trust that were not given.
     private string? Like(DeployedCluster cluster, HsmRecord record, NewHsm wanted) =>

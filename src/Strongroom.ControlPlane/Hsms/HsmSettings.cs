@@ -24,6 +24,18 @@ internal static class HsmSettings
         }
     }
 
+    public static bool HasFipsModule(Layout layout, HsmId hsm)
+    {
+        try
+        {
+            return SavedJson.ReadNode(layout.HsmSettings(hsm))?["fips"] is not null;
+        }
+        catch (Exception broken) when (broken is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Replaces the address. Everything else stays, including an administrator's comments.</summary>
     /// <exception cref="ControlPlaneException">The file can't be read.</exception>
     public static void WriteAddress(Layout layout, HsmId hsm, IPAddress address) => Write(layout, hsm, Address, address.ToString());

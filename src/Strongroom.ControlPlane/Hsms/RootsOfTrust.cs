@@ -48,7 +48,10 @@ public static class RootsOfTrust
         {
             HsmSettings.WriteRootOfTrust(layout, id, name);
             DeploymentFile.Change(layout, deployment =>
-                deployment with { Hsms = [.. deployment.Hsms.Select(known => known.Hsm == hsm.Hsm ? known with { RootOfTrust = name } : known)] }
+                deployment with
+                {
+                    Hsms = [.. deployment.Hsms.Select(known => known.Hsm == hsm.Hsm ? known with { RootOfTrust = name } : known)],
+                }
             );
         }
     }

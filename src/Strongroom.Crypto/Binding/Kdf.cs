@@ -3,9 +3,9 @@ namespace Strongroom.Crypto.Binding;
 // Runs a key derivation function of libcrypto (EVP_KDF) once.
 internal static unsafe class Kdf
 {
-    public static void Run(string name, string? properties, OsslParam* parameters, Span<byte> output)
+    public static void Run(nint library, string name, OsslParam* parameters, Span<byte> output)
     {
-        var kdf = LibCrypto.Must(LibCrypto.EVP_KDF_fetch(LibCrypto.Context, name, properties), name);
+        var kdf = LibCrypto.Must(LibCrypto.EVP_KDF_fetch(library, name, null), name);
         var context = LibCrypto.Must(LibCrypto.EVP_KDF_CTX_new(kdf), name);
         try
         {

@@ -3,20 +3,31 @@ using System.Text;
 
 namespace Strongroom.Crypto.Binding;
 
-// Bindings to libcrypto of OpenSSL 3. All calls use our own OSSL_LIB_CTX, which never reads a configuration file. The names are those of
+// Bindings to libcrypto of OpenSSL 3. All calls use our own OSSL_LIB_CTX, which never reads the host's configuration. The names are those of
 // libcrypto, so its manual pages document them.
 internal static unsafe partial class LibCrypto
 {
+    public const ulong InitOptions = InitNoLoadConfig | InitNoAtExit;
+
     private const string Library = "libcrypto.so.3";
     private const ulong InitNoLoadConfig = 0x80;
     private const ulong InitNoAtExit = 0x80000;
 
     // This context has no configuration and is not the default one of the process. So engines, providers and random sources that the host
     // configured are not used.
-    public static readonly nint Context = Open();
+    public static readonly nint Context = FipsContext.Take() is not 0 and var fips ? fips : Open();
+
+    // For scrypt, which no FIPS module has. Passphrases that were set without a module need it.
+    private static readonly Lazy<nint> Unrestricted = new(() => FipsProvider ? Open() : Context);
+
+    // With a static constructor, the runtime creates the context at the first use and never earlier. A FIPS module is loaded before that.
+    static LibCrypto() { }
+
+    /// <summary>A context with all algorithms of libcrypto, also if a FIPS provider is loaded.</summary>
+    public static nint UnrestrictedContext => Unrestricted.Value;
 
     /// <summary>Whether a FIPS provider is loaded. If so, all algorithms come from it.</summary>
-    public static bool FipsProvider { get; private set; }
+    public static bool FipsProvider => FipsContext.Module is not null;
 
     /// <summary>The property query for fetching algorithms.</summary>
     public static string? Properties => FipsProvider ? "fips=yes" : null;
@@ -30,7 +41,7 @@ internal static unsafe partial class LibCrypto
         // before .NET's own cryptography, so that the host does not configure TLS either.
         // This call also turns off libcrypto's exit handler. That handler frees everything while other threads may still sign, so a
         // stopping process could crash.
-        if (OPENSSL_init_crypto(InitNoLoadConfig | InitNoAtExit, 0) != 1)
+        if (OPENSSL_init_crypto(InitOptions, 0) != 1)
         {
             throw Failure("OPENSSL_init_crypto");
         }
@@ -46,8 +57,6 @@ internal static unsafe partial class LibCrypto
             throw Failure("OSSL_PROVIDER_load(default)");
         }
 
-        FipsProvider = OSSL_PROVIDER_load(context, "fips") != 0;
-        ERR_clear_error();
         return context;
     }
 

@@ -11,6 +11,7 @@ internal unsafe struct OsslParam
     private const uint UnsignedInteger = 2;
     private const uint Utf8String = 4;
     private const uint OctetString = 5;
+    private const uint Utf8Pointer = 6;
 
     private byte* _key;
     private uint _type;
@@ -36,6 +37,9 @@ internal unsafe struct OsslParam
     /// <summary>Text from a UTF-8 literal.</summary>
     public static OsslParam Text(ReadOnlySpan<byte> key, ReadOnlySpan<byte> literal) =>
         Make(key, Utf8String, System.Runtime.CompilerServices.Unsafe.AsPointer(ref MemoryMarshal.GetReference(literal)), literal.Length);
+
+    /// <summary>Receives a pointer to text that libcrypto owns.</summary>
+    public static OsslParam TextPointer(ReadOnlySpan<byte> key, nint* target) => Make(key, Utf8Pointer, target, 0);
 
     public static OsslParam Octets(ReadOnlySpan<byte> key, byte* value, int length) => Make(key, OctetString, value, length);
 

@@ -27,7 +27,7 @@ public static unsafe class X963Kdf
             }
 
             parameters[count] = OsslParam.End;
-            Kdf.Run("X963KDF", LibCrypto.Properties, parameters, output);
+            Kdf.Run(LibCrypto.Context, "X963KDF", parameters, output);
         }
     }
 }

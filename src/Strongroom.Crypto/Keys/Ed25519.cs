@@ -11,6 +11,9 @@ public static unsafe class Ed25519
     /// <summary>Length of a signature, in bytes.</summary>
     public const int SignatureSize = 64;
 
+    // Clients prove their identity with Ed25519. The FIPS module 3.1.2 computes it, but does not mark it as approved.
+    private const string AnyApproval = "-fips";
+
     /// <summary>Computes the public key of a seed.</summary>
     /// <param name="seed">32 secret random bytes.</param>
     /// <param name="publicKey">Receives 32 bytes.</param>
@@ -44,7 +47,7 @@ public static unsafe class Ed25519
             )
             {
                 nuint length = SignatureSize;
-                LibCrypto.Must(LibCrypto.EVP_DigestSignInit_ex(context, null, null, LibCrypto.Context, null, key, null), "EVP_DigestSignInit_ex");
+                LibCrypto.Must(LibCrypto.EVP_DigestSignInit_ex(context, null, null, LibCrypto.Context, AnyApproval, key, null), "EVP_DigestSignInit_ex");
                 LibCrypto.Must(LibCrypto.EVP_DigestSign(context, output, &length, input, (nuint)data.Length), "EVP_DigestSign");
             }
         }
@@ -76,10 +79,10 @@ public static unsafe class Ed25519
                     given = signature
             )
             {
-                key = LibCrypto.EVP_PKEY_new_raw_public_key_ex(LibCrypto.Context, "ED25519", null, point, KeySize);
+                key = LibCrypto.EVP_PKEY_new_raw_public_key_ex(LibCrypto.Context, "ED25519", AnyApproval, point, KeySize);
                 context = LibCrypto.EVP_MD_CTX_new();
                 return key != 0
-                    && LibCrypto.EVP_DigestVerifyInit_ex(context, null, null, LibCrypto.Context, null, key, null) == 1
+                    && LibCrypto.EVP_DigestVerifyInit_ex(context, null, null, LibCrypto.Context, AnyApproval, key, null) == 1
                     && LibCrypto.EVP_DigestVerify(context, given, SignatureSize, input, (nuint)data.Length) == 1;
             }
         }
@@ -97,7 +100,7 @@ public static unsafe class Ed25519
         fixed (byte* start = seed)
         {
             return LibCrypto.Must(
-                LibCrypto.EVP_PKEY_new_raw_private_key_ex(LibCrypto.Context, "ED25519", null, start, KeySize),
+                LibCrypto.EVP_PKEY_new_raw_private_key_ex(LibCrypto.Context, "ED25519", AnyApproval, start, KeySize),
                 "EVP_PKEY_new_raw_private_key_ex"
             );
         }

@@ -47,7 +47,7 @@ internal static unsafe class PasswordDerivation
                 OsslParam.UInt64("maxmem_bytes"u8, &memory),
                 OsslParam.End,
             };
-            Kdf.Run("SCRYPT", null, parameters, output); // not approved, so it comes from the default provider; FIPS mode never uses it
+            Kdf.Run(LibCrypto.UnrestrictedContext, "SCRYPT", parameters, output);
         }
     }
 
@@ -66,7 +66,7 @@ internal static unsafe class PasswordDerivation
                 OsslParam.Text("digest"u8, algorithm.NativeName, algorithm.Name.Length),
                 OsslParam.End,
             };
-            Kdf.Run("PBKDF2", LibCrypto.Properties, parameters, output);
+            Kdf.Run(LibCrypto.Context, "PBKDF2", parameters, output);
         }
     }
 

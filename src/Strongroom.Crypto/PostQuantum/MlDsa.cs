@@ -6,7 +6,7 @@ using Org.BouncyCastle.Crypto.Signers;
 
 namespace Strongroom.Crypto;
 
-/// <summary>ML-DSA and HashML-DSA (FIPS 204). libcrypto 3.0 does not support them, so BouncyCastle computes them.</summary>
+/// <summary>ML-DSA and HashML-DSA (FIPS 204). libcrypto computes them from version 3.5 on, BouncyCastle otherwise.</summary>
 public static class MlDsa
 {
     /// <summary>Length of a message representative μ, in bytes.</summary>
@@ -57,13 +57,19 @@ public static class MlDsa
         ReadOnlySpan<byte> hash
     )
     {
+        var message = Prehashed(context, algorithm, hash);
+        using var native = NativePostQuantumKey.TryOpen(set, secretKey);
+        if (native is not null)
+        {
+            return native.Sign(native.RepresentativeOf(message), deterministic);
+        }
+
         var drawn = new byte[RandomSize];
         if (!deterministic)
         {
             RandomSource.FillSecret(drawn);
         }
 
-        var message = Prehashed(context, algorithm, hash);
         return SignInternal(set.Open(secretKey) ?? throw PostQuantumParameterSet.Malformed(), drawn, message, 0, message.Length);
     }
 
@@ -78,6 +84,12 @@ public static class MlDsa
     )
     {
         var message = Prehashed(context, algorithm, hash);
+        using var native = NativePostQuantumKey.TryOpenPublic(set, publicKey);
+        if (native is not null)
+        {
+            return signature.Length == set.SignatureSize && native.Verify(native.RepresentativeOf(message), signature);
+        }
+
         return signature.Length == set.SignatureSize
             && set.OpenPublic(publicKey) is { } key
             && VerifyInternal(key, message, 0, message.Length, signature.ToArray());
@@ -93,6 +105,13 @@ public static class MlDsa
     /// <param name="representative">μ, 64 bytes.</param>
     public static byte[] SignRepresentative(MlDsaParameterSet set, ReadOnlySpan<byte> secretKey, bool deterministic, ReadOnlySpan<byte> representative)
     {
+        ArgumentOutOfRangeException.ThrowIfNotEqual(representative.Length, RepresentativeSize);
+        using var native = NativePostQuantumKey.TryOpen(set, secretKey);
+        if (native is not null)
+        {
+            return native.Sign(representative, deterministic);
+        }
+
         ICipherParameters key = set.Open(secretKey) ?? throw PostQuantumParameterSet.Malformed();
         return SignerOf(set, signs: true, deterministic ? key : new ParametersWithRandom(key, DrawnRandom.Instance), deterministic, representative)
             .GenerateSignature();
@@ -104,10 +123,20 @@ public static class MlDsa
         ReadOnlySpan<byte> publicKey,
         ReadOnlySpan<byte> representative,
         ReadOnlySpan<byte> signature
-    ) =>
-        signature.Length == set.SignatureSize
-        && set.OpenPublic(publicKey) is { } key
-        && SignerOf(set, signs: false, key, deterministic: true, representative).VerifySignature(signature.ToArray());
+    )
+    {
+        if (signature.Length != set.SignatureSize)
+        {
+            return false;
+        }
+
+        using var native = NativePostQuantumKey.TryOpenPublic(set, publicKey);
+        return native?.Verify(representative, signature)
+            ?? (
+                set.OpenPublic(publicKey) is { } key
+                && SignerOf(set, signs: false, key, deterministic: true, representative).VerifySignature(signature.ToArray())
+            );
+    }
 
     private static MLDsaSigner SignerOf(MlDsaParameterSet set, bool signs, ICipherParameters key, bool deterministic, ReadOnlySpan<byte> representative)
     {

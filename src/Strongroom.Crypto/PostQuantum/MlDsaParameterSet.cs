@@ -36,20 +36,23 @@ public sealed class MlDsaParameterSet : PostQuantumParameterSet
 
     internal MLDsaParameters Parameters => _parameters;
 
-    public override byte[]? PublicKeyOf(ReadOnlySpan<byte> secret) => Open(secret)?.GetPublicKeyEncoded();
+    public override byte[]? PublicKeyOf(ReadOnlySpan<byte> secret) => NativePublicKeyOf(secret) ?? Open(secret)?.GetPublicKeyEncoded();
 
-    public override bool IsPublicKey(ReadOnlySpan<byte> key) => OpenPublic(key) is not null;
+    public override bool IsPublicKey(ReadOnlySpan<byte> key) => IsNativePublicKey(key) || OpenPublic(key) is not null;
 
     internal MLDsaPrivateKeyParameters? Open(ReadOnlySpan<byte> secret)
     {
         using var copy = new PinnedCopy(secret);
-        return secret.Length == SeedSize ? MLDsaPrivateKeyParameters.FromSeed(_parameters, copy.Bytes)
+        return !NativePostQuantumKey.MayFallBack ? null
+            : secret.Length == SeedSize ? MLDsaPrivateKeyParameters.FromSeed(_parameters, copy.Bytes)
             : secret.Length == PrivateKeySize ? Try(copy.Bytes, bytes => MLDsaPrivateKeyParameters.FromEncoding(_parameters, bytes))
             : null;
     }
 
     internal MLDsaPublicKeyParameters? OpenPublic(ReadOnlySpan<byte> key) =>
-        key.Length == PublicKeySize ? Try(key.ToArray(), bytes => MLDsaPublicKeyParameters.FromEncoding(_parameters, bytes)) : null;
+        NativePostQuantumKey.MayFallBack && key.Length == PublicKeySize
+            ? Try(key.ToArray(), bytes => MLDsaPublicKeyParameters.FromEncoding(_parameters, bytes))
+            : null;
 
     private protected override byte[]? Encode(ReadOnlySpan<byte> secret) => Open(secret)?.GetEncoded();
 }

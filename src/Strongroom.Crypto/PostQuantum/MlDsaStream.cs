@@ -11,7 +11,20 @@ namespace Strongroom.Crypto;
 public sealed class MlDsaStream : IDisposable
 {
     private readonly MlDsaParameterSet _set;
+
+    // Either libcrypto's key and the hash of the message, or BouncyCastle's signer.
+    private readonly NativePostQuantumKey? _native;
+    private readonly DigestStream? _message;
+    private readonly bool _isDeterministic;
     private MLDsaSigner? _signer;
+
+    private MlDsaStream(MlDsaParameterSet set, NativePostQuantumKey key, ReadOnlySpan<byte> context, bool deterministic)
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(context.Length, MlDsaParameterSet.LongestContext);
+        (_set, _native, _isDeterministic) = (set, key, deterministic);
+        _message = key.StartRepresentative();
+        _message.Update([0, (byte)context.Length, .. context]); // The beginning of M' in FIPS 204, algorithm 2.
+    }
 
     private MlDsaStream(MlDsaParameterSet set, bool signs, ICipherParameters key, ReadOnlySpan<byte> context, bool deterministic)
     {
@@ -28,26 +41,55 @@ public sealed class MlDsaStream : IDisposable
     /// <param name="deterministic">True: without random bytes (FIPS 204 3.4). False: hedged.</param>
     public static MlDsaStream ForSigning(MlDsaParameterSet set, ReadOnlySpan<byte> secretKey, ReadOnlySpan<byte> context, bool deterministic)
     {
+        if (NativePostQuantumKey.TryOpen(set, secretKey) is { } native)
+        {
+            return new(set, native, context, deterministic);
+        }
+
         ICipherParameters key = set.Open(secretKey) ?? throw PostQuantumParameterSet.Malformed();
         return new(set, signs: true, deterministic ? key : new ParametersWithRandom(key, DrawnRandom.Instance), context, deterministic);
     }
 
     /// <summary>Starts a verification.</summary>
     public static MlDsaStream ForVerifying(MlDsaParameterSet set, ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> context) =>
-        new(set, signs: false, set.OpenPublic(publicKey) ?? throw PostQuantumParameterSet.Malformed(), context, deterministic: true);
+        NativePostQuantumKey.TryOpenPublic(set, publicKey) is { } native
+            ? new(set, native, context, deterministic: true)
+            : new(set, signs: false, set.OpenPublic(publicKey) ?? throw PostQuantumParameterSet.Malformed(), context, deterministic: true);
 
     /// <summary>Processes the next part.</summary>
-    public void Update(ReadOnlySpan<byte> part) => Signer.BlockUpdate(part);
+    public void Update(ReadOnlySpan<byte> part)
+    {
+        if (_message is not null)
+        {
+            _message.Update(part);
+            return;
+        }
+
+        Signer.BlockUpdate(part);
+    }
 
     /// <summary>Returns the signature and ends.</summary>
-    public byte[] Sign() => Signer.GenerateSignature();
+    public byte[] Sign() => _native?.Sign(Representative(), _isDeterministic) ?? Signer.GenerateSignature();
 
     /// <summary>Checks the signature and ends.</summary>
     /// <param name="signature">Any length.</param>
-    public bool Verify(ReadOnlySpan<byte> signature) => signature.Length == _set.SignatureSize && Signer.VerifySignature(signature.ToArray());
+    public bool Verify(ReadOnlySpan<byte> signature) =>
+        signature.Length == _set.SignatureSize && (_native?.Verify(Representative(), signature) ?? Signer.VerifySignature(signature.ToArray()));
 
-    /// <summary>Drops the reference to BouncyCastle's copy of the key.</summary>
-    public void Dispose() => _signer = null;
+    /// <summary>Frees libcrypto's copy of the key, or drops the reference to BouncyCastle's.</summary>
+    public void Dispose()
+    {
+        _native?.Dispose();
+        _message?.Dispose();
+        _signer = null;
+    }
+
+    private byte[] Representative()
+    {
+        var representative = new byte[MlDsa.RepresentativeSize];
+        _message!.Finish(representative);
+        return representative;
+    }
 
     private MLDsaSigner Signer => _signer ?? throw new ObjectDisposedException(nameof(MlDsaStream));
 }

@@ -3,7 +3,7 @@ using Org.BouncyCastle.Crypto.Parameters;
 
 namespace Strongroom.Crypto;
 
-/// <summary>ML-KEM (FIPS 203). libcrypto 3.0 does not support it, so BouncyCastle computes it.</summary>
+/// <summary>ML-KEM (FIPS 203). libcrypto computes it from version 3.5 on, BouncyCastle otherwise.</summary>
 public static class MlKem
 {
     /// <summary>Generates a shared secret, and a ciphertext from which the owner of the private key can recover it.</summary>
@@ -14,6 +14,14 @@ public static class MlKem
     public static SecretBuffer? Encapsulate(MlKemParameterSet set, ReadOnlySpan<byte> publicKey, Span<byte> ciphertext)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(ciphertext.Length, set.CiphertextSize);
+        using var native = NativePostQuantumKey.TryOpenPublic(set, publicKey);
+        if (native is not null)
+        {
+            var generated = SecretBuffer.Allocate(MlKemParameterSet.SecretSize);
+            native.Encapsulate(ciphertext, generated.Span);
+            return generated;
+        }
+
         if (set.OpenPublic(publicKey) is not { } key)
         {
             return null;
@@ -37,6 +45,14 @@ public static class MlKem
     public static SecretBuffer Decapsulate(MlKemParameterSet set, ReadOnlySpan<byte> secretKey, ReadOnlySpan<byte> ciphertext)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(ciphertext.Length, set.CiphertextSize);
+        using var native = NativePostQuantumKey.TryOpen(set, secretKey);
+        if (native is not null)
+        {
+            var recovered = SecretBuffer.Allocate(MlKemParameterSet.SecretSize);
+            native.Decapsulate(ciphertext, recovered.Span);
+            return recovered;
+        }
+
         var decapsulator = new MLKemDecapsulator(set.Parameters);
         decapsulator.Init(set.Open(secretKey) ?? throw PostQuantumParameterSet.Malformed());
         var secret = SecretBuffer.Allocate(MlKemParameterSet.SecretSize);

@@ -48,7 +48,8 @@ public abstract class PostQuantumParameterSet
     /// <exception cref="CryptoException">The input is neither.</exception>
     public SecretBuffer Expand(ReadOnlySpan<byte> secret)
     {
-        var expanded = Encode(secret) ?? throw Malformed();
+        using var native = NativePostQuantumKey.TryOpen(this, secret);
+        var expanded = native?.ReadPrivate() ?? Encode(secret) ?? throw Malformed();
         var kept = SecretBuffer.CopyOf(expanded);
         CryptographicOperations.ZeroMemory(expanded);
         return kept;
@@ -59,6 +60,18 @@ public abstract class PostQuantumParameterSet
     internal static CryptoException Malformed() => new("The stored form of a key is malformed.");
 
     private protected abstract byte[]? Encode(ReadOnlySpan<byte> secret);
+
+    private protected byte[]? NativePublicKeyOf(ReadOnlySpan<byte> secret)
+    {
+        using var native = NativePostQuantumKey.TryOpen(this, secret);
+        return native?.ReadPublic();
+    }
+
+    private protected bool IsNativePublicKey(ReadOnlySpan<byte> key)
+    {
+        using var native = NativePostQuantumKey.TryOpenPublic(this, key);
+        return native is not null;
+    }
 
     // BouncyCastle throws an exception if the bytes are not a key.
     private protected static T? Try<T>(byte[] bytes, Func<byte[], T> open)

@@ -7,6 +7,9 @@ namespace Strongroom.Crypto;
 /// <param name="Compute">Computes the answer of this process.</param>
 internal sealed record KnownAnswer(string Name, string Source, string Expected, Func<byte[]> Compute)
 {
+    /// <summary>Whether the vector has a key or salt that is too short for a FIPS module. The module tests that algorithm itself.</summary>
+    public bool IsTooWeakForFips => Name.StartsWith("HMAC", StringComparison.Ordinal) || Name.StartsWith("PBKDF2", StringComparison.Ordinal);
+
     /// <summary>Runs the test.</summary>
     /// <exception cref="SelfTestException">The answer is different, or can't be computed.</exception>
     public void Run()

@@ -30,12 +30,13 @@ public static partial class SelfTests
     /// <exception cref="SelfTestException">A test failed. The message names it. The process must not serve.</exception>
     public static int Run()
     {
-        foreach (var test in All)
+        var tests = All.Where(test => !(FipsProvider && test.IsTooWeakForFips)).ToArray();
+        foreach (var test in tests)
         {
             test.Run();
         }
 
-        return All.Count;
+        return tests.Length;
     }
 
     private static byte[] Hash(DigestAlgorithm algorithm)

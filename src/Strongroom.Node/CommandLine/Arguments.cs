@@ -17,7 +17,7 @@ internal sealed class Arguments
 
     private static readonly Dictionary<string, string[]> Optional = new()
     {
-        ["create"] = ["--zone", "--share-set", "--tpm", "--pcrs", "--like"],
+        ["create"] = ["--zone", "--share-set", "--tpm", "--pcrs", "--like", "--fips-module", "--fips-config", "--fips-certificate", "--fips-like"],
         ["set-root-of-trust"] = ["--root-of-trust", "--share-set", "--tpm", "--pcrs"],
         ["zeroize"] = ["--reason"],
         ["restore"] = ["--root-key", "--kms-store", "--kms-files"],

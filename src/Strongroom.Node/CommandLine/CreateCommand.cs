@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using Strongroom.Crypto;
 using Strongroom.Node.Backups;
@@ -17,6 +18,8 @@ internal static class CreateCommand
     public static async Task<int> RunAsync(Arguments arguments)
     {
         ClosedStart.Require();
+        var fips = ReadFips(arguments);
+        fips?.Load();
         SecretArena.Initialize();
         SelfTests.Run();
         var choice = ReadChoice(arguments, default, arguments.Find("--like") is { } other ? Like(other) : null);
@@ -29,6 +32,7 @@ internal static class CreateCommand
         )
         {
             Zone = arguments.Find("--zone") ?? "a",
+            Fips = fips,
         };
 
         // Check this for a new cluster too, so that nothing is created if etcd can't be reached.
@@ -75,6 +79,22 @@ internal static class CreateCommand
             arguments.Find("--pcrs"),
             existing
         );
+
+    private static FipsSettings? ReadFips(Arguments arguments) =>
+        (arguments.Find("--fips-module"), arguments.Find("--fips-config"), arguments.Find("--fips-certificate")) switch
+        {
+            (null, null, null) => arguments.Find("--fips-like") is { } other ? HsmFile.Read(Path.Combine(other, StateDirectory.HsmFileName)).Fips : null,
+            ({ Length: > 0 } module, { Length: > 0 } config, var certificate) => new FipsSettings
+            {
+                Module = Path.GetFullPath(module),
+                Config = Path.GetFullPath(config),
+                Certificate =
+                    certificate is null ? null
+                    : int.TryParse(certificate, CultureInfo.InvariantCulture, out var number) ? number
+                    : 0,
+            },
+            _ => throw new StateException("a FIPS provider needs both --fips-module and --fips-config"),
+        };
 
     // The path names the state directory of another HSM, or a backup.
     private static RootFile? Like(string path)

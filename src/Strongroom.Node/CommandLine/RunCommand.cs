@@ -6,6 +6,7 @@ using Strongroom.Node.Control;
 using Strongroom.Node.Life;
 using Strongroom.Node.Start;
 using Strongroom.Node.State;
+using Strongroom.Node.Trust;
 
 namespace Strongroom.Node.CommandLine;
 
@@ -28,6 +29,11 @@ internal static class RunCommand
         using var loggers = LoggerFactory.Create(Configure);
         var logger = loggers.CreateLogger("Strongroom.Life");
         using var state = StateDirectory.Open(Path.GetFullPath(arguments["--state"]));
+        if (!Zeroization.HasBegun(state.Path))
+        {
+            state.Hsm.Fips?.Load();
+        }
+
         using var starting = new CancellationTokenSource();
         var stopCause = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal => StopBySignal(signal, "SIGTERM"));

@@ -36,13 +36,16 @@ internal static class SetRootOfTrustCommand
         var usesPassphrase = present.Kind.HasPassphrase() && !usesShares;
         var keepsPassphrase = usesPassphrase && choice.Kind == present.Kind && (arguments.Find("--pcrs") ?? arguments.Find("--share-set")) is not null;
         Memory<byte>[] passphrases = [default];
-        Memory<byte> shares = default, newPassphrase = default, newShares = default;
+        Memory<byte> shares = default,
+            newPassphrase = default,
+            newShares = default;
         try
         {
             passphrases = usesPassphrase ? PassphraseInput.ReadExisting(fromPipe, "Present passphrase: ") : passphrases;
             shares = usesShares ? ShareInput.ReadEnough(presentSet!, fromPipe, "to allow the change") : default;
             newPassphrase = choice.Kind.HasPassphrase() && !keepsPassphrase ? PassphraseInput.ReadNew(hsm.Hsm, fromPipe) : default;
-            newShares = choice.Set is { } set && set.Statement != presentSet?.Statement ? ShareInput.ReadEnough(set, fromPipe, "to check the new set") : default;
+            newShares =
+                choice.Set is { } set && set.Statement != presentSet?.Statement ? ShareInput.ReadEnough(set, fromPipe, "to check the new set") : default;
             var refused = await PassphraseInput.SendEachAsync(passphrases, SendAsync).ConfigureAwait(false);
             if (refused is not null)
             {

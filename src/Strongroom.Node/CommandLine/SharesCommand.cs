@@ -58,10 +58,15 @@ internal static class SharesCommand
     private static (string Name, string? Protection) ParseHolder(string text) =>
         text.Split('=', 2) switch
         {
-            [var name, ..] when !ShareHolder.IsName(name) => throw new ShareException($"'{name}' is not a holder's name. Use up to 32 letters, digits, dots, hyphens and underscores"),
+            [var name, ..] when !ShareHolder.IsName(name) => throw new ShareException(
+                $"'{name}' is not a holder's name. Use up to 32 letters, digits, dots, hyphens and underscores"
+            ),
             [var name] => (name, null),
-            [var name, var key] when key == ShareFiles.ByPassword || (key.StartsWith("age1", StringComparison.Ordinal) && key.All(char.IsAsciiLetterOrDigit)) => (name, key),
-            var parts => throw new ShareException($"the protection of {parts[0]} is unknown. Write {parts[0]}=password, or {parts[0]}=age1… with a public key of age"),
+            [var name, var key] when key == ShareFiles.ByPassword || (key.StartsWith("age1", StringComparison.Ordinal) && key.All(char.IsAsciiLetterOrDigit)) =>
+                (name, key),
+            var parts => throw new ShareException(
+                $"the protection of {parts[0]} is unknown. Write {parts[0]}=password, or {parts[0]}=age1… with a public key of age"
+            ),
         };
 
     // Each share is combined with the ones that follow it, and must open a trial key.

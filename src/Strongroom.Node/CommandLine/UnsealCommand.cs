@@ -24,7 +24,9 @@ internal static class UnsealCommand
         var refused = arguments.Has("--shares")
             ? "this HSM has no shares. Leave out --shares"
             : await PassphraseInput
-                .SendExistingAsync(fromPipe, "Passphrase: ", passphrase => OwnRequests.SendAsync<UnsealRequest, UnsealReply>(state, new UnsealRequest(passphrase)))
+                .SendExistingAsync(fromPipe, "Passphrase: ", passphrase =>
+                    OwnRequests.SendAsync<UnsealRequest, UnsealReply>(state, new UnsealRequest(passphrase))
+                )
                 .ConfigureAwait(false);
         await Console.Error.WriteLineAsync(refused is null ? "unsealed" : $"strongroom-hsm: {refused}").ConfigureAwait(false);
         return refused is null ? 0 : 1;
@@ -92,7 +94,8 @@ internal static class UnsealCommand
     {
         try
         {
-            return (await OwnRequests.CallAsync<DescribeHsmRequest, DescribeHsmReply>(state, new()).ConfigureAwait(false)).Reply.State == (ulong)HsmState.Sealed;
+            return (await OwnRequests.CallAsync<DescribeHsmRequest, DescribeHsmReply>(state, new()).ConfigureAwait(false)).Reply.State
+                == (ulong)HsmState.Sealed;
         }
         catch (StateException)
         {

@@ -8,6 +8,7 @@ internal static class Usage
 
         strongroom-hsm create --state DIRECTORY --hsm ID --address IP --store STORE --root-of-trust TYPE [--share-set FOLDER] [--tpm TPM] [--pcrs LIST] [--like PATH] [--zone ZONE] [--store-exists] [--passphrase-stdin]
             Draws the identity of a new HSM. The passphrase is asked for on the terminal. With --store-exists it refuses if there is no store yet.
+            --fips-module FILE --fips-config FILE [--fips-certificate NUMBER] choose a FIPS provider. --fips-like DIRECTORY takes that of another HSM.
             TYPE is file, passphrase, shares, tpm2 or tpm2+passphrase. --like takes the share set, TPM and PCRs from another HSM's directory, or the set from a backup.
         strongroom-hsm run --state DIRECTORY [--exit-with-parent]
             Serves. With --exit-with-parent it stops when its standard input ends. It starts with a cleared environment only.

@@ -16,10 +16,16 @@ internal static class ZeroizeCommand
     public static async Task<int> RunAsync(Arguments arguments)
     {
         var (state, hsm) = (Path.TrimEndingDirectorySeparator(Path.GetFullPath(arguments["--state"])), arguments["--hsm"]);
-        var reason = arguments.Find("--reason") is { } given ? $"because of: {string.Concat(given.Where(letter => !char.IsControl(letter)).Take(60))}" : "by a command";
+        var reason = arguments.Find("--reason") is { } given
+            ? $"because of: {string.Concat(given.Where(letter => !char.IsControl(letter)).Take(60))}"
+            : "by a command";
 
         // A damaged hsm.json must not prevent this, if the directory has the HSM's name.
-        if (!(Path.GetFileName(state) == hsm && Directory.Exists(state)) && HsmFile.Read(Path.Combine(state, StateDirectory.HsmFileName)).Hsm is var found && found != hsm)
+        if (
+            !(Path.GetFileName(state) == hsm && Directory.Exists(state))
+            && HsmFile.Read(Path.Combine(state, StateDirectory.HsmFileName)).Hsm is var found
+            && found != hsm
+        )
         {
             throw new StateException($"{state} contains {found}, not {hsm}; nothing was zeroized");
         }
@@ -41,7 +47,9 @@ internal static class ZeroizeCommand
             trouble = $"its process did not confirm it and may still have keys in memory. Kill that process{(trouble is null ? "" : $". Also, {trouble}")}";
         }
 
-        await Console.Error.WriteLineAsync(trouble is null ? $"{hsm} is zeroized" : $"strongroom-hsm: the files of {hsm} are zeroized, but {trouble}").ConfigureAwait(false);
+        await Console
+            .Error.WriteLineAsync(trouble is null ? $"{hsm} is zeroized" : $"strongroom-hsm: the files of {hsm} are zeroized, but {trouble}")
+            .ConfigureAwait(false);
         return trouble is null ? 0 : 1;
     }
 

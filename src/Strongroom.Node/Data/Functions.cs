@@ -61,6 +61,7 @@ internal static class Functions
         Immediate<GetFullDisksRequest, GetFullDisksReply>(Health.GetFullDisks).FromAnyView(),
         Deferred<GetClusterHealthRequest, GetClusterHealthReply>(Health.GetOfClusterAsync).FromAnyView(),
         Deferred<GetEarlierGcmUseRequest, GetEarlierGcmUseReply>(Health.GetEarlierGcmUseAsync).FromAnyView(),
+        Immediate<GetFipsModuleRequest, GetFipsModuleReply>(Health.GetFipsModule).FromAnyView(),
         Immediate<GetStoreMembersRequest, GetStoreMembersReply>(Health.GetStoreMembers).FromAnyView(),
         Immediate<ListHsmsRequest, ListHsmsReply>(Health.ListHsms).FromAnyView(),
         Deferred<CompareHeadsRequest, CompareHeadsReply>(Heads.CompareAsync).FromAnyView(),

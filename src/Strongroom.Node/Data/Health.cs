@@ -1,3 +1,4 @@
+using Strongroom.Crypto;
 using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Wire;
@@ -42,6 +43,12 @@ internal static class Health
     {
         _ = exchange.Caller;
         return new GetFullDisksReply([.. exchange.Peer.Hsm.Disks.Full().Select(name => new WireDisk(name))]);
+    }
+
+    public static Outcome<GetFipsModuleReply> GetFipsModule(Exchange exchange, GetFipsModuleRequest request)
+    {
+        _ = exchange.Caller;
+        return new GetFipsModuleReply(FipsModule.Loaded?.Name ?? "", FipsModule.Loaded?.Version ?? "", (ulong)(exchange.Peer.Hsm.FipsCertificate ?? 0));
     }
 
     /// <summary>Returns how earlier releases used AES-GCM, from the audit log.</summary>

@@ -29,6 +29,9 @@ internal sealed record ServingHsm(
     Action<Exception> Fail
 )
 {
+    /// <summary>The number of the FIPS module's certificate, as the operator states it.</summary>
+    public int? FipsCertificate { get; init; }
+
     /// <summary>The limits on connections.</summary>
     public ConnectionLimits Limits { get; } = new();
 

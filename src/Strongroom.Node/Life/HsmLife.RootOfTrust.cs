@@ -49,7 +49,8 @@ internal sealed partial class HsmLife
                     RequireWorkingShares(choice.Set, request.NewShares.Span);
 
                     // The event comes first, so that no change is missing from the log.
-                    await RecordAsync(AuditOperation.ChangeSetting, $"root of trust of {_state.Hsm.Hsm}: from {previous.Name} to {choice}").ConfigureAwait(false);
+                    await RecordAsync(AuditOperation.ChangeSetting, $"root of trust of {_state.Hsm.Hsm}: from {previous.Name} to {choice}")
+                        .ConfigureAwait(false);
                     next = await DescribedRootOfTrust
                         .PrepareAsync(_state.Path, _state.Hsm.Hsm, root, choice, request.NewPassphrase, _cluster?.Module.Newest ?? default, cancel)
                         .ConfigureAwait(false);
@@ -98,13 +99,7 @@ internal sealed partial class HsmLife
 
     private RootChoice ChoiceOf(SetRootOfTrustRequest request) =>
         RootOfTrustKinds.Find(request.RootOfTrust) is { } kind and not RootOfTrustKind.File
-            ? RootChoice.Of(
-                kind,
-                request.ShareSet is { } set ? ShareSet.Parse(set, "the set") : null,
-                request.Tpm,
-                request.Pcrs,
-                Trust.Described
-            )
+            ? RootChoice.Of(kind, request.ShareSet is { } set ? ShareSet.Parse(set, "the set") : null, request.Tpm, request.Pcrs, Trust.Described)
             : throw new StateException($"'{request.RootOfTrust}' can't be chosen. Choose passphrase, shares, tpm2 or tpm2+passphrase");
 
     private async Task<bool> IsProvenAsync(SetRootOfTrustRequest request, RootChoice choice, CancellationToken cancel)

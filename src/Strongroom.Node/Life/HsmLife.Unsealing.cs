@@ -180,7 +180,10 @@ internal sealed partial class HsmLife
         _isRecovered = Trust.Kind.HasTpm();
         var kind = _isRecovered ? "recovery shares" : "shares";
         await OpenForPeopleAsync(
-                root ?? throw new StateException($"the shares are right, but {_state.File(RootFile.Item)} was changed. Put back a copy of it, or restore a backup"),
+                root
+                    ?? throw new StateException(
+                        $"the shares are right, but {_state.File(RootFile.Item)} was changed. Put back a copy of it, or restore a backup"
+                    ),
                 holders.Select(holder => $"{kind} of set {set.Id}: {holder}"),
                 cancel
             )

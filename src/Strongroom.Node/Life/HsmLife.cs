@@ -101,6 +101,11 @@ internal sealed partial class HsmLife : IAsyncDisposable
                     Log.Banner(_logger, "NO AUDIT LOG: these programs are for measurements, never for keys");
                 }
 
+                if (_state.Hsm.Fips is { } fips)
+                {
+                    Log.FipsModule(_logger, fips.Describe());
+                }
+
                 if (_trust?.Banner is { } banner)
                 {
                     Log.Banner(_logger, banner);
@@ -154,6 +159,9 @@ internal sealed partial class HsmLife : IAsyncDisposable
                 var clusterMode = mode switch
                 {
                     "FIPS" => ClusterMode.Fips,
+                    "NON_FIPS" when _state.Hsm.Fips is not null => throw new BirthException(
+                        $"{OpenCluster.OnlyForFipsMode}. Delete this cluster, and create one with --mode FIPS"
+                    ),
                     "NON_FIPS" => ClusterMode.NonFips,
                     _ => throw new BirthException($"{mode} is not a mode: FIPS or NON_FIPS"),
                 };
@@ -253,7 +261,11 @@ internal sealed partial class HsmLife : IAsyncDisposable
                 .. _readings
                     .Counters(state, _cluster)
                     .Append(new Counter("strongroom_copied_records", _backups.Copied, IsGauge: true))
-                    .Concat(TrustName.StartsWith("tpm2", StringComparison.Ordinal) ? [new Counter("strongroom_tpm_unused", _isRecovered || _tpmTrouble is not null ? 1ul : 0, IsGauge: true)] : [])
+                    .Concat(
+                        TrustName.StartsWith("tpm2", StringComparison.Ordinal)
+                            ? [new Counter("strongroom_tpm_unused", _isRecovered || _tpmTrouble is not null ? 1ul : 0, IsGauge: true)]
+                            : []
+                    )
                     .Take(256)
                     .Select(c => new WireCounter(c.Name, c.Value)),
             ]
@@ -377,7 +389,10 @@ internal sealed partial class HsmLife : IAsyncDisposable
             _disks,
             () => _clock.GetElapsedTime(_started),
             _steps.Fail
-        );
+        )
+        {
+            FipsCertificate = _state.Hsm.Fips?.Certificate,
+        };
         await service.ListenAsync(hsm, _state.Hsm.DataEndPoint, _clock).ConfigureAwait(false);
     }
 

@@ -25,6 +25,9 @@ namespace Strongroom.Node.Life;
 /// <summary>The module of a cluster and its store, which is open and verified. The HSM's life cycle owns this object.</summary>
 internal sealed class OpenCluster : IAsyncDisposable
 {
+    /// <summary>The reason: the other mode offers algorithms that the module does not have.</summary>
+    public const string OnlyForFipsMode = "this HSM has a FIPS module, which is only for clusters in FIPS mode";
+
     private const string AnchorItem = "anchor";
     private const string AuditItem = "audit";
     private const string TimeItem = "time.json";
@@ -190,6 +193,11 @@ internal sealed class OpenCluster : IAsyncDisposable
             module = await Module
                 .OpenAsync(Options(state, root, hardware, identity, clock, notice), OpenKnownAsync, identity.Keys, cancel, BeginEpoch)
                 .ConfigureAwait(false);
+            if (module.Mode != ClusterMode.Fips && state.Hsm.Fips is not null)
+            {
+                throw new StateException($"{OnlyForFipsMode}. Remove \"fips\" from {state.File(StateDirectory.HsmFileName)}");
+            }
+
             if (drawn is not null)
             {
                 identity.KeepEpoch(module.Position.Epoch, drawn.Span);
@@ -480,7 +488,16 @@ internal sealed class OpenCluster : IAsyncDisposable
             FipsProvider = SelfTests.FipsProvider,
             Notice = notice,
             Passed = passed,
-            Audit = KeepsNoLog ? null : new AuditSetup(options with { Passed = passed }, hardware.AuditSigner),
+            Audit = KeepsNoLog
+                ? null
+                : new AuditSetup(
+                    options with
+                    {
+                        Passed = passed,
+                        Version = state.Hsm.Fips is { } fips ? $"{options.Version} with {fips.Describe()}" : options.Version,
+                    },
+                    hardware.AuditSigner
+                ),
             TokenKeys = new TokenKeyItem(state, root),
             TakeEpochKey = (key, members) => new EpochKeys(state, root, hardware, identity).Take(key, members),
         };

@@ -38,6 +38,11 @@ internal sealed partial record HsmFile(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? ZeroizeAfterFailedUnseals { get; set; }
 
+    /// <summary>The FIPS provider that computes everything. Null: libcrypto's default provider.</summary>
+    [JsonPropertyName("fips")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public FipsSettings? Fips { get; set; }
+
     /// <summary>The address to which applications connect.</summary>
     [JsonIgnore]
     public IPEndPoint DataEndPoint => new(IPAddress.Parse(Address), 2223);
@@ -77,7 +82,7 @@ internal sealed partial record HsmFile(
             { Zone: null } => "the availability zone is missing",
             _ when !ZoneName().IsMatch(Zone) => $"{Zone} is not the name of a zone (1 to 32 of a-z, A-Z, 0-9 and -)",
             { ZeroizeAfterFailedUnseals: < 3 or > 1000 } => "zeroizeAfterFailedUnseals is 3 to 1000, or is left out",
-            _ => Audit.Check(),
+            _ => Fips?.Check() ?? Audit.Check(),
         };
 
     /// <summary>Writes the file safely to disk.</summary>

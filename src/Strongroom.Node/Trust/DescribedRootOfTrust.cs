@@ -104,7 +104,9 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
         file.Shares is { } shares ? (RootOfTrustKind.Shares.Name(), shares.Encode()) : (Name, [.. file.Passphrase!, .. file.SealedKey!]);
 
     private static async Task<SecretBuffer?> StretchAsync(byte[]? parameters, ReadOnlyMemory<byte> passphrase, CancellationToken cancel) =>
-        parameters is null ? null : await PasswordHash.DeriveKeyAsync(passphrase, PasswordParameters.Parse(parameters), Aead.KeySize, cancel).ConfigureAwait(false);
+        parameters is null
+            ? null
+            : await PasswordHash.DeriveKeyAsync(passphrase, PasswordParameters.Parse(parameters), Aead.KeySize, cancel).ConfigureAwait(false);
 
     // The passphrase is mixed in here and is not the TPM's password. So wrong guesses never lock the TPM, and a broken TPM chip does not
     // reveal the key.

@@ -6,7 +6,7 @@ namespace Strongroom.Node.Trust;
 /// <summary>
 /// A root of trust that needs a passphrase. A person enters it at every start, directly into the HSM process. The state directory is
 /// encrypted under a random key. root.sealed contains this key, encrypted under a key that is derived from the passphrase (scrypt with 128
-/// MiB, RFC 7914). So the passphrase can be changed without encrypting everything again.
+/// MiB, RFC 7914; with a FIPS provider PBKDF2). So the passphrase can be changed without encrypting everything again.
 /// </summary>
 internal sealed class PassphraseRootOfTrust(string directory, string hsm) : RootOfTrust
 {
@@ -28,7 +28,7 @@ internal sealed class PassphraseRootOfTrust(string directory, string hsm) : Root
             ? throw new StateException(
                 $"the passphrase has {passphrase.Length} bytes; at least {ShortestPassphrase} are needed, since a thief of the directory can try at will"
             )
-            : PasswordParameters.Draw(PasswordCost.RootOfTrust, fips: false);
+            : PasswordParameters.Draw(PasswordCost.RootOfTrust, fips: SelfTests.FipsProvider);
 
     public async Task StoreAsync(RootKey root, ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
     {

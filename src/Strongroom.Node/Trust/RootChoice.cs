@@ -40,7 +40,12 @@ internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? D
         }
 
         return kind.HasTpm()
-            ? new(kind, set, device ?? existing?.Tpm?.Device ?? TpmConnection.UsualDevice, TpmSlot.ParsePcrs(pcrs ?? existing?.Tpm?.PcrList ?? TpmSlot.UsualPcrs))
+            ? new(
+                kind,
+                set,
+                device ?? existing?.Tpm?.Device ?? TpmConnection.UsualDevice,
+                TpmSlot.ParsePcrs(pcrs ?? existing?.Tpm?.PcrList ?? TpmSlot.UsualPcrs)
+            )
             : new(kind, set, null, []);
     }
 

@@ -54,7 +54,9 @@ internal sealed record RootFile(int Format, string RootOfTrust, ShareSlot? Share
             _ = file?.Passphrase is { } parameters ? PasswordParameters.Parse(parameters) : default;
             return file switch
             {
-                { Format: not 1 } => throw new StateException($"{path} has the format {file.Format}, which this program does not know. Install a newer release"),
+                { Format: not 1 } => throw new StateException(
+                    $"{path} has the format {file.Format}, which this program does not know. Install a newer release"
+                ),
                 { IsComplete: true } => file,
                 _ => throw new JsonException("a part is missing or invalid"),
             };

@@ -7,7 +7,8 @@ internal static class RootOfTrustKinds
     public const string Names = "file, passphrase, shares, tpm2 or tpm2+passphrase";
 
     /// <summary>Returns the type with this name, or null.</summary>
-    public static RootOfTrustKind? Find(string name) => Enum.GetValues<RootOfTrustKind>().Cast<RootOfTrustKind?>().FirstOrDefault(kind => kind!.Value.Name() == name);
+    public static RootOfTrustKind? Find(string name) =>
+        Enum.GetValues<RootOfTrustKind>().Cast<RootOfTrustKind?>().FirstOrDefault(kind => kind!.Value.Name() == name);
 
     /// <summary>The name on the command line, in hsm.json and in `strongroom status`.</summary>
     public static string Name(this RootOfTrustKind kind) =>

@@ -57,7 +57,18 @@ internal static class RestoreCommand
             "Restore a cluster from a backup into a new HSM. The HSM's own program asks for the backup's passphrase or shares, or reads them from a pipe. Repeat the command to go on after a break.",
             "strongroom restore --dir /srv/strongroom --backup /media/vault/cluster.backup --ceremony /media/vault/roots",
             RunAsync,
-            [CommandLineOptions.Directory, Backup, RootKey, RootOfTrust, .. RootOfTrustOptions.Details, Zone, WithoutKms, Address, .. RootsOption.All, .. StoreOption.All]
+            [
+                CommandLineOptions.Directory,
+                Backup,
+                RootKey,
+                RootOfTrust,
+                .. NewHsmOptions.All,
+                Zone,
+                WithoutKms,
+                Address,
+                .. RootsOption.All,
+                .. StoreOption.All,
+            ]
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
@@ -79,7 +90,15 @@ internal static class RestoreCommand
         var cluster = clusters.Adopt(backup.Cluster, backup.Mode);
         var steps = HsmBirth.Steps(layout);
         var hsm = await steps
-            .HsmAsync(cluster, new NewHsm(parsed.GetValue(RootOfTrust) ?? backup.RootOfTrust, parsed.GetValue(Zone)!, ceremony, address, store) { TrustDetails = RootOfTrustOptions.Given(parsed), Backup = path }, cancel)
+            .HsmAsync(
+                cluster,
+                new NewHsm(parsed.GetValue(RootOfTrust) ?? backup.RootOfTrust, parsed.GetValue(Zone)!, ceremony, address, store)
+                {
+                    Options = NewHsmOptions.Given(parsed),
+                    Backup = path,
+                },
+                cancel
+            )
             .ConfigureAwait(false);
         string[] key = parsed.GetValue(RootKey) is { } rootKey ? ["--root-key", Path.GetFullPath(rootKey)] : [];
         string[] at = address is null ? [] : ["--address", address.ToString()];

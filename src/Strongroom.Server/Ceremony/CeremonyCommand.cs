@@ -52,7 +52,12 @@ internal static class CeremonyCommand
 
     public static Command Create() =>
         ExampleHelp.Add(
-            new Command("ceremony", "Make the two roots of the HSMs' identities, certify HSMs under them, and create key shares.") { MakeRoots, Certify, SharesCommand.Create() },
+            new Command("ceremony", "Make the two roots of the HSMs' identities, certify HSMs under them, and create key shares.")
+            {
+                MakeRoots,
+                Certify,
+                SharesCommand.Create(),
+            },
             "strongroom ceremony create --out /media/vault/roots"
         );
 

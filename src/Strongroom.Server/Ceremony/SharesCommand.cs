@@ -42,13 +42,24 @@ internal static class SharesCommand
     {
         var folder = Path.GetFullPath(parsed.GetValue(Out)!);
         var threshold = parsed.GetValue(Threshold);
-        string[] arguments = ["create-shares", "--out", folder, "--holders", parsed.GetValue(Holders)!, "--threshold", threshold.ToString(CultureInfo.InvariantCulture)];
+        string[] arguments =
+        [
+            "create-shares",
+            "--out",
+            folder,
+            "--holders",
+            parsed.GetValue(Holders)!,
+            "--threshold",
+            threshold.ToString(CultureInfo.InvariantCulture),
+        ];
         if (!await HsmCommand.RunAsync(arguments, takesPassphrase: false, cancel).ConfigureAwait(false))
         {
             throw new RefusalException("No shares were created; the lines above say why.");
         }
 
-        Screen.Line("Give each share to its holder, and delete it from the folder. Print transcript.txt and have it signed. Keep share-set.json, which is public.");
+        Screen.Line(
+            "Give each share to its holder, and delete it from the folder. Print transcript.txt and have it signed. Keep share-set.json, which is public."
+        );
         Screen.Line("Next, create a cluster that uses the set:");
         Screen.Command(OwnCommand.Of("cluster create", "--root-of-trust", threshold > 1 ? "shares" : "tpm2", "--share-set", folder));
         return 0;

@@ -35,7 +35,7 @@ internal static class CreateClusterCommand
                 ClusterCommand.Cluster,
                 Mode,
                 RootOfTrust,
-                .. RootOfTrustOptions.Details,
+                .. NewHsmOptions.All,
                 Zone,
                 AddressOption.Address,
                 .. RootsOption.All,
@@ -63,7 +63,10 @@ internal static class CreateClusterCommand
                     ceremony,
                     parsed.GetValue(AddressOption.Address),
                     etcd?.StoreOf(ClusterId.Parse(cluster.Cluster))
-                ) { TrustDetails = RootOfTrustOptions.Given(parsed) },
+                )
+                {
+                    Options = NewHsmOptions.Given(parsed),
+                },
                 cancel
             )
             .ConfigureAwait(false);

@@ -119,8 +119,8 @@ internal static class DeleteClusterCommand
             Screen.Note(
                 hsm.RootOfTrust == "file"
                     ? $"{Path.Combine(layout.Hsm(HsmId.Parse(hsm.Hsm)), "root.key")}, which opens its backups, is deleted too: copy it first if you want to restore one."
-                    : hsm.RootOfTrust != RootsOfTrust.Passphrase ? $"The shares of {hsm.Hsm} open its backups: keep them as long as the backups."
-                    : $"The passphrase of {hsm.Hsm} opens its backups: keep it as long as them."
+                : hsm.RootOfTrust != RootsOfTrust.Passphrase ? $"The shares of {hsm.Hsm} open its backups: keep them as long as the backups."
+                : $"The passphrase of {hsm.Hsm} opens its backups: keep it as long as them."
             );
         }
     }

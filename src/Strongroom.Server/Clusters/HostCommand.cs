@@ -52,7 +52,7 @@ internal static class HostCommand
                     Hsm,
                     HsmMembersCommand.Zone,
                     HsmMembersCommand.RootOfTrust,
-                    .. RootOfTrustOptions.Details,
+                    .. NewHsmOptions.All,
                     AddressOption.Address,
                     .. StoreOption.Etcd,
                     Out,
@@ -107,7 +107,7 @@ internal static class HostCommand
             var wanted = new NewHsm(root, parsed.GetValue(HsmMembersCommand.Zone)!, layout.Ceremony, address, StoreOption.FindEtcd(parsed).StoreOf(id))
             {
                 Id = parsed.GetValue(Hsm) is { } chosen ? HsmId.Parse(chosen) : null,
-                TrustDetails = RootOfTrustOptions.Given(parsed),
+                Options = NewHsmOptions.Given(parsed),
             };
             hsm = await new HsmCreation(layout, Supervision.HsmCommand.CreateAsync).RunAsync(cluster, wanted, cancel).ConfigureAwait(false);
         }

@@ -50,7 +50,16 @@ internal static class HsmMembersCommand
                 "Make another HSM and have it join the cluster: same users, keys and answers from then on. An admin says so, or nobody where the cluster's setting auto-join is on. Repeat the command to go on after an interruption.",
                 "strongroom hsm add --zone b --as admin",
                 AddAsync,
-                [CommandLineOptions.Directory, ClusterCommand.Cluster, Zone, RootOfTrust, .. RootOfTrustOptions.Details, AddressOption.Address, .. RootsOption.All, .. AdminWordsInput.Options]
+                [
+                    CommandLineOptions.Directory,
+                    ClusterCommand.Cluster,
+                    Zone,
+                    RootOfTrust,
+                    .. NewHsmOptions.All,
+                    AddressOption.Address,
+                    .. RootsOption.All,
+                    .. AdminWordsInput.Options,
+                ]
             ),
             CommandLineOptions.Command(
                 "remove",
@@ -92,7 +101,10 @@ internal static class HsmMembersCommand
             using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
             var clusters = new ClusterControl(layout);
             var cluster = clusters.Find(parsed.GetValue(ClusterCommand.Cluster));
-            var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, parsed.GetValue(AddressOption.Address)) { TrustDetails = RootOfTrustOptions.Given(parsed) };
+            var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, parsed.GetValue(AddressOption.Address))
+            {
+                Options = NewHsmOptions.Given(parsed),
+            };
             if (wanted.RootOfTrust == "file" && clusters.RootOfTrust(cluster) != "file")
             {
                 Screen.Warning(

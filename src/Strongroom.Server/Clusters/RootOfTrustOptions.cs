@@ -46,5 +46,6 @@ internal static class RootOfTrustOptions
             .. Pair(Pcrs, parsed.GetValue(Pcrs)),
         ];
 
-    private static string[] Pair(Option option, string? value) => value is null ? [] : [option.Name, value];
+    /// <summary>Returns an option with its value, or nothing if there is no value.</summary>
+    public static string[] Pair(Option option, string? value) => value is null ? [] : [option.Name, value];
 }

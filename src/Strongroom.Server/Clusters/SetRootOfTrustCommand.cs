@@ -34,7 +34,15 @@ internal static class SetRootOfTrustCommand
     public static string ToSealAgain(string directory, HsmStatus hsm) =>
         OwnCommand.Of(
             "hsm set-root-of-trust",
-            ["--dir", directory, "--cluster", hsm.Cluster, "--hsm", hsm.Hsm, .. RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? ["--shares"] : Array.Empty<string>()]
+            [
+                "--dir",
+                directory,
+                "--cluster",
+                hsm.Cluster,
+                "--hsm",
+                hsm.Hsm,
+                .. RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? ["--shares"] : Array.Empty<string>(),
+            ]
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
@@ -47,7 +55,10 @@ internal static class SetRootOfTrustCommand
         var hsms = clusters.Hsms(cluster).Where(hsm => (wanted ?? hsm.Hsm) == hsm.Hsm).ToArray();
         if (hsms.Length == 0)
         {
-            throw new RefusalException($"{cluster.Cluster} has no HSM {(wanted is null ? "" : wanted + " ")}on this machine.", OwnCommand.In(layout, "hsm list"));
+            throw new RefusalException(
+                $"{cluster.Cluster} has no HSM {(wanted is null ? "" : wanted + " ")}on this machine.",
+                OwnCommand.In(layout, "hsm list")
+            );
         }
 
         var status = await new StatusReader(layout).ReadHsmsAsync(cancel).ConfigureAwait(false);
@@ -96,12 +107,17 @@ internal static class SetRootOfTrustCommand
         RootsOfTrust.Follow(layout, hsm); // Also after a refusal, because an earlier run may have been interrupted here.
         if (!isChanged)
         {
-            throw new RefusalException($"{hsm.Hsm} keeps its root of trust; the line above says why.", $"Remove the cause, and repeat the command with --hsm {hsm.Hsm}.");
+            throw new RefusalException(
+                $"{hsm.Hsm} keeps its root of trust; the line above says why.",
+                $"Remove the cause, and repeat the command with --hsm {hsm.Hsm}."
+            );
         }
 
         if (hsm.RootOfTrust == RootsOfTrust.InFile)
         {
-            Screen.Warning($"root.key of {hsm.Hsm} is destroyed, but a copy of it would still open this HSM. If a copy may exist, replace the HSM with `hsm add` and `hsm remove`.");
+            Screen.Warning(
+                $"root.key of {hsm.Hsm} is destroyed, but a copy of it would still open this HSM. If a copy may exist, replace the HSM with `hsm add` and `hsm remove`."
+            );
         }
     }
 }

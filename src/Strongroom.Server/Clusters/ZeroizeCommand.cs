@@ -43,13 +43,23 @@ internal static class ZeroizeCommand
             ?? throw new RefusalException($"{layout.Root} has no HSM {id}. Nothing was zeroized.", OwnCommand.In(layout, "status"));
         var isLastHere = all.Count(other => other.Cluster == hsm.Cluster) == 1;
         var loss = isLastHere ? $" Unless {hsm.Cluster} has HSMs on other machines, only a backup brings its keys back." : "";
-        if (!parsed.GetValue(Yes) && !Question.Confirm($"This destroys the keys of {id} for good.{loss} Zeroize it?", "Nothing was zeroized: there is no terminal to confirm it on. Add --yes."))
+        if (
+            !parsed.GetValue(Yes)
+            && !Question.Confirm(
+                $"This destroys the keys of {id} for good.{loss} Zeroize it?",
+                "Nothing was zeroized: there is no terminal to confirm it on. Add --yes."
+            )
+        )
         {
             throw new RefusalException("Nothing was zeroized.");
         }
 
         string[] reason = parsed.GetValue(Reason) is { } text ? ["--reason", text] : [];
-        if (!await HsmCommand.RunAsync(["zeroize", "--state", layout.Hsm(id), "--hsm", id.Value, .. reason], takesPassphrase: false, cancel).ConfigureAwait(false))
+        if (
+            !await HsmCommand
+                .RunAsync(["zeroize", "--state", layout.Hsm(id), "--hsm", id.Value, .. reason], takesPassphrase: false, cancel)
+                .ConfigureAwait(false)
+        )
         {
             throw new RefusalException($"The zeroization of {id} is not complete; the line above says why.", "Remove the cause, and repeat the command.");
         }

@@ -11,7 +11,10 @@ namespace Strongroom.Server.Supervision;
 /// <summary><c>strongroom unseal</c> unseals the deployment's HSMs with their passphrases or shares after a start.</summary>
 internal static class UnsealCommand
 {
-    private static readonly Option<bool> Shares = new("--shares") { Description = "use the recovery shares, because the TPM or the passphrase is not available" };
+    private static readonly Option<bool> Shares = new("--shares")
+    {
+        Description = "use the recovery shares, because the TPM or the passphrase is not available",
+    };
 
     public static Command Create() =>
         CommandLineOptions.Command(

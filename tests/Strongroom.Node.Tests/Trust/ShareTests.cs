@@ -110,8 +110,15 @@ public sealed class ShareTests
         given.Add(Bytes(File.ReadLines(folder.File("out/share-1-ana.txt")).Last()));
         given.Add(Bytes(Run("age", "--decrypt", "-i", folder.File("key"), folder.File("out/share-2-ben.age")).Trim().Split('\n')[^1]));
         Assert.True(given.AreEnough);
-        Assert.Equal(["share-1-ana.txt"], Directory.GetFiles(folder.File("out")).Where(file => File.ReadAllText(file).Contains("share1-", StringComparison.Ordinal)).Select(Path.GetFileName));
-        Assert.Contains(Run("sha256sum", folder.File("out/share-set.json"))[..64], File.ReadAllText(folder.File("out/transcript.txt")), StringComparison.Ordinal);
+        Assert.Equal(
+            ["share-1-ana.txt"],
+            Directory.GetFiles(folder.File("out")).Where(file => File.ReadAllText(file).Contains("share1-", StringComparison.Ordinal)).Select(Path.GetFileName)
+        );
+        Assert.Contains(
+            Run("sha256sum", folder.File("out/share-set.json"))[..64],
+            File.ReadAllText(folder.File("out/transcript.txt")),
+            StringComparison.Ordinal
+        );
 
         Task<(int, string)> CeremonyAsync(string holders, string threshold) =>
             HsmProcess.DoAsync(["create-shares", "--out", folder.File("out"), "--holders", holders, "--threshold", threshold]);

@@ -54,7 +54,11 @@ internal sealed class TrustedHsm : IAsyncDisposable
         HsmProcess.DoAsync([command, "--state", State, .. options, .. command == "zeroize" ? [] : new[] { "--passphrase-stdin" }], input);
 
     public Task<(int Code, string Error)> CreateAsync(string root, string input, params string[] options) =>
-        DoAsync("create", input, ["--hsm", TestHsm.Hsm, "--address", _address.ToString(), "--store", Path.Combine(Disk, "store", "store.db"), "--root-of-trust", root, .. options]);
+        DoAsync(
+            "create",
+            input,
+            ["--hsm", TestHsm.Hsm, "--address", _address.ToString(), "--store", Path.Combine(Disk, "store", "store.db"), "--root-of-trust", root, .. options]
+        );
 
     /// <summary>Starts the HSM, and waits until it has gone as far as it can without a person.</summary>
     public async Task<DescribeHsmReply> StartAsync()

@@ -73,9 +73,7 @@ internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey ro
     private (ulong Value, (HeadPosition Position, HeadHash Hash) Head)? Read()
     {
         using var item = new FileInfo(FilePath) is { Exists: true, Length: < 1024 } ? root.TryOpen(Item, File.ReadAllBytes(FilePath)) : null;
-        return item is { Length: HashAt + HeadHash.Length }
-            ? (Number(0), (new HeadPosition(Number(8), Number(16)), HeadHash.Read(item.Span[HashAt..])))
-            : null;
+        return item is { Length: HashAt + HeadHash.Length } ? (Number(0), (new HeadPosition(Number(8), Number(16)), HeadHash.Read(item.Span[HashAt..]))) : null;
 
         ulong Number(int at) => BinaryPrimitives.ReadUInt64BigEndian(item.Span[at..]);
     }

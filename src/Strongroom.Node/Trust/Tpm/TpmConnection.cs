@@ -123,7 +123,10 @@ internal sealed unsafe partial class TpmConnection : IDisposable
 
         var (cause, isTemporary) = (code >> 16, Reason(code)) switch
         {
-            (TransportLayer, _) => ($"can't be reached. Check that it exists, that user {Environment.UserName} may use it (group tss), and that no other program has locked it", true),
+            (TransportLayer, _) => (
+                $"can't be reached. Check that it exists, that user {Environment.UserName} may use it (group tss), and that no other program has locked it",
+                true
+            ),
             (_, 0x921) => ("is locked after too many wrong passwords. Wait, or run: tpm2_dictionarylockout --clear-lockout", true),
             (_, >= 0x900 or 0x128) => ("is busy, or another program has filled its memory. Use it through /dev/tpmrm0", true),
             (_, 0x100 or 0x101) => ("has failed its self-test, or the firmware has not started it. Restart the machine", true),

@@ -30,7 +30,9 @@ internal sealed unsafe class TpmCounter
     {
         using var password = PasswordOf(root);
         var (session, handle) = (tpm.StartSession(isPolicy: false, Encrypts.Command), 0u);
-        var index = TpmEntry.StoreAnywhere(tpm, FirstIndex, Indexes, at => Esys_NV_DefineSpace(tpm.Context, Owner, session, None, None, password.Span, TpmStructures.Counter(at), out handle));
+        var index = TpmEntry.StoreAnywhere(tpm, FirstIndex, Indexes, at =>
+            Esys_NV_DefineSpace(tpm.Context, Owner, session, None, None, password.Span, TpmStructures.Counter(at), out handle)
+        );
         tpm.Unload(session);
 
         // The first increment gives the counter a value, and changes its name.

@@ -49,8 +49,7 @@ internal sealed record TpmSlot(string Device, byte[] StorageKey, SortedDictionar
 
     /// <summary>Stores a secret and a new counter in a TPM.</summary>
     /// <returns>The slot, and the counter's value.</returns>
-    public static (TpmSlot Slot, ulong Count) Create(string device, int[] pcrs, SecretBuffer secret, RootKey root) =>
-        TpmConnection.Run(device, tpm =>
+    public static (TpmSlot Slot, ulong Count) Create(string device, int[] pcrs, SecretBuffer secret, RootKey root) => TpmConnection.Run(device, tpm =>
         {
             var values = new SortedDictionary<int, byte[]>(pcrs.ToDictionary(pcr => pcr, pcr => SealedObject.ReadPcr(tpm, pcr)));
             var stored = SealedObject.Store(tpm, secret.Span, pcrs);

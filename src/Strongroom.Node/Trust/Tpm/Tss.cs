@@ -60,13 +60,55 @@ internal static unsafe partial class Tss
     public static partial uint Esys_TRSess_SetAttributes(nint context, uint session, byte flags, byte mask);
 
     [LibraryImport(Esys)]
-    public static partial uint Esys_StartAuthSession(nint context, uint saltKey, uint bind, uint s1, uint s2, uint s3, nint nonce, byte type, ReadOnlySpan<ushort> cipher, ushort hash, out uint session);
+    public static partial uint Esys_StartAuthSession(
+        nint context,
+        uint saltKey,
+        uint bind,
+        uint s1,
+        uint s2,
+        uint s3,
+        nint nonce,
+        byte type,
+        ReadOnlySpan<ushort> cipher,
+        ushort hash,
+        out uint session
+    );
 
     [LibraryImport(Esys)]
-    public static partial uint Esys_CreatePrimary(nint context, uint hierarchy, uint s1, uint s2, uint s3, ReadOnlySpan<byte> sensitive, ReadOnlySpan<byte> template, ReadOnlySpan<byte> outsideInfo, ReadOnlySpan<byte> creationPcrs, out uint handle, nint publicPart, nint data, nint hash, nint ticket);
+    public static partial uint Esys_CreatePrimary(
+        nint context,
+        uint hierarchy,
+        uint s1,
+        uint s2,
+        uint s3,
+        ReadOnlySpan<byte> sensitive,
+        ReadOnlySpan<byte> template,
+        ReadOnlySpan<byte> outsideInfo,
+        ReadOnlySpan<byte> creationPcrs,
+        out uint handle,
+        nint publicPart,
+        nint data,
+        nint hash,
+        nint ticket
+    );
 
     [LibraryImport(Esys)]
-    public static partial uint Esys_Create(nint context, uint parent, uint s1, uint s2, uint s3, ReadOnlySpan<byte> sensitive, ReadOnlySpan<byte> template, ReadOnlySpan<byte> outsideInfo, ReadOnlySpan<byte> creationPcrs, out byte* privatePart, out byte* publicPart, nint data, nint hash, nint ticket);
+    public static partial uint Esys_Create(
+        nint context,
+        uint parent,
+        uint s1,
+        uint s2,
+        uint s3,
+        ReadOnlySpan<byte> sensitive,
+        ReadOnlySpan<byte> template,
+        ReadOnlySpan<byte> outsideInfo,
+        ReadOnlySpan<byte> creationPcrs,
+        out byte* privatePart,
+        out byte* publicPart,
+        nint data,
+        nint hash,
+        nint ticket
+    );
 
     [LibraryImport(Esys)]
     public static partial uint Esys_Load(nint context, uint parent, uint s1, uint s2, uint s3, byte* privatePart, byte* publicPart, out uint handle);
@@ -78,7 +120,16 @@ internal static unsafe partial class Tss
     public static partial uint Esys_Unseal(nint context, uint handle, uint s1, uint s2, uint s3, out byte* secret);
 
     [LibraryImport(Esys)]
-    public static partial uint Esys_PCR_Read(nint context, uint s1, uint s2, uint s3, ReadOnlySpan<byte> selection, out uint updates, out byte* selected, out byte* values);
+    public static partial uint Esys_PCR_Read(
+        nint context,
+        uint s1,
+        uint s2,
+        uint s3,
+        ReadOnlySpan<byte> selection,
+        out uint updates,
+        out byte* selected,
+        out byte* values
+    );
 
     [LibraryImport(Esys)]
     public static partial uint Esys_PolicyPCR(nint context, uint session, uint s1, uint s2, uint s3, ReadOnlySpan<byte> digest, ReadOnlySpan<byte> selection);
@@ -87,7 +138,16 @@ internal static unsafe partial class Tss
     public static partial uint Esys_PolicyGetDigest(nint context, uint session, uint s1, uint s2, uint s3, out byte* digest);
 
     [LibraryImport(Esys)]
-    public static partial uint Esys_NV_DefineSpace(nint context, uint owner, uint s1, uint s2, uint s3, ReadOnlySpan<byte> auth, ReadOnlySpan<byte> description, out uint handle);
+    public static partial uint Esys_NV_DefineSpace(
+        nint context,
+        uint owner,
+        uint s1,
+        uint s2,
+        uint s3,
+        ReadOnlySpan<byte> auth,
+        ReadOnlySpan<byte> description,
+        out uint handle
+    );
 
     [LibraryImport(Esys)]
     public static partial uint Esys_NV_UndefineSpace(nint context, uint owner, uint handle, uint s1, uint s2, uint s3);

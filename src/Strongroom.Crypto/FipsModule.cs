@@ -1,0 +1,18 @@
+using Strongroom.Crypto.Binding;
+
+namespace Strongroom.Crypto;
+
+/// <summary>OpenSSL's FIPS provider. If it is loaded, libcrypto takes its algorithms and random numbers only from it.</summary>
+/// <param name="Name">The name that the module reports.</param>
+/// <param name="Version">The version that the module reports. It can differ from libcrypto's.</param>
+public sealed record FipsModule(string Name, string Version)
+{
+    /// <summary>The module of this process, or null.</summary>
+    public static FipsModule? Loaded => FipsContext.Module;
+
+    /// <summary>Loads the module, which checks its own checksum and runs its self-tests. Call this before any other cryptography.</summary>
+    /// <param name="module">The absolute path of fips.so.</param>
+    /// <param name="configuration">The absolute path of the file that <c>openssl fipsinstall</c> wrote for it.</param>
+    /// <exception cref="CryptoException">The module does not load. The process must not continue.</exception>
+    public static void Load(string module, string configuration) => FipsContext.Load(module, configuration);
+}

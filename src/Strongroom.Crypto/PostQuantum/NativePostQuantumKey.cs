@@ -1,0 +1,201 @@
+using System.Runtime.InteropServices;
+using Strongroom.Crypto.Binding;
+using static Strongroom.Crypto.Binding.LibCrypto;
+
+namespace Strongroom.Crypto;
+
+/// <summary>
+/// An ML-DSA or ML-KEM key in libcrypto 3.5 or later. If a key does not open here, the caller uses BouncyCastle. That happens with an older
+/// libcrypto, and for imported keys that BouncyCastle has accepted although libcrypto's stricter checks refuse them.
+/// </summary>
+internal sealed unsafe class NativePostQuantumKey : SafeHandle
+{
+    private readonly PostQuantumParameterSet _set;
+
+    private NativePostQuantumKey(nint key, PostQuantumParameterSet set)
+        : base(0, ownsHandle: true)
+    {
+        SetHandle(key);
+        _set = set;
+    }
+
+    /// <summary>Whether libcrypto has both algorithms. With a FIPS module: whether the module has them.</summary>
+    public static bool IsAvailable { get; } = Has("ML-DSA-44") && Has("ML-KEM-512");
+
+    /// <summary>Whether BouncyCastle may take a key that does not open here. It must not replace a FIPS module that has the algorithm.</summary>
+    public static bool MayFallBack => !(IsAvailable && FipsProvider);
+
+    public override bool IsInvalid => handle == 0;
+
+    /// <summary>Opens a seed or an expanded private key.</summary>
+    public static NativePostQuantumKey? TryOpen(PostQuantumParameterSet set, ReadOnlySpan<byte> secret) =>
+        secret.Length == set.SeedSize ? TryOpen(set, "seed"u8, secret, SelectKeyPair)
+        : secret.Length == set.PrivateKeySize ? TryOpen(set, "priv"u8, secret, SelectKeyPair)
+        : null;
+
+    public static NativePostQuantumKey? TryOpenPublic(PostQuantumParameterSet set, ReadOnlySpan<byte> key) =>
+        key.Length == set.PublicKeySize ? TryOpen(set, "pub"u8, key, SelectPublicKey) : null;
+
+    public byte[] ReadPublic() => Read("pub", _set.PublicKeySize);
+
+    /// <summary>Returns the expanded private key in pinned memory, which the caller must clear.</summary>
+    public byte[] ReadPrivate() => Read("priv", _set.PrivateKeySize);
+
+    /// <summary>Starts the hash whose result is the message representative μ (FIPS 204, algorithm 7, line 6). The caller adds M'.</summary>
+    public DigestStream StartRepresentative()
+    {
+        Span<byte> keyHash = stackalloc byte[MlDsa.RepresentativeSize];
+        Digest.Compute(DigestAlgorithm.Shake256, ReadPublic(), keyHash);
+        var stream = new DigestStream(DigestAlgorithm.Shake256);
+        stream.Update(keyHash);
+        return stream;
+    }
+
+    /// <summary>Returns the message representative μ of a formatted message M'.</summary>
+    public byte[] RepresentativeOf(ReadOnlySpan<byte> formatted)
+    {
+        using var stream = StartRepresentative();
+        stream.Update(formatted);
+        var representative = new byte[MlDsa.RepresentativeSize];
+        stream.Finish(representative);
+        return representative;
+    }
+
+    /// <summary>Signs a message representative μ with ML-DSA.</summary>
+    public byte[] Sign(ReadOnlySpan<byte> representative, bool deterministic)
+    {
+        var (yes, isDeterministic) = (1, deterministic ? 1 : 0);
+        var parameters = stackalloc OsslParam[] { OsslParam.Int32("mu"u8, &yes), OsslParam.Int32("deterministic"u8, &isDeterministic), OsslParam.End };
+        var signature = new byte[((MlDsaParameterSet)_set).SignatureSize];
+        var length = (nuint)signature.Length;
+        RandomSource.Stir();
+        using var operation = new Operation(this);
+        Must(EVP_PKEY_sign_message_init(operation.Context, operation.Signature, parameters), "EVP_PKEY_sign_message_init");
+        fixed (
+            byte* input = representative,
+                output = signature
+        )
+        {
+            Must(EVP_PKEY_sign(operation.Context, output, &length, input, (nuint)representative.Length), "EVP_PKEY_sign");
+        }
+
+        return signature;
+    }
+
+    /// <summary>Verifies the ML-DSA signature of a message representative μ.</summary>
+    public bool Verify(ReadOnlySpan<byte> representative, ReadOnlySpan<byte> signature)
+    {
+        var yes = 1;
+        var parameters = stackalloc OsslParam[] { OsslParam.Int32("mu"u8, &yes), OsslParam.End };
+        using var operation = new Operation(this);
+        Must(EVP_PKEY_verify_message_init(operation.Context, operation.Signature, parameters), "EVP_PKEY_verify_message_init");
+        fixed (
+            byte* input = representative,
+                given = signature
+        )
+        {
+            var isValid = EVP_PKEY_verify(operation.Context, given, (nuint)signature.Length, input, (nuint)representative.Length) == 1;
+            ERR_clear_error();
+            return isValid;
+        }
+    }
+
+    /// <summary>Generates an ML-KEM secret and its ciphertext.</summary>
+    public void Encapsulate(Span<byte> ciphertext, Span<byte> secret)
+    {
+        var (ciphertextLength, secretLength) = ((nuint)ciphertext.Length, (nuint)secret.Length);
+        RandomSource.Stir();
+        using var operation = new Operation(this);
+        Must(EVP_PKEY_encapsulate_init(operation.Context, null), "EVP_PKEY_encapsulate_init");
+        fixed (
+            byte* wrapped = ciphertext,
+                output = secret
+        )
+        {
+            Must(EVP_PKEY_encapsulate(operation.Context, wrapped, &ciphertextLength, output, &secretLength), "EVP_PKEY_encapsulate");
+        }
+    }
+
+    /// <summary>Recovers an ML-KEM secret.</summary>
+    public void Decapsulate(ReadOnlySpan<byte> ciphertext, Span<byte> secret)
+    {
+        var length = (nuint)secret.Length;
+        using var operation = new Operation(this);
+        Must(EVP_PKEY_decapsulate_init(operation.Context, null), "EVP_PKEY_decapsulate_init");
+        fixed (
+            byte* input = ciphertext,
+                output = secret
+        )
+        {
+            Must(EVP_PKEY_decapsulate(operation.Context, output, &length, input, (nuint)ciphertext.Length), "EVP_PKEY_decapsulate");
+        }
+    }
+
+    protected override bool ReleaseHandle()
+    {
+        EVP_PKEY_free(handle);
+        return true;
+    }
+
+    private static bool Has(string name)
+    {
+        var context = EVP_PKEY_CTX_new_from_name(Context, name, Properties);
+        EVP_PKEY_CTX_free(context);
+        ERR_clear_error();
+        return context != 0;
+    }
+
+    private static NativePostQuantumKey? TryOpen(PostQuantumParameterSet set, ReadOnlySpan<byte> part, ReadOnlySpan<byte> bytes, int selection)
+    {
+        if (!IsAvailable)
+        {
+            return null;
+        }
+
+        nint key = 0;
+        var context = Must(EVP_PKEY_CTX_new_from_name(Context, set.Name, Properties), "EVP_PKEY_CTX_new_from_name");
+        fixed (byte* start = bytes)
+        {
+            var parameters = stackalloc OsslParam[] { OsslParam.Octets(part, start, bytes.Length), OsslParam.End };
+            var isOpen = EVP_PKEY_fromdata_init(context) == 1 && EVP_PKEY_fromdata(context, &key, selection, parameters) == 1;
+            EVP_PKEY_CTX_free(context);
+            ERR_clear_error();
+            return isOpen ? new NativePostQuantumKey(key, set) : null;
+        }
+    }
+
+    private byte[] Read(string part, int size)
+    {
+        var bytes = GC.AllocateUninitializedArray<byte>(size, pinned: part == "priv");
+        nuint length;
+        fixed (byte* output = bytes)
+        {
+            Must(EVP_PKEY_get_octet_string_param(handle, part, output, (nuint)size, &length), "EVP_PKEY_get_octet_string_param");
+        }
+
+        GC.KeepAlive(this);
+        return bytes;
+    }
+
+    // libcrypto's context for one operation. It has its own reference to the key.
+    private readonly ref struct Operation
+    {
+        public Operation(NativePostQuantumKey key)
+        {
+            ObjectDisposedException.ThrowIf(key.IsClosed, key);
+            Signature = key._set is MlDsaParameterSet ? Must(EVP_SIGNATURE_fetch(LibCrypto.Context, key._set.Name, Properties), "EVP_SIGNATURE_fetch") : 0;
+            Context = Must(EVP_PKEY_CTX_new_from_pkey(LibCrypto.Context, key.handle, Properties), "EVP_PKEY_CTX_new_from_pkey");
+            GC.KeepAlive(key);
+        }
+
+        public nint Context { get; }
+
+        public nint Signature { get; }
+
+        public void Dispose()
+        {
+            EVP_PKEY_CTX_free(Context);
+            EVP_SIGNATURE_free(Signature);
+        }
+    }
+}
