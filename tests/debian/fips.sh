@@ -37,6 +37,7 @@ damaged_module_is_refused() {
         "$(command -v strongroom-hsm)" run --state "$dir/hsms/$hsm"
 }
 
+compgen -G "/usr/lib/*/ossl-modules/fips.so" >/dev/null || { echo "skipped: this root has no openssl-provider-fips"; exit 77; }
 cd /tmp && echo data >data || exit 1
 check "openssl fipsinstall" install_module
 check "quickstart in FIPS mode" strongroom quickstart --dir "$dir" --mode FIPS
