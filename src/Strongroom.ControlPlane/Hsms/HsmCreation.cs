@@ -49,11 +49,14 @@ public sealed class HsmCreation(Layout layout, Func<IReadOnlyList<string>, bool,
                 wanted.Store ?? new ClusterStore(layout, cluster).Location,
                 "--root-of-trust",
                 record.RootOfTrust,
+                .. wanted.Options,
+                .. WithFipsModule(cluster) is { } other ? ["--fips-like", other] : Array.Empty<string>(),
+                .. Like(cluster, record, wanted) is { } like ? ["--like", like] : Array.Empty<string>(),
                 "--zone",
                 record.Zone,
                 .. cluster.Mode == DeployedCluster.UnknownMode ? ["--store-exists"] : Array.Empty<string>(),
             ];
-            await run(arguments, record.RootOfTrust == "passphrase", cancel).ConfigureAwait(false);
+            await run(arguments, RootsOfTrust.HasPassphrase(record.RootOfTrust), cancel).ConfigureAwait(false);
             draft.Place();
             Directory.CreateDirectory(layout.Cluster(id), PrivateFile.OwnerOnlyDirectory);
             DeploymentFile.Change(layout, deployment =>
@@ -73,4 +76,24 @@ public sealed class HsmCreation(Layout layout, Func<IReadOnlyList<string>, bool,
         draft.Finish();
         return record;
     }
+
+    // Returns the state directory of another HSM that uses a FIPS provider.
+    private string? WithFipsModule(DeployedCluster cluster) =>
+        new ClusterControl(layout)
+            .Hsms(cluster)
+            .Select(other => HsmId.Parse(other.Hsm))
+            .Where(other => HsmSettings.HasFipsModule(layout, other))
+            .Select(layout.Hsm)
+            .FirstOrDefault();
+
+    // Returns the backup or the other HSM that supplies the details of the root of trust that were not given.
+    private string? Like(DeployedCluster cluster, HsmRecord record, NewHsm wanted) =>
+        record.RootOfTrust is RootsOfTrust.InFile or RootsOfTrust.Passphrase
+            ? null
+            : wanted.Backup
+                ?? new ClusterControl(layout)
+                    .Hsms(cluster)
+                    .OrderByDescending(other => other.RootOfTrust == record.RootOfTrust)
+                    .Select(other => layout.Hsm(HsmId.Parse(other.Hsm)))
+                    .FirstOrDefault(other => RootsOfTrust.SetOf(other) is not null);
 }

@@ -1,10 +1,13 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using Strongroom.Crypto;
+using Strongroom.Node.Backups;
 using Strongroom.Node.Birth;
 using Strongroom.Node.Life;
 using Strongroom.Node.Start;
 using Strongroom.Node.State;
 using Strongroom.Node.Trust;
+using Strongroom.Node.Trust.Shares;
 using Strongroom.Store;
 
 namespace Strongroom.Node.CommandLine;
@@ -15,23 +18,21 @@ internal static class CreateCommand
     public static async Task<int> RunAsync(Arguments arguments)
     {
         ClosedStart.Require();
+        var fips = ReadFips(arguments);
+        fips?.Load();
         SecretArena.Initialize();
         SelfTests.Run();
-        var kind = arguments["--root-of-trust"] switch
-        {
-            "file" => RootOfTrustKind.File,
-            "passphrase" => RootOfTrustKind.Passphrase,
-            var other => throw new UsageException($"{other} is not a root of trust: file or passphrase"),
-        };
+        var choice = ReadChoice(arguments, default, arguments.Find("--like") is { } other ? Like(other) : null);
         var path = Path.GetFullPath(arguments["--state"]);
         var hsm = new HsmFile(
             arguments["--hsm"],
             arguments["--address"],
-            kind,
+            choice.Kind,
             arguments["--store"] is var store && store.Contains("://", StringComparison.Ordinal) ? store : Path.GetFullPath(store)
         )
         {
             Zone = arguments.Find("--zone") ?? "a",
+            Fips = fips,
         };
 
         // Check this for a new cluster too, so that nothing is created if etcd can't be reached.
@@ -40,14 +41,18 @@ internal static class CreateCommand
             throw new StoreException($"There is no cluster at {new ClusterStore(hsm.Store).Name}. Check the cluster's id and the addresses of etcd.");
         }
 
-        var passphrase = kind == RootOfTrustKind.Passphrase ? PassphraseInput.ReadNew(hsm.Hsm, arguments.Has("--passphrase-stdin")) : default;
+        var passphrase = choice.Kind.HasPassphrase() ? PassphraseInput.ReadNew(hsm.Hsm, arguments.Has("--passphrase-stdin")) : default;
         try
         {
             using var state = StateDirectory.Create(path, hsm);
-            var trust = RootOfTrust.Of(kind, path, hsm.Hsm);
-            using var root = await trust.CreateAsync(passphrase, CancellationToken.None).ConfigureAwait(false);
+            using var root = await RootOfTrust.CreateAsync(choice, path, hsm.Hsm, passphrase, CancellationToken.None).ConfigureAwait(false);
             using var identity = HardwareIdentity.Create(state, root);
-            if (trust.Banner is { } banner)
+            if (choice.Set is not null)
+            {
+                await Console.Error.WriteLineAsync($"the root of trust of {hsm.Hsm} is {choice}").ConfigureAwait(false);
+            }
+
+            if (RootOfTrust.Of(choice.Kind, path, hsm.Hsm).Banner is { } banner)
             {
                 await Console.Error.WriteLineAsync(banner).ConfigureAwait(false);
             }
@@ -58,5 +63,49 @@ internal static class CreateCommand
         {
             CryptographicOperations.ZeroMemory(passphrase.Span);
         }
+    }
+
+    /// <summary>Reads the options that describe a root of trust.</summary>
+    /// <param name="arguments">The command line.</param>
+    /// <param name="usual">The type if --root-of-trust is not given.</param>
+    /// <param name="existing">Supplies the other options that are not given.</param>
+    public static RootChoice ReadChoice(Arguments arguments, RootOfTrustKind usual, RootFile? existing) =>
+        RootChoice.Of(
+            arguments.Find("--root-of-trust") is { } name
+                ? RootOfTrustKinds.Find(name) ?? throw new UsageException($"{name} is not a root of trust: {RootOfTrustKinds.Names}")
+                : usual,
+            arguments.Find("--share-set") is { } set ? ShareSet.Read(set) : null,
+            arguments.Find("--tpm"),
+            arguments.Find("--pcrs"),
+            existing
+        );
+
+    private static FipsSettings? ReadFips(Arguments arguments) =>
+        (arguments.Find("--fips-module"), arguments.Find("--fips-config"), arguments.Find("--fips-certificate")) switch
+        {
+            (null, null, null) => arguments.Find("--fips-like") is { } other ? HsmFile.Read(Path.Combine(other, StateDirectory.HsmFileName)).Fips : null,
+            ({ Length: > 0 } module, { Length: > 0 } config, var certificate) => new FipsSettings
+            {
+                Module = Path.GetFullPath(module),
+                Config = Path.GetFullPath(config),
+                Certificate =
+                    certificate is null ? null
+                    : int.TryParse(certificate, CultureInfo.InvariantCulture, out var number) ? number
+                    : 0,
+            },
+            _ => throw new StateException("a FIPS provider needs both --fips-module and --fips-config"),
+        };
+
+    // The path names the state directory of another HSM, or a backup.
+    private static RootFile? Like(string path)
+    {
+        if (!File.Exists(path))
+        {
+            return RootFile.Find(path);
+        }
+
+        using var backup = BackupReader.Open(path);
+        var shares = RootOfTrustKind.Shares.Name();
+        return backup.Header.RootOfTrust == shares ? new RootFile(1, shares, ShareSlot.Decode(backup.Opener), null, null, null, []) : null;
     }
 }
