@@ -49,6 +49,7 @@ to_test=(nginx=nginx-light '/usr/sbin/apache2=apache2-bin' ab=apache2-utils h2lo
     valgrind=valgrind setsid=util-linux ip=iproute2 nft=nftables cryptsetup=cryptsetup-bin script=bsdutils zsh=zsh fish=fish curl=curl jarsigner=openjdk-17-jdk-headless ssh-keygen=openssh-client '/usr/sbin/sshd=openssh-server' p11tool=gnutls-bin modutil=libnss3-tools
     '/usr/bin/chromium=chromium' '/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core'
     etcd=etcd-server etcdctl=etcd-client promtool=prometheus '/usr/sbin/rsyslogd=rsyslog' '/usr/lib/*/rsyslog/lmnsd_ossl.so=rsyslog-openssl'
+    swtpm=swtpm tpm2_getcap=tpm2-tools '/usr/lib/*/libgfshare.so.2=libgfshare2' age=age
     qemu-aarch64-static=qemu-user-static mandoc=mandoc debootstrap=debootstrap systemd-analyze=systemd dpkg-deb=dpkg osslsigncode=osslsigncode keymgr=knot ods-hsmutil=libhsm-bin pki=strongswan-pki
     p11-kit=p11-kit '/usr/lib/*/pkcs11/p11-kit-client.so=p11-kit-modules' haproxy=haproxy softhsm2-util=softhsm2 '/usr/lib/python3/dist-packages/PyKCS11=python3-pykcs11' psql=postgresql-client '/usr/lib/postgresql/*/bin/initdb=postgresql'
     jq=jq git=git gpg=gnupg gnupg-pkcs11-scd=gnupg-pkcs11-scd apt-ftparchive=apt-utils rpmsign=rpm xmlsec1=xmlsec1 pdfsig=poppler-utils '/usr/share/java/pdfbox2.jar=libpdfbox2-java' '/usr/share/java/bcpkix.jar=libbcpkix-java'

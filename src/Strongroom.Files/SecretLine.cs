@@ -32,6 +32,9 @@ public sealed class SecretLine : IDisposable
     /// </summary>
     public Memory<byte> SavedBytes { get; }
 
+    /// <summary>Whether the input had ended, so that not even an empty line was read.</summary>
+    public bool IsEndOfInput => _saved.Length == 0;
+
     /// <summary>Reads only to the end of the line, because the next line of a pipe may be the answer to the next question.</summary>
     /// <param name="input">a file or pipe</param>
     /// <param name="longest">the maximum length in bytes of UTF-8</param>

@@ -203,11 +203,11 @@ public sealed class StatusReader(Layout layout)
         try
         {
             var described = await new ClusterControl(layout).DescribeHsmAsync(hsm, deadline.Token).ConfigureAwait(false);
-            var state = Name((HsmState)described.State, hsm.RootOfTrust);
+            var state = Name((HsmState)described.State, RootsOfTrust.IsStarting(described.RootOfTrust, described.Cause));
 
             // strongroom.json may still contain the address that the HSM had before it started.
             var (address, next) = (HsmAddresses.Parse(described.Address) ?? hsm.Address, HsmSettings.ReadAddress(layout, HsmId.Parse(hsm.Hsm)));
-            return Row(hsm with { Address = address }, child, state, described.Cause) with
+            return Row(hsm with { Address = address, RootOfTrust = described.RootOfTrust }, child, state, described.Cause) with
             {
                 NextAddress = next == address ? null : next,
                 Epoch = described.Epoch,
@@ -244,11 +244,10 @@ public sealed class StatusReader(Layout layout)
             new Dictionary<string, ulong>()
         );
 
-    // An HSM whose root of trust is a file needs no passphrase. So if it is sealed, it is still starting.
-    private static string Name(HsmState state, string rootOfTrust) =>
+    private static string Name(HsmState state, bool isStarting) =>
         state switch
         {
-            HsmState.Sealed when rootOfTrust == "file" => "starting",
+            HsmState.Sealed when isStarting => "starting",
             _ when Enum.IsDefined(state) => state.ToString().ToLowerInvariant(),
             _ => $"state {(ulong)state}",
         };

@@ -117,7 +117,9 @@ internal sealed class DeploymentPlan(Layout layout, string folder, IReadOnlyColl
 
         if (wanted.Hsms.FirstOrDefault(hsm => hsm.RootOfTrust is not (null or "file" or "passphrase")) is { } odd)
         {
-            throw new RefusalException($"'{odd.RootOfTrust}' is no root of trust: it is a file or a passphrase.");
+            throw new RefusalException(
+                $"'{odd.RootOfTrust}' can't be chosen here. Write file or passphrase, or leave it out to use the root of trust of the cluster's other HSMs."
+            );
         }
 
         foreach (var address in wanted.Hsms.Select(hsm => hsm.Address).OfType<string>())

@@ -16,7 +16,9 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         Item(
             answers.RootOfTrust == "file"
                 ? $"What unseals the HSMs: copy {layout.BackupKeys} to another place than the backups. Whoever has both can read the keys."
-                : "The passphrase of the HSMs: keep it in two places away from this machine. It unseals them after each start and opens the backups. Without it the keys are lost."
+            : answers.ShareSet is not null
+                ? "The shares: each holder keeps their own, away from this machine. They open the HSMs and the backups. With too few of them the keys are lost."
+            : "The passphrase of the HSMs: keep it in two places away from this machine. It unseals them after each start and opens the backups. Without it the keys are lost."
         );
         foreach (var admin in answers.Admins!)
         {
@@ -58,7 +60,7 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
             );
         }
 
-        if (answers.RootOfTrust != "file")
+        if (answers.RootOfTrust is not ("file" or "tpm2"))
         {
             Screen.Line("After each start of this machine:");
             Screen.Command(OwnCommand.In(layout, "up"));

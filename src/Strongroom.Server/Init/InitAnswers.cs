@@ -40,7 +40,10 @@ internal sealed record InitAnswers
 
     public string? RootOfTrust { get; init; }
 
-    /// <summary>A file with the passphrase of the HSMs. Null: the HSM's program asks for it.</summary>
+    /// <summary>The folder with share-set.json, if the root of trust has shares.</summary>
+    public string? ShareSet { get; init; }
+
+    /// <summary>A file with the passphrase of the HSMs, or with enough shares. Null: the HSM's program asks for it.</summary>
     public string? HsmPassphraseFile { get; init; }
 
     /// <summary>The IP address of each HSM, or <see cref="Local"/>.</summary>
@@ -101,6 +104,7 @@ internal sealed record InitAnswers
             Ceremony = Absolute(Ceremony),
             CeremonyPassphraseFile = Absolute(CeremonyPassphraseFile),
             Ca = Ca == Elsewhere ? Ca : Absolute(Ca),
+            ShareSet = Absolute(ShareSet),
             HsmPassphraseFile = Absolute(HsmPassphraseFile),
             AdminKeys = Absolute(AdminKeys),
             PasswordFiles = PasswordFiles.ToDictionary(file => file.Key, file => Path.GetFullPath(file.Value, folder)),

@@ -52,14 +52,24 @@ internal static partial class InitQuestions
         },
         new(
             "root_of_trust",
-            "An HSM is sealed after each start. With a passphrase a person unseals it, and a copy of the disk is useless. With a file it unseals itself, and whoever copies the disk has the keys.",
+            "An HSM is sealed after each start. With a passphrase a person unseals it, with shares several people, with tpm2 the TPM of this machine. A copy of the disk is then useless. With a file it unseals itself, and whoever copies the disk has the keys.",
             "What unseals the HSMs",
             answers => answers.RootOfTrust,
             (answers, text) => answers with { RootOfTrust = text }
         )
         {
             Usual = _ => "passphrase",
-            Choices = ["passphrase", "file"],
+            Choices = ["passphrase", "shares", "tpm2", "tpm2+passphrase", "file"],
+        },
+        new(
+            "share_set",
+            "The shares unseal the HSMs, or replace a TPM that has failed. They also open the backups. Create them first with `strongroom ceremony shares`.",
+            "Folder with share-set.json",
+            answers => answers.ShareSet,
+            (answers, text) => answers with { ShareSet = Path.GetFullPath(text) }
+        )
+        {
+            Applies = answers => answers.RootOfTrust is not ("passphrase" or "file"),
         },
         new(
             "hsms",

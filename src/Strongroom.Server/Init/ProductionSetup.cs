@@ -138,7 +138,10 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
         var hsm = await steps
             .HsmAsync(
                 cluster,
-                new NewHsm(answers.RootOfTrust, "a", answers.Ceremony!, Address(answers.Hsms![0]), answers.Etcd?.StoreOf(ClusterId.Parse(cluster.Cluster))),
+                new NewHsm(answers.RootOfTrust, "a", answers.Ceremony!, Address(answers.Hsms![0]), answers.Etcd?.StoreOf(ClusterId.Parse(cluster.Cluster)))
+                {
+                    Options = answers.ShareSet is { } set ? ["--share-set", set] : [],
+                },
                 cancel
             )
             .ConfigureAwait(false);
