@@ -92,6 +92,13 @@ def compare_changed():
     assert len(new.list_keys()["Keys"]) == 6
 
 
+def claim():
+    """Creates a key of another kind that claims to be the counterpart of a key, in the regions with and without the real counterpart."""
+    tags = [{"TagKey": "migrated-from", "TagValue": key_of(old)["Arn"]}]
+    for kms in new, boto3.client("kms", endpoint_url=os.environ["AWS_ENDPOINT_URL"], region_name="eu-south-1"):
+        kms.create_key(Origin="EXTERNAL", Tags=tags)
+
+
 def store_ciphertexts():
     encrypt = lambda number: old.encrypt(KeyId="alias/invoices", Plaintext=b"data key %d" % number, EncryptionContext=CONTEXT)["CiphertextBlob"]
     os.makedirs("ciphertexts/deeper")

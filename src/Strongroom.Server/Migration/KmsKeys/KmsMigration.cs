@@ -30,6 +30,13 @@ internal sealed class KmsMigration(KmsCalls source, KmsCalls target, MigrationRe
                     continue;
                 }
 
+                // Other users can set the tag too. A key with their own imported material must not get the original's aliases and data.
+                if (counterparts.GetValueOrDefault(arn) is { } tagged && KindOf(tagged) != KindOf(key))
+                {
+                    report.Add("key", arn, MoveResult.Failed($"{tagged.Field("Arn")} has its tag {OriginTag}, but is another kind of key; remove the tag"));
+                    continue;
+                }
+
                 var copy = counterparts.GetValueOrDefault(arn) ?? (report.IsDryRun ? null : await CreateAsync(key).ConfigureAwait(false));
                 report.Add("key", arn, await new ImportedMaterial(source, target, key, materialFolder).MoveAsync(copy, report.IsDryRun).ConfigureAwait(false));
                 await attachments.CopyAsync(key, copy, aliases[key.Field("KeyId")]).ConfigureAwait(false);
@@ -49,6 +56,9 @@ internal sealed class KmsMigration(KmsCalls source, KmsCalls target, MigrationRe
         }
     }
 
+    private static (string Spec, string Usage, bool IsImported) KindOf(JsonObject key) =>
+        (ImportedMaterial.SpecOf(key), key.Field("KeyUsage"), key.Field("Origin") == ImportedMaterial.Imported);
+
     private static string? ObstacleOf(JsonObject key) =>
         key.Field("KeyManager") == "AWS" ? "an AWS service manages it"
         : key.Field("KeyState").EndsWith("Deletion", StringComparison.Ordinal) ? "its deletion is scheduled"
@@ -67,9 +77,13 @@ internal sealed class KmsMigration(KmsCalls source, KmsCalls target, MigrationRe
                     (await target.TagsAsync(arn).ConfigureAwait(false)).Find(tag => tag.Field("TagKey") == OriginTag) is { } origin
                     && await target.DescribeAsync(arn).ConfigureAwait(false) is var key
                     && !key.Field("KeyState").EndsWith("Deletion", StringComparison.Ordinal)
+                    && !found.TryAdd(origin.Field("TagValue"), key)
                 )
                 {
-                    found.TryAdd(origin.Field("TagValue"), key);
+                    throw new RefusalException(
+                        $"{arn} and {found[origin.Field("TagValue")].Field("Arn")} have the same tag {OriginTag}.",
+                        "Remove the tag from the key that no migration has created."
+                    );
                 }
             }
             catch (KmsClientException refused) when (refused.Message.Contains("AccessDenied", StringComparison.Ordinal))
