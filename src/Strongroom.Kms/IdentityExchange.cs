@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
 using Strongroom.Aws.Identities;
+using Strongroom.Files;
 using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms;
@@ -12,32 +13,14 @@ namespace Strongroom.Kms;
 /// </summary>
 internal sealed class IdentityExchange(KmsStore store, SharedRecords shared, ILogger log)
 {
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(400);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(400);
     private readonly IdentityStore _identities = shared.Identities;
 
     // Whether this server has completed a first exchange, in this process or in an earlier one.
     private bool _hasJoined;
 
-    public async Task RunAsync(CancellationToken stop)
-    {
-        while (!stop.IsCancellationRequested)
-        {
-            try
-            {
-                await ExchangeAsync(stop).ConfigureAwait(false);
-            }
-            catch (Exception failed) when (failed is AwsException or IdentityException or IOException)
-            {
-                log.IdentitiesNotShared(failed.Message);
-            }
-            catch (OperationCanceledException) when (stop.IsCancellationRequested)
-            {
-                return;
-            }
-
-            await Task.Delay(LookEvery, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
+    public Task RunAsync(CancellationToken stop) =>
+        Background.RepeatAsync(Interval, TimeProvider.System, ExchangeAsync, failed => failed is AwsException or IdentityException or IOException, log.IdentitiesNotShared, stop);
 
     private async Task ExchangeAsync(CancellationToken stop)
     {

@@ -30,8 +30,7 @@ namespace Strongroom.Kms;
 public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, ILogger log, TimeProvider time) : IAwsApi, IDisposable
 {
     // HSMs that are just starting serve within a second.
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
+    private static readonly RetryPause FirstPause = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(5));
     private static readonly TimeSpan CallsWait = TimeSpan.FromSeconds(5);
     private const string Starting = "it is just starting";
 
@@ -95,7 +94,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     /// <summary>Serves until it is told to stop. After a failure of the KMS, it starts the KMS again.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        for (var pause = FirstPause; !stop.IsCancellationRequested; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
+        for (var pause = FirstPause; !stop.IsCancellationRequested; pause = pause.Next)
         {
             try
             {
@@ -120,17 +119,17 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
             {
                 // In the first seconds, the HSMs may still be starting too.
                 _trouble =
-                    failed is HsmUnreachableException && pause < LongestPause ? Starting
+                    failed is HsmUnreachableException && !pause.IsLongest ? Starting
                     : failed is HsmRefusedException refusal ? refusal.Cause
                     : failed is DamagedRecordsException ? $"{failed.Message} Run: strongroom kms set-aside"
                     : failed.Message;
-                if (pause == LongestPause)
+                if (pause.IsLongest)
                 {
-                    log.CannotServe(_trouble, pause.TotalSeconds);
+                    log.CannotServe(_trouble, pause.Length.TotalSeconds);
                 }
             }
 
-            await ((Task)_wake.WaitAsync(pause, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ((Task)_wake.WaitAsync(pause.Length, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Strongroom.Files;
 using Strongroom.Store.Etcd.Protocol;
 
 namespace Strongroom.Store.Etcd;
@@ -6,8 +7,7 @@ namespace Strongroom.Store.Etcd;
 /// <summary>Reads a cluster's commits from a stream of etcd. If the stream breaks, it continues with a new stream from another member.</summary>
 internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommits received) : IDisposable
 {
-    private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
+    private static readonly RetryPause FirstPause = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(1));
 
     private readonly SemaphoreSlim _hurry = new(0);
 
@@ -15,7 +15,7 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
     private volatile CancellationTokenSource _late = new();
 
     // Only the loop uses this field.
-    private TimeSpan _pause = ShortestPause;
+    private RetryPause _pause = FirstPause;
 
     /// <summary>Ends the pause after a failure. Call this when etcd has just answered another request.</summary>
     public void Hurry()
@@ -36,8 +36,8 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
         {
             while (!await FollowAsync(stop).ConfigureAwait(false))
             {
-                await _hurry.WaitAsync(_pause, stop).ConfigureAwait(false);
-                _pause = _pause * 2 < LongestPause ? _pause * 2 : LongestPause;
+                await _hurry.WaitAsync(_pause.Length, stop).ConfigureAwait(false);
+                _pause = _pause.Next;
             }
             received.Compacted();
         }
@@ -113,7 +113,7 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
         var commit = new List<Event>();
         while (await stream.MoveNext(end).ConfigureAwait(false))
         {
-            _pause = ShortestPause;
+            _pause = FirstPause;
             var answer = stream.Current;
             if (answer.CompactRevision > 0)
             {

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Logging;
+using Strongroom.Files;
 
 namespace Strongroom.Aws.Serving;
 
@@ -9,8 +10,7 @@ public static class LastingServer
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
 
     // HSMs that are just starting answer within a second, so the first failures are not logged.
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(4);
+    private static readonly RetryPause FirstPause = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(4));
     private static readonly TimeSpan StopWithin = TimeSpan.FromSeconds(5);
 
     /// <summary>Runs until it is cancelled. Failures do not end it.</summary>
@@ -44,12 +44,13 @@ public static class LastingServer
 #pragma warning restore CA1031
             {
                 state?.Fails(failed.Message);
-                pause = retry;
-                retry = 2 * retry < LongestPause ? 2 * retry : LongestPause;
-                if (pause == LongestPause)
+                pause = retry.Length;
+                if (retry.IsLongest)
                 {
                     log.CannotServe(what, failed.Message, pause.TotalSeconds);
                 }
+
+                retry = retry.Next;
             }
 
             await Task.Delay(pause, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

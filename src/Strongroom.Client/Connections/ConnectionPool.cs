@@ -1,3 +1,4 @@
+using Strongroom.Files;
 using Strongroom.Wire;
 
 namespace Strongroom.Client.Connections;
@@ -8,8 +9,7 @@ namespace Strongroom.Client.Connections;
 /// </summary>
 internal sealed class ConnectionPool : IAsyncDisposable
 {
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
+    private static readonly RetryPause FirstPause = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromSeconds(1));
     private static readonly TimeSpan HandshakeWithin = TimeSpan.FromSeconds(10);
 
     // Time limit for the first round if there are several HSMs. Each further round has three times as long.
@@ -98,7 +98,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     }
 
     /// <summary>Waits a moment before the HSM is asked again.</summary>
-    public static Task PauseAsync(CancellationToken cancel) => Task.Delay(FirstPause, cancel);
+    public static Task PauseAsync(CancellationToken cancel) => Task.Delay(FirstPause.Length, cancel);
 
     /// <summary>
     /// Replaces every connection before its next call. The new connection presents the current ticket, and the client's certificate if the
@@ -238,14 +238,14 @@ internal sealed class ConnectionPool : IAsyncDisposable
             // Waiting does not help if a server is not part of this cluster or refuses this client. An HSM that is just stopping looks like
             // one that refuses the certificate, but only once.
             var isRefused = last is HsmUnreachableException { IsCertificateRefused: true };
-            if (last is not HsmUnreachableException || (isRefused && wasRefused) || !_options.TriesAgain || giveUp.Left < pause)
+            if (last is not HsmUnreachableException || (isRefused && wasRefused) || !_options.TriesAgain || giveUp.Left < pause.Length)
             {
                 throw last ?? new HsmUnreachableException($"{_options.ClusterId ?? "the cluster"}: no HSM is configured", mayHaveTakenEffect: false);
             }
 
             wasRefused = isRefused;
-            await Task.Delay(pause, cancel).ConfigureAwait(false);
-            pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
+            await Task.Delay(pause.Length, cancel).ConfigureAwait(false);
+            pause = pause.Next;
             within = within * 3 < HandshakeWithin ? within * 3 : HandshakeWithin;
         }
     }

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Client;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.Files;
 
 namespace Strongroom.ControlPlane.Hsms;
 
@@ -12,7 +13,7 @@ namespace Strongroom.ControlPlane.Hsms;
 /// </summary>
 public sealed class HsmAddresses(Layout layout)
 {
-    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
 
     /// <summary>Changes the address of an HSM. The HSM uses the new address after its next start.</summary>
@@ -65,12 +66,11 @@ public sealed class HsmAddresses(Layout layout)
     }
 
     /// <summary>Follows the addresses of all HSMs until it is stopped. This is needed because an HSM can also restart without a command.</summary>
-    public async Task RunAsync(ILogger log, CancellationToken stop)
+    public Task RunAsync(ILogger log, CancellationToken stop) =>
+        Background.RepeatAsync(Interval, TimeProvider.System, cancel => FollowAllAsync(log, cancel), error => error is ControlPlaneException or IOException or UnauthorizedAccessException, log.AddressesNotFollowed, stop);
+
+    private async Task FollowAllAsync(ILogger log, CancellationToken stop)
     {
-        while (!stop.IsCancellationRequested)
-        {
-            try
-            {
                 var serving = new Dictionary<string, string>();
                 foreach (
                     var hsm in DeploymentFile
@@ -88,18 +88,6 @@ public sealed class HsmAddresses(Layout layout)
                 {
                     log.HsmMoved(hsm, serving[hsm]);
                 }
-            }
-            catch (Exception error) when (error is ControlPlaneException or IOException or UnauthorizedAccessException)
-            {
-                log.AddressesNotFollowed(error.Message);
-            }
-            catch (OperationCanceledException) when (stop.IsCancellationRequested)
-            {
-                return;
-            }
-
-            await Task.Delay(LookEvery, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
     }
 
     /// <summary>The IP address in the end point that an HSM reports. Null if there is none.</summary>

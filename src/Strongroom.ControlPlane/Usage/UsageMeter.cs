@@ -4,35 +4,18 @@ using Strongroom.ControlPlane.Api.Records;
 using Strongroom.ControlPlane.Backups;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Status;
+using Strongroom.Files;
 
 namespace Strongroom.ControlPlane.Usage;
 
 /// <summary>Measures once a minute what the clusters of DIR use, and writes it to usage.json.</summary>
 public sealed class UsageMeter(Layout layout, TimeProvider time, ILogger log)
 {
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
     /// <summary>Runs until it is stopped. Its own failures don't end it.</summary>
-    public async Task RunAsync(CancellationToken stop)
-    {
-        while (!stop.IsCancellationRequested)
-        {
-            try
-            {
-                await LookAsync(stop).ConfigureAwait(false);
-            }
-            catch (OperationCanceledException) when (stop.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (Exception error) when (error is ControlPlaneException or IOException or UnauthorizedAccessException)
-            {
-                log.NotMetered(error.Message);
-            }
-
-            await Task.Delay(LookEvery, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
+    public Task RunAsync(CancellationToken stop) =>
+        Background.RepeatAsync(Interval, time, LookAsync, error => error is ControlPlaneException or IOException or UnauthorizedAccessException, log.NotMetered, stop);
 
     private async Task LookAsync(CancellationToken cancel)
     {

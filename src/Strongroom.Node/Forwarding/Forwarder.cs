@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Strongroom.Audit;
 using Strongroom.Audit.Following;
+using Strongroom.Files;
 using Strongroom.Metrics;
 using Strongroom.Node.State;
 
@@ -115,7 +116,7 @@ internal sealed class Forwarder : IAsyncDisposable
     // Retries until the receiver has the items. Only the first of several consecutive failures is logged.
     private async Task SendAsync(IReadOnlyList<FollowedItem> items)
     {
-        var wait = TimeSpan.FromSeconds(1);
+        var wait = new RetryPause(TimeSpan.FromSeconds(1), LongestWait);
         for (var attempt = 0; ; attempt++)
         {
             try
@@ -137,8 +138,8 @@ internal sealed class Forwarder : IAsyncDisposable
                     Log.ReceiverRefuses(_logger, _name, e.Message);
                 }
 
-                await Task.Delay(wait, _stop.Token).ConfigureAwait(false);
-                wait = TimeSpan.FromTicks(Math.Min(LongestWait.Ticks, wait.Ticks * 2));
+                await Task.Delay(wait.Length, _stop.Token).ConfigureAwait(false);
+                wait = wait.Next;
             }
 #pragma warning restore CA1031
         }
