@@ -11,10 +11,8 @@ namespace Strongroom.Hsm.KeyTokens;
 /// lists all of them.
 /// </summary>
 /// <param name="Name">For example RSASSA_PSS_SHA_256.</param>
-/// <param name="Usage">The usage that a key must have.</param>
-/// <param name="Specs">The specs that a key can have.</param>
 /// <param name="Run">Runs the operation.</param>
-internal sealed partial record KeyAlgorithm(string Name, string Usage, string[] Specs, KeyAlgorithm.Work Run)
+internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
 {
     /// <summary>Uses a key once.</summary>
     /// <param name="use">The kind of operation.</param>
@@ -26,14 +24,14 @@ internal sealed partial record KeyAlgorithm(string Name, string Usage, string[] 
     public delegate Outcome Work(Use use, KeyMaterial key, bool isDigest, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature, IBufferWriter<byte> output);
 
     /// <summary>AWS's name for encryption with a symmetric key. It is not in the table.</summary>
-    public const string Symmetric = "SYMMETRIC_DEFAULT";
+    public const string Symmetric = KmsKeySpec.Symmetric;
 
     /// <summary>Returns the name from the table, or null if no algorithm has it.</summary>
     public static string? NameOf(string name) => Array.Find(All, algorithm => algorithm.Name == name)?.Name;
 
     /// <summary>Returns the algorithm with this name, or null if the key can't be used for it.</summary>
     public static KeyAlgorithm? Find(string name, KeyToken token) =>
-        Array.Find(All, algorithm => algorithm.Name == name && algorithm.Usage == token.Usage && algorithm.Specs.Contains(token.Spec.Name));
+        token.Spec.Row.AlgorithmsFor(token.Usage).Contains(name) ? Array.Find(All, algorithm => algorithm.Name == name) : null;
 
     private static Outcome Mac(DigestAlgorithm hash, Use use, KeyMaterial key, ReadOnlySpan<byte> data, ReadOnlySpan<byte> mac, IBufferWriter<byte> output)
     {

@@ -38,7 +38,7 @@ internal sealed class TokenMaker(TokenSecrets secrets, Clock clock, ClusterMode 
     /// </summary>
     public Outcome<ImportKey> BeginImport(KmsKeyId id, string wrappingSpec)
     {
-        if (wrappingSpec is not ("RSA_2048" or "RSA_3072" or "RSA_4096") || KeySpec.Find(wrappingSpec) is not { } kind)
+        if (KeySpec.Find(wrappingSpec) is not { Type: KeyType.Rsa } kind)
         {
             return Refusals.KmsKeySpec;
         }
@@ -96,7 +96,7 @@ internal sealed class TokenMaker(TokenSecrets secrets, Clock clock, ClusterMode 
 
     /// <summary>Returns the type of key with this name, if the cluster's mode allows it and it can have this usage.</summary>
     public Outcome<KeySpec> Find(string spec, string usage) =>
-        KeySpec.Find(spec) is not { } kind || !kind.Usages.Contains(usage) || (mode == ClusterMode.Fips && !kind.IsApproved) ? Refusals.KmsKeySpec : kind;
+        KeySpec.Find(spec) is not { } kind || kind.Row.AlgorithmsFor(usage).Length == 0 || (mode == ClusterMode.Fips && !kind.IsApproved) ? Refusals.KmsKeySpec : kind;
 
     private MadeToken Seal(KmsKeyId id, KeySpec spec, string usage, KeyMaterial key)
     {

@@ -130,7 +130,7 @@ public sealed class KeyTokenRequests
     ) => With(caller, Sealing, call, token, KeySpec.EncryptDecrypt, key => !IsSymmetric(key) || KeySpec.Find(spec) is not { Class: ObjectClass.PrivateKey } kind
                 ? Refusals.KmsKeySpec
                 : _maker
-                    .Find(spec, kind.Usages[0])
+                    .Find(spec, kind.Row.Usages.First())
                     .Then(allowed =>
                     {
                         using KeyMaterial pair = _ring.Pairs.Take(allowed);

@@ -1,6 +1,8 @@
+using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
+using Strongroom.Crypto;
 
 namespace Strongroom.Kms.Use;
 
@@ -77,17 +79,7 @@ internal sealed class AgreementOperations(KmsParts parts)
             using var peer = ECDiffieHellman.Create();
             peer.ImportSubjectPublicKeyInfo(publicKey, out var read);
             var parameters = peer.ExportParameters(includePrivateParameters: false);
-            var size = spec switch
-            {
-                "ECC_NIST_P256" => 32,
-                "ECC_NIST_P384" => 48,
-                _ => 66,
-            };
-            if (
-                read == publicKey.Length
-                && parameters.Q.X!.Length == size
-                && parameters.Curve.Oid.FriendlyName is "nistP256" or "nistP384" or "nistP521" or "ECDSA_P256" or "ECDSA_P384" or "ECDSA_P521"
-            )
+            if (read == publicKey.Length && parameters.Curve.IsNamed && IsCurveOf(spec, parameters.Curve.Oid.Value))
             {
                 return [Uncompressed, .. parameters.Q.X!, .. parameters.Q.Y!];
             }
@@ -99,4 +91,7 @@ internal sealed class AgreementOperations(KmsParts parts)
 
         throw KmsErrors.Invalid("");
     }
+
+    private static bool IsCurveOf(string spec, string? oid) =>
+        KmsKeySpec.Find(spec)?.Curve is { } curve && AsnDecoder.ReadObjectIdentifier(curve.Oid, AsnEncodingRules.DER, out _) == oid;
 }
