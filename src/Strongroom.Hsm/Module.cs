@@ -33,21 +33,21 @@ public sealed partial class Module : IAsyncDisposable
         _store = store;
         _parts = parts;
         _freshness = new Freshness(store, parts.State, parts.Options.BootClock);
-        Logins = new LoginRequests(parts);
-        Users = new UserRequests(parts);
-        Sessions = new SessionRequests(parts);
-        Objects = new ObjectRequests(parts);
-        Keys = new KeyRequests(parts);
-        Crypto = new CryptoRequests(parts);
-        Cluster = new ClusterRequests(parts);
-        Quorum = new QuorumRequests(parts);
-        Mtls = new MtlsRequests(parts);
-        Audit = new AuditRequests(parts);
-        Membership = new MembershipRequests(parts);
-        KeyPartners = new KeyPartnerRequests(parts);
-        Replicas = new ReplicaRequests(parts);
-        KeyTokens = new KeyTokenRequests(parts);
-        KmsServers = new KmsServerRequests(parts, KeyTokens);
+        Logins = new LoginRequests(parts.Options, parts.State, parts.Journal, parts.Instances, parts.Logins, parts.LoginService, parts.Sessions);
+        Users = new UserRequests(parts.State, parts.Journal, parts.Sessions, parts.Logins, parts.LoginService, parts.Accounts, parts.Gate);
+        Sessions = new SessionRequests(parts.Options, parts.State, parts.Journal, parts.Sessions);
+        Objects = new ObjectRequests(parts.Journal, parts.Creations, parts.Sessions, parts.Keeper, parts.Maker, parts.Finder, parts.Reader, parts.Search);
+        Keys = new KeyRequests(parts.Options, parts.Mode, parts.State, parts.Journal, parts.Creations, parts.Sessions, parts.Sharing, parts.Maker, parts.Statements, parts.Operations);
+        Crypto = new CryptoRequests(parts.Mode, parts.State, parts.Journal, parts.Sessions, parts.Logins, parts.Operations);
+        Cluster = new ClusterRequests(parts.Options, parts.Mode, parts.State, parts.Committer, parts.Journal, parts.Logins, parts.Gate);
+        Quorum = new QuorumRequests(parts.Options, parts.State, parts.Journal, parts.Logins, parts.Accounts, parts.Gate, parts.Ring, parts.Tokens, parts.Quorum);
+        Mtls = new MtlsRequests(parts.State, parts.Journal, parts.Logins, parts.Gate, parts.Mtls);
+        Audit = new AuditRequests(parts.Mode, parts.State, parts.Log, parts.Journal, parts.Logins);
+        Membership = new MembershipRequests(parts.Options, parts.State, parts.Committer, parts.AdminWords, parts.Journal);
+        KeyPartners = new KeyPartnerRequests(parts.State, parts.Committer, parts.Journal, parts.Logins, parts.TokenSecrets, parts.TokenRing, parts.Gate, parts.Options, parts.Mode);
+        Replicas = new ReplicaRequests(parts.State, parts.Keys, parts.SealedKeys, parts.Committer, parts.Gate, parts.Journal);
+        KeyTokens = new KeyTokenRequests(parts.State, parts.Committer, parts.Journal, parts.TokenSecrets, parts.Counters, parts.Options, parts.Keys, parts.TokenRing, parts.Mode);
+        KmsServers = new KmsServerRequests(parts.State, parts.Committer, parts.Logins, parts.Journal, parts.AdminWords, parts.Gate, parts.TokenSecrets, parts.TokenEpochs, KeyTokens);
         _background =
         [
             new Sweeper(parts.Instances, parts.State, parts.Committer, parts.Options.Clock).RunAsync(_stopping.Token),

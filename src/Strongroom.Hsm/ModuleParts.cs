@@ -19,7 +19,7 @@ using Strongroom.Store.Sealing;
 
 namespace Strongroom.Hsm;
 
-/// <summary>Creates and connects all parts of the module. Each class of requests takes the parts that it needs from here.</summary>
+/// <summary>Creates and connects all parts of the module. <see cref="Module"/> passes each class of requests the parts that it uses.</summary>
 internal sealed class ModuleParts : IDisposable
 {
     /// <exception cref="InvalidOperationException">The store contains no cluster.</exception>

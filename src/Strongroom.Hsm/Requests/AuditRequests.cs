@@ -21,13 +21,13 @@ public sealed class AuditRequests
     private readonly Journal _journal;
     private readonly Logins _logins;
 
-    internal AuditRequests(ModuleParts parts)
+    internal AuditRequests(ClusterMode mode, ClusterView state, AuditLog? log, Journal journal, Logins logins)
     {
-        _mode = parts.Mode;
-        _objects = parts.State.Objects;
-        _log = parts.Log;
-        _journal = parts.Journal;
-        _logins = parts.Logins;
+        _mode = mode;
+        _objects = state.Objects;
+        _log = log;
+        _journal = journal;
+        _logins = logins;
     }
 
     /// <summary>

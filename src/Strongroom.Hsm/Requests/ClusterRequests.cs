@@ -22,16 +22,16 @@ public sealed class ClusterRequests
     private readonly Logins _logins;
     private readonly QuorumGate _gate;
 
-    internal ClusterRequests(ModuleParts parts)
+    internal ClusterRequests(ModuleOptions options, ClusterMode mode, ClusterView state, Committer committer, Journal journal, Logins logins, QuorumGate gate)
     {
-        _options = parts.Options;
-        _mode = parts.Mode;
-        _state = parts.State;
-        _users = parts.State.Users;
-        _committer = parts.Committer;
-        _journal = parts.Journal;
-        _logins = parts.Logins;
-        _gate = parts.Gate;
+        _options = options;
+        _mode = mode;
+        _state = state;
+        _users = state.Users;
+        _committer = committer;
+        _journal = journal;
+        _logins = logins;
+        _gate = gate;
     }
 
     public ClusterInfo GetInfo() => new(_options.Cluster, _options.Hsm, _users.IsActive, _mode, _options.FipsProvider);

@@ -24,14 +24,14 @@ public sealed class CryptoRequests
     private readonly Logins _logins;
     private readonly KeyOperations _operations;
 
-    internal CryptoRequests(ModuleParts parts)
+    internal CryptoRequests(ClusterMode mode, ClusterView state, Journal journal, SessionTable sessions, Logins logins, KeyOperations operations)
     {
-        _mode = parts.Mode;
-        _state = parts.State;
-        _journal = parts.Journal;
-        _sessions = parts.Sessions;
-        _logins = parts.Logins;
-        _operations = parts.Operations;
+        _mode = mode;
+        _state = state;
+        _journal = journal;
+        _sessions = sessions;
+        _logins = logins;
+        _operations = operations;
     }
 
     /// <summary>Returns the mechanisms that can be used in this cluster's mode and that no admin has turned off.</summary>

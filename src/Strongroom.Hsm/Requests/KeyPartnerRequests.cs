@@ -27,19 +27,19 @@ public sealed class KeyPartnerRequests
     private readonly TokenRing _ring;
     private readonly KeyPost _post;
 
-    internal KeyPartnerRequests(ModuleParts parts)
+    internal KeyPartnerRequests(ClusterView state, Committer committer, Journal journal, Logins logins, TokenSecrets tokenSecrets, TokenRing tokenRing, QuorumGate gate, ModuleOptions options, ClusterMode mode)
     {
         (_state, _committer, _journal, _logins, _secrets, _ring) = (
-            parts.State,
-            parts.Committer,
-            parts.Journal,
-            parts.Logins,
-            parts.TokenSecrets,
-            parts.TokenRing
+            state,
+            committer,
+            journal,
+            logins,
+            tokenSecrets,
+            tokenRing
         );
-        _enrolments = new Enrolments(parts.Gate, _journal);
-        var clock = new Clock(parts.Options.Clock, parts.Options.BootClock);
-        _post = new KeyPost(_state, _secrets, _ring, new TokenMaker(_secrets, clock, parts.Mode), clock);
+        _enrolments = new Enrolments(gate, _journal);
+        var clock = new Clock(options.Clock, options.BootClock);
+        _post = new KeyPost(_state, _secrets, _ring, new TokenMaker(_secrets, clock, mode), clock);
     }
 
     /// <summary>Returns the enrolled clusters by name, and the public key that identifies this cluster to them. For admins.</summary>

@@ -26,18 +26,18 @@ public sealed class KeyRequests
     private readonly KeyStatements _statements;
     private readonly KeyOperations _operations;
 
-    internal KeyRequests(ModuleParts parts)
+    internal KeyRequests(ModuleOptions options, ClusterMode mode, ClusterView state, Journal journal, AuditedCreations creations, SessionTable sessions, KeySharing sharing, KeyMaker maker, KeyStatements statements, KeyOperations operations)
     {
-        _options = parts.Options;
-        _mode = parts.Mode;
-        _users = parts.State.Users;
-        _journal = parts.Journal;
-        _creations = parts.Creations;
-        _sessions = parts.Sessions;
-        _sharing = parts.Sharing;
-        _maker = parts.Maker;
-        _statements = parts.Statements;
-        _operations = parts.Operations;
+        _options = options;
+        _mode = mode;
+        _users = state.Users;
+        _journal = journal;
+        _creations = creations;
+        _sessions = sessions;
+        _sharing = sharing;
+        _maker = maker;
+        _statements = statements;
+        _operations = operations;
     }
 
     /// <summary>C_GenerateKey. Only the owner can use the key, and no approvals are needed.</summary>

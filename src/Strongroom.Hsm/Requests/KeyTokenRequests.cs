@@ -43,14 +43,14 @@ public sealed class KeyTokenRequests
     private readonly Clock _clock;
     private readonly StoreClusterId _cluster;
 
-    internal KeyTokenRequests(ModuleParts parts)
+    internal KeyTokenRequests(ClusterView state, Committer committer, Journal journal, TokenSecrets tokenSecrets, OperationCounters counters, ModuleOptions options, ClusterKeys keys, TokenRing tokenRing, ClusterMode mode)
     {
-        (_state, _committer, _journal, _secrets) = (parts.State, parts.Committer, parts.Journal, parts.TokenSecrets);
-        _counters = parts.Counters;
-        _clock = new Clock(parts.Options.Clock, parts.Options.BootClock);
-        _cluster = parts.Keys.Cluster;
-        _ring = parts.TokenRing;
-        _maker = new TokenMaker(_secrets, _clock, parts.Mode);
+        (_state, _committer, _journal, _secrets) = (state, committer, journal, tokenSecrets);
+        _counters = counters;
+        _clock = new Clock(options.Clock, options.BootClock);
+        _cluster = keys.Cluster;
+        _ring = tokenRing;
+        _maker = new TokenMaker(_secrets, _clock, mode);
     }
 
     /// <summary>Returns the key under which the KMS encrypts its own records. It is the only key that leaves the HSM.</summary>

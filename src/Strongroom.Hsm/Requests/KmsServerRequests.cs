@@ -29,17 +29,17 @@ public sealed class KmsServerRequests
     private readonly TokenSecrets _secrets;
     private readonly TokenEpochs _epochs;
 
-    internal KmsServerRequests(ModuleParts parts, KeyTokenRequests tokens) =>
+    internal KmsServerRequests(ClusterView state, Committer committer, Logins logins, Journal journal, AdminWords adminWords, QuorumGate gate, TokenSecrets tokenSecrets, TokenEpochs tokenEpochs, KeyTokenRequests tokens) =>
         (_state, _committer, _logins, _journal, _words, _tokens, _enrolments, _secrets, _epochs) = (
-            parts.State,
-            parts.Committer,
-            parts.Logins,
-            parts.Journal,
-            parts.AdminWords,
+            state,
+            committer,
+            logins,
+            journal,
+            adminWords,
             tokens,
-            new Enrolments(parts.Gate, parts.Journal),
-            parts.TokenSecrets,
-            parts.TokenEpochs
+            new Enrolments(gate, journal),
+            tokenSecrets,
+            tokenEpochs
         );
 
     /// <summary>Returns the enrolled servers by name. For admins.</summary>

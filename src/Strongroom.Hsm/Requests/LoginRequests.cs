@@ -3,6 +3,7 @@ using Strongroom.Audit;
 using Strongroom.Crypto;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Outcomes;
@@ -26,15 +27,15 @@ public sealed class LoginRequests
     private long _loginsDone;
     private long _loginsRefused;
 
-    internal LoginRequests(ModuleParts parts)
+    internal LoginRequests(ModuleOptions options, ClusterView state, Journal journal, Instances instances, Logins logins, LoginService loginService, SessionTable sessions)
     {
-        _options = parts.Options;
-        _users = parts.State.Users;
-        _journal = parts.Journal;
-        _instances = parts.Instances;
-        _logins = parts.Logins;
-        _loginService = parts.LoginService;
-        _sessions = parts.Sessions;
+        _options = options;
+        _users = state.Users;
+        _journal = journal;
+        _instances = instances;
+        _logins = logins;
+        _loginService = loginService;
+        _sessions = sessions;
     }
 
     /// <summary>

@@ -32,14 +32,14 @@ public sealed class MembershipRequests
     private readonly AdminWords _words;
     private readonly Journal _journal;
 
-    internal MembershipRequests(ModuleParts parts)
+    internal MembershipRequests(ModuleOptions options, ClusterView state, Committer committer, AdminWords adminWords, Journal journal)
     {
-        _options = parts.Options;
-        _state = parts.State;
-        _membership = parts.State.Membership;
-        _committer = parts.Committer;
-        _words = parts.AdminWords;
-        _journal = parts.Journal;
+        _options = options;
+        _state = state;
+        _membership = state.Membership;
+        _committer = committer;
+        _words = adminWords;
+        _journal = journal;
     }
 
     /// <summary>Raised after the members or the certificate have changed, on the thread that applies commits.</summary>

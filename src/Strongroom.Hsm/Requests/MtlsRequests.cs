@@ -25,13 +25,13 @@ public sealed class MtlsRequests
     private readonly QuorumGate _gate;
     private readonly MtlsKeeper _mtls;
 
-    internal MtlsRequests(ModuleParts parts)
+    internal MtlsRequests(ClusterView state, Journal journal, Logins logins, QuorumGate gate, MtlsKeeper mtls)
     {
-        _state = parts.State;
-        _journal = parts.Journal;
-        _logins = parts.Logins;
-        _gate = parts.Gate;
-        _mtls = parts.Mtls;
+        _state = state;
+        _journal = journal;
+        _logins = logins;
+        _gate = gate;
+        _mtls = mtls;
     }
 
     /// <summary>Raised after every change of the trust anchors or of their enforcement, by any HSM. The handler must not block.</summary>

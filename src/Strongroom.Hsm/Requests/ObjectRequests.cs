@@ -25,16 +25,16 @@ public sealed class ObjectRequests
     private readonly KeySearch _search;
     private readonly Latencies _finds = new(Buckets.OfOperations);
 
-    internal ObjectRequests(ModuleParts parts)
+    internal ObjectRequests(Journal journal, AuditedCreations creations, SessionTable sessions, ObjectKeeper keeper, KeyMaker maker, Finder finder, AttributeReader reader, KeySearch search)
     {
-        _journal = parts.Journal;
-        _creations = parts.Creations;
-        _sessions = parts.Sessions;
-        _keeper = parts.Keeper;
-        _maker = parts.Maker;
-        _finder = parts.Finder;
-        _reader = parts.Reader;
-        _search = parts.Search;
+        _journal = journal;
+        _creations = creations;
+        _sessions = sessions;
+        _keeper = keeper;
+        _maker = maker;
+        _finder = finder;
+        _reader = reader;
+        _search = search;
     }
 
     public ValueTask<Outcome<ObjectHandle>> CreateAsync(

@@ -26,17 +26,17 @@ public sealed class QuorumRequests
     private readonly ApprovalTokens _tokens;
     private readonly QuorumKeeper _quorum;
 
-    internal QuorumRequests(ModuleParts parts)
+    internal QuorumRequests(ModuleOptions options, ClusterView state, Journal journal, Logins logins, Accounts accounts, QuorumGate gate, KeyRing ring, ApprovalTokens approvalTokens, QuorumKeeper quorum)
     {
-        _options = parts.Options;
-        _state = parts.State;
-        _journal = parts.Journal;
-        _logins = parts.Logins;
-        _accounts = parts.Accounts;
-        _gate = parts.Gate;
-        _ring = parts.Ring;
-        _tokens = parts.Tokens;
-        _quorum = parts.Quorum;
+        _options = options;
+        _state = state;
+        _journal = journal;
+        _logins = logins;
+        _accounts = accounts;
+        _gate = gate;
+        _ring = ring;
+        _tokens = approvalTokens;
+        _quorum = quorum;
     }
 
     /// <summary>How many approvals the admins' services need, and how long tokens are valid. No login needed.</summary>

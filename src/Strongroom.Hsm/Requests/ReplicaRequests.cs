@@ -34,8 +34,8 @@ public sealed class ReplicaRequests
     private readonly QuorumGate _gate;
     private readonly Journal _journal;
 
-    internal ReplicaRequests(ModuleParts parts) =>
-        (_state, _keys, _sealedKeys, _committer, _gate, _journal) = (parts.State, parts.Keys, parts.SealedKeys, parts.Committer, parts.Gate, parts.Journal);
+    internal ReplicaRequests(ClusterView state, ClusterKeys keys, SealedKeys sealedKeys, Committer committer, QuorumGate gate, Journal journal) =>
+        (_state, _keys, _sealedKeys, _committer, _gate, _journal) = (state, keys, sealedKeys, committer, gate, journal);
 
     /// <summary>Exports a user with the password. For admins.</summary>
     public Outcome<Replica> SendUser(CallingInstance caller, Role role, string name) =>

@@ -1,5 +1,6 @@
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
@@ -15,12 +16,12 @@ public sealed class SessionRequests
     private readonly Journal _journal;
     private readonly SessionTable _sessions;
 
-    internal SessionRequests(ModuleParts parts)
+    internal SessionRequests(ModuleOptions options, ClusterView state, Journal journal, SessionTable sessions)
     {
-        _options = parts.Options;
-        _users = parts.State.Users;
-        _journal = parts.Journal;
-        _sessions = parts.Sessions;
+        _options = options;
+        _users = state.Users;
+        _journal = journal;
+        _sessions = sessions;
     }
 
     public TokenInfo GetTokenInfo(CallingInstance caller)

@@ -2,6 +2,7 @@ using System.Globalization;
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
@@ -24,15 +25,15 @@ public sealed class UserRequests
     private readonly Accounts _accounts;
     private readonly QuorumGate _gate;
 
-    internal UserRequests(ModuleParts parts)
+    internal UserRequests(ClusterView state, Journal journal, SessionTable sessions, Logins logins, LoginService loginService, Accounts accounts, QuorumGate gate)
     {
-        _users = parts.State.Users;
-        _journal = parts.Journal;
-        _sessions = parts.Sessions;
-        _logins = parts.Logins;
-        _loginService = parts.LoginService;
-        _accounts = parts.Accounts;
-        _gate = parts.Gate;
+        _users = state.Users;
+        _journal = journal;
+        _sessions = sessions;
+        _logins = logins;
+        _loginService = loginService;
+        _accounts = accounts;
+        _gate = gate;
     }
 
     /// <summary>Sets the first admin's password. This needs the one-time code that was shown when the cluster was created.</summary>
