@@ -10,12 +10,13 @@
 // Whether CKM_GENERIC_SECRET_KEY_GEN can generate the template's key: a generic secret, or a key for one HMAC.
 static bool asks_for_generic_secret(CK_ATTRIBUTE_PTR template, CK_ULONG count) {
   enum { MOST = 128 };  // longer templates are refused later, and their count may be invalid
+  enum { DRAFT_SHA3_224_HMAC = 0x33 };  // where the SHA-3 types of earlier releases begin
   CK_KEY_TYPE type = CKK_AES;
   for (CK_ULONG i = 0; template != NULL && count <= MOST && i < count; i++)
     if (template[i].type == CKA_KEY_TYPE && template[i].pValue != NULL && template[i].ulValueLen == sizeof type)
       memcpy(&type, template[i].pValue, sizeof type);
   return type == CKK_GENERIC_SECRET || (type >= CKK_MD5_HMAC && type <= CKK_SHA224_HMAC) ||
-         (type >= CKK_SHA3_224_HMAC && type <= CKK_SHA3_512_HMAC);
+         (type >= DRAFT_SHA3_224_HMAC && type <= CKK_SHA3_512_HMAC);
 }
 
 // Go's crypto11 first tries to generate HMAC keys with a mechanism of another vendor. If the error says that the key

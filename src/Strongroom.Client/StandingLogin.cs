@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Text;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Client;
@@ -15,21 +16,8 @@ namespace Strongroom.Client;
 [Obsolete(ProtocolLayer.Notice, DiagnosticId = ProtocolLayer.DiagnosticId)]
 public sealed class StandingLogin : IAsyncDisposable
 {
-    private const ulong ClassAttribute = 0x0,
-        LabelAttribute = 0x3,
-        LengthAttribute = 0x161,
+    private const ulong LengthAttribute = 0x161,
         SecretKey = 4;
-    private const ulong FunctionNotSupported = 0x54,
-        KeyHandleInvalid = 0x60,
-        KeySizeRange = 0x62,
-        ObjectHandleInvalid = 0x82,
-        PinIncorrect = 0xA0,
-        PinLocked = 0xA4,
-        TemplateInconsistent = 0xD1,
-        SessionClosed = 0xB0,
-        SessionHandleInvalid = 0xB3,
-        AlreadyLoggedIn = 0x100,
-        UserNotLoggedIn = 0x101;
     private static readonly TimeSpan LogoutWithin = TimeSpan.FromSeconds(1);
 
     // How long handles are cached. After that, the label may belong to a second key, or to an own key in addition to a shared one. A search
@@ -80,10 +68,10 @@ public sealed class StandingLogin : IAsyncDisposable
             session = await SessionAsync(cancel).ConfigureAwait(false);
             return await ask(session).ConfigureAwait(false);
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv is SessionClosed or SessionHandleInvalid or UserNotLoggedIn)
+        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.SessionClosed or Ckr.SessionHandleInvalid or Ckr.UserNotLoggedIn)
         {
             Interlocked.CompareExchange(ref _session, null, session);
-            if (refusal.Rv == UserNotLoggedIn)
+            if (refusal.Rv == Ckr.UserNotLoggedIn)
             {
                 await LogInAsync(cancel).ConfigureAwait(false);
             }
@@ -158,7 +146,7 @@ public sealed class StandingLogin : IAsyncDisposable
             [var only] => only,
             { Count: var count } => throw new HsmRefusedException(
                 "FindObjects",
-                TemplateInconsistent,
+                Ckr.TemplateInconsistent,
                 $"{_user} can use {count} {keys}. Change the label of all but one of them"
             ),
         };
@@ -214,11 +202,11 @@ public sealed class StandingLogin : IAsyncDisposable
                     )
                     .ConfigureAwait(false);
             }
-            catch (HsmRefusedException refusal) when (request is not null && refusal.Rv == FunctionNotSupported)
+            catch (HsmRefusedException refusal) when (request is not null && refusal.Rv == Ckr.FunctionNotSupported)
             {
                 request = null;
             }
-            catch (HsmRefusedException refusal) when (!isSecond && refusal.Rv is KeyHandleInvalid or ObjectHandleInvalid)
+            catch (HsmRefusedException refusal) when (!isSecond && refusal.Rv is Ckr.KeyHandleInvalid or Ckr.ObjectHandleInvalid)
             {
                 _handles.TryRemove(label, out _);
                 isSecond = true;
@@ -248,7 +236,7 @@ public sealed class StandingLogin : IAsyncDisposable
     }
 
     private static WireAttribute[] SecretKeys(string label) =>
-        [new(ClassAttribute, BitConverter.GetBytes(SecretKey)), new(LabelAttribute, Encoding.UTF8.GetBytes(label))];
+        [new(Cka.Class, BitConverter.GetBytes(SecretKey)), new(Cka.Label, Encoding.UTF8.GetBytes(label))];
 
     private async Task RequireSizeAsync(string label, ulong key, int size, CancellationToken cancel)
     {
@@ -256,7 +244,7 @@ public sealed class StandingLogin : IAsyncDisposable
         _sized[label] =
             found[0].Value is { Length: sizeof(ulong) } length && BitConverter.ToUInt64(length.Span) == (ulong)size
                 ? key
-                : throw new HsmRefusedException("Perform", KeySizeRange, $"{label} is not a key of {8 * size} bits");
+                : throw new HsmRefusedException("Perform", Ckr.KeySizeRange, $"{label} is not a key of {8 * size} bits");
     }
 
     // The HSMs store user names in lower case.
@@ -266,7 +254,7 @@ public sealed class StandingLogin : IAsyncDisposable
         {
             return (await _client.GetKeyInfoAsync(key, cancel).ConfigureAwait(false)).Owner.Equals(_user, StringComparison.OrdinalIgnoreCase);
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv is KeyHandleInvalid or ObjectHandleInvalid)
+        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.KeyHandleInvalid or Ckr.ObjectHandleInvalid)
         {
             // The key has just been deleted.
             return false;
@@ -285,11 +273,11 @@ public sealed class StandingLogin : IAsyncDisposable
 
             await _client.LoginAsync(UserType.User, _user, _password, cancel).ConfigureAwait(false);
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv == AlreadyLoggedIn)
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserAlreadyLoggedIn)
         {
             // Another call has logged in, or the login has not ended.
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv is PinIncorrect or PinLocked)
+        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.PinIncorrect or Ckr.PinLocked)
         {
             _barred = refusal;
             throw;

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Strongroom.Client;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Xks;
@@ -14,24 +15,8 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     /// <summary>In bytes. The specification allows only AES-256.</summary>
     public const int KeySize = 32;
 
-    private const ulong Token = 0x1,
-        KeyType = 0x100,
-        Encrypts = 0x104,
-        Decrypts = 0x105,
-        ValueLength = 0x161;
-    private const ulong Aes = 0x1F,
-        AesKeyGeneration = 0x1080,
-        AesGcm = 0x80001087,
-        GcmShape = 2,
+    private const ulong GcmShape = 2,
         TagBits = 128;
-    private const ulong EncryptedDataInvalid = 0x40,
-        EncryptedDataLength = 0x41,
-        KeySizeRange = 0x62,
-        KeyTypeInconsistent = 0x63,
-        FunctionNotPermitted = 0x68,
-        PinIncorrect = 0xA0,
-        PinLocked = 0xA4,
-        TemplateInconsistent = 0xD1;
     private const int IvSize = 12,
         TagSize = 16,
         LongestMetadata = 20;
@@ -49,9 +34,9 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     public async Task<JsonObject> DescribeAsync(string key, CancellationToken cancel)
     {
         var handle = await AskAsync(hsms.FindOneAsync(key, cancel)).ConfigureAwait(false) ?? throw Missing(key);
-        var found = await AskAsync(hsms.AskAsync(session => session.GetAttributesAsync(handle, [KeyType, ValueLength, Encrypts, Decrypts], cancel), cancel))
+        var found = await AskAsync(hsms.AskAsync(session => session.GetAttributesAsync(handle, [Cka.KeyType, Cka.ValueLen, Cka.Encrypt, Cka.Decrypt], cancel), cancel))
             .ConfigureAwait(false);
-        if (Number(found[0]) != Aes || Number(found[1]) != KeySize)
+        if (Number(found[0]) != Ckk.Aes || Number(found[1]) != KeySize)
         {
             throw new XksRefusal(400, "InvalidKeyUsageException", $"{key} is not an AES-256 key.");
         }
@@ -161,10 +146,10 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
 
     private static async Task<bool> TryAsync(HsmSession session, CancellationToken cancel)
     {
-        WireAttribute[] template = [new(Token, No), new(ValueLength, BitConverter.GetBytes((ulong)KeySize)), new(Encrypts, Yes)];
-        var key = await session.GenerateKeyAsync(new WireMechanism(AesKeyGeneration, 0), template, cancel).ConfigureAwait(false);
+        WireAttribute[] template = [new(Cka.Token, No), new(Cka.ValueLen, BitConverter.GetBytes((ulong)KeySize)), new(Cka.Encrypt, Yes)];
+        var key = await session.GenerateKeyAsync(new WireMechanism(Ckm.AesKeyGen, 0), template, cancel).ConfigureAwait(false);
         var encrypted = await session
-            .PerformAsync(Use.Encrypt, new WireMechanism(AesGcm, GcmShape, Bits: TagBits), key, new byte[KeySize], cancel)
+            .PerformAsync(Use.Encrypt, new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Bits: TagBits), key, new byte[KeySize], cancel)
             .ConfigureAwait(false);
         await session.DestroyObjectAsync(key, cancel).ConfigureAwait(false);
         return encrypted.Data.Length == IvSize + KeySize + TagSize;
@@ -184,7 +169,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         try
         {
             return (
-                await AskAsync(hsms.PerformAsync(id, use, new WireMechanism(AesGcm, GcmShape, Aad: bound, Bits: TagBits), key, data, cancel))
+                await AskAsync(hsms.PerformAsync(id, use, new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Aad: bound, Bits: TagBits), key, data, cancel))
                     .ConfigureAwait(false)
                 ?? throw Missing(key)
             ).Data;
@@ -208,16 +193,16 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         {
             throw refusal.Rv switch
             {
-                EncryptedDataInvalid or EncryptedDataLength => new XksRefusal(
+                Ckr.EncryptedDataInvalid or Ckr.EncryptedDataLenRange => new XksRefusal(
                     400,
                     "InvalidCiphertextException",
                     "The ciphertext can't be decrypted with this key and this additional data."
                 ),
-                FunctionNotPermitted or KeyTypeInconsistent or KeySizeRange => new XksRefusal(400, "InvalidKeyUsageException", refusal.Cause),
-                PinIncorrect or PinLocked => XksRefusal.Internal(
+                Ckr.KeyFunctionNotPermitted or Ckr.KeyTypeInconsistent or Ckr.KeySizeRange => new XksRefusal(400, "InvalidKeyUsageException", refusal.Cause),
+                Ckr.PinIncorrect or Ckr.PinLocked => XksRefusal.Internal(
                     $"{user} can't log in to the cluster any more: {refusal.Cause}. Run `strongroom xks serve` with the new password."
                 ),
-                TemplateInconsistent => new XksRefusal(400, "InvalidStateException", refusal.Cause),
+                Ckr.TemplateInconsistent => new XksRefusal(400, "InvalidStateException", refusal.Cause),
                 _ => XksRefusal.Internal(refusal.Cause),
             };
         }

@@ -1,8 +1,8 @@
 using Strongroom.ProtocolGenerator;
 
 // Usage: ProtocolGenerator ROOT [--check | --samples FOLDER]
-// Writes the codecs and the document from ROOT/src/Strongroom.Wire/protocol.json. With --check it writes nothing, and fails if a generated
-// file is outdated.
+// Writes the codecs and the document from ROOT/src/Strongroom.Wire/protocol.json, and the PKCS#11 numbers for C# from ROOT/pkcs11/include.
+// With --check it writes nothing, and fails if a generated file is outdated.
 // --samples writes sample replies, with which the C fuzzer starts.
 if (args is not ([_] or [_, "--check"] or [_, "--samples", _]))
 {
@@ -33,11 +33,14 @@ if (args is [_, _, var folder])
 }
 
 var c = new CCodec(schema);
+var numbers = new Pkcs11Numbers(Path.Combine(root, "pkcs11/include"));
 var files = new (string Path, string Text)[]
 {
     ("src/Strongroom.Wire/Protocol.g.cs", new CSharpCodec(schema).Generate()),
     ("pkcs11/src/protocol.g.h", c.Header()),
     ("pkcs11/src/protocol.g.c", c.Source()),
+    ("src/Pkcs11Numbers.g.cs", numbers.Constants()),
+    ("src/Strongroom.Audit/Exports/Pkcs11Names.g.cs", numbers.Names()),
     ("docs/protocol.md", Document.Generate(schema)),
 };
 var stale = 0;
@@ -52,7 +55,7 @@ foreach (var (name, text) in files)
     stale++;
     if (args.Length == 2)
     {
-        Console.Error.WriteLine($"{name} is not what protocol.json generates; run: dotnet run --project tools/ProtocolGenerator -- .");
+        Console.Error.WriteLine($"{name} is not what protocol.json and pkcs11/include generate; run: dotnet run --project tools/ProtocolGenerator -- .");
         continue;
     }
 

@@ -1,3 +1,5 @@
+using Strongroom.Pkcs11;
+
 namespace Strongroom.Cli.Attributes;
 
 internal sealed partial record KeyAttribute

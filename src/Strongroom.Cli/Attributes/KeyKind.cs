@@ -1,3 +1,5 @@
+using Strongroom.Pkcs11;
+
 namespace Strongroom.Cli.Attributes;
 
 /// <summary>A value of CKA_KEY_TYPE, with its name in CloudHSM.</summary>
@@ -8,19 +10,19 @@ internal sealed record KeyKind(string Name, params ulong[] Numbers)
     /// <summary>
     /// The key type of Edwards curves. CloudHSM calls all curves "ec". PKCS#11 has separate key types for Edwards and Montgomery curves.
     /// </summary>
-    public const ulong Edwards = 0x40;
+    public const ulong Edwards = Ckk.EcEdwards;
 
-    public static KeyKind Rsa { get; } = new("rsa", 0x0);
+    public static KeyKind Rsa { get; } = new("rsa", Ckk.Rsa);
 
-    public static KeyKind Ec { get; } = new("ec", 0x3, Edwards);
+    public static KeyKind Ec { get; } = new("ec", Ckk.Ec, Edwards);
 
-    public static KeyKind GenericSecret { get; } = new("generic-secret", 0x10);
+    public static KeyKind GenericSecret { get; } = new("generic-secret", Ckk.GenericSecret);
 
-    public static KeyKind Des3 { get; } = new("des3", 0x15);
+    public static KeyKind Des3 { get; } = new("des3", Ckk.Des3);
 
-    public static KeyKind Aes { get; } = new("aes", 0x1F);
+    public static KeyKind Aes { get; } = new("aes", Ckk.Aes);
 
-    public static KeyKind MlDsa { get; } = new("ml-dsa", 0x4A);
+    public static KeyKind MlDsa { get; } = new("ml-dsa", Ckk.MlDsa);
 
     /// <summary>
     /// All key types. PKCS#11 applications can create keys of types that CloudHSM does not list. These have their PKCS#11 name.
@@ -33,18 +35,19 @@ internal sealed record KeyKind(string Name, params ulong[] Numbers)
         GenericSecret,
         Des3,
         MlDsa,
-        new("ec-montgomery", 0x41),
-        new("hkdf", 0x42),
-        new("ml-kem", 0x49),
-        new("sha1-hmac", 0x28),
-        new("sha224-hmac", 0x2E),
-        new("sha256-hmac", 0x2B),
-        new("sha384-hmac", 0x2C),
-        new("sha512-hmac", 0x2D),
-        new("sha3-224-hmac", 0x33),
-        new("sha3-256-hmac", 0x34),
-        new("sha3-384-hmac", 0x35),
-        new("sha3-512-hmac", 0x36),
+        new("ec-montgomery", Ckk.EcMontgomery),
+        new("hkdf", Ckk.Hkdf),
+        new("ml-kem", Ckk.MlKem),
+        new("sha1-hmac", Ckk.Sha1Hmac),
+        new("sha224-hmac", Ckk.Sha224Hmac),
+        new("sha256-hmac", Ckk.Sha256Hmac),
+        new("sha384-hmac", Ckk.Sha384Hmac),
+        new("sha512-hmac", Ckk.Sha512Hmac),
+        // Keys of earlier releases have the second number.
+        new("sha3-224-hmac", Ckk.Sha3_224Hmac, 0x33),
+        new("sha3-256-hmac", Ckk.Sha3_256Hmac, 0x34),
+        new("sha3-384-hmac", Ckk.Sha3_384Hmac, 0x35),
+        new("sha3-512-hmac", Ckk.Sha3_512Hmac),
     ];
 
     public ulong Number => Numbers[0];

@@ -2,6 +2,7 @@ using Strongroom.Audit;
 using Strongroom.Audit.Following;
 using Strongroom.Audit.Records;
 using Strongroom.Client;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Cli.Audit;
@@ -11,7 +12,6 @@ namespace Strongroom.Cli.Audit;
 /// </summary>
 internal sealed class AuditSource(HsmClient client) : IAuditFeed
 {
-    private const ulong ObjectHandleInvalid = 0x82; // CKR_OBJECT_HANDLE_INVALID: the segment was deleted, or was compressed in the meantime.
     private const int Attempts = 5;
 
     /// <summary>Returns the segments of the log, its newest signed head, and the HSM's certificates.</summary>
@@ -100,7 +100,7 @@ internal sealed class AuditSource(HsmClient client) : IAuditFeed
                 to.Position = 0;
                 return compressed;
             }
-            catch (HsmRefusedException e) when (e.Rv == ObjectHandleInvalid && attempt < Attempts)
+            catch (HsmRefusedException e) when (e.Rv == Ckr.ObjectHandleInvalid && attempt < Attempts)
             {
                 compressed = !compressed;
             }
@@ -135,7 +135,7 @@ internal sealed class AuditSource(HsmClient client) : IAuditFeed
             var part = await client.ReadAuditAsync(segment, compressed: false, (ulong)offset, cancel).ConfigureAwait(false);
             return new AuditPart(part.Data, part.Finished);
         }
-        catch (HsmRefusedException e) when (e.Rv == ObjectHandleInvalid)
+        catch (HsmRefusedException e) when (e.Rv == Ckr.ObjectHandleInvalid)
         {
             return null;
         }
@@ -147,7 +147,7 @@ internal sealed class AuditSource(HsmClient client) : IAuditFeed
         {
             return SegmentReader.Of(await FetchAsync(new WireAuditSegment(segment, 0, Compressed: true, Finished: true, 0, 0), cancel).ConfigureAwait(false));
         }
-        catch (HsmRefusedException e) when (e.Rv == ObjectHandleInvalid)
+        catch (HsmRefusedException e) when (e.Rv == Ckr.ObjectHandleInvalid)
         {
             return null;
         }

@@ -2,6 +2,7 @@ using Strongroom.Cli.Configuration;
 using Strongroom.Cli.Shell;
 using Strongroom.Cli.Terminal;
 using Strongroom.Client;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Cli.Clusters;
@@ -12,7 +13,6 @@ namespace Strongroom.Cli.Clusters;
 /// </summary>
 internal static class EveryHsm
 {
-    private const ulong FunctionNotSupported = 0x54;
 
     /// <summary>The time limit for all answers of an HSM.</summary>
     public static readonly TimeSpan Within = TimeSpan.FromSeconds(3);
@@ -118,7 +118,7 @@ internal static class EveryHsm
         {
             return (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel).ConfigureAwait(false)).Hsms;
         }
-        catch (HsmRefusedException refused) when (refused.Rv == FunctionNotSupported)
+        catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
         {
             return [];
         }

@@ -1,3 +1,4 @@
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Cli.Crypto;
@@ -5,26 +6,26 @@ namespace Strongroom.Cli.Crypto;
 /// <summary>The mechanism numbers (CKM_) of PKCS#11 3.2 and CloudHSM that the commands use, and their parameters in the protocol.</summary>
 internal static class Mechanisms
 {
-    public const ulong RsaKeyPairGen = 0x0;
-    public const ulong RsaPkcs = 0x1;
-    public const ulong RsaPkcsPss = 0xD;
-    public const ulong EcKeyPairGen = 0x1040;
-    public const ulong Ecdsa = 0x1041;
-    public const ulong EcEdwardsKeyPairGen = 0x1055;
-    public const ulong Eddsa = 0x1057;
-    public const ulong GenericSecretKeyGen = 0x350;
-    public const ulong AesKeyGen = 0x1080;
-    public const ulong RsaPkcsOaep = 0x9;
-    public const ulong RsaAesKeyWrap = 0x1054;
-    public const ulong AesKeyWrap = 0x2109;
-    public const ulong AesKeyWrapKwp = 0x210B;
-    public const ulong CloudHsmAesGcm = 0x80001087;
-    public const ulong CloudHsmAesKeyWrapPkcs5Pad = 0x8000210A;
+    public const ulong RsaKeyPairGen = Ckm.RsaPkcsKeyPairGen;
+    public const ulong RsaPkcs = Ckm.RsaPkcs;
+    public const ulong RsaPkcsPss = Ckm.RsaPkcsPss;
+    public const ulong EcKeyPairGen = Ckm.EcKeyPairGen;
+    public const ulong Ecdsa = Ckm.Ecdsa;
+    public const ulong EcEdwardsKeyPairGen = Ckm.EcEdwardsKeyPairGen;
+    public const ulong Eddsa = Ckm.Eddsa;
+    public const ulong GenericSecretKeyGen = Ckm.GenericSecretKeyGen;
+    public const ulong AesKeyGen = Ckm.AesKeyGen;
+    public const ulong RsaPkcsOaep = Ckm.RsaPkcsOaep;
+    public const ulong RsaAesKeyWrap = Ckm.RsaAesKeyWrap;
+    public const ulong AesKeyWrap = Ckm.AesKeyWrap;
+    public const ulong AesKeyWrapKwp = Ckm.AesKeyWrapKwp;
+    public const ulong CloudHsmAesGcm = Ckm.CloudhsmAesGcm;
+    public const ulong CloudHsmAesKeyWrapPkcs5Pad = Ckm.CloudhsmAesKeyWrapPkcs5Pad;
 
-    public const ulong MlDsaKeyPairGen = 0x1C;
-    public const ulong MlDsaPure = 0x1D;
-    public const ulong MlDsaExternalMu = 0xD352001D;
-    public const ulong Ecdh1Derive = 0x1050;
+    public const ulong MlDsaKeyPairGen = Ckm.MlDsaKeyPairGen;
+    public const ulong MlDsaPure = Ckm.MlDsa;
+    public const ulong MlDsaExternalMu = Ckm.SrMlDsaExternalMu;
+    public const ulong Ecdh1Derive = Ckm.Ecdh1Derive;
 
     private const ulong X963Sha256 = 6; // CKD_SHA256_KDF
     private const ulong TemporaryKeyBits = 256;

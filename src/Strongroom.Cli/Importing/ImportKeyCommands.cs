@@ -6,6 +6,7 @@ using Strongroom.Cli.Keys;
 using Strongroom.Cli.Logins;
 using Strongroom.Cli.Shell;
 using Strongroom.Client;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Cli.Importing;
 

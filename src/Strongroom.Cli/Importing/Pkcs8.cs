@@ -4,6 +4,7 @@ using System.Text;
 using Strongroom.Cli.Attributes;
 using Strongroom.Cli.Shell;
 using Strongroom.Files;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Cli.Importing;
 
@@ -17,7 +18,6 @@ internal static class Pkcs8
     private const string Rsa = "1.2.840.113549.1.1.1";
     private const string Ec = "1.2.840.10045.2.1";
     private const string Ed25519 = "1.3.101.112";
-    private const ulong Montgomery = 0x41;
     private const string X25519 = "1.3.101.110";
     private const int Pkcs12Version = 3;
 
@@ -64,7 +64,7 @@ internal static class Pkcs8
                 Rsa => KeyKind.Rsa.Number,
                 Ec => KeyKind.Ec.Number,
                 Ed25519 => KeyKind.Edwards,
-                X25519 => Montgomery,
+                X25519 => Ckk.EcMontgomery,
                 _ => throw new CommandRefusedException($"{path} holds a key of an algorithm that this program does not import: {algorithm}"),
             },
             pkcs8

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Strongroom.Cli.Attributes;
 using Strongroom.Cli.Crypto;
 using Strongroom.Client;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Cli.Importing;

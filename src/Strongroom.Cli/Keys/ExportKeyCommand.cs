@@ -5,6 +5,7 @@ using Strongroom.Cli.Crypto;
 using Strongroom.Cli.Shell;
 using Strongroom.Client;
 using Strongroom.Files;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Cli.Keys;

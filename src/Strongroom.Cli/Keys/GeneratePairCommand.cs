@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Strongroom.Cli.Attributes;
 using Strongroom.Cli.Crypto;
 using Strongroom.Cli.Shell;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Cli.Keys;

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Strongroom.Cli.Attributes;
 using Strongroom.Cli.Crypto;
 using Strongroom.Cli.Shell;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Cli.Keys;
 

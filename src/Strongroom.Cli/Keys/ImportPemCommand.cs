@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using Strongroom.Cli.Attributes;
 using Strongroom.Cli.Shell;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Cli.Keys;
 

@@ -1,6 +1,7 @@
 using System.Formats.Asn1;
 using System.Text.Json.Nodes;
 using Strongroom.Cli.Attributes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Cli.Keys;
 

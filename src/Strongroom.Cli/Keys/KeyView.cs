@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Cli.Attributes;
 using Strongroom.Client;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Cli.Keys;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Strongroom.Cli.Attributes;
 using Strongroom.Cli.Shell;
 using Strongroom.Client;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Cli.Keys;
 

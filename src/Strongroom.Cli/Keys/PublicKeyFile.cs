@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Strongroom.Cli.Attributes;
 using Strongroom.Cli.Shell;
 using Strongroom.Files;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Cli.Keys;

@@ -5,13 +5,13 @@ using Strongroom.Cli.Crypto;
 using Strongroom.Cli.Quorum;
 using Strongroom.Cli.Shell;
 using Strongroom.Client;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Cli.Keys;
 
 /// <summary>key unwrap: imports a wrapped key into the cluster. Its attribute `local` is false.</summary>
 internal static class UnwrapCommand
 {
-    private const ulong WrappedKeyInvalid = 0x110;
 
     private static readonly Dictionary<string, (KeyClass Class, KeyKind Kind)> Classes = new()
     {
@@ -88,7 +88,7 @@ internal static class UnwrapCommand
             {
                 return await unwrap(number).ConfigureAwait(false);
             }
-            catch (HsmRefusedException e) when (e.Rv == WrappedKeyInvalid) { }
+            catch (HsmRefusedException e) when (e.Rv == Ckr.WrappedKeyInvalid) { }
         }
 
         return await unwrap(numbers[^1]).ConfigureAwait(false);

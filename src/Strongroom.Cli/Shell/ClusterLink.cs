@@ -4,6 +4,7 @@ using Strongroom.Cli.Configuration;
 using Strongroom.Cli.Logins;
 using Strongroom.Client;
 using Strongroom.Files;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Cli.Shell;
 
@@ -13,7 +14,6 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
     // An HSM that does not answer within this time counts as down. The limit is short because a person or a script is waiting.
     private static readonly TimeSpan ReachWithin = TimeSpan.FromSeconds(5);
 
-    private const ulong PinIncorrect = 0xA0;
 
     private readonly HsmClient _client = new(Options(configuration, configuration.Hsms));
     private HsmSession? _session;
@@ -69,7 +69,7 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
         {
             await login(composed).ConfigureAwait(false);
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv == PinIncorrect && !credentials.Password.Span.SequenceEqual(composed))
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.PinIncorrect && !credentials.Password.Span.SequenceEqual(composed))
         {
             await login(credentials.Password).ConfigureAwait(false);
         }

@@ -1,13 +1,11 @@
 using Strongroom.Client;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Cli.Terminal;
 
 /// <summary>The text for a refusal by the HSM: CloudHSM's text where users' scripts may search for it, otherwise the HSM's own text.</summary>
 internal static class RefusalText
 {
-    private const ulong SignatureInvalid = 0xC0;
-    private const ulong SignatureLengthRange = 0xC1;
-    private const ulong FunctionRejected = 0x200;
 
     // These are complete messages of CloudHSM. If the HSM adds more text after them, Detail returns it for standard error.
     private static readonly string[] CloudHsmSentences =
@@ -20,16 +18,16 @@ internal static class RefusalText
     public static string Of(HsmRefusedException refused) =>
         refused.Rv switch
         {
-            SignatureInvalid or SignatureLengthRange => "Signature verification failed",
+            Ckr.SignatureInvalid or Ckr.SignatureLenRange => "Signature verification failed",
 
             // "Quorum Failed" and similar messages: CloudHSM prints only this. Detail returns the text after the colon for standard error.
-            FunctionRejected => refused.Cause.Split(": ", 2)[0],
+            Ckr.FunctionRejected => refused.Cause.Split(": ", 2)[0],
             _ => Sentence(refused) ?? refused.Cause,
         };
 
     /// <summary>Returns further details to print on standard error, or null.</summary>
     public static string? Detail(HsmRefusedException refused) =>
-        refused.Rv == FunctionRejected
+        refused.Rv == Ckr.FunctionRejected
             ? refused.Cause.Split(": ", 2) is [_, var detail]
                 ? detail
                 : null

@@ -1,5 +1,6 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Client.Keys;
 
@@ -12,10 +13,10 @@ internal sealed record Hashes(ulong Mechanism, ulong Mgf, int Size, string Oid)
 {
     private static readonly Dictionary<string, Hashes> Known = new()
     {
-        ["SHA1"] = new(0x220, 1, 20, "1.3.14.3.2.26"),
-        ["SHA256"] = new(0x250, 2, 32, "2.16.840.1.101.3.4.2.1"),
-        ["SHA384"] = new(0x260, 3, 48, "2.16.840.1.101.3.4.2.2"),
-        ["SHA512"] = new(0x270, 4, 64, "2.16.840.1.101.3.4.2.3"),
+        ["SHA1"] = new(Ckm.Sha1, 1, 20, "1.3.14.3.2.26"),
+        ["SHA256"] = new(Ckm.Sha256, 2, 32, "2.16.840.1.101.3.4.2.1"),
+        ["SHA384"] = new(Ckm.Sha384, 3, 48, "2.16.840.1.101.3.4.2.2"),
+        ["SHA512"] = new(Ckm.Sha512, 4, 64, "2.16.840.1.101.3.4.2.3"),
     };
 
     /// <exception cref="CryptographicException">HSMs do not support this hash with RSA.</exception>

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Strongroom.Client.Connections;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Client.Keys;
@@ -10,8 +11,7 @@ namespace Strongroom.Client.Keys;
 /// </summary>
 public sealed class HsmAesGcm
 {
-    private const ulong Mechanism = 0x80001087,
-        TagBits = 128;
+    private const ulong TagBits = 128;
     private readonly HsmKey _key;
 
     internal HsmAesGcm(HsmKey key) => _key = key;
@@ -40,5 +40,5 @@ public sealed class HsmAesGcm
     public byte[] Decrypt(ReadOnlyMemory<byte> ciphertext, ReadOnlyMemory<byte> associatedData = default) =>
         BlockingCall.Run(() => DecryptAsync(ciphertext, associatedData));
 
-    private static WireMechanism With(ReadOnlyMemory<byte> associatedData) => new(Mechanism, (ulong)Shape.Gcm, Aad: associatedData, Bits: TagBits);
+    private static WireMechanism With(ReadOnlyMemory<byte> associatedData) => new(Ckm.CloudhsmAesGcm, (ulong)Shape.Gcm, Aad: associatedData, Bits: TagBits);
 }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Strongroom.Client.Connections;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Client.Keys;
@@ -10,17 +11,8 @@ namespace Strongroom.Client.Keys;
 /// </summary>
 public sealed class HsmECDiffieHellman : ECDiffieHellman
 {
-    private const ulong Mechanism = 0x1050,
-        NoDerivation = 1; // CKM_ECDH1_DERIVE, CKD_NULL
-    private const ulong Class = 0x0,
-        Token = 0x1,
-        KeyType = 0x100,
-        Sensitive = 0x103,
-        ValueLength = 0x161,
-        Extractable = 0x162,
-        Value = 0x11,
-        SecretKey = 4,
-        GenericSecret = 0x10;
+    private const ulong NoDerivation = 1;
+    private const ulong SecretKey = 4;
     private readonly HsmKey _key;
     private readonly ECDiffieHellman _public;
 
@@ -47,15 +39,15 @@ public sealed class HsmECDiffieHellman : ECDiffieHellman
     {
         ArgumentNullException.ThrowIfNull(otherPartyPublicKey);
         var point = otherPartyPublicKey.ExportParameters().Q;
-        var mechanism = new WireMechanism(Mechanism, (ulong)Shape.Ecdh, Iv: (byte[])[4, .. point.X!, .. point.Y!], Hash: NoDerivation);
+        var mechanism = new WireMechanism(Ckm.Ecdh1Derive, (ulong)Shape.Ecdh, Iv: (byte[])[4, .. point.X!, .. point.Y!], Hash: NoDerivation);
         WireAttribute[] template =
         [
-            new(Class, BitConverter.GetBytes(SecretKey)),
-            new(KeyType, BitConverter.GetBytes(GenericSecret)),
-            Flag(Token, false),
-            Flag(Sensitive, false),
-            Flag(Extractable, true),
-            new(ValueLength, BitConverter.GetBytes((ulong)(KeySize + 7) / 8)),
+            new(Cka.Class, BitConverter.GetBytes(SecretKey)),
+            new(Cka.KeyType, BitConverter.GetBytes(Ckk.GenericSecret)),
+            Flag(Cka.Token, false),
+            Flag(Cka.Sensitive, false),
+            Flag(Cka.Extractable, true),
+            new(Cka.ValueLen, BitConverter.GetBytes((ulong)(KeySize + 7) / 8)),
         ];
         try
         {
@@ -66,7 +58,7 @@ public sealed class HsmECDiffieHellman : ECDiffieHellman
                         var secret = await session.DeriveKeyAsync(mechanism, _key.Handle, template, cancel).ConfigureAwait(false);
                         try
                         {
-                            return (await session.GetAttributesAsync(secret, [Value], cancel).ConfigureAwait(false))[0].Value?.ToArray()
+                            return (await session.GetAttributesAsync(secret, [Cka.Value], cancel).ConfigureAwait(false))[0].Value?.ToArray()
                                 ?? throw new CryptographicException("The HSM did not return the agreed secret.");
                         }
                         finally

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Strongroom.Client.Connections;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Client.Keys;
@@ -9,7 +10,6 @@ namespace Strongroom.Client.Keys;
 /// </summary>
 public sealed class HsmECDsa : ECDsa
 {
-    private const ulong Mechanism = 0x1041;
     private readonly HsmKey _key;
     private readonly ECDsa _public;
 
@@ -30,7 +30,7 @@ public sealed class HsmECDsa : ECDsa
     /// <summary>Signs a digest. The signature consists of r and s, each as long as the curve's order (IEEE P1363).</summary>
     /// <exception cref="CryptographicException">The HSM refuses, or no HSM answers.</exception>
     public Task<byte[]> SignHashAsync(byte[] hash, CancellationToken cancel = default) =>
-        _key.PerformAsync(Use.Sign, new WireMechanism(Mechanism, (ulong)Shape.None), hash, cancel);
+        _key.PerformAsync(Use.Sign, new WireMechanism(Ckm.Ecdsa, (ulong)Shape.None), hash, cancel);
 
     public override bool VerifyHash(byte[] hash, byte[] signature) => _public.VerifyHash(hash, signature);
 

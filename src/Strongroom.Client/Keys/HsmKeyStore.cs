@@ -1,6 +1,7 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Text;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Client.Keys;
@@ -12,32 +13,11 @@ namespace Strongroom.Client.Keys;
 /// </summary>
 public sealed class HsmKeyStore : IAsyncDisposable
 {
-    private const ulong Class = 0x0,
-        Token = 0x1,
-        Private = 0x2,
-        Label = 0x3,
-        KeyType = 0x100,
-        Encrypt = 0x104,
-        Decrypt = 0x105,
-        Sign = 0x108,
-        Verify = 0x10A,
-        Derive = 0x10C;
-    private const ulong Modulus = 0x120,
-        ModulusBits = 0x121,
-        PublicExponent = 0x122,
-        PublicKeyInfo = 0x129,
-        ValueLength = 0x161,
-        Extractable = 0x162,
-        EcParams = 0x180;
     private const ulong PublicKey = 2,
         PrivateKey = 3,
         SecretKey = 4,
         RsaType = 0,
-        EcType = 3,
-        AesType = 0x1F;
-    private const ulong RsaGeneration = 0x0,
-        EcGeneration = 0x1040,
-        AesGeneration = 0x1080;
+        EcType = 3;
     private static readonly byte[] UsualExponent = [1, 0, 1];
     private readonly StandingLogin _login;
     private readonly LabelledKeys _labelled;
@@ -93,14 +73,14 @@ public sealed class HsmKeyStore : IAsyncDisposable
     /// <exception cref="KeyNotFoundException">The user has no AES key with this label.</exception>
     /// <exception cref="CryptographicException">Several AES keys have this label.</exception>
     public async Task<HsmAesGcm> GetAesGcmAsync(string label, CancellationToken cancel = default) =>
-        new(new HsmKey(_login, await _labelled.FindAsync(label, SecretKey, AesType, cancel).ConfigureAwait(false)));
+        new(new HsmKey(_login, await _labelled.FindAsync(label, SecretKey, Ckk.Aes, cancel).ConfigureAwait(false)));
 
     /// <summary>Creates an RSA key for signing and decrypting. It can't be exported from the HSMs.</summary>
     /// <exception cref="CryptographicException">The user already has an RSA key with this label.</exception>
     public async Task<HsmRsa> CreateRsaAsync(string label, int keySize, CancellationToken cancel = default)
     {
-        WireAttribute[] publicKey = [Flag(Verify), Flag(Encrypt), new(ModulusBits, BitConverter.GetBytes((ulong)keySize)), new(PublicExponent, UsualExponent)];
-        return await RsaAsync(await CreatePairAsync(label, RsaGeneration, RsaType, publicKey, [Sign, Decrypt], cancel).ConfigureAwait(false), cancel)
+        WireAttribute[] publicKey = [Flag(Cka.Verify), Flag(Cka.Encrypt), new(Cka.ModulusBits, BitConverter.GetBytes((ulong)keySize)), new(Cka.PublicExponent, UsualExponent)];
+        return await RsaAsync(await CreatePairAsync(label, Ckm.RsaPkcsKeyPairGen, RsaType, publicKey, [Cka.Sign, Cka.Decrypt], cancel).ConfigureAwait(false), cancel)
             .ConfigureAwait(false);
     }
 
@@ -108,7 +88,7 @@ public sealed class HsmKeyStore : IAsyncDisposable
     /// <exception cref="CryptographicException">The user already has an elliptic-curve key with this label.</exception>
     public async Task<HsmECDsa> CreateECDsaAsync(string label, ECCurve curve, CancellationToken cancel = default) =>
         await ECDsaAsync(
-                await CreatePairAsync(label, EcGeneration, EcType, [Flag(Verify), new(EcParams, OidOf(curve))], [Sign], cancel).ConfigureAwait(false),
+                await CreatePairAsync(label, Ckm.EcKeyPairGen, EcType, [Flag(Cka.Verify), new(Cka.EcParams, OidOf(curve))], [Cka.Sign], cancel).ConfigureAwait(false),
                 cancel
             )
             .ConfigureAwait(false);
@@ -117,7 +97,7 @@ public sealed class HsmKeyStore : IAsyncDisposable
     /// <exception cref="CryptographicException">See <see cref="CreateECDsaAsync"/>.</exception>
     public async Task<HsmECDiffieHellman> CreateECDiffieHellmanAsync(string label, ECCurve curve, CancellationToken cancel = default) =>
         await ECDiffieHellmanAsync(
-                await CreatePairAsync(label, EcGeneration, EcType, [new(EcParams, OidOf(curve))], [Derive], cancel).ConfigureAwait(false),
+                await CreatePairAsync(label, Ckm.EcKeyPairGen, EcType, [new(Cka.EcParams, OidOf(curve))], [Cka.Derive], cancel).ConfigureAwait(false),
                 cancel
             )
             .ConfigureAwait(false);
@@ -126,7 +106,7 @@ public sealed class HsmKeyStore : IAsyncDisposable
     /// <exception cref="CryptographicException">The user already has an AES key with this label.</exception>
     public async Task<HsmAesGcm> CreateAesGcmAsync(string label, CancellationToken cancel = default)
     {
-        WireAttribute[] template = [Name(label), Flag(Token), Flag(Private), Flag(Extractable, false), new(ValueLength, BitConverter.GetBytes(32UL))];
+        WireAttribute[] template = [Name(label), Flag(Cka.Token), Flag(Cka.Private), Flag(Cka.Extractable, false), new(Cka.ValueLen, BitConverter.GetBytes(32UL))];
         return new HsmAesGcm(
             new HsmKey(
                 _login,
@@ -134,10 +114,10 @@ public sealed class HsmKeyStore : IAsyncDisposable
                     .CreateAsync(
                         label,
                         SecretKey,
-                        AesType,
-                        [Encrypt, Decrypt],
+                        Ckk.Aes,
+                        [Cka.Encrypt, Cka.Decrypt],
                         async (session, noUses) =>
-                            [await session.GenerateKeyAsync(new WireMechanism(AesGeneration, 0), [.. template, .. noUses], cancel).ConfigureAwait(false)],
+                            [await session.GenerateKeyAsync(new WireMechanism(Ckm.AesKeyGen, 0), [.. template, .. noUses], cancel).ConfigureAwait(false)],
                         cancel
                     )
                     .ConfigureAwait(false)
@@ -151,9 +131,9 @@ public sealed class HsmKeyStore : IAsyncDisposable
         var keys = new List<HsmKeyDescription>();
         foreach (var objectClass in (ulong[])[PrivateKey, SecretKey])
         {
-            foreach (var handle in await _login.FindAsync([new(Class, BitConverter.GetBytes(objectClass))], cancel).ConfigureAwait(false))
+            foreach (var handle in await _login.FindAsync([new(Cka.Class, BitConverter.GetBytes(objectClass))], cancel).ConfigureAwait(false))
             {
-                var values = await ReadAsync(handle, [Label, KeyType], cancel).ConfigureAwait(false);
+                var values = await ReadAsync(handle, [Cka.Label, Cka.KeyType], cancel).ConfigureAwait(false);
                 keys.Add(
                     new HsmKeyDescription(
                         Encoding.UTF8.GetString(values[0]),
@@ -161,7 +141,7 @@ public sealed class HsmKeyStore : IAsyncDisposable
                         {
                             RsaType => HsmKeyKind.Rsa,
                             EcType => HsmKeyKind.EllipticCurve,
-                            AesType => HsmKeyKind.Aes,
+                            Ckk.Aes => HsmKeyKind.Aes,
                             _ => HsmKeyKind.Other,
                         }
                     )
@@ -179,7 +159,7 @@ public sealed class HsmKeyStore : IAsyncDisposable
         var isFound = false;
         foreach (var objectClass in (ulong[])[PublicKey, PrivateKey, SecretKey])
         {
-            foreach (var handle in await _login.FindOwnAsync([new(Class, BitConverter.GetBytes(objectClass)), Name(label)], cancel).ConfigureAwait(false))
+            foreach (var handle in await _login.FindOwnAsync([new(Cka.Class, BitConverter.GetBytes(objectClass)), Name(label)], cancel).ConfigureAwait(false))
             {
                 await _login
                     .AskAsync(
@@ -215,8 +195,8 @@ public sealed class HsmKeyStore : IAsyncDisposable
                 var made = await session
                     .GenerateKeyPairAsync(
                         new WireMechanism(mechanism, 0),
-                        [.. publicKey, Name(label), Flag(Token)],
-                        [.. noUses, Name(label), Flag(Token), Flag(Private), Flag(Extractable, false)],
+                        [.. publicKey, Name(label), Flag(Cka.Token)],
+                        [.. noUses, Name(label), Flag(Cka.Token), Flag(Cka.Private), Flag(Cka.Extractable, false)],
                         cancel
                     )
                     .ConfigureAwait(false);
@@ -227,7 +207,7 @@ public sealed class HsmKeyStore : IAsyncDisposable
 
     private async Task<HsmRsa> RsaAsync(ulong handle, CancellationToken cancel)
     {
-        var values = await ReadAsync(handle, [Modulus, PublicExponent], cancel).ConfigureAwait(false);
+        var values = await ReadAsync(handle, [Cka.Modulus, Cka.PublicExponent], cancel).ConfigureAwait(false);
         return new HsmRsa(new HsmKey(_login, handle), new RSAParameters { Modulus = values[0], Exponent = values[1] });
     }
 
@@ -241,7 +221,7 @@ public sealed class HsmKeyStore : IAsyncDisposable
     private async Task<ECParameters> ReadCurveKeyAsync(ulong privateKey, CancellationToken cancel)
     {
         using var read = ECDsa.Create();
-        read.ImportSubjectPublicKeyInfo((await ReadAsync(privateKey, [PublicKeyInfo], cancel).ConfigureAwait(false))[0], out _);
+        read.ImportSubjectPublicKeyInfo((await ReadAsync(privateKey, [Cka.PublicKeyInfo], cancel).ConfigureAwait(false))[0], out _);
         return read.ExportParameters(includePrivateParameters: false);
     }
 
@@ -259,7 +239,7 @@ public sealed class HsmKeyStore : IAsyncDisposable
         return der.Encode();
     }
 
-    private static WireAttribute Name(string label) => new(Label, Encoding.UTF8.GetBytes(label));
+    private static WireAttribute Name(string label) => new(Cka.Label, Encoding.UTF8.GetBytes(label));
 
     private static WireAttribute Flag(ulong type, bool value = true) => new(type, new[] { value ? (byte)1 : (byte)0 });
 }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Strongroom.Client.Connections;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Client.Keys;
@@ -10,9 +11,6 @@ namespace Strongroom.Client.Keys;
 /// </summary>
 public sealed class HsmRsa : RSA
 {
-    private const ulong Pkcs1 = 0x1,
-        Oaep = 0x9,
-        Pss = 0xD;
     private readonly HsmKey _key;
     private readonly RSA _public;
 
@@ -54,11 +52,11 @@ public sealed class HsmRsa : RSA
             : padding.Mode == RSASignaturePaddingMode.Pss
                 ? _key.PerformAsync(
                     Use.Sign,
-                    new WireMechanism(Pss, (ulong)Shape.Pss, Bits: (ulong)known.Size, Hash: known.Mechanism, Mgf: known.Mgf),
+                    new WireMechanism(Ckm.RsaPkcsPss, (ulong)Shape.Pss, Bits: (ulong)known.Size, Hash: known.Mechanism, Mgf: known.Mgf),
                     hash,
                     cancel
                 )
-            : _key.PerformAsync(Use.Sign, new WireMechanism(Pkcs1, (ulong)Shape.None), known.DigestInfo(hash), cancel);
+            : _key.PerformAsync(Use.Sign, new WireMechanism(Ckm.RsaPkcs, (ulong)Shape.None), known.DigestInfo(hash), cancel);
     }
 
     public override bool VerifyHash(byte[] hash, byte[] signature, HashAlgorithmName hashAlgorithm, RSASignaturePadding padding) =>
@@ -75,13 +73,13 @@ public sealed class HsmRsa : RSA
         ArgumentNullException.ThrowIfNull(padding);
         if (padding.Mode == RSAEncryptionPaddingMode.Pkcs1)
         {
-            return _key.PerformAsync(Use.Decrypt, new WireMechanism(Pkcs1, (ulong)Shape.None), data, cancel);
+            return _key.PerformAsync(Use.Decrypt, new WireMechanism(Ckm.RsaPkcs, (ulong)Shape.None), data, cancel);
         }
 
         var known = Hashes.Of(padding.OaepHashAlgorithm);
         return _key.PerformAsync(
             Use.Decrypt,
-            new WireMechanism(Oaep, (ulong)Shape.Oaep, Iv: ReadOnlyMemory<byte>.Empty, Hash: known.Mechanism, Mgf: known.Mgf),
+            new WireMechanism(Ckm.RsaPkcsOaep, (ulong)Shape.Oaep, Iv: ReadOnlyMemory<byte>.Empty, Hash: known.Mechanism, Mgf: known.Mgf),
             data,
             cancel
         );

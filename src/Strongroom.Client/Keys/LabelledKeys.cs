@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Client.Keys;
@@ -10,11 +11,7 @@ namespace Strongroom.Client.Keys;
 /// </summary>
 internal sealed class LabelledKeys(StandingLogin login)
 {
-    private const ulong Class = 0x0,
-        Label = 0x3,
-        KeyType = 0x100,
-        PrivateKey = 3,
-        TemplateInconsistent = 0xD1;
+    private const ulong PrivateKey = 3;
     private const int Attempts = 6,
         ShortestPause = 10,
         LongestPause = 250;
@@ -31,7 +28,7 @@ internal sealed class LabelledKeys(StandingLogin login)
                 .ConfigureAwait(false)
                 ?? throw new KeyNotFoundException($"The user has no {NameOf(objectClass)} key of this type with the label {label}.");
         }
-        catch (HsmRefusedException several) when (several.Rv == TemplateInconsistent)
+        catch (HsmRefusedException several) when (several.Rv == Ckr.TemplateInconsistent)
         {
             throw new CryptographicException(several.Cause, several);
         }
@@ -92,7 +89,7 @@ internal sealed class LabelledKeys(StandingLogin login)
         );
 
     private static WireAttribute[] Template(string label, ulong objectClass, ulong type) =>
-        [new(Class, BitConverter.GetBytes(objectClass)), new(KeyType, BitConverter.GetBytes(type)), new(Label, Encoding.UTF8.GetBytes(label))];
+        [new(Cka.Class, BitConverter.GetBytes(objectClass)), new(Cka.KeyType, BitConverter.GetBytes(type)), new(Cka.Label, Encoding.UTF8.GetBytes(label))];
 
     private static WireAttribute[] Permitting(ulong[] uses, bool value) => [.. uses.Select(use => new WireAttribute(use, new[] { value ? (byte)1 : (byte)0 }))];
 

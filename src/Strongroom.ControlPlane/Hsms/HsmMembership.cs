@@ -4,6 +4,7 @@ using Strongroom.ControlPlane.Ceremony;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Supervision;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.ControlPlane.Hsms;
@@ -12,8 +13,6 @@ namespace Strongroom.ControlPlane.Hsms;
 public sealed class HsmMembership(Layout layout)
 {
     // Return values of PKCS#11. ArgumentsBad means that an HSM does not know the named HSM. FunctionNotSupported means that it does not know the request.
-    private const ulong ArgumentsBad = 0x7,
-        FunctionNotSupported = 0x54;
     private readonly ClusterControl _clusters = new(layout);
 
     /// <summary>Has a member admit a running, certified HSM. The new HSM then opens the cluster's store and serves.</summary>
@@ -171,7 +170,7 @@ public sealed class HsmMembership(Layout layout)
             await remaining.ReleaseHsmAsync(hsm, words, cancel).ConfigureAwait(false);
             return true;
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv == ArgumentsBad)
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.ArgumentsBad)
         {
             // The return value can also have other causes. An HSM that the cluster does not know is deleted, so ask the cluster for its members first.
             await using var client = await _clusters.ConnectAsync(cluster, cancel).ConfigureAwait(false);
@@ -183,7 +182,7 @@ public sealed class HsmMembership(Layout layout)
 
             return false;
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv == FunctionNotSupported)
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {
             throw new ControlPlaneException(
                 $"{hsm} stays: the cluster's other HSMs run an older version, which can't make sure that one of them keeps the keys. Restart them first with `strongroom hsm restart`.",

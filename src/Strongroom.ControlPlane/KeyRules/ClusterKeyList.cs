@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using Strongroom.Client;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.ControlPlane.KeyRules;
@@ -9,13 +10,8 @@ namespace Strongroom.ControlPlane.KeyRules;
 public static class ClusterKeyList
 {
     // Numbers of PKCS#11.
-    private const ulong Class = 0x0,
-        Label = 0x3,
-        KeyType = 0x100,
-        Extractable = 0x162,
-        PrivateKey = 3,
-        SecretKey = 4,
-        ObjectHandleInvalid = 0x82;
+    private const ulong PrivateKey = 3,
+        SecretKey = 4;
 
     private const int Page = 4096;
     private const int ConcurrentRequests = 128;
@@ -47,10 +43,10 @@ public static class ClusterKeyList
     {
         // PKCS#11 gives an admin no read-only session.
         await using var session = await admin.OpenSessionAsync(readWrite: true, cancel).ConfigureAwait(false);
-        var all = await SearchAsync(session, [], [Class, KeyType, Label], cancel).ConfigureAwait(false);
+        var all = await SearchAsync(session, [], [Cka.Class, Cka.KeyType, Cka.Label], cancel).ConfigureAwait(false);
 
         // Admins can search by CKA_EXTRACTABLE, but they can't read it.
-        WireQueryTerm[] query = [new((ulong)QueryOperator.Equal, Extractable, new byte[] { 1 })];
+        WireQueryTerm[] query = [new((ulong)QueryOperator.Equal, Cka.Extractable, new byte[] { 1 })];
         var extractable = (await SearchAsync(session, query, [], cancel).ConfigureAwait(false)).Select(key => key.Handle).ToHashSet();
 
         var keys = new List<KeyFacts>();
@@ -75,7 +71,7 @@ public static class ClusterKeyList
                     Approvals = (int)info.ManageQuorum,
                 };
             }
-            catch (HsmRefusedException refused) when (refused.Rv == ObjectHandleInvalid)
+            catch (HsmRefusedException refused) when (refused.Rv == Ckr.ObjectHandleInvalid)
             {
                 return null; // The key was destroyed after the search.
             }

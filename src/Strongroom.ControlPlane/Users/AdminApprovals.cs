@@ -1,4 +1,5 @@
 using Strongroom.Client;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.ControlPlane.Users;
@@ -8,7 +9,6 @@ namespace Strongroom.ControlPlane.Users;
 /// <param name="service">The quorum service to which the operation belongs: <see cref="QuorumService.User"/> or <see cref="QuorumService.Cluster"/>.</param>
 public sealed class AdminApprovals(HsmClient client, QuorumService service)
 {
-    private const ulong FunctionNotSupported = 0x54; // CKR_FUNCTION_NOT_SUPPORTED
 
     /// <summary>How many admins must approve the operation. 0 and 1 mean that no approvals are needed.</summary>
     public async Task<int> CountAsync(CancellationToken cancel)
@@ -44,7 +44,7 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
         {
             return await client.GenerateQuorumTokenAsync(change.Operation, change.Target, change.Role, cancel).ConfigureAwait(false);
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv == FunctionNotSupported)
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {
             // During an upgrade of the cluster, an HSM may still have an earlier release. The tokens of such an HSM name only the service.
             return await client.GenerateQuorumTokenAsync(service, key: null, cancel).ConfigureAwait(false);

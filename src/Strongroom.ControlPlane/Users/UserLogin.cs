@@ -1,6 +1,7 @@
 using Strongroom.Client;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.ControlPlane.Users;
@@ -8,7 +9,6 @@ namespace Strongroom.ControlPlane.Users;
 /// <summary>Logs in to a cluster of this deployment. Users with a second factor are supported.</summary>
 public static class UserLogin
 {
-    private const ulong PinIncorrect = 0xA0; // CKR_PIN_INCORRECT
 
     /// <param name="clusters">The clusters of this deployment.</param>
     /// <param name="cluster">The cluster to log in to.</param>
@@ -52,7 +52,7 @@ public static class UserLogin
 
                     return client;
                 }
-                catch (HsmRefusedException e) when (e.Rv == PinIncorrect && i + 1 < passwords.Length) { }
+                catch (HsmRefusedException e) when (e.Rv == Ckr.PinIncorrect && i + 1 < passwords.Length) { }
             }
         }
         catch

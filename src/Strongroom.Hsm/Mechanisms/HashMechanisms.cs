@@ -1,4 +1,5 @@
 using Strongroom.Crypto;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms;
 
@@ -10,17 +11,17 @@ internal static class HashMechanisms
     public static DigestAlgorithm? FromMechanism(ulong? number) =>
         number switch
         {
-            0x48 => DigestAlgorithm.Sha512_224,
-            0x4C => DigestAlgorithm.Sha512_256,
-            0x220 => DigestAlgorithm.Sha1,
-            0x250 => DigestAlgorithm.Sha256,
-            0x255 => DigestAlgorithm.Sha224,
-            0x260 => DigestAlgorithm.Sha384,
-            0x270 => DigestAlgorithm.Sha512,
-            0x2B0 => DigestAlgorithm.Sha3_256,
-            0x2B5 => DigestAlgorithm.Sha3_224,
-            0x2C0 => DigestAlgorithm.Sha3_384,
-            0x2D0 => DigestAlgorithm.Sha3_512,
+            Ckm.Sha512_224 => DigestAlgorithm.Sha512_224,
+            Ckm.Sha512_256 => DigestAlgorithm.Sha512_256,
+            Ckm.Sha1 => DigestAlgorithm.Sha1,
+            Ckm.Sha256 => DigestAlgorithm.Sha256,
+            Ckm.Sha224 => DigestAlgorithm.Sha224,
+            Ckm.Sha384 => DigestAlgorithm.Sha384,
+            Ckm.Sha512 => DigestAlgorithm.Sha512,
+            Ckm.Sha3_256 => DigestAlgorithm.Sha3_256,
+            Ckm.Sha3_224 => DigestAlgorithm.Sha3_224,
+            Ckm.Sha3_384 => DigestAlgorithm.Sha3_384,
+            Ckm.Sha3_512 => DigestAlgorithm.Sha3_512,
             _ => null,
         };
 
@@ -28,15 +29,15 @@ internal static class HashMechanisms
     public static DigestAlgorithm? FromMgf(ulong? number) =>
         number switch
         {
-            0x1 => DigestAlgorithm.Sha1,
+            Ckm.RsaPkcs => DigestAlgorithm.Sha1,
             0x2 => DigestAlgorithm.Sha256,
-            0x3 => DigestAlgorithm.Sha384,
+            Ckm.RsaX509 => DigestAlgorithm.Sha384,
             0x4 => DigestAlgorithm.Sha512,
             0x5 => DigestAlgorithm.Sha224,
-            0x6 => DigestAlgorithm.Sha3_224,
+            Ckm.Sha1RsaPkcs => DigestAlgorithm.Sha3_224,
             0x7 => DigestAlgorithm.Sha3_256,
             0x8 => DigestAlgorithm.Sha3_384,
-            0x9 => DigestAlgorithm.Sha3_512,
+            Ckm.RsaPkcsOaep => DigestAlgorithm.Sha3_512,
             _ => null,
         };
 }

@@ -28,7 +28,18 @@ public sealed class HmacMechanism(ulong number, string name, DigestAlgorithm has
     protected override MacStream Start(SecretKey key) => MacStream.Hmac(hash, key.Value);
 
     protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
-        objectClass == ObjectClass.SecretKey && (type == KeyType.GenericSecret || type == ownKeyType);
+        objectClass == ObjectClass.SecretKey && (type == KeyType.GenericSecret || type == ownKeyType || type == EarlierKeyType);
+
+    // The number that earlier releases had for its own key type.
+    private KeyType? EarlierKeyType =>
+        ownKeyType switch
+        {
+            KeyType.Sha3_224Hmac => KeyType.DraftSha3_224Hmac,
+            KeyType.Sha3_256Hmac => KeyType.DraftSha3_256Hmac,
+            KeyType.Sha3_384Hmac => KeyType.DraftSha3_384Hmac,
+            KeyType.Sha3_512Hmac => KeyType.Sha3_224Hmac,
+            _ => null,
+        };
 
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
         mode == ClusterMode.Fips && use == Use.Sign && key.Bits < FewestApprovedBits ? MechanismRefusals.KeySize : base.CheckCall(use, call, key, mode);

@@ -1,27 +1,35 @@
+using Strongroom.Pkcs11;
+
 namespace Strongroom.Hsm.Objects;
 
 /// <summary>CK_KEY_TYPE, for the types that this HSM supports.</summary>
 public enum KeyType : ulong
 {
-    Rsa = 0x00,
-    Ec = 0x03,
-    GenericSecret = 0x10,
-    Des3 = 0x15,
-    Aes = 0x1F,
-    Sha1Hmac = 0x28,
-    Sha256Hmac = 0x2B,
-    Sha384Hmac = 0x2C,
-    Sha512Hmac = 0x2D,
-    Sha224Hmac = 0x2E,
-    Sha3_224Hmac = 0x33,
-    Sha3_256Hmac = 0x34,
-    Sha3_384Hmac = 0x35,
-    Sha3_512Hmac = 0x36,
-    EcEdwards = 0x40,
-    EcMontgomery = 0x41,
-    Hkdf = 0x42,
-    Sha512_224Hmac = 0x43,
-    Sha512_256Hmac = 0x44,
-    MlKem = 0x49,
-    MlDsa = 0x4A,
+    Rsa = Ckk.Rsa,
+    Ec = Ckk.Ec,
+    GenericSecret = Ckk.GenericSecret,
+    Des3 = Ckk.Des3,
+    Aes = Ckk.Aes,
+    Sha1Hmac = Ckk.Sha1Hmac,
+    Sha256Hmac = Ckk.Sha256Hmac,
+    Sha384Hmac = Ckk.Sha384Hmac,
+    Sha512Hmac = Ckk.Sha512Hmac,
+    Sha224Hmac = Ckk.Sha224Hmac,
+
+    // Earlier releases took the four SHA-3 types from a draft of PKCS#11, which began at 0x33. Their keys and programs still use these numbers.
+    // The fourth one, for SHA3-512, is 0x36 and so equals the standard's number for SHA3-224.
+    DraftSha3_224Hmac = 0x33,
+    DraftSha3_256Hmac = 0x34,
+    DraftSha3_384Hmac = 0x35,
+    Sha3_224Hmac = Ckk.Sha3_224Hmac,
+    Sha3_256Hmac = Ckk.Sha3_256Hmac,
+    Sha3_384Hmac = Ckk.Sha3_384Hmac,
+    Sha3_512Hmac = Ckk.Sha3_512Hmac,
+    EcEdwards = Ckk.EcEdwards,
+    EcMontgomery = Ckk.EcMontgomery,
+    Hkdf = Ckk.Hkdf,
+    Sha512_224Hmac = Ckk.Sha512_224Hmac,
+    Sha512_256Hmac = Ckk.Sha512_256Hmac,
+    MlKem = Ckk.MlKem,
+    MlDsa = Ckk.MlDsa,
 }

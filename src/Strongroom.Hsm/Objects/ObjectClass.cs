@@ -1,11 +1,13 @@
+using Strongroom.Pkcs11;
+
 namespace Strongroom.Hsm.Objects;
 
 /// <summary>CK_OBJECT_CLASS.</summary>
 public enum ObjectClass : ulong
 {
-    Data = 0,
-    Certificate = 1,
-    PublicKey = 2,
-    PrivateKey = 3,
-    SecretKey = 4,
+    Data = Cko.Data,
+    Certificate = Cko.Certificate,
+    PublicKey = Cko.PublicKey,
+    PrivateKey = Cko.PrivateKey,
+    SecretKey = Cko.SecretKey,
 }

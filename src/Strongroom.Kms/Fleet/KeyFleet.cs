@@ -4,6 +4,7 @@ using Strongroom.Aws.Serving;
 using Strongroom.Client;
 using Strongroom.Crypto;
 using Strongroom.Kms.Records;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Kms.Fleet;
@@ -15,20 +16,6 @@ namespace Strongroom.Kms.Fleet;
 internal sealed class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthers = null) : IAsyncDisposable
 {
     // Return values of PKCS#11 for which clients get different errors.
-    private const ulong ArgumentsBad = 0x7,
-        ActionProhibited = 0x1B,
-        DeviceMemory = 0x31,
-        EncryptedDataInvalid = 0x40,
-        EncryptedDataLength = 0x41,
-        FunctionNotSupported = 0x54,
-        KeyHandleInvalid = 0x60,
-        KeyTypeInconsistent = 0x63,
-        PinExpired = 0xA3,
-        SignatureInvalid = 0xC0,
-        SignatureLength = 0xC1,
-        WrappedKeyInvalid = 0x110,
-        WrappedKeyLength = 0x112,
-        SavedStateInvalid = 0x160;
 
     private readonly TaskCompletionSource _unknown = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -176,7 +163,7 @@ internal sealed class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthers = nul
                 .ConfigureAwait(false);
             return true;
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv is SignatureInvalid or SignatureLength)
+        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.SignatureInvalid or Ckr.SignatureLenRange)
         {
             return false;
         }
@@ -207,12 +194,12 @@ internal sealed class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthers = nul
                 .ConfigureAwait(false);
             return new Material(Convert.ToHexStringLower(made.MaterialId.Span), made.Token.ToArray(), made.PublicKey.ToArray());
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv is SavedStateInvalid or PinExpired or WrappedKeyInvalid or WrappedKeyLength)
+        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.SavedStateInvalid or Ckr.PinExpired or Ckr.WrappedKeyInvalid or Ckr.WrappedKeyLenRange)
         {
             throw refusal.Rv switch
             {
-                SavedStateInvalid => new AwsException("InvalidImportTokenException", Sentence(refusal.Cause)),
-                PinExpired => new AwsException("ExpiredImportTokenException", Sentence(refusal.Cause)),
+                Ckr.SavedStateInvalid => new AwsException("InvalidImportTokenException", Sentence(refusal.Cause)),
+                Ckr.PinExpired => new AwsException("ExpiredImportTokenException", Sentence(refusal.Cause)),
                 _ => new AwsException(KmsErrors.InvalidCiphertext.Code, Sentence(refusal.Cause)),
             };
         }
@@ -251,7 +238,7 @@ internal sealed class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthers = nul
         {
             await hsms.CallAsync<SetKeyEndRequest, SetKeyEndReply>(new(request, key, (ulong)days, (ulong)version), cancel).ConfigureAwait(false);
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv == FunctionNotSupported)
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {
             // HSMs of an earlier release apply these messages in the order in which they arrive.
             await (
@@ -286,7 +273,7 @@ internal sealed class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthers = nul
 
             return all;
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv == FunctionNotSupported)
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {
             return null;
         }
@@ -308,7 +295,7 @@ internal sealed class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthers = nul
         {
             return (await hsms.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(epoch), cancel).ConfigureAwait(false)).Epoch;
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv == FunctionNotSupported)
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {
             return 0;
         }
@@ -336,7 +323,7 @@ internal sealed class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthers = nul
         {
             return await hsms.CallAsync<TRequest, TReply>(request, cancel).ConfigureAwait(false);
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv is ArgumentsBad or ActionProhibited or PinExpired or WrappedKeyInvalid)
+        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.ArgumentsBad or Ckr.ActionProhibited or Ckr.PinExpired or Ckr.WrappedKeyInvalid)
         {
             throw KmsErrors.Invalid(Sentence(refusal.Cause));
         }
@@ -363,9 +350,9 @@ internal sealed class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthers = nul
     private AwsException? ErrorOf(Exception failed) =>
         failed switch
         {
-            HsmRefusedException { Rv: EncryptedDataInvalid or EncryptedDataLength } => KmsErrors.InvalidCiphertext,
-            HsmRefusedException { Rv: KeyHandleInvalid } refusal => new AwsException("KMSInvalidStateException", Sentence(refusal.Cause)),
-            HsmRefusedException { Rv: KeyTypeInconsistent } refusal => KmsErrors.Unsupported(Sentence(refusal.Cause)),
+            HsmRefusedException { Rv: Ckr.EncryptedDataInvalid or Ckr.EncryptedDataLenRange } => KmsErrors.InvalidCiphertext,
+            HsmRefusedException { Rv: Ckr.KeyHandleInvalid } refusal => new AwsException("KMSInvalidStateException", Sentence(refusal.Cause)),
+            HsmRefusedException { Rv: Ckr.KeyTypeInconsistent } refusal => KmsErrors.Unsupported(Sentence(refusal.Cause)),
             HsmRefusedException refusal => Fail(refusal),
             HsmUnreachableException unreachable => Miss(unreachable),
             HsmNotTrustedException foreign => Distrust(foreign),
@@ -374,7 +361,7 @@ internal sealed class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthers = nul
 
     private AwsException Fail(HsmRefusedException refusal)
     {
-        _hadNoRoom |= refusal.Rv == DeviceMemory;
+        _hadNoRoom |= refusal.Rv == Ckr.DeviceMemory;
         return KmsErrors.Internal(refusal.Cause);
     }
 

@@ -5,6 +5,7 @@ using Strongroom.Client;
 using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Records;
 using Strongroom.Kms.Use;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Kms.Stores;
@@ -20,27 +21,7 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
     public const string User = "kmsuser";
 
     // Attributes, mechanisms and return values of PKCS#11.
-    private const ulong Token = 0x1,
-        Private = 0x2,
-        Label = 0x3,
-        Id = 0x102,
-        Sensitive = 0x103,
-        Encrypt = 0x104,
-        Decrypt = 0x105,
-        Wrap = 0x106,
-        Unwrap = 0x107,
-        Sign = 0x108,
-        Verify = 0x10A,
-        Derive = 0x10C,
-        ValueLength = 0x161,
-        Extractable = 0x162;
-    private const ulong AesKeyGeneration = 0x1080,
-        AesGcm = 0x80001087,
-        GcmShape = 2;
-    private const ulong EncryptedDataInvalid = 0x40,
-        EncryptedDataLength = 0x41,
-        PinIncorrect = 0xA0,
-        PinLocked = 0xA4;
+    private const ulong GcmShape = 2;
     private const ulong KeySize = 32,
         TagBits = 128;
     private volatile bool _isLost;
@@ -55,22 +36,22 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
         var material = key.Current!;
         WireAttribute[] template =
         [
-            Flag(Token, true),
-            Flag(Private, true),
-            new(Label, material.Token),
-            new(Id, Convert.FromHexString(material.Id)),
-            new(ValueLength, BitConverter.GetBytes(KeySize)),
-            Flag(Sensitive, true),
-            Flag(Extractable, false),
-            Flag(Encrypt, true),
-            Flag(Decrypt, true),
-            Flag(Wrap, false),
-            Flag(Unwrap, false),
-            Flag(Sign, false),
-            Flag(Verify, false),
-            Flag(Derive, false),
+            Flag(Cka.Token, true),
+            Flag(Cka.Private, true),
+            new(Cka.Label, material.Token),
+            new(Cka.Id, Convert.FromHexString(material.Id)),
+            new(Cka.ValueLen, BitConverter.GetBytes(KeySize)),
+            Flag(Cka.Sensitive, true),
+            Flag(Cka.Extractable, false),
+            Flag(Cka.Encrypt, true),
+            Flag(Cka.Decrypt, true),
+            Flag(Cka.Wrap, false),
+            Flag(Cka.Unwrap, false),
+            Flag(Cka.Sign, false),
+            Flag(Cka.Verify, false),
+            Flag(Cka.Derive, false),
         ];
-        await AskAsync(key.Arn, hsms.AskAsync(session => session.GenerateKeyAsync(new WireMechanism(AesKeyGeneration, 0), template, cancel), cancel))
+        await AskAsync(key.Arn, hsms.AskAsync(session => session.GenerateKeyAsync(new WireMechanism(Ckm.AesKeyGen, 0), template, cancel), cancel))
             .ConfigureAwait(false);
         return material;
     }
@@ -122,7 +103,7 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
     private async Task<ReadOnlyMemory<byte>> UseAsync(KeyFleet.Sealed key, Wire.Use use, byte[] bound, ReadOnlyMemory<byte> data, CancellationToken cancel)
     {
         var (request, label, arn) = (Guid.Parse(key.Call.RequestId), LabelOf(key.Material), key.Key.Arn);
-        var done = await AskAsync(arn, hsms.PerformAsync(request, use, new WireMechanism(AesGcm, GcmShape, Aad: bound, Bits: TagBits), label, data, cancel))
+        var done = await AskAsync(arn, hsms.PerformAsync(request, use, new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Aad: bound, Bits: TagBits), label, data, cancel))
             .ConfigureAwait(false);
         return done?.Data
             ?? throw new AwsException(
@@ -141,11 +122,11 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
         {
             throw refusal.Rv switch
             {
-                EncryptedDataInvalid or EncryptedDataLength => KmsErrors.InvalidCiphertext,
-                PinIncorrect or PinLocked when await isOutdated().ConfigureAwait(false) => KmsErrors.Unavailable(
+                Ckr.EncryptedDataInvalid or Ckr.EncryptedDataLenRange => KmsErrors.InvalidCiphertext,
+                Ckr.PinIncorrect or Ckr.PinLocked when await isOutdated().ConfigureAwait(false) => KmsErrors.Unavailable(
                     "its key store was connected anew a moment ago"
                 ),
-                PinIncorrect or PinLocked => new AwsException(
+                Ckr.PinIncorrect or Ckr.PinLocked => new AwsException(
                     "KMSInvalidStateException",
                     $"{User} can't log in to the CloudHSM cluster any more: {refusal.Cause}. Let an admin of the cluster give {User} a new password; then disconnect the key store, tell it the password, and connect it again."
                 ),

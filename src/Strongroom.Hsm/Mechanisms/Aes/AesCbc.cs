@@ -1,4 +1,5 @@
 using Strongroom.Crypto;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Aes;
 
@@ -6,7 +7,7 @@ namespace Strongroom.Hsm.Mechanisms.Aes;
 // could not be detected.
 public sealed class AesCbc : BlockCipherMechanism
 {
-    public override ulong Number => 0x1082;
+    public override ulong Number => Ckm.AesCbc;
 
     public override string Name => "CKM_AES_CBC";
 

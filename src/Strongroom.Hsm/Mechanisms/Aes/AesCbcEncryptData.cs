@@ -1,11 +1,12 @@
 using Strongroom.Crypto;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // CKM_AES_CBC_ENCRYPT_DATA, PKCS#11 3.2, 6.28, with CK_AES_CBC_ENCRYPT_DATA_PARAMS.
 public sealed class AesCbcEncryptData : AesEncryptDataMechanism
 {
-    public override ulong Number => 0x1105;
+    public override ulong Number => Ckm.AesCbcEncryptData;
 
     public override string Name => "CKM_AES_CBC_ENCRYPT_DATA";
 

@@ -1,4 +1,5 @@
 using Strongroom.Crypto;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Aes;
 
@@ -6,7 +7,7 @@ namespace Strongroom.Hsm.Mechanisms.Aes;
 // authenticated key wrapping.
 public sealed class AesCbcPad : BlockCipherMechanism
 {
-    public override ulong Number => 0x1085;
+    public override ulong Number => Ckm.AesCbcPad;
 
     public override string Name => "CKM_AES_CBC_PAD";
 

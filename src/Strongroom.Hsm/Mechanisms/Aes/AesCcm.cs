@@ -3,6 +3,7 @@ using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Aes;
 
@@ -13,7 +14,7 @@ namespace Strongroom.Hsm.Mechanisms.Aes;
 // mechanism can't wrap keys, because the caller does not know the length of a key's encoding.
 public sealed class AesCcm : CipherMechanism
 {
-    public override ulong Number => 0x1088;
+    public override ulong Number => Ckm.AesCcm;
 
     public override string Name => "CKM_AES_CCM";
 

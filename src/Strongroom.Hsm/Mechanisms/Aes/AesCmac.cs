@@ -1,13 +1,14 @@
 using Strongroom.Crypto;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // CKM_AES_CMAC, PKCS#11 3.2, 6.14.3; SP 800-38B. The result has 16 bytes.
 public class AesCmac : MacMechanism
 {
-    public override ulong Number => 0x108A;
+    public override ulong Number => Ckm.AesCmac;
 
     public override string Name => "CKM_AES_CMAC";
 

@@ -4,6 +4,7 @@ using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Aes;
 
@@ -15,7 +16,7 @@ public sealed class AesCtr : CipherMechanism
 {
     private const int Block = 16;
 
-    public override ulong Number => 0x1086;
+    public override ulong Number => Ckm.AesCtr;
 
     public override string Name => "CKM_AES_CTR";
 

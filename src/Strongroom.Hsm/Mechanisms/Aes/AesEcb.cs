@@ -1,4 +1,5 @@
 using Strongroom.Crypto;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Aes;
 
@@ -6,7 +7,7 @@ namespace Strongroom.Hsm.Mechanisms.Aes;
 // because equal blocks give equal ciphertexts.
 public sealed class AesEcb : BlockCipherMechanism
 {
-    public override ulong Number => 0x1081;
+    public override ulong Number => Ckm.AesEcb;
 
     public override string Name => "CKM_AES_ECB";
 

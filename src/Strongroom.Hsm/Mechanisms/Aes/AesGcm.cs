@@ -3,6 +3,7 @@ using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Aes;
 
@@ -17,7 +18,7 @@ public sealed class AesGcm : CipherMechanism
 {
     private const int GeneratedIvSize = 12;
 
-    public override ulong Number => 0x1087;
+    public override ulong Number => Ckm.AesGcm;
 
     public override string Name => "CKM_AES_GCM";
 

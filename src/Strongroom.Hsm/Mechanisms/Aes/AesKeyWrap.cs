@@ -1,4 +1,5 @@
 using Strongroom.Crypto;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Aes;
 
@@ -6,7 +7,7 @@ namespace Strongroom.Hsm.Mechanisms.Aes;
 // encoding of a private key rarely has such a length, so use CKM_AES_KEY_WRAP_KWP for private keys.
 public class AesKeyWrap : AesKeyWrapMechanism
 {
-    public override ulong Number => 0x2109;
+    public override ulong Number => Ckm.AesKeyWrap;
 
     public override string Name => "CKM_AES_KEY_WRAP";
 

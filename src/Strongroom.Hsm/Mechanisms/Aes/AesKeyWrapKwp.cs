@@ -1,11 +1,12 @@
 using Strongroom.Crypto;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // CKM_AES_KEY_WRAP_KWP, PKCS#11 3.2, 6.15; SP 800-38F KWP, RFC 5649. The input can have any length except 0.
 public class AesKeyWrapKwp : AesKeyWrapMechanism
 {
-    public override ulong Number => 0x210B;
+    public override ulong Number => Ckm.AesKeyWrapKwp;
 
     public override string Name => "CKM_AES_KEY_WRAP_KWP";
 

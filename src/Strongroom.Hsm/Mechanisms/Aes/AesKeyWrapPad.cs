@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Aes;
 
@@ -10,7 +11,7 @@ namespace Strongroom.Hsm.Mechanisms.Aes;
 // Some other software uses this number for RFC 5649, which is CKM_AES_KEY_WRAP_KWP here.
 public class AesKeyWrapPad : AesKeyWrapMechanism
 {
-    public override ulong Number => 0x210A;
+    public override ulong Number => Ckm.AesKeyWrapPad;
 
     public override string Name => "CKM_AES_KEY_WRAP_PAD";
 

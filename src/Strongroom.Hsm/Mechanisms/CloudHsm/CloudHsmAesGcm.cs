@@ -4,6 +4,7 @@ using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms.Aes;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.CloudHsm;
 
@@ -13,7 +14,7 @@ public sealed class CloudHsmAesGcm : CipherMechanism
 {
     private const int IvSize = 12;
 
-    public override ulong Number => 0x80001087;
+    public override ulong Number => Ckm.CloudhsmAesGcm;
 
     public override string Name => "CKM_CLOUDHSM_AES_GCM";
 

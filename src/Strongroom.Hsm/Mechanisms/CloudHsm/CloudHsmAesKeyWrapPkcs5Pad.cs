@@ -1,4 +1,5 @@
 using Strongroom.Hsm.Mechanisms.Aes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.CloudHsm;
 
@@ -6,7 +7,7 @@ namespace Strongroom.Hsm.Mechanisms.CloudHsm;
 // that of PKCS#5, 1 to 8 bytes.
 public sealed class CloudHsmAesKeyWrapPkcs5Pad : AesKeyWrapPad
 {
-    public override ulong Number => 0x8000210A;
+    public override ulong Number => Ckm.CloudhsmAesKeyWrapPkcs5Pad;
 
     public override string Name => "CKM_CLOUDHSM_AES_KEY_WRAP_PKCS5_PAD";
 }

@@ -1,4 +1,5 @@
 using Strongroom.Hsm.Mechanisms.PostQuantum;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.CloudHsm;
 
@@ -6,7 +7,7 @@ namespace Strongroom.Hsm.Mechanisms.CloudHsm;
 // standard.
 public sealed class CloudHsmMlDsaKeyPairGen : MlDsaKeyPairGen
 {
-    public override ulong Number => 0x8000001C;
+    public override ulong Number => Ckm.CloudhsmMlDsaKeyPairGen;
 
     public override string Name => "CKM_CLOUDHSM_ML_DSA_KEY_PAIR_GEN";
 }

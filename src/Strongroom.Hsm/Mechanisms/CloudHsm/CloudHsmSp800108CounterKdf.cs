@@ -1,5 +1,6 @@
 using Strongroom.Hsm.Mechanisms.Secret;
 using Strongroom.Hsm.Objects;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.CloudHsm;
 
@@ -20,7 +21,7 @@ public sealed class CloudHsmSp800108CounterKdf : Sp800108Mechanism
         Bytes = 8;
     private static readonly ulong[] Order = [CounterFormat, Label, Context, Bytes, KeyLengthFormat];
 
-    public override ulong Number => 0x80000001;
+    public override ulong Number => Ckm.CloudhsmSp800_108CounterKdf;
 
     public override string Name => "CKM_CLOUDHSM_SP800_108_COUNTER_KDF";
 

@@ -1,12 +1,13 @@
 using Strongroom.Crypto;
 using Strongroom.Hsm.Objects;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Des3;
 
 // CKM_DES3_CBC, PKCS#11 3.2, 6.16.5; SP 800-67. In FIPS mode it only decrypts (SP 800-131A 2).
 public sealed class Des3Cbc : BlockCipherMechanism
 {
-    public override ulong Number => 0x133;
+    public override ulong Number => Ckm.Des3Cbc;
 
     public override string Name => "CKM_DES3_CBC";
 

@@ -1,12 +1,13 @@
 using Strongroom.Crypto;
 using Strongroom.Hsm.Objects;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Des3;
 
 // CKM_DES3_ECB, PKCS#11 3.2, 6.16.4; SP 800-67. In FIPS mode it only decrypts (SP 800-131A 2).
 public sealed class Des3Ecb : BlockCipherMechanism
 {
-    public override ulong Number => 0x132;
+    public override ulong Number => Ckm.Des3Ecb;
 
     public override string Name => "CKM_DES3_ECB";
 

@@ -4,6 +4,7 @@ using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Des3;
 
@@ -12,7 +13,7 @@ public sealed class Des3KeyGen : Mechanism
 {
     private const int Size = 24;
 
-    public override ulong Number => 0x131;
+    public override ulong Number => Ckm.Des3KeyGen;
 
     public override string Name => "CKM_DES3_KEY_GEN";
 

@@ -4,13 +4,14 @@ using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Ec;
 
 // CKM_EC_KEY_PAIR_GEN, PKCS#11 3.2, 6.3.9; FIPS 186-5 A.2. CKA_EC_PARAMS contains the object identifier of the curve.
 public sealed class EcKeyPairGen : Mechanism
 {
-    public override ulong Number => 0x1040;
+    public override ulong Number => Ckm.EcKeyPairGen;
 
     public override string Name => "CKM_EC_KEY_PAIR_GEN";
 

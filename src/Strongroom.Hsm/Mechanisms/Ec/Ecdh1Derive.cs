@@ -4,6 +4,7 @@ using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Ec;
 
@@ -14,7 +15,7 @@ public class Ecdh1Derive : Mechanism
 {
     private const ulong Null = 1;
 
-    public override ulong Number => 0x1050;
+    public override ulong Number => Ckm.Ecdh1Derive;
 
     public override string Name => "CKM_ECDH1_DERIVE";
 

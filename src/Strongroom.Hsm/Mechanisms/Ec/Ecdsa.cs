@@ -1,4 +1,5 @@
 using Strongroom.Crypto;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Ec;
 
@@ -6,7 +7,7 @@ namespace Strongroom.Hsm.Mechanisms.Ec;
 // leftmost bits are used.
 public sealed class Ecdsa : EcdsaMechanism
 {
-    public override ulong Number => 0x1041;
+    public override ulong Number => Ckm.Ecdsa;
 
     public override string Name => "CKM_ECDSA";
 

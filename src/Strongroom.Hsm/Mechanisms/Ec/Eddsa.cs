@@ -4,6 +4,7 @@ using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Ec;
 
@@ -16,7 +17,7 @@ public sealed class Eddsa : Mechanism
 {
     private const ulong OfDigest = 2;
 
-    public override ulong Number => 0x1057;
+    public override ulong Number => Ckm.Eddsa;
 
     public override string Name => "CKM_EDDSA";
 

@@ -3,13 +3,14 @@ using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 
 // CKM_HASH_ML_DSA, PKCS#11 3.2, 6.67.6; FIPS 204 5.4. The input is a hash, and the parameter names the hash function.
 public sealed class HashMlDsa : MlDsaMechanism
 {
-    public override ulong Number => 0x1F;
+    public override ulong Number => Ckm.HashMlDsa;
 
     public override string Name => "CKM_HASH_ML_DSA";
 

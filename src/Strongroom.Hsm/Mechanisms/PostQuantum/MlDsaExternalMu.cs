@@ -3,6 +3,7 @@ using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 
@@ -11,7 +12,7 @@ namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 // empty.
 public sealed class MlDsaExternalMu : MlDsaMechanism
 {
-    public override ulong Number => 0xD352001D;
+    public override ulong Number => Ckm.SrMlDsaExternalMu;
 
     public override string Name => "CKM_SR_ML_DSA_EXTERNAL_MU";
 

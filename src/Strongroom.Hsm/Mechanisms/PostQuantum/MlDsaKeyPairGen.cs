@@ -1,4 +1,5 @@
 using Strongroom.Hsm.Objects;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 
@@ -6,7 +7,7 @@ namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 // BouncyCastle computes it.
 public class MlDsaKeyPairGen : PostQuantumKeyPairGeneration
 {
-    public override ulong Number => 0x1C;
+    public override ulong Number => Ckm.MlDsaKeyPairGen;
 
     public override string Name => "CKM_ML_DSA_KEY_PAIR_GEN";
 

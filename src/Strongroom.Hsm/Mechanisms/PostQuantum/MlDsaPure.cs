@@ -3,6 +3,7 @@ using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 
@@ -10,7 +11,7 @@ namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 // parts of any length.
 public sealed class MlDsaPure : MlDsaMechanism
 {
-    public override ulong Number => 0x1D;
+    public override ulong Number => Ckm.MlDsa;
 
     public override string Name => "CKM_ML_DSA";
 

@@ -1,4 +1,5 @@
 using Strongroom.Hsm.Objects;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 
@@ -6,7 +7,7 @@ namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 // BouncyCastle computes it.
 public sealed class MlKemKeyPairGen : PostQuantumKeyPairGeneration
 {
-    public override ulong Number => 0xF;
+    public override ulong Number => Ckm.MlKemKeyPairGen;
 
     public override string Name => "CKM_ML_KEM_KEY_PAIR_GEN";
 

@@ -2,6 +2,7 @@ using Strongroom.Crypto;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 
@@ -9,7 +10,7 @@ namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 // it. An invalid ciphertext gives a random key that nobody else knows. BouncyCastle computes it.
 public sealed class MlKemMechanism : Mechanism
 {
-    public override ulong Number => 0x17;
+    public override ulong Number => Ckm.MlKem;
 
     public override string Name => "CKM_ML_KEM";
 

@@ -4,6 +4,7 @@ using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Rsa;
 
@@ -13,7 +14,7 @@ public sealed class RsaAesKeyWrap : Mechanism
 {
     private const int Growth = 16;
 
-    public override ulong Number => 0x1054;
+    public override ulong Number => Ckm.RsaAesKeyWrap;
 
     public override string Name => "CKM_RSA_AES_KEY_WRAP";
 

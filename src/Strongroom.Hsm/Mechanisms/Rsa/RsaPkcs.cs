@@ -4,6 +4,7 @@ using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Rsa;
 
@@ -16,7 +17,7 @@ namespace Strongroom.Hsm.Mechanisms.Rsa;
 // off.
 public sealed class RsaPkcs : RsaPkcsMechanism
 {
-    public override ulong Number => 0x1;
+    public override ulong Number => Ckm.RsaPkcs;
 
     public override string Name => "CKM_RSA_PKCS";
 

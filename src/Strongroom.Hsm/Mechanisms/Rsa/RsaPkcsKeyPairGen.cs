@@ -4,6 +4,7 @@ using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Rsa;
 
@@ -13,7 +14,7 @@ public class RsaPkcsKeyPairGen : Mechanism
 {
     private static readonly byte[] F4 = [1, 0, 1];
 
-    public override ulong Number => 0x0;
+    public override ulong Number => Ckm.RsaPkcsKeyPairGen;
 
     public override string Name => "CKM_RSA_PKCS_KEY_PAIR_GEN";
 

@@ -4,13 +4,14 @@ using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // CKM_RSA_PKCS_OAEP, PKCS#11 3.2, 6.1.9; RFC 8017 7.1, with a label.
 public sealed class RsaPkcsOaep : Mechanism
 {
-    public override ulong Number => 0x9;
+    public override ulong Number => Ckm.RsaPkcsOaep;
 
     public override string Name => "CKM_RSA_PKCS_OAEP";
 

@@ -1,4 +1,5 @@
 using Strongroom.Crypto;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Rsa;
 
@@ -6,7 +7,7 @@ namespace Strongroom.Hsm.Mechanisms.Rsa;
 // parameter.
 public sealed class RsaPkcsPss : RsaPssMechanism
 {
-    public override ulong Number => 0xD;
+    public override ulong Number => Ckm.RsaPkcsPss;
 
     public override string Name => "CKM_RSA_PKCS_PSS";
 

@@ -4,6 +4,7 @@ using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Rsa;
 
@@ -11,7 +12,7 @@ namespace Strongroom.Hsm.Mechanisms.Rsa;
 // the modulus. Shorter input gets zeros in front.
 public sealed class RsaX509 : SignatureMechanism
 {
-    public override ulong Number => 0x3;
+    public override ulong Number => Ckm.RsaX509;
 
     public override string Name => "CKM_RSA_X_509";
 

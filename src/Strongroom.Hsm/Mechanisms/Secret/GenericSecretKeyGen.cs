@@ -1,4 +1,5 @@
 using Strongroom.Hsm.Objects;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Secret;
 
@@ -6,7 +7,7 @@ namespace Strongroom.Hsm.Mechanisms.Secret;
 // bits that an HMAC key needs.
 public sealed class GenericSecretKeyGen : SecretKeyGeneration
 {
-    public override ulong Number => 0x350;
+    public override ulong Number => Ckm.GenericSecretKeyGen;
 
     public override string Name => "CKM_GENERIC_SECRET_KEY_GEN";
 

@@ -4,6 +4,7 @@ using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Secret;
 
@@ -15,7 +16,7 @@ public class HkdfDerive : Mechanism
     private const ulong SaltIsData = 2;
     private const ulong SaltIsKey = 4;
 
-    public override ulong Number => 0x402A;
+    public override ulong Number => Ckm.HkdfDerive;
 
     public override string Name => "CKM_HKDF_DERIVE";
 

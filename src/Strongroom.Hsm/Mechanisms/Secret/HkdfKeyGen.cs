@@ -1,11 +1,12 @@
 using Strongroom.Hsm.Objects;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Secret;
 
 // CKM_HKDF_KEY_GEN, PKCS#11 3.2, 6.62. Generates a random key that can only be used for HKDF.
 public sealed class HkdfKeyGen : SecretKeyGeneration
 {
-    public override ulong Number => 0x402C;
+    public override ulong Number => Ckm.HkdfKeyGen;
 
     public override string Name => "CKM_HKDF_KEY_GEN";
 

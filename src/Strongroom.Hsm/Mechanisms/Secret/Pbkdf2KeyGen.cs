@@ -4,6 +4,7 @@ using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Secret;
 
@@ -18,7 +19,7 @@ public sealed class Pbkdf2KeyGen : Mechanism
         LeastApprovedLength = 14,
         Des3Length = 24;
 
-    public override ulong Number => 0x3B0;
+    public override ulong Number => Ckm.Pkcs5Pbkd2;
 
     public override string Name => "CKM_PKCS5_PBKD2";
 

@@ -1,6 +1,7 @@
 using Strongroom.Audit;
 using Strongroom.Client;
 using Strongroom.ControlPlane;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Server.Evidence.Gathering;
@@ -8,7 +9,6 @@ namespace Strongroom.Server.Evidence.Gathering;
 /// <summary>Copies audit logs into the evidence folder, in the layout of <c>cloudhsm-cli audit export</c>, and verifies the copies.</summary>
 internal static class LogCopies
 {
-    private const ulong ObjectHandleInvalid = 0x82; // CKR_OBJECT_HANDLE_INVALID: the segment no longer exists in this form
 
     /// <summary>Returns the logs in the order of their HSMs. Adds logs that can't be read to <paramref name="gaps"/>.</summary>
     public static async Task<IReadOnlyList<CopiedLog>> GatherAsync(
@@ -71,7 +71,7 @@ internal static class LogCopies
             {
                 await DownloadAsync(hsm, segment, folder, cancel).ConfigureAwait(false);
             }
-            catch (HsmRefusedException refused) when (refused.Rv == ObjectHandleInvalid && !segment.Compressed)
+            catch (HsmRefusedException refused) when (refused.Rv == Ckr.ObjectHandleInvalid && !segment.Compressed)
             {
                 // The HSM has compressed the segment after it was listed.
                 File.Delete(Path.Combine(folder, LogFiles.NameOf((uint)segment.Number, compressed: false)));
