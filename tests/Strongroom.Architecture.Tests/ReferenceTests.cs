@@ -1,13 +1,10 @@
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
+using System.Xml.Linq;
 
 namespace Strongroom.Architecture.Tests;
 
-/// <summary>
-/// References point one way: Crypto ← Store ← Hsm ← Node, and Store ← Store.Etcd ← Node, and Wire ← Client ← Cli, and Client, Aws ← ControlPlane, Kms ← Server,
-/// and Store.Etcd ← Server, and Client ← Node, since an HSM is a client of the others; Files is under all that write files or read those of users, and Metrics
-/// under all that count.
-/// </summary>
+/// <summary>References between the projects of the solution point one way. Each project may reference only those in its row.</summary>
 public sealed class ReferenceTests
 {
     // What each assembly may reference. Written by hand: an entry is a decision.
@@ -38,6 +35,10 @@ public sealed class ReferenceTests
         ["cloudhsm-cli"] = ["Strongroom.Audit", "Strongroom.Files", "Strongroom.Wire", "Strongroom.Client"],
         ["Strongroom.ControlPlane"] = ["Strongroom.Aws", "Strongroom.Files", "Strongroom.Wire", "Strongroom.Client"],
         ["Strongroom.Kms"] = ["Strongroom.Aws", "Strongroom.Crypto", "Strongroom.Files", "Strongroom.Store", "Strongroom.Wire", "Strongroom.Client"],
+        ["Strongroom.Vault"] = ["Strongroom.Aws", "Strongroom.Files"],
+        ["Strongroom.Volumes"] = ["Strongroom.Aws", "Strongroom.Files"],
+        ["Strongroom.Xks"] = ["Strongroom.Aws", "Strongroom.Files", "Strongroom.Wire", "Strongroom.Client"],
+        ["Strongroom.WebConsole"] = ["Strongroom.Audit", "Strongroom.Aws", "Strongroom.Files", "Strongroom.Wire", "Strongroom.Client", "Strongroom.ControlPlane"],
         ["strongroom"] =
         [
             "Strongroom.Audit",
@@ -50,10 +51,27 @@ public sealed class ReferenceTests
             "Strongroom.Client",
             "Strongroom.ControlPlane",
             "Strongroom.Kms",
+            "Strongroom.Vault",
+            "Strongroom.Volumes",
+            "Strongroom.Xks",
+            "Strongroom.WebConsole",
         ],
     };
 
     public static TheoryData<string> Assemblies => [.. Allowed.Keys];
+
+    [Fact]
+    public void Every_project_of_the_solution_has_a_row() =>
+        Assert.Equal(
+            Allowed.Keys.Order(StringComparer.Ordinal),
+            XDocument
+                .Load(Path.Combine(Repository.Folder, "Strongroom.slnx"))
+                .Descendants("Project")
+                .Select(project => project.Attribute("Path")!.Value)
+                .Where(path => path.StartsWith("src/", StringComparison.Ordinal))
+                .Select(path => XDocument.Load(Path.Combine(Repository.Folder, path)).Descendants("AssemblyName").SingleOrDefault()?.Value ?? Path.GetFileNameWithoutExtension(path))
+                .Order(StringComparer.Ordinal)
+        );
 
     [Theory]
     [MemberData(nameof(Assemblies))]
