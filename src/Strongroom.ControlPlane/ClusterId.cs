@@ -13,7 +13,7 @@ public readonly partial record struct ClusterId
 
     /// <exception cref="ControlPlaneException">The text is not a cluster id.</exception>
     public static ClusterId Parse(string text) =>
-        Pattern().IsMatch(text) ? new(text) : throw new ControlPlaneException($"'{text}' is no cluster id; one looks like cluster-abcdefghijk.");
+        Pattern().IsMatch(text) ? new(text) : throw new ControlPlaneException($"'{text}' is not a cluster id. A cluster id looks like cluster-abcdefghijk.");
 
     public override string ToString() => Value;
 

@@ -13,7 +13,7 @@ public readonly partial record struct HsmId
 
     /// <exception cref="ControlPlaneException">The text is not an HSM id.</exception>
     public static HsmId Parse(string text) =>
-        Pattern().IsMatch(text) ? new(text) : throw new ControlPlaneException($"'{text}' is no HSM id; one looks like hsm-abcdefghijk.");
+        Pattern().IsMatch(text) ? new(text) : throw new ControlPlaneException($"'{text}' is not an HSM id. An HSM id looks like hsm-abcdefghijk.");
 
     public override string ToString() => Value;
 

@@ -32,11 +32,11 @@ internal static partial class Log
     [LoggerMessage(
         1008,
         LogLevel.Warning,
-        "process {Pid} was stopped while it wrote the store of {Cluster}, and the cluster's other HSMs wait for it: it is ended and started again"
+        "process {Pid} was stopped while it wrote the store of {Cluster}, and the cluster's other HSMs wait for it: restarting it"
     )]
     public static partial void StillWriterEnded(this ILogger log, int pid, string cluster);
 
-    [LoggerMessage(1011, LogLevel.Information, "{Name} runs already, as process {Pid}, and is taken over")]
+    [LoggerMessage(1011, LogLevel.Information, "{Name} is already running as process {Pid}; taking it over")]
     public static partial void TakenOver(this ILogger log, string name, int pid);
 
     [LoggerMessage(1012, LogLevel.Error, "another supervisor runs for {Directory}; strongroom stop --dir {Directory} ends it")]
@@ -51,7 +51,7 @@ internal static partial class Log
     [LoggerMessage(1013, LogLevel.Error, "no automatic backups are made: {Cause}; trying again in {Seconds} s")]
     public static partial void NoAutomaticBackups(this ILogger log, string cause, double seconds);
 
-    [LoggerMessage(1007, LogLevel.Error, "strongroom.json could not be taken over: {Cause}")]
+    [LoggerMessage(1007, LogLevel.Error, "strongroom.json could not be loaded: {Cause}")]
     public static partial void ReloadFailed(this ILogger log, string cause);
 
     [LoggerMessage(1031, LogLevel.Information, "{Hsm} serves at {Address} now; DIR/client names the new address")]
@@ -60,13 +60,13 @@ internal static partial class Log
     [LoggerMessage(1032, LogLevel.Warning, "it is not known whether HSMs serve at other addresses now: {Cause}")]
     public static partial void AddressesNotFollowed(this ILogger log, string cause);
 
-    [LoggerMessage(1030, LogLevel.Warning, "the clusters' use was not measured: {Cause}; the next look counts it")]
+    [LoggerMessage(1030, LogLevel.Warning, "the clusters' use was not measured: {Cause}; the next measurement includes it")]
     public static partial void NotMetered(this ILogger log, string cause);
 
     [LoggerMessage(1400, LogLevel.Warning, "{Subject}: a step failed and is tried again: {Cause}")]
     public static partial void StepFailed(this ILogger log, string subject, string cause);
 
-    [LoggerMessage(1401, LogLevel.Warning, "the CloudHSM API can't see what there is to do: {Cause}")]
+    [LoggerMessage(1401, LogLevel.Warning, "the CloudHSM API can't read its pending work: {Cause}")]
     public static partial void LookFailed(this ILogger log, string cause);
 
     [LoggerMessage(1402, LogLevel.Information, "{Hsm} of {Cluster} is made")]
@@ -75,7 +75,7 @@ internal static partial class Log
     [LoggerMessage(1403, LogLevel.Information, "{Hsm} of {Cluster} is deleted")]
     public static partial void HsmDeleted(this ILogger log, string hsm, string cluster);
 
-    [LoggerMessage(1406, LogLevel.Warning, "{Hsm} of {Cluster} does not come up, and another one is made in its place: {Cause}")]
+    [LoggerMessage(1406, LogLevel.Warning, "{Hsm} of {Cluster} does not start, so a replacement is being created: {Cause}")]
     public static partial void HsmReplaced(this ILogger log, string hsm, string cluster, string cause);
 
     [LoggerMessage(1404, LogLevel.Information, "{Backup} of {Cluster} is made")]
@@ -87,7 +87,7 @@ internal static partial class Log
     [LoggerMessage(
         1408,
         LogLevel.Information,
-        "{Backup} of {Cluster} is older than the cluster's backups are kept. It is deleted in 7 days; aws cloudhsmv2 restore-backup keeps it"
+        "{Backup} of {Cluster} is past the retention period. It will be deleted in 7 days. To keep it, run aws cloudhsmv2 restore-backup"
     )]
     public static partial void BackupExpired(this ILogger log, string backup, string cluster);
 

@@ -106,7 +106,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
                 }
                 else
                 {
-                    _trouble = "the deployment has none; strongroom kms create makes it";
+                    _trouble = "the deployment has no KMS; strongroom kms create makes it";
                 }
             }
             catch (OperationCanceledException) when (stop.IsCancellationRequested)

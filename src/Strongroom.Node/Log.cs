@@ -65,7 +65,7 @@ internal static partial class Log
     [LoggerMessage(1014, LogLevel.Warning, "restored from {Path}: {Records} records at epoch {Epoch}, sequence {Sequence}")]
     public static partial void Restored(ILogger logger, string path, ulong records, ulong epoch, ulong sequence);
 
-    [LoggerMessage(1015, LogLevel.Information, "{Cluster} has another certificate: new connections get it")]
+    [LoggerMessage(1015, LogLevel.Information, "{Cluster} has a new certificate, which new connections get")]
     public static partial void CertificateTaken(ILogger logger, string cluster);
 
     [LoggerMessage(1016, LogLevel.Warning, "this HSM's copy of the cluster's members and certificate could not be written; the next start does it: {Cause}")]
@@ -83,7 +83,7 @@ internal static partial class Log
     [LoggerMessage(1020, LogLevel.Warning, "waits: {Cause}")]
     public static partial void Waits(ILogger logger, string cause);
 
-    [LoggerMessage(1021, LogLevel.Warning, "could not ask the other HSMs whether they use the same store; asks again: {Cause}")]
+    [LoggerMessage(1021, LogLevel.Warning, "could not ask the other HSMs whether they use the same store; asking again: {Cause}")]
     public static partial void HeadsNotCompared(ILogger logger, string cause);
 
     [LoggerMessage(1009, LogLevel.Warning, "{Text}")]
@@ -104,7 +104,7 @@ internal static partial class Log
     [LoggerMessage(1103, LogLevel.Error, "{Function} failed inside the HSM")]
     public static partial void ControlFailed(ILogger logger, Function function, Exception exception);
 
-    [LoggerMessage(1300, LogLevel.Warning, "audit: {Receiver} does not take events: {Cause}; they stay in the log and are sent again")]
+    [LoggerMessage(1300, LogLevel.Warning, "audit: {Receiver} does not accept events: {Cause}; they stay in the log and are sent again")]
     public static partial void ReceiverRefuses(ILogger logger, string receiver, string cause);
 
     [LoggerMessage(1301, LogLevel.Information, "audit: {Receiver} takes events again, after {Attempts} attempts")]

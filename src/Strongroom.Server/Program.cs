@@ -29,7 +29,7 @@ using Strongroom.Server.WebConsole;
 using Strongroom.Server.Xks;
 using Strongroom.Volumes;
 
-var root = new RootCommand("Strongroom: HSM clusters on machines of your own.")
+var root = new RootCommand("Strongroom: a CloudHSM and a KMS that you run yourself.")
 {
     QuickstartCommand.Create(),
     InitCommand.Create(),

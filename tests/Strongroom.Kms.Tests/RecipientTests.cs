@@ -121,7 +121,7 @@ public sealed class RecipientTests : IAsyncLifetime
         var request = new CertificateRequest("CN=manufacturer", stranger, HashAlgorithmName.SHA384);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, false, 0, critical: true));
         using var other = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
-        await RefusedAsync("does not hold under the root", Document(root: other));
+        await RefusedAsync("is not valid under the root", Document(root: other));
 
         async Task RefusedAsync(string cause, byte[] document)
         {
@@ -160,7 +160,7 @@ public sealed class RecipientTests : IAsyncLifetime
         using var between = request.Create(_root, DateTimeOffset.UtcNow.AddHours(-2), DateTimeOffset.UtcNow.AddHours(2), [2]).CopyWithPrivateKey(authority);
         var document = Document(root: between, issuerAt: $"http://{listener.LocalEndpoint}/issuer.crt");
         Assert.Contains(
-            "does not hold under the root",
+            "is not valid under the root",
             (await _world.CallAsync("GenerateRandom", new JsonObject { ["NumberOfBytes"] = 16, ["Recipient"] = Recipient(document) })).Message,
             StringComparison.Ordinal
         );

@@ -108,7 +108,7 @@ taken_over() { # a service that starts beside a deployment that was started by h
 
 backups() {
     inside install -d -m 700 /root/own && strongroom backup --out /root/own/backup && says '^strongroom-backup' inside head -n 1 /root/own/backup &&
-        refuses "exists already" strongroom backup --out /root/own/backup && as_owner strongroom backup --dir "$dir" --out /tmp/backup && inside test -s /tmp/backup || return
+        refuses "already exists" strongroom backup --out /root/own/backup && as_owner strongroom backup --dir "$dir" --out /tmp/backup && inside test -s /tmp/backup || return
     # A region's backups are written by the service.
     inside install -d -o strongroom /mnt/backups && refuses "can't write to /mnt/backups" strongroom region store --region xx-central-1 --store /mnt/backups --key "$dir/region.key" || return
     inside bash -euxc "$(grep '^  ' /tmp/refusal)" && until_true strongroom region store --region xx-central-1 --store /mnt/backups --key "$dir/region.key" && sign || return

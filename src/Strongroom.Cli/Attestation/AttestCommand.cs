@@ -19,7 +19,7 @@ internal static class AttestCommand
     private static readonly Option<string?> Path = new("--path") { Description = "the folder for the files", HelpName = "FOLDER" };
     private static readonly Option<string?> Nonce = new("--nonce")
     {
-        Description = "hexadecimal, from whoever wants to know that the statement is new",
+        Description = "random hexadecimal value from the verifier, which proves that the statement is new",
         HelpName = "HEX",
     };
 
@@ -27,7 +27,7 @@ internal static class AttestCommand
     {
         var command = shell.Define(
             "attest",
-            "Have the HSM vouch for a key. Example: key attest --filter attr.label=web attr.class=private-key --path web-attestation",
+            "Get a signed statement from the HSM about a key. Example: key attest --filter attr.label=web attr.class=private-key --path web-attestation",
             RunAsync,
             Filter,
             Path,
@@ -44,7 +44,7 @@ internal static class AttestCommand
         var nonce = call.Get(Nonce) is { } hex ? AttributeValue.ParseHex("--nonce", hex) : null;
         if (nonce is { Length: > MaxNonce })
         {
-            throw new CommandRefusedException($"--nonce has at most {MaxNonce} bytes");
+            throw new CommandRefusedException($"--nonce can have at most {MaxNonce} bytes");
         }
 
         var cluster = await call.LoggedInAsync().ConfigureAwait(false);

@@ -56,7 +56,7 @@ internal static class VerifyAttestationCommand
         RequireSigned(identity[0], HashAlgorithmName.SHA384, data, files.HsmSignature, "the HSM's identity");
         Require(
             identity[0].GetNameInfo(X509NameType.SimpleName, forIssuer: false) == $"HSM:{Text(statement, "hsm")}",
-            $"the identity's certificate is for {identity[0].Subject}, the statement is of {Text(statement, "hsm")}"
+            $"the identity's certificate is for {identity[0].Subject}, but the statement is from {Text(statement, "hsm")}"
         );
 
         var cluster = LogCertificates.Read(files.ClusterCertificate);
@@ -80,12 +80,12 @@ internal static class VerifyAttestationCommand
         try
         {
             var statement =
-                JsonNode.Parse(data, documentOptions: new JsonDocumentOptions { MaxDepth = 8 }) as JsonObject ?? throw new JsonException("it is no object");
+                JsonNode.Parse(data, documentOptions: new JsonDocumentOptions { MaxDepth = 8 }) as JsonObject ?? throw new JsonException("it is not a JSON object");
             return Text(statement, "format") == Format ? statement : throw new JsonException($"its format is not {Format}");
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
-            throw new CommandRefusedException($"{path} is no key attestation: {e.Message}", e);
+            throw new CommandRefusedException($"{path} is not a key attestation: {e.Message}", e);
         }
     }
 
@@ -119,7 +119,7 @@ internal static class VerifyAttestationCommand
             }
         }
 
-        throw new CommandRefusedException($"Attestation verification failed: {what} does not hold under {file}");
+        throw new CommandRefusedException($"Attestation verification failed: {what} is not valid under {file}");
     }
 
     private static void RequireSigned(X509Certificate2 certificate, HashAlgorithmName hash, byte[] data, string signature, string who)
@@ -127,7 +127,7 @@ internal static class VerifyAttestationCommand
         using var key = certificate.GetECDsaPublicKey();
         Require(
             key is not null && key.VerifyData(data, AttestationFiles.Read(signature), hash, DSASignatureFormat.Rfc3279DerSequence),
-            $"the signature in {signature} is not {who}'s of this statement"
+            $"the signature in {signature} was not made by {who} for this statement"
         );
     }
 

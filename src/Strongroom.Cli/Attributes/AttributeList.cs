@@ -16,7 +16,7 @@ internal sealed class AttributeList
         var equals = assignment.IndexOf('=', StringComparison.Ordinal);
         if (equals <= 0)
         {
-            throw new CommandRefusedException($"An attribute is given as NAME=VALUE, not {assignment}");
+            throw new CommandRefusedException($"Write an attribute as NAME=VALUE, not {assignment}");
         }
 
         return (Named(assignment[..equals]), assignment[(equals + 1)..]);
@@ -25,7 +25,7 @@ internal sealed class AttributeList
     public static KeyAttribute Named(string name) =>
         KeyAttribute.Find(name)
         ?? throw new CommandRefusedException(
-            $"There is no attribute {name}; known are {string.Join(", ", KeyAttribute.All.Select(attribute => attribute.Name))}"
+            $"Unknown attribute {name}. Known attributes: {string.Join(", ", KeyAttribute.All.Select(attribute => attribute.Name))}"
         );
 
     /// <summary>Sets an attribute. A later value replaces an earlier one.</summary>

@@ -141,7 +141,7 @@ internal static class AttributeValue
         {
             "true" => true,
             "false" => false,
-            _ => throw new CommandRefusedException($"{name} is true or false, not {text}"),
+            _ => throw new CommandRefusedException($"{name} must be true or false, not {text}"),
         };
 
     private static ulong ParseNumber(string name, string text) =>
@@ -164,5 +164,5 @@ internal static class AttributeValue
     private static string NameOf(string? name, ReadOnlySpan<byte> value) => name ?? $"0x{ReadNumber(value):x}";
 
     private static CommandRefusedException Unknown(KeyAttribute attribute, string text, IEnumerable<string> known) =>
-        new($"{attribute.Name} can't be {text}; it is one of {string.Join(", ", known)}");
+        new($"{attribute.Name} can't be {text}. Allowed values: {string.Join(", ", known)}");
 }

@@ -22,7 +22,7 @@ internal sealed record Curve(string[] Names, byte[] Parameters, bool IsEdwards =
 
     public static Curve Named(string name) =>
         All.FirstOrDefault(curve => curve.Names.Contains(name))
-        ?? throw new CommandRefusedException($"There is no curve {name}; known are {string.Join(", ", AllNames)}");
+        ?? throw new CommandRefusedException($"Unknown curve {name}. Known curves: {string.Join(", ", AllNames)}");
 
     public static Curve? Of(ReadOnlySpan<byte> parameters)
     {

@@ -17,7 +17,7 @@ internal static class ExportLogCommand
 {
     private const string None = "none";
 
-    private static readonly Option<string> Directory = CommonOptions.Path("the folder; made if missing");
+    private static readonly Option<string> Directory = CommonOptions.Path("the output folder; created if missing");
     private static readonly Option<string> Text = new Option<string>("--text")
     {
         Description = "also write all events as text: events.jsonl, or HSM-ID.log in CloudHSM's format",
@@ -121,13 +121,13 @@ internal static class ExportLogCommand
         {
             return LogFiles.Segments(directory).Count == 0
                 ? null
-                : throw new CommandRefusedException($"{directory}: there are segments of a log, but no {LogFiles.End}; this is no export");
+                : throw new CommandRefusedException($"{directory} is not an export: it has segments of a log, but no {LogFiles.End}");
         }
 
         var before = AuditHead.FromJson(SavedText.ReadFile(end));
         return (before.Cluster, before.Hsm) == (newest.Cluster, newest.Hsm)
             ? before
-            : throw new CommandRefusedException($"{directory}: there is an export of {before.Hsm} of {before.Cluster} in it");
+            : throw new CommandRefusedException($"{directory} already contains an export of {before.Hsm} of {before.Cluster}");
     }
 
     // A finished segment changes only when it is compressed, so an earlier copy is still valid.

@@ -24,7 +24,7 @@ internal sealed record ExportedLog(string Directory, string? Hsm, AuditHead? End
         return wanted.Length > 0
             ? wanted
             : throw new CommandRefusedException(
-                $"--hsm: there is no log of {hsm} in {directory}, but of {string.Join(", ", all.Select(log => log.Hsm ?? "an HSM that is not named"))}"
+                $"--hsm: there is no log of {hsm} in {directory}. It has the logs of {string.Join(", ", all.Select(log => log.Hsm ?? "an HSM that is not named"))}"
             );
 
         ExportedLog Of(string folder, bool isWhole)

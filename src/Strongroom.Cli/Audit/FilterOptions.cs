@@ -15,23 +15,23 @@ internal static class FilterOptions
 
     private static readonly Option<string?> User = new("--user", "--username", "--name")
     {
-        Description = "who acted, or whom it was about",
+        Description = "the user who acted, or who was affected",
         HelpName = "USERNAME",
     };
-    private static readonly Option<string?> Key = new("--key") { Description = "a key's label or reference (0x…), used or made", HelpName = "KEY" };
+    private static readonly Option<string?> Key = new("--key") { Description = "label or reference (0x…) of a key that was used or created", HelpName = "KEY" };
     private static readonly Option<string?> Operation = new("--operation")
     {
-        Description = "what was done, as the answer names it: Sign, Login, GenerateKeyPair …",
+        Description = "the operation, as the output names it: Sign, Login, GenerateKeyPair …",
         HelpName = "OPERATION",
     };
     private static readonly Option<string?> Result = new("--result") { Description = "a return code: CKR_PIN_INCORRECT, or its number", HelpName = "CKR" };
-    private static readonly Option<bool> Failures = new("--failures") { Description = "only what was refused" };
+    private static readonly Option<bool> Failures = new("--failures") { Description = "only refused operations" };
     private static readonly Option<string?> Since = new("--since")
     {
-        Description = "from this time on, e.g. 2026-11-24T09:00:00Z, or so long ago: 90s, 15m, 24h, 7d",
+        Description = "events from this time on: 2026-11-24T09:00:00Z, or an age such as 90s, 15m, 24h, 7d",
         HelpName = "TIME",
     };
-    private static readonly Option<string?> Until = new("--until") { Description = "before this time, in the same forms", HelpName = "TIME" };
+    private static readonly Option<string?> Until = new("--until") { Description = "events before this time, in the same forms as --since", HelpName = "TIME" };
 
     public static Option[] All => [User, Key, Operation, Result, Failures, Since, Until];
 
@@ -70,9 +70,9 @@ internal static class FilterOptions
         return total switch
         {
             0 => throw new CommandRefusedException(
-                $"--key: no key has the label {key}. The log names keys by reference; that of a deleted one is in: audit list --operation DestroyObject"
+                $"--key: no key has the label {key}. The log names keys by reference. To find the reference of a deleted key, run: audit list --operation DestroyObject"
             ),
-            > MostKeys => throw new CommandRefusedException($"--key: {total} keys have the label {key}; give one's reference (key list)"),
+            > MostKeys => throw new CommandRefusedException($"--key: {total} keys have the label {key}. Give a key reference instead; `key list` shows them"),
             _ => keys.Select(found => found.Handle).ToHashSet(),
         };
     }
@@ -83,11 +83,11 @@ internal static class FilterOptions
         && operation != AuditOperation.None
             ? operation
             : throw new CommandRefusedException(
-                $"--operation: there is no operation {name}. There are: {string.Join(", ", Enum.GetNames<AuditOperation>().Skip(1))}"
+                $"--operation: there is no operation {name}. Known operations: {string.Join(", ", Enum.GetNames<AuditOperation>().Skip(1))}"
             );
 
     private static ulong Number(string option, string text) =>
-        TryNumber(text, out var number) ? number : throw new CommandRefusedException($"{option}: {text} is neither a number nor a name that stands for one");
+        TryNumber(text, out var number) ? number : throw new CommandRefusedException($"{option}: {text} is neither a number nor a known name");
 
     private static bool TryNumber(string text, out ulong number)
     {

@@ -14,8 +14,8 @@ internal static class FollowEventsCommand
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan SearchInterval = TimeSpan.FromSeconds(10);
 
-    private static readonly Option<string> Format = EventFormat.Option("json: one object a line; aws: CloudHSM's text blocks");
-    private static readonly Option<int?> MaxItems = new("--max-items") { Description = "ends after so many events", HelpName = "N" };
+    private static readonly Option<string> Format = EventFormat.Option("json: one object per line; aws: CloudHSM's text blocks");
+    private static readonly Option<int?> MaxItems = new("--max-items") { Description = "stop after this many events", HelpName = "N" };
 
     public static Command Create(CommandShell shell) =>
         shell.DefineStream(

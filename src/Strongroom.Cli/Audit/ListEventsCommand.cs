@@ -15,8 +15,8 @@ internal static class ListEventsCommand
         HelpName = "N",
         DefaultValueFactory = _ => 100,
     };
-    private static readonly Option<bool> Last = new("--last") { Description = "the newest events that match instead of the oldest" };
-    private static readonly Option<string?> StartingToken = new("--starting-token") { Description = "next_token of the page before", HelpName = "TOKEN" };
+    private static readonly Option<bool> Last = new("--last") { Description = "list the newest matching events instead of the oldest" };
+    private static readonly Option<string?> StartingToken = new("--starting-token") { Description = "next_token of the previous page", HelpName = "TOKEN" };
 
     public static Command Create(CommandShell shell) =>
         shell.Define(
@@ -31,7 +31,7 @@ internal static class ListEventsCommand
         var (count, last) = (call.Get(MaxItems), call.Get(Last));
         if (count < 1)
         {
-            throw new CommandRefusedException("--max-items is at least 1");
+            throw new CommandRefusedException("--max-items must be at least 1");
         }
 
         var filter = await FilterOptions.ReadAsync(call).ConfigureAwait(false);

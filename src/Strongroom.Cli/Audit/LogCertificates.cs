@@ -21,7 +21,7 @@ internal static class LogCertificates
             throw new CommandRefusedException($"{path}: {e.Message}", e);
         }
 
-        return certificates.Count > 0 ? [.. certificates] : throw new CommandRefusedException($"{path}: there is no certificate in it");
+        return certificates.Count > 0 ? [.. certificates] : throw new CommandRefusedException($"{path} contains no certificate");
     }
 
     /// <summary>Returns the SHA-256 of the public key in hexadecimal, which people can compare.</summary>

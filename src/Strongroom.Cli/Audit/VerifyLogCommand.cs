@@ -21,12 +21,12 @@ internal static class VerifyLogCommand
     private static readonly Option<string> Directory = CommonOptions.Path("the folder of the export, or of a log");
     private static readonly Option<string?> Certificate = new("--certificate")
     {
-        Description = "the identity certificates of the HSMs, PEM; hsm.crt beside each log if absent. Give your own copy to be sure whose logs they are",
+        Description = "the HSMs' identity certificates, PEM (default: hsm.crt beside each log). Pass your own copy to be sure which HSMs wrote the logs",
         HelpName = "FILE",
     };
     private static readonly Option<string[]> Anchor = CommonOptions.Several(
         "--anchor",
-        "a head known from elsewhere: a file (end.json of an earlier export, a forwarded head), or 'live' to ask the HSMs how far their logs go",
+        "a log head that you trust: a file (end.json of an earlier export, or a forwarded head), or 'live' to ask the HSMs where their logs end",
         "ANCHOR",
         required: false
     );
@@ -65,7 +65,7 @@ internal static class VerifyLogCommand
         var found = ExportedLog.Find(directory, call.Get(ClusterLogs.Hsm), call.Get(Certificate));
         if (found.Count > 1 && anchors.Find(anchor => found.All(log => log.Hsm != anchor.Hsm)) is { } stray)
         {
-            throw new CommandRefusedException($"--anchor: a head of {stray.Hsm} was given, whose log is not in {directory}");
+            throw new CommandRefusedException($"--anchor: the head belongs to {stray.Hsm}, whose log is not in {directory}");
         }
 
         var answers = VerifyAll(found, anchors);

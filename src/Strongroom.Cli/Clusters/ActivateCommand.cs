@@ -16,10 +16,10 @@ namespace Strongroom.Cli.Clusters;
 internal static class ActivateCommand
 {
     private const string CodeVariable = "STRONGROOM_ACTIVATION_CODE";
-    private static readonly Option<string?> Password = CommonOptions.Password("the admin's password; asked for twice if absent");
+    private static readonly Option<string?> Password = CommonOptions.Password("the admin's password (default: ask twice)");
     private static readonly Option<string?> Code = new("--activation-code")
     {
-        Description = $"the one-time code of the cluster's birth; else {CodeVariable}, else asked for",
+        Description = $"the one-time activation code (default: {CodeVariable}, or ask)",
         HelpName = "CODE",
     };
 

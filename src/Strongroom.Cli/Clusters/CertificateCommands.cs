@@ -19,7 +19,7 @@ internal static class CertificateCommands
     private static readonly Option<string> RequestPath = CommonOptions.Path("the file for the request, PEM");
     private static readonly Option<string> Certificate = new("--certificate")
     {
-        Description = "what the customer's CA made of the request, PEM",
+        Description = "the certificate that your CA issued for the request, PEM",
         HelpName = "PATH",
         Required = true,
     };
@@ -32,7 +32,7 @@ internal static class CertificateCommands
 
     private static readonly Option<bool> NextKey = new("--next-key")
     {
-        Description = "for a new key pair, which takes the present one's place once its certificate is installed; asked again, for the same one",
+        Description = "request a certificate for a new key pair, which replaces the current pair when the certificate is installed; repeating the command returns the same request",
     };
 
     public static IEnumerable<Command> CreateAll(CommandShell shell)
@@ -46,7 +46,7 @@ internal static class CertificateCommands
         );
         yield return shell.Define(
             "install",
-            "Put a new certificate in place, also under another CA. Example: cluster certificate install --certificate cluster.crt --trust-anchor customerCA.crt",
+            "Install a new certificate, from the same or another CA. Example: cluster certificate install --certificate cluster.crt --trust-anchor customerCA.crt",
             InstallAsync,
             Certificate,
             Anchor
@@ -65,7 +65,7 @@ internal static class CertificateCommands
                 ["path"] = call.Need(RequestPath),
                 ["next-cluster-key"] = next.KeySha256,
                 ["message"] =
-                    $"Before you install its certificate, let every client accept the key: configure-cli --next-cluster-key {next.KeySha256}, likewise configure-pkcs11",
+                    $"Before you install its certificate, let every client accept the key: configure-cli --next-cluster-key {next.KeySha256}. Do the same with configure-pkcs11",
             };
         }
 

@@ -31,7 +31,7 @@ internal static class HealthCommand
     private static readonly int[] WarningDays = [7, 30, 60];
 
     public static Command Create(CommandShell shell) =>
-        shell.Define("health", "Show how each HSM of the cluster does, which certificates end soon, and what to improve", RunAsync);
+        shell.Define("health", "Show the health of each HSM, the certificates that expire soon, and recommendations", RunAsync);
 
     private static async Task<JsonNode> RunAsync(Call call)
     {
@@ -70,17 +70,17 @@ internal static class HealthCommand
     {
         if (Value(settings, WrapWithTrusted) == "off")
         {
-            yield return $"An application can take away the extractable keys that it owns. If none has to: cluster setting set --{WrapWithTrusted} on";
+            yield return $"An application can export the extractable keys that it owns. If no application needs that, run: cluster setting set --{WrapWithTrusted} on";
         }
 
         if (hsms > 1 && Value(settings, RevocationWithin) is { } time and not UsualRevocation)
         {
-            yield return $"A deleted key, a changed password or a locked user may still be good on some HSM for {time}. In return, HSMs answer for so long while the store is away. To end that: cluster setting set --{RevocationWithin} {UsualRevocation}";
+            yield return $"A deleted key, a changed password or a locked user may still work on some HSMs for {time}. In return, HSMs keep serving that long while the store is unavailable. To go back to the default, run: cluster setting set --{RevocationWithin} {UsualRevocation}";
         }
 
         if (Value(settings, AutoJoin) == "on")
         {
-            yield return $"Any HSM that was certified under the same roots can join and gets the cluster's keys, without the word of an admin. When all have joined: cluster setting set --{AutoJoin} off";
+            yield return $"Any HSM that was certified under the same roots can join and gets the cluster's keys, without an admin's approval. When all HSMs have joined, run: cluster setting set --{AutoJoin} off";
         }
     }
 
@@ -89,7 +89,7 @@ internal static class HealthCommand
             .SelectMany(answer => answer.Unerased)
             .Distinct()
             .Select(lost =>
-                $"{lost.Hsm} was removed on {Day(DateTimeOffset.FromUnixTimeSeconds((long)lost.Removed))} while it did not answer, so it may still have the cluster's TLS key and the keys of that time. Destroy its disk. If somebody else may have it, make new keys, and exchange the TLS key: cluster certificate request --next-key"
+                $"{lost.Hsm} was removed on {Day(DateTimeOffset.FromUnixTimeSeconds((long)lost.Removed))} while it did not answer, so it may still have the cluster's TLS key and the keys of that time. Destroy its disk. If somebody else may have it, generate new keys and replace the TLS key: cluster certificate request --next-key"
             );
 
     private static IEnumerable<string> EarlierGcm(HsmHealth[] answers) =>
@@ -153,7 +153,7 @@ internal static class HealthCommand
         var meanwhile =
             hsms == 1
                 ? "keys are used, but changes are refused until it is back"
-                : $"keys are used for {Value(settings, RevocationWithin) ?? UsualRevocation} after it went away, then everything is refused until it is back";
+                : $"keys are used for {Value(settings, RevocationWithin) ?? UsualRevocation} after it became unavailable, then everything is refused until it is back";
         return
         [
             .. health.State == (ulong)HsmState.Active ? [] : new[] { $"{health.Hsm}: the cluster is not activated" },
@@ -161,7 +161,7 @@ internal static class HealthCommand
             .. answer.IsStoreAway
                 ? []
                 : answer.LostStoreMembers.Select(member =>
-                    $"{member} of the cluster's etcd does not answer. Changes are made as long as most of its members do. To start or replace it: docs/etcd.md"
+                    $"{member} of the cluster's etcd does not answer. Changes work as long as a majority of the members answers. To start or replace it: docs/etcd.md"
                 ),
             .. health.AuditFull ? new[] { $"{health.Hsm}: the audit log has no room" } : [],
             .. health.AuditFailing ? new[] { $"{health.Hsm}: the audit log can't be written" } : [],

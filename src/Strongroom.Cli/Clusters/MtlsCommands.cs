@@ -26,18 +26,18 @@ internal static class MtlsCommands
     };
     private static readonly Option<string> Level = new Option<string>("--level")
     {
-        Description = "whether clients must show a certificate",
+        Description = "whether clients must present a certificate",
         HelpName = "LEVEL",
         Required = true,
     }.AcceptOnlyFromAmong(None, Cluster);
 
     public static IEnumerable<Command> CreateAll(CommandShell shell) =>
         [
-            shell.Define("register-trust-anchor", "Make the clients of a CA known", RegisterAsync, Path, ApprovalFile.Option),
-            shell.Define("deregister-trust-anchor", "Make the clients of a CA unknown; their connections end", DeregisterAsync, Reference, ApprovalFile.Option),
-            shell.Define("list-trust-anchors", "List the CAs whose clients are known", ListAsync),
-            shell.Define("get-enforcement", "Show whether clients must show a certificate", GetAsync),
-            shell.Define("set-enforcement", "Set whether clients must show a certificate", SetAsync, Level, ApprovalFile.Option),
+            shell.Define("register-trust-anchor", "Trust the client certificates of a CA", RegisterAsync, Path, ApprovalFile.Option),
+            shell.Define("deregister-trust-anchor", "Stop trusting the client certificates of a CA, and close those clients' connections", DeregisterAsync, Reference, ApprovalFile.Option),
+            shell.Define("list-trust-anchors", "List the CAs whose client certificates are trusted", ListAsync),
+            shell.Define("get-enforcement", "Show whether clients must present a certificate", GetAsync),
+            shell.Define("set-enforcement", "Set whether clients must present a certificate", SetAsync, Level, ApprovalFile.Option),
         ];
 
     private static async Task<JsonNode> RegisterAsync(Call call)

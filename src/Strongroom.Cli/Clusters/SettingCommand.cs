@@ -14,19 +14,19 @@ internal static class SettingCommand
 {
     private static readonly Option<string?>[] Settings =
     [
-        Switch("--pkcs1-decryption", "whether RSA PKCS#1 v1.5 decrypts: its failures tell an attacker of plaintexts, and older applications need it"),
-        new("--login-age") { Description = "how long after its password was given a login ends: 30m, 12h, 90d, or off for never", HelpName = "AGE" },
-        Switch("--wrap-with-trusted", "whether sensitive keys leave under trusted keys only, so that an application can't take them away"),
+        Switch("--pkcs1-decryption", "whether RSA PKCS#1 v1.5 decryption is allowed. Older applications need it, but its errors can reveal plaintexts to an attacker"),
+        new("--login-age") { Description = "how long a login lasts after the password was entered: 30m, 12h, 90d, or off for no limit", HelpName = "AGE" },
+        Switch("--wrap-with-trusted", "whether sensitive keys can be wrapped only by trusted keys, so that an application can't export them"),
         new("--revocation-within")
         {
             Description =
-                "how soon what was taken away (a key, a password, a share) is refused by every HSM: 1s to 1d. HSMs also answer for so long while the store is away",
+                "how soon every HSM refuses a revoked key, password or share: 1s to 1d. HSMs also keep serving this long while the store is unavailable",
             HelpName = "TIME",
         },
-        Switch("--auto-join", "whether HSMs certified under the cluster's roots join and get its keys without the word of an admin"),
+        Switch("--auto-join", "whether HSMs that are certified under the cluster's roots can join and get its keys without an admin's approval"),
         new("--kms-retention")
         {
-            Description = "how long copies of the KMS's records are kept: 1d to 3650d. A deleted KMS key can be opened with them for so long",
+            Description = "how long copies of the KMS records stay usable: 1d to 3650d. A deleted KMS key can be recovered from them for this long",
             HelpName = "TIME",
         },
     ];
@@ -34,7 +34,7 @@ internal static class SettingCommand
     public static IEnumerable<Command> CreateAll(CommandShell shell)
     {
         yield return shell.Define("list", "Show the cluster's settings", ListAsync);
-        var set = shell.Define("set", "Change settings of the cluster; the others stay", SetAsync, [.. Settings, ApprovalFile.Option]);
+        var set = shell.Define("set", "Change settings of the cluster. Settings that you leave out keep their values", SetAsync, [.. Settings, ApprovalFile.Option]);
         set.Validators.Add(result =>
         {
             if (!Settings.Any(setting => result.GetResult(setting) is { Implicit: false }))

@@ -36,7 +36,7 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
         if (!File.Exists(path))
         {
             throw new CommandRefusedException(
-                $"There is no configuration {path}. Make it with: configure-cli -a ADDRESS --hsm-ca-cert FILE (or name another file in {Variable})"
+                $"There is no configuration {path}. Create it with: configure-cli -a ADDRESS --hsm-ca-cert FILE (or name another file in {Variable})"
             );
         }
 
@@ -103,7 +103,7 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
                 Zone = (string?)cluster["zone"],
                 TriesAgain = (string?)cluster["options"]?["retry_mode"] != "off",
             }
-            : throw new JsonException($"a cluster has {addresses.Length} HSMs; 1 to {MaxHsms} are possible");
+            : throw new JsonException($"a cluster has {addresses.Length} HSMs; 1 to {MaxHsms} are allowed");
     }
 
     private static HsmAddress ReadAddress(JsonNode hsm, string name) =>

@@ -34,7 +34,7 @@ internal static class ClusterDirectory
         if (!Uri.TryCreate(endpoint ?? $"https://cloudhsmv2.{region}.amazonaws.com", UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
         {
             throw new CommandRefusedException(
-                $"The endpoint (--endpoint, AWS_ENDPOINT_URL_CLOUDHSM_V2, AWS_ENDPOINT_URL) is the URL of a CloudHSM API, not {endpoint}"
+                $"The endpoint (--endpoint, AWS_ENDPOINT_URL_CLOUDHSM_V2, AWS_ENDPOINT_URL) must be the URL of a CloudHSM API, not {endpoint}"
             );
         }
 
@@ -54,7 +54,7 @@ internal static class ClusterDirectory
             when (e is HttpRequestException or TaskCanceledException or JsonException or InvalidOperationException && !cancel.IsCancellationRequested)
         {
             throw new CommandRefusedException(
-                $"The CloudHSM API at {url.Host} does not tell where {clusterId} is: {e.Message}. Give the address of an HSM instead: -a ADDRESS",
+                $"The CloudHSM API at {url.Host} did not return the addresses of {clusterId}: {e.Message}. Give the address of an HSM instead: -a ADDRESS",
                 e
             );
         }
@@ -115,7 +115,7 @@ internal static class ClusterDirectory
         if (id is null || secret is null)
         {
             throw new CommandRefusedException(
-                "To ask the CloudHSM API set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the address of an HSM instead: -a ADDRESS"
+                "To ask the CloudHSM API, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Or give the address of an HSM instead: -a ADDRESS"
             );
         }
 

@@ -40,11 +40,11 @@ internal sealed class ConfigurationFile
         {
             return new FileInfo(path).Length <= MaxSize && SavedJson.ReadNode(path) is JsonObject document && document["clusters"] is JsonArray
                 ? new ConfigurationFile(path, document, isNew: false)
-                : throw new CommandRefusedException($"{path} is there already and is no configuration (it has no \"clusters\"); nothing was changed");
+                : throw new CommandRefusedException($"{path} already exists and is not a configuration (it has no \"clusters\"); nothing was changed");
         }
         catch (JsonException e)
         {
-            throw new CommandRefusedException($"{path} is there already and is no configuration: {e.Message}; nothing was changed", e);
+            throw new CommandRefusedException($"{path} already exists and is not a configuration: {e.Message}; nothing was changed", e);
         }
     }
 

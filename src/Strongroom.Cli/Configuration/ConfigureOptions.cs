@@ -15,17 +15,17 @@ internal static class ConfigureOptions
         Arity = ArgumentArity.OneOrMore,
     };
 
-    public static readonly Option<string?> ClusterId = Text("--cluster-id", "the cluster; without -a its addresses are asked of the CloudHSM API", "ID");
+    public static readonly Option<string?> ClusterId = Text("--cluster-id", "the cluster's id; without -a, the CloudHSM API is asked for its addresses", "ID");
     public static readonly Option<string?> Region = Text("--region", "region of the CloudHSM API; else AWS_REGION, AWS_DEFAULT_REGION, us-east-1", "REGION");
     public static readonly Option<string?> Endpoint = Text(
         "--endpoint",
-        "URL of the CloudHSM API; else AWS_ENDPOINT_URL_CLOUDHSM_V2, AWS_ENDPOINT_URL, that of AWS in the region",
+        "URL of the CloudHSM API (default: AWS_ENDPOINT_URL_CLOUDHSM_V2, then AWS_ENDPOINT_URL, then AWS's endpoint for the region)",
         "URL"
     );
-    public static readonly Option<string?> CaFile = Text("--hsm-ca-cert", $"the customer's CA; else the one that is configured, or {UsualCa}", "PATH");
+    public static readonly Option<string?> CaFile = Text("--hsm-ca-cert", $"the customer's CA certificate (default: the configured one, or {UsualCa})", "PATH");
     public static readonly Option<string?> NextKey = Text(
         "--next-cluster-key",
-        "SHA-256 of the key that will follow the cluster's present one, as `cluster certificate request --next-key` printed it: both are accepted until the cluster is configured with -a again",
+        "SHA-256 of the cluster's next key, as `cluster certificate request --next-key` printed it. Both keys are accepted until you configure the cluster with -a again",
         "HASH"
     );
     public static readonly Option<string?> ClientCertificate = Text(
@@ -39,7 +39,7 @@ internal static class ConfigureOptions
     public static readonly Option<string?> LogType = Choice("--log-type", "where the log goes", "file", "term");
     public static readonly Option<string?> LogRotation = Choice(
         "--log-rotation",
-        "when a new log begins; the old one gets the date at the end of its name",
+        "when a new log file starts; the date is appended to the old file's name",
         "never",
         "hourly",
         "daily",
@@ -47,21 +47,21 @@ internal static class ConfigureOptions
     );
     public static readonly Option<string?> RetryMode = Choice(
         "--default-retry-mode",
-        "whether calls that no HSM served are tried again for some seconds",
+        "whether calls that no HSM served are retried for a few seconds",
         "off",
         "standard"
     );
     public static readonly Option<string[]> KeyTypes = new Option<string[]>("--key-types")
     {
         Description =
-            "the application finds only keys of these types, unless it asks for another: --key-types RSA EC for OpenSSL's engine of libp11 0.4.12, which gives up at a key that it does not know",
+            "searches return only keys of these types, unless the application asks for another type. Use RSA EC for the OpenSSL engine of libp11 0.4.12, which stops at a key type that it does not know",
         HelpName = "TYPE",
         AllowMultipleArgumentsPerToken = true,
     }.AcceptOnlyFromAmong("ALL", "RSA", "EC", "EC_EDWARDS", "EC_MONTGOMERY", "ML_DSA", "ML_KEM", "AES", "DES3", "GENERIC_SECRET");
 
     public static readonly Option<string?> File = Text(
         "--config-file",
-        "the file to write; else that of the component's environment variable, else its usual path",
+        "the file to write (default: the one in the component's environment variable, or its usual path)",
         "PATH"
     );
 

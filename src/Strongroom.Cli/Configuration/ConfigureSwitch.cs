@@ -23,7 +23,7 @@ internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled
     public static IReadOnlyList<ConfigureSwitch> All { get; } =
     [
         new("key-availability-check", "disable_key_availability_check", false, "accepted for compatibility: a key is always available"),
-        new("validate-key-at-init", "disable_validate_key_at_init", false, "accepted for compatibility: a key is judged at every use"),
+        new("validate-key-at-init", "disable_validate_key_at_init", false, "accepted for compatibility: permissions are checked at every use of a key"),
         new("certificate-storage", "enable_certificate_storage", true, "accepted for compatibility: certificates are always stored", OnlyFor: Component.Pkcs11),
         new(
             "ecdh-without-kdf",
@@ -37,14 +37,14 @@ internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled
             "default-key-uses",
             "enable_default_key_uses",
             true,
-            "a new key may do what its template leaves out, except derive, as with SoftHSM; without it a use that is left out is not allowed",
+            "allow all uses except derive that a new key's template leaves out, as SoftHSM does (default: uses that are left out are not allowed)",
             OnlyFor: Component.Pkcs11
         ),
         new(
             "zero-gcm-iv",
             "enable_zero_gcm_iv",
             true,
-            "an AES-GCM IV of 12 zero bytes is used; without it the HSM generates an IV and returns it there. Only for programs whose keys encrypt a single message",
+            "use an AES-GCM IV of 12 zero bytes as it is (default: the HSM generates an IV and returns it in that buffer). Only for programs whose keys encrypt a single message",
             OnlyFor: Component.Pkcs11
         ),
         new(

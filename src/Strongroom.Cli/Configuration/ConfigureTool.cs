@@ -83,7 +83,7 @@ internal static class ConfigureTool
         if (cluster is null && file.Clusters.Count > 1)
         {
             throw new CommandRefusedException(
-                $"{path} has {file.Clusters.Count} clusters and {found.Id} is none of them. Add it with: {component.Tool} add-cluster --cluster-id {found.Id}"
+                $"{path} has {file.Clusters.Count} clusters and {found.Id} is not one of them. Add it with: {component.Tool} add-cluster --cluster-id {found.Id}"
             );
         }
 

@@ -52,7 +52,7 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         if (ConfiguredKeys.Of(cluster) is var keys && !keys.Accept(KeySha256))
         {
             throw new CommandRefusedException(
-                $"{Id} is configured already, with another key: SHA-256 {keys}; this HSM has {KeySha256}. If the cluster was made anew, remove it first: {component.Tool} remove-cluster --cluster-id {Id}"
+                $"{Id} is already configured with another key: SHA-256 {keys}; this HSM has {KeySha256}. If the cluster was created again, remove it first: {component.Tool} remove-cluster --cluster-id {Id}"
             );
         }
 

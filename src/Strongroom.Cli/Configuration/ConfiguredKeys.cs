@@ -42,7 +42,7 @@ internal sealed record ConfiguredKeys(string? PresentKey, string? NextKey)
         if (cluster[Present] is null)
         {
             throw new CommandRefusedException(
-                $"No key of the cluster is configured yet, so there is none to follow. First: {ConfigureOptions.Addresses.Name} ADDRESS"
+                $"No key of the cluster is configured yet, so a next key can't be added. First run the command with {ConfigureOptions.Addresses.Name} ADDRESS"
             );
         }
 

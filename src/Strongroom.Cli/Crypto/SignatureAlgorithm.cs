@@ -24,7 +24,7 @@ internal sealed record SignatureAlgorithm(string Name, string Description, Optio
     };
     private static readonly Option<string> DataType = new Option<string>("--data-type")
     {
-        Description = "whether the data is hashed here, or is a digest already",
+        Description = "whether the data is hashed here, or is already a digest",
         HelpName = "TYPE",
         DefaultValueFactory = _ => Raw,
     }.AcceptOnlyFromAmong(Raw, Digest);
@@ -83,6 +83,6 @@ internal sealed record SignatureAlgorithm(string Name, string Description, Optio
         call.Need(HashFunction.MgfOption) == hash.MgfName
             ? Mechanisms.Pss(hash.Mechanism, hash.Mgf, call.Need(SaltLength))
             : throw new CommandRefusedException(
-                $"--mgf {call.Need(HashFunction.MgfOption)} does not fit --hash-function {hash.Name}: they must be of the same hash"
+                $"--mgf {call.Need(HashFunction.MgfOption)} does not fit --hash-function {hash.Name}: both must use the same hash"
             );
 }

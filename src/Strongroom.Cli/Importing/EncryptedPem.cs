@@ -40,7 +40,7 @@ internal static class EncryptedPem
         var name = comma < 0 ? line.ToString() : line[..comma].ToString();
         if (!KeySizes.TryGetValue(name, out var keySize))
         {
-            throw new CommandRefusedException($"{path} is encrypted with {name}, which this program does not open. {Pkcs8.Conversion(path)}");
+            throw new CommandRefusedException($"{path} is encrypted with {name}, which this program can't decrypt. {Pkcs8.Conversion(path)}");
         }
 
         var iv = Convert.FromHexString(line[(comma + 1)..].Trim());
@@ -62,7 +62,7 @@ internal static class EncryptedPem
                 && tag == Asn1Tag.Sequence
                 && size == der.Length
                 ? der
-                : throw new CryptographicException("what was decrypted is no key");
+                : throw new CryptographicException("the decrypted content is not a key");
         }
         catch (CryptographicException e)
         {

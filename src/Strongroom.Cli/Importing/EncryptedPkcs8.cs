@@ -24,7 +24,7 @@ internal static class EncryptedPkcs8
         if (UsesScrypt(encrypted))
         {
             throw new CommandRefusedException(
-                $"{path} is encrypted under a key that scrypt derives from the passphrase, which this program does not do. {Pkcs8.Conversion(path)}"
+                $"{path} is encrypted with a key derived by scrypt, which this program does not support. {Pkcs8.Conversion(path)}"
             );
         }
 
@@ -47,7 +47,7 @@ internal static class EncryptedPkcs8
         catch (CryptographicException e)
         {
             throw new CommandRefusedException(
-                $"{path}: the password is wrong, or the file is encrypted in a way that this program does not open. {Pkcs8.Conversion(path)}",
+                $"{path}: the password is wrong, or the file is encrypted in a way that this program does not support. {Pkcs8.Conversion(path)}",
                 e
             );
         }

@@ -24,26 +24,26 @@ internal static class ImportKeyCommands
     private static readonly Option<string> Label = NewKey.Label();
     private static readonly Option<string?> PublicLabel = new("--public-label")
     {
-        Description = "store the public half too, under this label",
+        Description = "also store the public key, with this label",
         HelpName = "LABEL",
     };
     private static readonly Option<string?> Passphrase = new("--passphrase")
     {
-        Description = "of an encrypted file; asked for if absent",
+        Description = "password of an encrypted file (default: ask)",
         HelpName = "PASSPHRASE",
     };
     private static readonly Option<string[]> Attributes = CommonOptions.Attributes();
     private static readonly Option<string[]> PublicAttributes = CommonOptions.Attributes("--public-attributes");
     private static readonly Option<string> SecretClass = new Option<string>("--key-type-class")
     {
-        Description = "what the bytes are",
+        Description = "the type of the key in the file",
         HelpName = "CLASS",
         Required = true,
     }.AcceptOnlyFromAmong([.. SecretClasses.Keys]);
 
     private static readonly Option<string> OctClass = new Option<string>("--key-type-class")
     {
-        Description = "what an oct key is",
+        Description = "the key type, for a JWK of kty oct",
         HelpName = "CLASS",
         DefaultValueFactory = _ => "generic-secret",
     }.AcceptOnlyFromAmong([.. SecretClasses.Keys]);
@@ -63,7 +63,7 @@ internal static class ImportKeyCommands
         yield return Define(
             shell,
             "raw",
-            "Import a secret key whose bytes are the file. Example: key import raw --path key.bin --label data --key-type-class aes",
+            "Import a secret key from a file of raw bytes. Example: key import raw --path key.bin --label data --key-type-class aes",
             RawKey,
             Path,
             Label,
@@ -111,7 +111,7 @@ internal static class ImportKeyCommands
         var publicTemplate = call.Get(PublicLabel) is { } publicLabel ? NewKey.Public(publicLabel, isSession).Set(Cka.Class, KeyClass.Public.Number) : null;
         if (publicTemplate is not null && key.Class != KeyClass.Private)
         {
-            throw new CommandRefusedException($"{PublicLabel.Name}: a secret key has no public half");
+            throw new CommandRefusedException($"{PublicLabel.Name}: a secret key has no public key");
         }
 
         var cluster = await call.LoggedInAsync().ConfigureAwait(false);

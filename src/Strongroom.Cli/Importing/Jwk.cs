@@ -28,19 +28,19 @@ internal static class Jwk
             byte[] Need(string name) =>
                 members.TryGetValue(name, out var text)
                     ? Decode(path, name, text)
-                    : throw new CommandRefusedException($"{path}: the JWK has no \"{name}\", so that it is no private or secret key");
+                    : throw new CommandRefusedException($"{path}: the JWK has no \"{name}\", so it is not a private or secret key");
             return Name(members, "kty") switch
             {
                 "oct" => new ClearKey(KeyClass.Secret, secretType, Need("k")),
                 "RSA" => Pkcs8.Clear(path, Rsa(Need)),
                 "EC" => Pkcs8.Clear(path, Ec(path, Name(members, "crv"), Need)),
                 "OKP" when Name(members, "crv") == "Ed25519" => Pkcs8.Clear(path, Ed25519(Need("d"))),
-                _ => throw new CommandRefusedException($"{path}: a JWK of this kty and crv is not imported; RSA, EC, OKP with Ed25519, and oct are"),
+                _ => throw new CommandRefusedException($"{path}: this kty and crv can't be imported. Supported: RSA, EC, OKP with Ed25519, and oct"),
             };
         }
         catch (Exception e) when (e is JsonException or CryptographicException or InvalidOperationException or FormatException)
         {
-            throw new CommandRefusedException($"{path} is no JWK that can be read: {e.Message}", e);
+            throw new CommandRefusedException($"{path} is not a valid JWK: {e.Message}", e);
         }
         finally
         {
@@ -146,7 +146,7 @@ internal static class Jwk
                 "P-256" => ECCurve.NamedCurves.nistP256,
                 "P-384" => ECCurve.NamedCurves.nistP384,
                 "P-521" => ECCurve.NamedCurves.nistP521,
-                _ => throw new CommandRefusedException($"{path}: the curve {curve} is not imported; P-256, P-384 and P-521 are"),
+                _ => throw new CommandRefusedException($"{path}: the curve {curve} can't be imported. Supported: P-256, P-384 and P-521"),
             },
             Q = new ECPoint { X = need("x"), Y = need("y") },
             D = need("d"),

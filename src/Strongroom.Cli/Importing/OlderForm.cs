@@ -25,7 +25,7 @@ internal static class OlderForm
         var parameters = new Asn1Tag(TagClass.ContextSpecific, 0, isConstructed: true);
         if (!fields.HasData || fields.PeekTag() != parameters)
         {
-            throw new CommandRefusedException($"{path} holds an EC key that does not name its curve. {Pkcs8.Conversion(path)}");
+            throw new CommandRefusedException($"{path} contains an EC key that does not name its curve. {Pkcs8.Conversion(path)}");
         }
 
         var curve = fields.ReadSequence(parameters).ReadEncodedValue();

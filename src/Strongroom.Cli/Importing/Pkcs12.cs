@@ -26,11 +26,11 @@ internal static class Pkcs12
             X509Certificate2[] withKey = [.. found.Where(certificate => certificate.HasPrivateKey)];
             return withKey.Length == 1
                 ? Pkcs8.Clear(path, Export(path, withKey[0]))
-                : throw new CommandRefusedException($"{path} holds {withKey.Length} private keys with a certificate; one is imported at a time");
+                : throw new CommandRefusedException($"{path} contains {withKey.Length} private keys with a certificate; one is imported at a time");
         }
         catch (CryptographicException e)
         {
-            throw new CommandRefusedException($"{path}: the password is wrong, or it is no PKCS#12 file: {e.Message}", e);
+            throw new CommandRefusedException($"{path}: the password is wrong, or it is not a PKCS#12 file: {e.Message}", e);
         }
         finally
         {

@@ -34,7 +34,7 @@ internal static class Pkcs8
         }
         catch (Exception e) when (e is CryptographicException or AsnContentException or FormatException or ArgumentException)
         {
-            throw new CommandRefusedException($"{path} holds no private key that can be read: {e.Message}", e);
+            throw new CommandRefusedException($"{path} contains no readable private key: {e.Message}", e);
         }
         finally
         {
@@ -65,7 +65,7 @@ internal static class Pkcs8
                 Ec => KeyKind.Ec.Number,
                 Ed25519 => KeyKind.Edwards,
                 X25519 => Ckk.EcMontgomery,
-                _ => throw new CommandRefusedException($"{path} holds a key of an algorithm that this program does not import: {algorithm}"),
+                _ => throw new CommandRefusedException($"{path} contains a key of an algorithm that this program does not import: {algorithm}"),
             },
             pkcs8
         );
@@ -94,8 +94,8 @@ internal static class Pkcs8
 
             throw new CommandRefusedException(
                 all.Contains("-----BEGIN OPENSSH PRIVATE KEY-----", StringComparison.Ordinal)
-                    ? $"{path} holds a key in OpenSSH's own form. Convert a copy of it with: ssh-keygen -p -m PKCS8 -f COPY"
-                    : $"{path} holds no private key in PEM"
+                    ? $"{path} contains a key in OpenSSH's own format. Convert a copy of it with: ssh-keygen -p -m PKCS8 -f COPY"
+                    : $"{path} contains no private key in PEM"
             );
         }
         finally

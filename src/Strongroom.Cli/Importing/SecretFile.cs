@@ -21,7 +21,7 @@ internal sealed class SecretFile : IDisposable
         using var file = File.OpenRead(path);
         if (file.Length is 0 or > MaxSize)
         {
-            throw new CommandRefusedException($"{path} has {file.Length} bytes; a key's file has 1 to {MaxSize}");
+            throw new CommandRefusedException($"{path} has {file.Length} bytes; a key file must have 1 to {MaxSize}");
         }
 
         var bytes = GC.AllocateUninitializedArray<byte>((int)file.Length, pinned: true);

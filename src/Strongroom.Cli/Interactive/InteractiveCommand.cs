@@ -12,7 +12,7 @@ internal static class InteractiveCommand
 {
     public static Command Create(CommandShell shell)
     {
-        var command = new Command("interactive", "Run commands one after the other under one login");
+        var command = new Command("interactive", "Run several commands with one login");
         command.SetAction((parsed, cancel) => RunAsync(shell, parsed.GetValue(CommonOptions.ClusterId), cancel));
         return command;
     }
@@ -41,7 +41,7 @@ internal static class InteractiveCommand
                     status = await CommandLineRun.RunAsync(root, shell, [.. about, "--help"]).ConfigureAwait(false);
                     break;
                 case ["interactive", ..]:
-                    status = Envelope.Refuse(shell, "This is interactive mode already");
+                    status = Envelope.Refuse(shell, "You are already in interactive mode");
                     break;
                 case var words:
                     status = await CommandLineRun.RunAsync(root, shell, words).ConfigureAwait(false);

@@ -111,7 +111,7 @@ internal sealed class Condition
                 _query.Like(
                     attribute.Form == AttributeForm.Text
                         ? attribute
-                        : throw new CommandRefusedException($"{attribute.Name} is no text; only label is compared by like"),
+                        : throw new CommandRefusedException($"{attribute.Name} is not text. Only label can be compared with like"),
                     Value()
                 );
                 break;
@@ -140,7 +140,7 @@ internal sealed class Condition
     private static KeyAttribute Ordered(KeyAttribute attribute) =>
         attribute.Form is AttributeForm.Number or AttributeForm.Date
             ? attribute
-            : throw new CommandRefusedException($"{attribute.Name} has no order; numbers and dates have one");
+            : throw new CommandRefusedException($"{attribute.Name} has no order. Only numbers and dates can be compared with < and >");
 
     private string? Peek() => _next < _tokens.Count ? _tokens[_next] : null;
 

@@ -22,7 +22,7 @@ internal static class ExportKeyCommand
     private static readonly Option<string[]> Wrapping = CommonOptions.Filter("--wrapping-filter", required: false);
     private static readonly Option<string?> Recipient = new("--recipient")
     {
-        Description = "the RSA public key of who shall have the key, PEM",
+        Description = "the recipient's RSA public key, PEM",
         HelpName = "PATH",
     };
     private static readonly Option<string> Path = CommonOptions.Path("the file for the wrapped key");
@@ -36,7 +36,7 @@ internal static class ExportKeyCommand
     public static Command Create(CommandShell shell) =>
         shell.Define(
             "export",
-            "Export a key, wrapped for somebody. Example: key export --filter attr.label=data --recipient their-public.pem --path data.wrapped",
+            "Export a key, wrapped for a recipient. Example: key export --filter attr.label=data --recipient their-public.pem --path data.wrapped",
             RunAsync,
             Filter,
             Wrapping,

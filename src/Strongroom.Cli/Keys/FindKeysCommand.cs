@@ -11,7 +11,7 @@ internal static class FindKeysCommand
 {
     private static readonly Option<string> Where = new("--where")
     {
-        Description = "comparisons NAME = VALUE, !=, <, >, <=, >=, like PATTERN, in (VALUE, …), a NAME alone, joined by and, or, not and parentheses",
+        Description = "comparisons NAME = VALUE, !=, <, >, <=, >=, like PATTERN, in (VALUE, …), or just a NAME; join them with and, or, not and parentheses",
         HelpName = "CONDITION",
         Required = true,
     };

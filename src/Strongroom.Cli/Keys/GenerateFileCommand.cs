@@ -29,7 +29,7 @@ internal static class GenerateFileCommand
     private static readonly Option<string> Encoding = new Option<string>("--encoding")
     {
         Description =
-            "pem: the public key; reference-pem: a file that names an RSA or EC private key, for the OpenSSL engine and provider; cloudhsm-reference-pem: one for every type of key, for the OpenSSL provider, with the key's PKCS#11 URI",
+            "pem: the public key; reference-pem: a reference to an RSA or EC private key, for the OpenSSL engine and provider; cloudhsm-reference-pem: a reference to a key of any type, with its PKCS#11 URI, for the OpenSSL provider",
         HelpName = "ENCODING",
         Required = true,
     }.AcceptOnlyFromAmong(Pem, Reference, CloudHsmReference, KspReference);
@@ -81,7 +81,7 @@ internal static class GenerateFileCommand
     {
         if (AttributeValue.ReadNumber((results[0].Value ?? default).Span) != KeyClass.Private.Number)
         {
-            throw new CommandRefusedException($"The key {KeyReference.Text(key)} is no private key; a reference stands for a private key");
+            throw new CommandRefusedException($"The key {KeyReference.Text(key)} is not a private key. Only private keys have references");
         }
     }
 
@@ -92,7 +92,7 @@ internal static class GenerateFileCommand
         CheckPrivate(key, results);
         if (Value(1).IsEmpty && Value(2).IsEmpty)
         {
-            throw new CommandRefusedException($"The key {KeyReference.Text(key)} has neither label nor id, by which a reference could name it");
+            throw new CommandRefusedException($"The key {KeyReference.Text(key)} has neither label nor id, so a reference can't name it");
         }
 
         // The label and id may not be unique, because other users can share keys with any label and id.

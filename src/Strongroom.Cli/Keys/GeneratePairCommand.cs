@@ -98,7 +98,7 @@ internal static class GeneratePairCommand
     {
         if (!ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var exponent) || exponent < SmallestExponent || exponent % 2 == 0)
         {
-            throw new CommandRefusedException($"--public-exponent is an odd number of at least {SmallestExponent}, not {text}");
+            throw new CommandRefusedException($"--public-exponent must be an odd number of at least {SmallestExponent}, not {text}");
         }
 
         return new System.Numerics.BigInteger(exponent).ToByteArray(isUnsigned: true, isBigEndian: true);

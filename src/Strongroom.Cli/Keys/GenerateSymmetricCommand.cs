@@ -13,7 +13,7 @@ internal static class GenerateSymmetricCommand
     private static readonly Option<string> Label = NewKey.Label();
     private static readonly Option<ulong> Length = new("--key-length-bytes")
     {
-        Description = "bytes of the key",
+        Description = "length of the key in bytes",
         HelpName = "N",
         Required = true,
     };

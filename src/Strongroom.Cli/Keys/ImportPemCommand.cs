@@ -16,7 +16,7 @@ internal static class ImportPemCommand
     private static readonly Option<string> Label = NewKey.Label();
     private static readonly Option<string> KeyTypeClass = new Option<string>("--key-type-class")
     {
-        Description = "what the file holds",
+        Description = "the type of the key in the file",
         HelpName = "CLASS",
         Required = true,
     }.AcceptOnlyFromAmong(EcPublic, RsaPublic);

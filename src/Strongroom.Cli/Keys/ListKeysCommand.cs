@@ -19,7 +19,7 @@ internal static class ListKeysCommand
         HelpName = "N",
         DefaultValueFactory = _ => 10,
     };
-    private static readonly Option<string?> StartingToken = new("--starting-token") { Description = "next_token of the page before", HelpName = "TOKEN" };
+    private static readonly Option<string?> StartingToken = new("--starting-token") { Description = "next_token of the previous page", HelpName = "TOKEN" };
     private static readonly Option<bool> Verbose = new("--verbose", "-v") { Description = "show all attributes" };
 
     /// <summary>The options that select the page and how much to print of each key.</summary>
@@ -36,7 +36,7 @@ internal static class ListKeysCommand
         var (start, count) = (ParseToken(call.Get(StartingToken)), call.Get(MaxItems));
         if (count < 1)
         {
-            throw new CommandRefusedException("--max-items is at least 1");
+            throw new CommandRefusedException("--max-items must be at least 1");
         }
 
         var cluster = await call.LoggedInAsync().ConfigureAwait(false);
@@ -63,5 +63,5 @@ internal static class ListKeysCommand
     private static int ParseToken(string? token) =>
         token is null ? 0
         : int.TryParse(token, NumberStyles.None, CultureInfo.InvariantCulture, out var start) ? start
-        : throw new CommandRefusedException($"--starting-token is the next_token of the page before, not {token}");
+        : throw new CommandRefusedException($"--starting-token must be the next_token of the previous page, not {token}");
 }

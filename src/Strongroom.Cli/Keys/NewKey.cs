@@ -20,7 +20,7 @@ internal static class NewKey
             Required = true,
         };
 
-    public static Option<bool> Session { get; } = new("--session") { Description = "a key that ends with this login and lives on one HSM" };
+    public static Option<bool> Session { get; } = new("--session") { Description = "create a session key, which exists on one HSM and ends with this login" };
 
     public static Option<string[]> ShareWith { get; } =
         CommonOptions.Several("--share-crypto-users", "crypto users who may use the new key", "USERNAME", required: false);
@@ -44,7 +44,7 @@ internal static class NewKey
         );
 
     private static Option<ulong> Quorum(string name, string what) =>
-        new(name) { Description = $"approvals that {what} will take: 0, or 2 to 8 and at most as many as it has users", HelpName = "N" };
+        new(name) { Description = $"approvals needed for {what}: 0, or 2 to 8 and at most the number of the key's users", HelpName = "N" };
 
     /// <summary>Returns the template of a secret key. By default it can sign and verify.</summary>
     public static AttributeList Secret(string label, bool session) =>

@@ -35,7 +35,7 @@ internal static class ShareKeyCommand
     public static Command Unshare(CommandShell shell) =>
         shell.Define(
             "unshare",
-            "Take the use of a key back",
+            "Stop sharing a key with a crypto user",
             call => RunAsync(call, "unshared", (client, key, user) => client.UnshareKeyAsync(key, user, call.Cancel)),
             Filter,
             Username,

@@ -26,7 +26,7 @@ internal static class UnwrapCommand
     private static readonly BinaryInput Data = new("--data", "the wrapped key");
     private static readonly Option<string> KeyTypeClass = new Option<string>("--key-type-class")
     {
-        Description = "what the wrapped key is",
+        Description = "the type of the wrapped key",
         HelpName = "CLASS",
         Required = true,
     }.AcceptOnlyFromAmong([.. Classes.Keys]);

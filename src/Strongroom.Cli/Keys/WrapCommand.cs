@@ -14,7 +14,7 @@ internal static class WrapCommand
     private static readonly Option<string[]> Wrapping = CommonOptions.Filter("--wrapping-filter");
     private static readonly Option<string?> Path = new("--path")
     {
-        Description = "the file for the wrapped key; else it is in the answer, base64",
+        Description = "the file for the wrapped key (default: print it in base64)",
         HelpName = "PATH",
     };
 

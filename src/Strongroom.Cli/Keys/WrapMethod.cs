@@ -26,7 +26,7 @@ internal sealed record WrapMethod(
 
     private static readonly Option<ulong> TagBits = new("--tag-length-bits")
     {
-        Description = "bits of the tag",
+        Description = "length of the tag in bits",
         HelpName = "N",
         Required = true,
     };
@@ -41,15 +41,15 @@ internal sealed record WrapMethod(
     public static IReadOnlyList<WrapMethod> All { get; } =
     [
         new("aes-gcm", "AES-GCM; the IV is returned beside the wrapped key", [TagBits, Aad], Gcm, IvIsApart: true),
-        new("cloudhsm-aes-gcm", "AES-GCM; the IV stands before the wrapped key", [TagBits, Aad], Gcm),
+        new("cloudhsm-aes-gcm", "AES-GCM; the IV is prepended to the wrapped key", [TagBits, Aad], Gcm),
         new("aes-no-pad", "AES key wrap (RFC 3394)", [], _ => Mechanisms.Plain(Mechanisms.AesKeyWrap)),
-        new("aes-pkcs5-pad", "AES key wrap of a key padded to whole half-blocks", [], _ => Mechanisms.Plain(Mechanisms.CloudHsmAesKeyWrapPkcs5Pad)),
+        new("aes-pkcs5-pad", "AES key wrap of a key that is padded to a multiple of 8 bytes", [], _ => Mechanisms.Plain(Mechanisms.CloudHsmAesKeyWrapPkcs5Pad)),
         new("aes-zero-pad", "AES key wrap with padding (RFC 5649)", [], _ => Mechanisms.Plain(Mechanisms.AesKeyWrapKwp)),
         new("rsa-pkcs", "RSAES-PKCS1-v1_5, outside FIPS mode", [], _ => Mechanisms.Plain(Mechanisms.RsaPkcs)),
         new("rsa-oaep", "RSAES-OAEP", [HashFunction.Option, HashFunction.MgfOption], call => Oaep(call, Mechanisms.Oaep)),
         new(
             "rsa-aes",
-            "RSAES-OAEP around an AES key that wraps, for keys of any length",
+            "RSAES-OAEP wraps an AES key, which wraps the key; for keys of any length",
             [HashFunction.Option, HashFunction.MgfOption],
             call => Oaep(call, Mechanisms.RsaAes),
             Separator: '-'

@@ -22,7 +22,7 @@ internal sealed class Credentials(Identity identity, byte[] password) : IDisposa
     {
         var role = shell.Variable(RoleVariable)
             ?? throw new CommandRefusedException($"This command needs a login: set {RoleVariable} and {PinVariable}, or use interactive mode");
-        var pin = shell.Variable(PinVariable) ?? throw new CommandRefusedException($"{RoleVariable} is set but {PinVariable} is not; it holds user:password");
+        var pin = shell.Variable(PinVariable) ?? throw new CommandRefusedException($"{RoleVariable} is set but {PinVariable} is not. Set it to user:password");
         var colon = pin.IndexOf(':', StringComparison.Ordinal);
         return colon > 0
             ? new Credentials(Identity.Of(pin[..colon], role), Encoding.UTF8.GetBytes(pin[(colon + 1)..]))

@@ -25,7 +25,7 @@ internal static class LoginCommand
     public static Command Create(CommandShell shell)
     {
         var command = shell.Define("login", "Log in to the cluster", RunAsync, Username, Role, Password);
-        command.Add(shell.Define("mfa-token-sign", "Log in with a signature beside the password", RunWithMfaAsync, Token));
+        command.Add(shell.Define("mfa-token-sign", "Log in with a password and a signature", RunWithMfaAsync, Token));
         return command;
     }
 

@@ -59,7 +59,7 @@ internal static class GenerateTokenCommand
             var filter = KeyFilter.Parse(
                 call.Get(Filter) is { Length: > 0 } terms
                     ? terms
-                    : throw new CommandRefusedException($"The service {service.Name} is that of one key: name it by --filter")
+                    : throw new CommandRefusedException($"The service {service.Name} applies to one key. Name the key with --filter")
             );
             key = await filter.FindOneAsync(await cluster.SessionAsync(call.Cancel).ConfigureAwait(false), call.Cancel).ConfigureAwait(false);
         }

@@ -36,10 +36,10 @@ internal static class SettingsCommands
 
     public static IEnumerable<Command> CreateAll(CommandShell shell) =>
         [
-            shell.Define("list-quorum-values", "Show how many approvals each service takes", ListValuesAsync),
-            shell.Define("set-quorum-value", "Set how many approvals a service takes", SetValueAsync, ServiceName, Value, ApprovalFile.Option),
-            shell.Define("list-timeouts", "Show for how many seconds tokens are good", ListTimeoutsAsync),
-            shell.Define("set-timeout", "Set for how many seconds tokens are good", SetTimeoutAsync, Generated, Approved),
+            shell.Define("list-quorum-values", "Show how many approvals each service needs", ListValuesAsync),
+            shell.Define("set-quorum-value", "Set how many approvals a service needs", SetValueAsync, ServiceName, Value, ApprovalFile.Option),
+            shell.Define("list-timeouts", "Show for how many seconds tokens are valid", ListTimeoutsAsync),
+            shell.Define("set-timeout", "Set for how many seconds tokens are valid", SetTimeoutAsync, Generated, Approved),
         ];
 
     private static async Task<JsonNode> ListValuesAsync(Call call)

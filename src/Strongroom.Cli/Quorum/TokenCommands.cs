@@ -19,7 +19,7 @@ internal static class TokenCommands
         Required = true,
     }.AcceptOnlyFromAmong(Own, All);
 
-    public static Command List(CommandShell shell) => shell.Define("list", "List the live quorum tokens", ListAsync);
+    public static Command List(CommandShell shell) => shell.Define("list", "List the valid quorum tokens", ListAsync);
 
     public static Command Delete(CommandShell shell) => shell.Define("delete", "Delete quorum tokens", DeleteAsync, Scope);
 

@@ -22,7 +22,7 @@ internal static class TokenFile
         var pem = SavedText.ReadPemFile(path);
         if (!PemEncoding.TryFind(pem, out var fields) || !pem.AsSpan()[fields.Label].SequenceEqual("PUBLIC KEY"))
         {
-            throw new CommandRefusedException($"{path} holds no public key in PEM (BEGIN PUBLIC KEY)");
+            throw new CommandRefusedException($"{path} contains no public key in PEM (BEGIN PUBLIC KEY)");
         }
 
         return Convert.FromBase64String(pem[fields.Base64Data]);

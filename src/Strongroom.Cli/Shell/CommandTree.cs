@@ -23,7 +23,7 @@ internal static class CommandTree
         {
             Group(
                 "audit",
-                "The audit logs of the cluster's HSMs, read as one",
+                "Read the merged audit logs of the cluster's HSMs",
                 ListEventsCommand.Create(shell),
                 FollowEventsCommand.Create(shell),
                 ExportLogCommand.Create(shell),
@@ -31,15 +31,15 @@ internal static class CommandTree
             ),
             Group(
                 "cluster",
-                "The cluster and its HSMs",
-                Group("mtls", "Clients known by their certificates", MtlsCommands.CreateAll(shell)),
+                "Show and manage the cluster and its HSMs",
+                Group("mtls", "Manage client certificates (mTLS)", MtlsCommands.CreateAll(shell)),
                 ActivateCommand.Create(shell),
                 HsmInfoCommand.Create(shell),
                 HealthCommand.Create(shell),
                 Group("certificate", "The cluster's certificate", CertificateCommands.CreateAll(shell)),
-                Group("setting", "What an admin may change about the cluster", SettingCommand.CreateAll(shell))
+                Group("setting", "Show and change the cluster's settings", SettingCommand.CreateAll(shell))
             ),
-            Group("completion", "Files that make a shell complete commands and options", CompletionCommand.CreateAll(shell)),
+            Group("completion", "Print scripts for shell completion", CompletionCommand.CreateAll(shell)),
             Group(
                 "crypto",
                 "Use keys",
@@ -55,24 +55,24 @@ internal static class CommandTree
                 GenerateFileCommand.Create(shell),
                 Group("generate-symmetric", "Generate a secret key", GenerateSymmetricCommand.CreateAll(shell)),
                 Group("generate-asymmetric-pair", "Generate a key pair", GeneratePairCommand.CreateAll(shell)),
-                Group("import", "Bring a key into the cluster", [ImportPemCommand.Create(shell), .. ImportKeyCommands.CreateAll(shell)]),
+                Group("import", "Import a key into the cluster", [ImportPemCommand.Create(shell), .. ImportKeyCommands.CreateAll(shell)]),
                 FindKeysCommand.Create(shell),
                 ListKeysCommand.Create(shell),
                 ReplicateCommands.Key(shell),
                 SetAttributeCommand.Create(shell),
                 ShareKeyCommand.Share(shell),
                 ShareKeyCommand.Unshare(shell),
-                Group("wrap", "Export a key, encrypted under another", WrapCommand.CreateAll(shell)),
-                Group("unwrap", "Import a key that is encrypted under another", UnwrapCommand.CreateAll(shell))
+                Group("wrap", "Export a key, encrypted with another key", WrapCommand.CreateAll(shell)),
+                Group("unwrap", "Import a key that is encrypted with another key", UnwrapCommand.CreateAll(shell))
             ),
             LoginCommand.Create(shell),
             LogoutCommand.Create(shell),
             Group(
                 "quorum",
-                "Approvals by several users",
+                "Manage approvals by several users",
                 Group(
                     "token-sign",
-                    "Approvals by signed tokens",
+                    "Manage approvals that use signed tokens",
                     [GenerateTokenCommand.Create(shell), TokenCommands.List(shell), TokenCommands.Delete(shell), .. SettingsCommands.CreateAll(shell)]
                 )
             ),
@@ -85,7 +85,7 @@ internal static class CommandTree
                 ReplicateCommands.User(shell),
                 ChangePasswordCommand.Create(shell),
                 Group("change-mfa", "Change how a user logs in", ChangeMfaCommand.Create(shell)),
-                Group("change-quorum", "Change how a user approves", Group("token-sign", "Approvals by signed tokens", ChangeQuorumCommand.Create(shell)))
+                Group("change-quorum", "Change how a user approves", Group("token-sign", "Manage approvals that use signed tokens", ChangeQuorumCommand.Create(shell)))
             ),
             InteractiveCommand.Create(shell),
         };

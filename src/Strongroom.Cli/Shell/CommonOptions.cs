@@ -46,12 +46,12 @@ internal static class CommonOptions
             Required = true,
         }.AcceptOnlyFromAmong(AdminRole, CryptoUserRole);
 
-    public static Option<string?> Password(string description = "the password; asked for if absent") =>
+    public static Option<string?> Password(string description = "the password (default: ask)") =>
         new("--password") { Description = description, HelpName = "PASSWORD" };
 
     /// <summary>Creates a key filter: one key-reference, or attributes that must all match.</summary>
     public static Option<string[]> Filter(string name = "--filter", bool required = true) =>
-        Several(name, "key-reference=0x… or attr.NAME=VALUE; several must all match", "FILTER", required);
+        Several(name, "key-reference=0x… or attr.NAME=VALUE; a key must match all filters", "FILTER", required);
 
     /// <summary>Creates an option for the attributes of a new key, a list of NAME=VALUE.</summary>
     public static Option<string[]> Attributes(string name = "--attributes") =>

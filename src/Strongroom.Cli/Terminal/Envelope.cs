@@ -64,7 +64,7 @@ internal static class Envelope
 
         return Refuse(
             shell,
-            cause ?? $"This program has a fault. Nothing is wrong with what you typed, and it is not known what was done: {e.GetType().Name}: {e.Message}"
+            cause ?? $"This is a bug in cloudhsm-cli, not a mistake in your input. The command may or may not have taken effect: {e.GetType().Name}: {e.Message}"
         );
     }
 

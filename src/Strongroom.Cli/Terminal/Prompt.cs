@@ -59,11 +59,11 @@ internal sealed class Prompt(TextReader input, TextWriter questions, bool isTerm
     public string Line(string question)
     {
         questions.Write($"{question}: ");
-        return input.ReadLine()?.Trim() ?? throw new CommandRefusedException($"Input ended before an answer to: {question}");
+        return input.ReadLine()?.Trim() ?? throw new CommandRefusedException($"Input ended before this question was answered: {question}");
     }
 
     private char[] ReadFromPipe(string question) =>
-        input.ReadLine()?.ToCharArray() ?? throw new CommandRefusedException($"Input ended before an answer to: {question}");
+        input.ReadLine()?.ToCharArray() ?? throw new CommandRefusedException($"Input ended before this question was answered: {question}");
 
     private static char[] ReadHidden()
     {

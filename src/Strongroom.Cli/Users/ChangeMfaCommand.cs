@@ -18,10 +18,10 @@ internal static class ChangeMfaCommand
 {
     private static readonly Option<string> Username = CommonOptions.Username();
     private static readonly Option<string> Role = CommonOptions.Role();
-    private static readonly Option<string?> Password = new("--change-password") { Description = "a new password with it", HelpName = "PASSWORD" };
+    private static readonly Option<string?> Password = new("--change-password") { Description = "also set this new password", HelpName = "PASSWORD" };
     private static readonly Option<string?> Token = new("--token") { Description = "the token file to write, for the user to sign", HelpName = "PATH" };
-    private static readonly Option<bool> Deregister = new("--deregister", "--disable") { Description = "log in by password alone from now on" };
-    private static readonly Option<bool> ChangeQuorum = new("--change-quorum") { Description = "the key shall serve approvals too" };
+    private static readonly Option<bool> Deregister = new("--deregister", "--disable") { Description = "remove the second factor" };
+    private static readonly Option<bool> ChangeQuorum = new("--change-quorum") { Description = "also register the key for approvals" };
 
     public static Command Create(CommandShell shell) =>
         shell.Define("token-sign", "Change a user's second factor", RunAsync, Username, Role, Password, Token, Deregister, ChangeQuorum, ApprovalFile.Option);

@@ -15,10 +15,10 @@ internal static class ChangePasswordCommand
 {
     private static readonly Option<string> Username = CommonOptions.Username();
     private static readonly Option<string> Role = CommonOptions.Role();
-    private static readonly Option<string?> Password = CommonOptions.Password("the new password; asked for twice if absent");
+    private static readonly Option<string?> Password = CommonOptions.Password("the new password (default: ask twice)");
 
-    private static readonly Option<bool> DeregisterMfa = new("--deregister-mfa") { Description = "log in by password alone from now on" };
-    private static readonly Option<bool> DeregisterQuorum = new("--deregister-quorum") { Description = "the user approves nothing from now on" };
+    private static readonly Option<bool> DeregisterMfa = new("--deregister-mfa") { Description = "remove the second factor" };
+    private static readonly Option<bool> DeregisterQuorum = new("--deregister-quorum") { Description = "also remove the user's key for approvals" };
 
     public static Command Create(CommandShell shell) =>
         shell.Define("change-password", "Change a user's password", RunAsync, Username, Role, Password, DeregisterMfa, DeregisterQuorum, ApprovalFile.Option);

@@ -12,7 +12,7 @@ internal static class CreateUserCommand
 {
     private static readonly Option<string> Username = CommonOptions.Username();
     private static readonly Option<string> Role = CommonOptions.Role();
-    private static readonly Option<string?> Password = CommonOptions.Password("the new user's password; asked for twice if absent");
+    private static readonly Option<string?> Password = CommonOptions.Password("the new user's password (default: ask twice)");
 
     public static Command Create(CommandShell shell) => shell.Define("create", "Create a user", RunAsync, Username, Role, Password, ApprovalFile.Option);
 

@@ -17,12 +17,12 @@ internal static class DeleteUserCommand
 
     private static readonly Option<string?> NewOwner = new("--new-owner")
     {
-        Description = "crypto-user who gets the deleted user's keys and other objects; without it, a user that owns keys is not deleted",
+        Description = "crypto-user who gets the deleted user's keys and other objects; without this option, a user who owns keys can't be deleted",
         HelpName = "NAME",
     };
 
     public static Command Create(CommandShell shell) =>
-        shell.Define("delete", "Delete a user that owns no keys, or whose keys get another owner", RunAsync, Username, Role, NewOwner, ApprovalFile.Option);
+        shell.Define("delete", "Delete a user. A user who owns keys needs --new-owner", RunAsync, Username, Role, NewOwner, ApprovalFile.Option);
 
     private static async Task<JsonNode> RunAsync(Call call)
     {

@@ -78,7 +78,7 @@ public sealed class CeremonyRoots(string folder)
         {
             if (!UnfinishedRoots.AreIn(folder) && (File.Exists(CertificateFile(kind)) || File.Exists(KeyFile(kind))))
             {
-                throw new ControlPlaneException($"There is a {Name(kind)} root in {folder} already; HSMs may be certified under it.", Problem.RootExists);
+                throw new ControlPlaneException($"{folder} already contains a {Name(kind)} root; HSMs may be certified under it.", Problem.RootExists);
             }
         }
     }
@@ -199,7 +199,7 @@ public sealed class CeremonyRoots(string folder)
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
-            throw new ControlPlaneException($"The identity request can't be taken: {error.Message}", inner: error);
+            throw new ControlPlaneException($"The identity request is not valid: {error.Message}", inner: error);
         }
 
         using var key = request.PublicKey.GetECDsaPublicKey();

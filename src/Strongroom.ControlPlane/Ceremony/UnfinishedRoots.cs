@@ -68,7 +68,7 @@ internal sealed class UnfinishedRoots : IDisposable
         }
         catch (IOException error) when (File.Exists(MarkOf(folder)))
         {
-            throw new ControlPlaneException($"Another command is making roots in {folder}. Wait until it has ended.", inner: error);
+            throw new ControlPlaneException($"Another command is creating roots in {folder}. Wait until it has ended.", inner: error);
         }
     }
 

@@ -34,7 +34,7 @@ public sealed class ChangeTurn : IDisposable
             if (Environment.TickCount64 > until)
             {
                 throw new ControlPlaneException(
-                    $"Another command has been changing the HSMs of {layout.Root} for {LongestWait.TotalMinutes:0} minutes. Wait until it has ended, or end it. Then repeat this one."
+                    $"Another command has been changing the HSMs of {layout.Root} for {LongestWait.TotalMinutes:0} minutes. Wait until it has ended, or stop it. Then repeat this command."
                 );
             }
         }

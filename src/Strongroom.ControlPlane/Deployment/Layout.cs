@@ -16,7 +16,7 @@ public sealed class Layout
         if (longest > LongestSocketPath)
         {
             throw new ControlPlaneException(
-                $"The directory {Root} has too long a path: a Unix socket's path is at most {LongestSocketPath} bytes, the HSM's would have {longest}.",
+                $"The path of {Root} is too long: a Unix socket's path is at most {LongestSocketPath} bytes, the HSM's would have {longest}.",
                 Problem.PathTooLong
             );
         }

@@ -26,7 +26,7 @@ public static class HsmAddress
             || (address.AddressFamily == AddressFamily.InterNetwork && address.GetAddressBytes()[0] >= FirstMulticast)
         )
         {
-            throw new ControlPlaneException($"{address} is not the address of one machine.", Problem.AddressUnusable);
+            throw new ControlPlaneException($"{address} is not a unicast address.", Problem.AddressUnusable);
         }
 
         if (taken.Contains(address.ToString()))

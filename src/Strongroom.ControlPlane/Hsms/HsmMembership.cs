@@ -156,7 +156,7 @@ public sealed class HsmMembership(Layout layout)
         return state is HsmState.Active or HsmState.Initialized
             ? new ControlClient(_clusters.ControlSocket(member))
             : throw new ControlPlaneException(
-                $"{leaving} stays, because no other HSM of {cluster.Cluster} serves on this machine now: {member.Hsm} is {state.ToString().ToLowerInvariant()}.",
+                $"{leaving} was not removed, because no other HSM of {cluster.Cluster} serves on this machine now: {member.Hsm} is {state.ToString().ToLowerInvariant()}.",
                 Problem.NoOtherHsmServes,
                 cluster.Cluster
             );
@@ -185,7 +185,7 @@ public sealed class HsmMembership(Layout layout)
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {
             throw new ControlPlaneException(
-                $"{hsm} stays: the cluster's other HSMs run an older version, which can't make sure that one of them keeps the keys. Restart them first with `strongroom hsm restart`.",
+                $"{hsm} was not removed: the cluster's other HSMs run an older version, which can't make sure that one of them keeps the keys. Restart them first with `strongroom hsm restart`.",
                 inner: refusal
             );
         }

@@ -108,7 +108,7 @@ public sealed class KmsFiles(Layout layout)
         using var root = ServerRoot.Open(RootFile);
         return root.Open(Purpose, File.ReadAllBytes(IdentityFile)) is { Length: KeySize } key
             ? key
-            : throw new ControlPlaneException($"{IdentityFile} was changed, or was not sealed under the root.key beside it.");
+            : throw new ControlPlaneException($"{IdentityFile} was changed, or was not encrypted with the root.key beside it.");
     }
 
     // Creates the identity if there is none, and returns its public key.

@@ -84,7 +84,7 @@ public sealed class RegionFiles(Layout layout)
         var key = (await SavedText.ReadFileAsync(keyFile, cancel).ConfigureAwait(false)).Trim();
         if (key.Length != 2 * KeyBytes || key.Any(digit => !char.IsAsciiHexDigit(digit)))
         {
-            throw new ControlPlaneException($"{keyFile} is no region key: it has {2 * KeyBytes} hexadecimal digits.");
+            throw new ControlPlaneException($"{keyFile} is not a region key: it must have {2 * KeyBytes} hexadecimal digits.");
         }
 
         Directory.CreateDirectory(layout.RegionBackups(region), PrivateFile.OwnerOnlyDirectory);

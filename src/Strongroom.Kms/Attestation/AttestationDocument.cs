@@ -44,7 +44,7 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
             var (header, payload, signature) = Signature.Read(document);
             var content = Content.Read(payload);
             using var signer = Trust(content, roots, now);
-            using var key = signer.GetECDsaPublicKey() ?? throw new AttestationException("its certificate has no key of an elliptic curve");
+            using var key = signer.GetECDsaPublicKey() ?? throw new AttestationException("its certificate does not have an elliptic curve key");
             if (
                 AlgorithmOf(header) != Es384
                 || signature.Length != SignatureSize
@@ -84,7 +84,7 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
             chain.ChainPolicy.ExtraStore.Add(X509CertificateLoader.LoadCertificate(certificate));
         }
 
-        return chain.Build(signer) ? signer : throw new AttestationException("its certificate does not hold under the root that this server trusts");
+        return chain.Build(signer) ? signer : throw new AttestationException("its certificate is not valid under the root that this server trusts");
     }
 
     private static int AlgorithmOf(byte[] header)

@@ -87,7 +87,7 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
                 Put(store);
                 break;
             default:
-                throw KmsErrors.Invalid($"{path} can't be restored alone.");
+                throw KmsErrors.Invalid($"{path} can't be restored by itself.");
         }
     }
 

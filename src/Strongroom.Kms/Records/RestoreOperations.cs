@@ -88,7 +88,7 @@ internal sealed class RestoreOperations(KmsParts parts)
     {
         if (given.Select(record => record.Path).FirstOrDefault(set.Has) is { } there)
         {
-            throw new AwsException("AlreadyExistsException", $"There is a record {there}; only what is missing is restored.");
+            throw new AwsException("AlreadyExistsException", $"The record {there} exists. Only missing records are restored.");
         }
 
         foreach (var (place, record) in given.Zip(records))

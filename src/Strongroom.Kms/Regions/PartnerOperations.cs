@@ -93,7 +93,7 @@ internal sealed class PartnerOperations(KmsParts parts)
         var told = Read(received.Details);
         RequireRecipient(call, received.Key, told.Recipient);
         return told.PrimaryRegion is null || told.Materials.Length != received.Tokens.Length
-            ? throw KmsErrors.Invalid("What the parcel says about its key does not fit the key.")
+            ? throw KmsErrors.Invalid("The parcel's description of its key does not match the key.")
             : new KeyRecord
             {
                 Account = call.Caller.AccountId,

@@ -27,7 +27,7 @@ public sealed record SeedFile(SeedKey[] Keys)
         }
         catch (JsonException malformed)
         {
-            throw new FormatException($"It is no seed file: {malformed.Message}", malformed);
+            throw new FormatException($"It is not a seed file: {malformed.Message}", malformed);
         }
 
         if (file.Keys is not { Length: > 0 and <= MostKeys })
@@ -122,7 +122,7 @@ public sealed record SeedKey(
         }
         catch (Exception wrong) when (wrong is ArgumentException or CryptographicException)
         {
-            throw new FormatException($"{Id}: \"private_key\" is no private key in PEM of the spec {Spec}.", wrong);
+            throw new FormatException($"{Id}: \"private_key\" is not a private key in PEM of the spec {Spec}.", wrong);
         }
     }
 }

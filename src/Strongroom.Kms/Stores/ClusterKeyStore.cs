@@ -124,11 +124,11 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
             {
                 Ckr.EncryptedDataInvalid or Ckr.EncryptedDataLenRange => KmsErrors.InvalidCiphertext,
                 Ckr.PinIncorrect or Ckr.PinLocked when await isOutdated().ConfigureAwait(false) => KmsErrors.Unavailable(
-                    "its key store was connected anew a moment ago"
+                    "its key store was reconnected a moment ago"
                 ),
                 Ckr.PinIncorrect or Ckr.PinLocked => new AwsException(
                     "KMSInvalidStateException",
-                    $"{User} can't log in to the CloudHSM cluster any more: {refusal.Cause}. Let an admin of the cluster give {User} a new password; then disconnect the key store, tell it the password, and connect it again."
+                    $"{User} can't log in to the CloudHSM cluster any more: {refusal.Cause}. Ask an admin of the cluster to set a new password for {User}. Then disconnect the key store, update its password, and connect it again."
                 ),
                 _ => new AwsException("KMSInvalidStateException", $"{subject} can't be used: its CloudHSM cluster refused: {refusal.Cause}."),
             };

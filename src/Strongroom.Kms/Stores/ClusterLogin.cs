@@ -117,7 +117,7 @@ internal static class ClusterLogin
             { Locked: true } => new StoreFailure("USER_LOCKED_OUT", $"{ClusterKeyStore.User} of {cluster} is locked after five wrong passwords"),
             { MultiFactor: true } => new StoreFailure(
                 "INVALID_CREDENTIALS",
-                $"{ClusterKeyStore.User} of {cluster} has a second factor, and the KMS can log in by password alone"
+                $"{ClusterKeyStore.User} of {cluster} has a second factor, and the KMS can log in only with a password"
             ),
             _ => new StoreFailure("INVALID_CREDENTIALS", $"{ClusterKeyStore.User} of {cluster} has another password"),
         };

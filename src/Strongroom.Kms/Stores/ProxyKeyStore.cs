@@ -117,7 +117,7 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
     }
 
     public Task<ReadOnlyMemory<byte>> DrawAsync(int length, CancellationToken cancel) =>
-        throw KmsErrors.Unsupported("An external key store gives no random bytes.");
+        throw KmsErrors.Unsupported("An external key store can't generate random bytes.");
 
     /// <summary>Does nothing, because the external key belongs to its owner.</summary>
     public Task EndKeyAsync(KeyRecord key, CancellationToken cancel) => Task.CompletedTask;
@@ -185,7 +185,7 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
         }
         catch (FormatException)
         {
-            throw Refusal(key, new ProxyRefusal(ProxyRefusal.Malformed, $"{member} is missing or no base64"));
+            throw Refusal(key, new ProxyRefusal(ProxyRefusal.Malformed, $"{member} is missing or not base64"));
         }
     }
 

@@ -38,7 +38,7 @@ internal sealed class ProxyRefusal(string name, string message) : Exception(mess
         ["InvalidKeyUsageException"] = Unclear with
         {
             Creation = BadKey,
-            Text = "The external key is not for this use. Allow it in the external key manager, and try again.",
+            Text = "The external key does not allow this use. Allow it in the external key manager, and try again.",
         },
         ["AuthenticationFailedException"] = new(
             "XksProxyIncorrectAuthenticationCredentialException",
@@ -65,13 +65,13 @@ internal sealed class ProxyRefusal(string name, string message) : Exception(mess
         ),
         ["UnsupportedOperationException"] = Unclear with
         {
-            Text = "The external key store proxy does not support this operation. If this goes on, tell the proxy's administrator.",
+            Text = "The external key store proxy does not support this operation. If this persists, tell the proxy's administrator.",
         },
         ["DependencyTimeoutException"] = new(
             NotReachable,
             StoreState,
             "XKS_PROXY_TIMED_OUT",
-            "The external key manager did not answer its proxy in time. Try again; if this goes on, tell the proxy's administrator."
+            "The external key manager did not answer its proxy in time. Try again; if this persists, tell the proxy's administrator."
         ),
         ["ThrottlingException"] = new(
             NotReachable,
@@ -93,13 +93,13 @@ internal sealed class ProxyRefusal(string name, string message) : Exception(mess
             NotReachable,
             StoreState,
             "XKS_PROXY_INVALID_TLS_CONFIGURATION",
-            "There is no TLS connection to the external key store proxy. Check its certificate: name, end, and who certified it."
+            "There is no TLS connection to the external key store proxy. Check its certificate: name, expiry date and issuer."
         ),
         [TimedOut] = new(
             NotReachable,
             StoreState,
             "XKS_PROXY_TIMED_OUT",
-            "The external key store proxy did not answer in time. Try again; if this goes on, tell the proxy's administrator."
+            "The external key store proxy did not answer in time. Try again; if this persists, tell the proxy's administrator."
         ),
     };
 

@@ -32,7 +32,7 @@ internal static class StoreKeyCreation
 
         if (key.Spec != KeyKinds.Symmetric || key.IsMultiRegion)
         {
-            throw KmsErrors.Unsupported("Custom key stores have symmetric encryption keys of one region only.");
+            throw KmsErrors.Unsupported("Custom key stores support only single-Region symmetric encryption keys.");
         }
 
         if (store.State != StoreRecord.Connected)

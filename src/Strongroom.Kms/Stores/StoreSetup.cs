@@ -237,7 +237,7 @@ internal sealed class StoreSetup(KmsParts parts)
         StoreRecord[] others = [.. state.Stores.Where(other => other.Id != store.Id && IsBeside(other, store))];
         if (others.Any(other => other.Name == store.Name))
         {
-            throw new AwsException("CustomKeyStoreNameInUseException", $"A custom key store with the name {store.Name} exists already.");
+            throw new AwsException("CustomKeyStoreNameInUseException", $"A custom key store with the name {store.Name} already exists.");
         }
 
         if (store.Cluster is { } cluster && others.Any(other => other.Cluster is { } taken && (taken.Id == cluster.Id || taken.Lineage == cluster.Lineage)))
@@ -266,7 +266,7 @@ internal sealed class StoreSetup(KmsParts parts)
         {
             throw new AwsException(
                 "XksProxyUriEndpointInUseException",
-                $"{proxy.Endpoint} belongs to another custom key store, and one of both is behind a VPC endpoint service."
+                $"{proxy.Endpoint} belongs to another custom key store, and one of them is behind a VPC endpoint service."
             );
         }
 

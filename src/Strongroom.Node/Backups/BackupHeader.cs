@@ -47,7 +47,7 @@ internal sealed record BackupHeader(string Cluster, string Hsm, string Mode, str
         var words = Encoding.ASCII.GetString(line).Split(' ');
         return words switch
         {
-            [Name, not ("1" or "2" or "3"), ..] => throw new StateException($"{path} is a backup of form {words[1]}, which is not known to this program"),
+            [Name, not ("1" or "2" or "3"), ..] => throw new StateException($"{path} is a backup of format {words[1]}, which this program does not know"),
             [Name, var form, var cluster, var hsm, "FIPS" or "NON_FIPS", "file" or "passphrase" or "shares", var made]
                 when DateTimeOffset.TryParseExact(made, Time, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) => new(
                 cluster,

@@ -127,7 +127,7 @@ internal sealed class BackupReader : IDisposable
             {
                 if (_file.Position != _file.Length)
                 {
-                    throw Damaged("there is something behind its end");
+                    throw Damaged("it has extra data after its end");
                 }
 
                 yield break;
@@ -150,7 +150,7 @@ internal sealed class BackupReader : IDisposable
         }
         catch (Exception e) when (e is CborContentException or InvalidOperationException)
         {
-            throw Damaged($"a page holds no part of a file ({e.Message})");
+            throw Damaged($"a page is not a valid part of a file ({e.Message})");
         }
     }
 
@@ -170,7 +170,7 @@ internal sealed class BackupReader : IDisposable
         }
         catch (Exception e) when (e is CborContentException or InvalidOperationException)
         {
-            throw Damaged($"a page holds no records ({e.Message})");
+            throw Damaged($"a page has no valid records ({e.Message})");
         }
     }
 

@@ -35,7 +35,7 @@ internal sealed class BackupWriter : IDisposable
         (_path, _seal) = (path, seal);
         if (File.Exists(path))
         {
-            throw new StateException($"{path} exists already; a backup overwrites nothing");
+            throw new StateException($"{path} already exists; a backup never overwrites a file");
         }
 
         _file = new FileStream(

@@ -179,7 +179,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
 
         // Verify the file. This uses only the file itself and the root of trust.
         using var reader = BackupReader.Open(draft);
-        using var again = reader.TryOpen(root) ?? throw new StateException($"{draft} does not open after it was written");
+        using var again = reader.TryOpen(root) ?? throw new StateException($"{draft} can't be read back after it was written");
         using var keys = EpochKeyItem.Read(reader.Item(again, BackupReader.ClusterKey), cluster.Identity.Cluster, draft);
         var made = await StoreCopy.VerifyAsync(reader.ReadAsync(again, BackupSeal.Page, cancel), keys, cancel).ConfigureAwait(false);
         var kmsRecords = kms is null ? 0 : await KmsSource.VerifyAsync(reader, again, cluster.Module, cancel).ConfigureAwait(false);

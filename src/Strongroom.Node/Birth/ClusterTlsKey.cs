@@ -53,7 +53,7 @@ internal sealed class ClusterTlsKey : IDisposable
     /// <param name="encoded">The key pair in PKCS#8.</param>
     public static ClusterTlsKey Import(StateDirectory state, RootKey root, ReadOnlySpan<byte> encoded)
     {
-        var key = EvpKey.FromPkcs8(encoded) ?? throw new StateException("the backup holds no key pair of the cluster");
+        var key = EvpKey.FromPkcs8(encoded) ?? throw new StateException("the backup contains no key pair of the cluster");
         state.WriteSealed(root, Item, encoded);
         return new ClusterTlsKey(key);
     }
@@ -85,7 +85,7 @@ internal sealed class ClusterTlsKey : IDisposable
     public static ClusterTlsKey OpenPair(ClusterKeys keys, ReadOnlyMemory<byte> sealedKey)
     {
         using var encoded = Open(keys, sealedKey);
-        return new ClusterTlsKey(EvpKey.FromPkcs8(encoded.Span) ?? throw new StoreDamagedException("the cluster's key for TLS", "it is no key"));
+        return new ClusterTlsKey(EvpKey.FromPkcs8(encoded.Span) ?? throw new StoreDamagedException("the cluster's key for TLS", "it is not a key"));
     }
 
     /// <summary>Returns the key pair in PKCS#8. The caller must dispose it.</summary>

@@ -63,7 +63,7 @@ internal static class CustomerCa
         if (!chain.Build(certificate))
         {
             throw new BirthException(
-                $"the signed certificate does not hold under the trust anchor: {string.Join("; ", chain.ChainStatus.Select(s => s.StatusInformation.Trim()).Distinct())}"
+                $"the signed certificate is not valid under the trust anchor: {string.Join("; ", chain.ChainStatus.Select(s => s.StatusInformation.Trim()).Distinct())}"
             );
         }
 
@@ -96,7 +96,7 @@ internal static class CustomerCa
         if (!SignatureAlgorithms.Contains(anchor.SignatureAlgorithm.Value ?? ""))
         {
             throw new BirthException(
-                $"{anchor.Subject} is signed with {anchor.SignatureAlgorithm.FriendlyName}; RSA or ECDSA with SHA-224 to SHA-512 is taken"
+                $"{anchor.Subject} is signed with {anchor.SignatureAlgorithm.FriendlyName}. Accepted: RSA or ECDSA with SHA-224 to SHA-512"
             );
         }
 
@@ -115,7 +115,7 @@ internal static class CustomerCa
         };
         if (!isTaken)
         {
-            throw new BirthException($"{anchor.Subject} has another key than RSA 2048, 3072, 4096 or ECDSA P-256, P-384, P-521");
+            throw new BirthException($"{anchor.Subject} has a key that is not RSA 2048, 3072, 4096 or ECDSA P-256, P-384, P-521");
         }
     }
 }

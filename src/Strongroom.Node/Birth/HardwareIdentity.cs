@@ -92,7 +92,7 @@ internal sealed class HardwareIdentity : IDisposable
     {
         if (IsCertified)
         {
-            throw new BirthException("this HSM has its hardware certificates already");
+            throw new BirthException("this HSM already has its hardware certificates");
         }
 
         using var owner = Pem.OneCertificate(ownerPem, "the owner's hardware certificate");
@@ -102,7 +102,7 @@ internal sealed class HardwareIdentity : IDisposable
         if (!owner.SubjectName.RawData.AsSpan().SequenceEqual(manufacturer.SubjectName.RawData) || KeyIdentifier(owner) != KeyIdentifier(manufacturer))
         {
             throw new BirthException(
-                "the two hardware certificates differ in subject or subject key identifier, so that one HSM certificate can't hold under both"
+                "the two hardware certificates differ in subject or subject key identifier, so one HSM certificate can't be valid under both"
             );
         }
 
@@ -150,7 +150,7 @@ internal sealed class HardwareIdentity : IDisposable
 
         if (certificate.Extensions.OfType<X509BasicConstraintsExtension>().FirstOrDefault() is not { CertificateAuthority: true })
         {
-            throw new BirthException($"{what} lacks CA:TRUE, so that nothing it signs would hold");
+            throw new BirthException($"{what} lacks CA:TRUE, so nothing that it signs would be valid");
         }
 
         if (now < certificate.NotBefore || now > certificate.NotAfter)

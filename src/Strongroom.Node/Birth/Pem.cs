@@ -28,7 +28,7 @@ internal static class Pem
         {
             if (!rest[fields.Label].SequenceEqual("CERTIFICATE"))
             {
-                throw new BirthException($"{what} contains a PEM block that is no certificate");
+                throw new BirthException($"{what} contains a PEM block that is not a certificate");
             }
 
             if (all.Count == most)

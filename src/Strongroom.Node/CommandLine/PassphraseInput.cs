@@ -74,7 +74,7 @@ internal static class PassphraseInput
     private static Memory<byte>[] FromPipe(bool isNew)
     {
         using var input = Console.OpenStandardInput();
-        using var line = SecretLine.Read(input, Longest) ?? throw new PassphraseException($"a passphrase has at most {Longest} bytes");
+        using var line = SecretLine.Read(input, Longest) ?? throw new PassphraseException($"a passphrase can have at most {Longest} bytes");
         return line.Text.IsEmpty ? throw new PassphraseException("no passphrase was given")
             : isNew && SavedText.FaultOf(line.SavedBytes.Span) is { } fault ? throw new PassphraseException($"the passphrase can't be read: {fault}")
             : line.Text.Span.SequenceEqual(line.SavedBytes.Span) ? Forms(line.Text.Span)
@@ -105,7 +105,7 @@ internal static class PassphraseInput
 
         var bytes = GC.AllocateArray<byte>(Longest + 4, pinned: true);
         var length = FromTerminal(bytes, prompt);
-        return length <= Longest ? bytes.AsMemory(0, length) : throw new PassphraseException($"a passphrase has at most {Longest} bytes");
+        return length <= Longest ? bytes.AsMemory(0, length) : throw new PassphraseException($"a passphrase can have at most {Longest} bytes");
     }
 
     private static Memory<byte> FromTerminal(string prompt) =>

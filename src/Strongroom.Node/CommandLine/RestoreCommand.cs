@@ -28,7 +28,7 @@ internal static class RestoreCommand
         var (kmsStore, kmsFiles) = (arguments.Find("--kms-store"), arguments.Find("--kms-files"));
         if ((kmsStore is null) != (kmsFiles is null))
         {
-            throw new UsageException("--kms-store and --kms-files belong together");
+            throw new UsageException("--kms-store and --kms-files must be used together");
         }
 
         Task<string?> SendAsync(ReadOnlyMemory<byte> passphrase) =>

@@ -16,7 +16,7 @@ internal static class ControlFunctions
 
     private static readonly Cause NotItsRoot = new(
         Rv.PinIncorrect,
-        "the backup does not open: the passphrase is wrong, or it is not the root.key of the HSM that made it"
+        "the backup can't be decrypted: the passphrase is wrong, or it is not the root.key of the HSM that made it"
     );
 
     private static readonly Dictionary<Function, ControlFunction> All = new ControlFunction[]

@@ -158,7 +158,7 @@ internal sealed class ClientTrust : IDisposable
             connection.End(
                 anchor is not null
                     ? "its client's trust anchor was deregistered"
-                    : "the cluster enforces mTLS, and the client showed no certificate under a registered trust anchor"
+                    : "the cluster enforces mTLS, and the client presented no certificate under a registered trust anchor"
             );
         }
     }

@@ -12,7 +12,7 @@ internal static class Operations
 
     private static readonly Cause UnknownUse = new(Rv.ArgumentsBad, "there is no such use of a key");
     private static readonly Cause NoRequestId = new(Rv.ArgumentsBad, "the request's id is not a UUID");
-    private static readonly Cause TooMuchRandom = new(Rv.ArgumentsBad, "at most 1048576 random bytes are drawn at once");
+    private static readonly Cause TooMuchRandom = new(Rv.ArgumentsBad, "at most 1048576 random bytes can be generated at once");
 
     public static Outcome<PrepareReply> Prepare(Exchange exchange, PrepareRequest request)
     {

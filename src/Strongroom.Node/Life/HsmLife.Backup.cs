@@ -39,7 +39,7 @@ internal sealed partial class HsmLife
 
                 if (File.Exists(path))
                 {
-                    throw new NotNowException($"{path} exists already; a backup overwrites nothing");
+                    throw new NotNowException($"{path} already exists; a backup never overwrites a file");
                 }
 
                 await cluster.Module.Audit.RecordAsync(AuditOperation.BackupBegin, path).ConfigureAwait(false);
@@ -77,7 +77,7 @@ internal sealed partial class HsmLife
                 var identity = Unsealed();
                 if (_cluster is not null || _unaccepted is not null)
                 {
-                    throw new NotNowException("this HSM has a cluster already; a backup is restored into a new one");
+                    throw new NotNowException("this HSM already has a cluster; a backup is restored into a new one");
                 }
 
                 if (!identity.IsCertified)
@@ -170,7 +170,7 @@ internal sealed partial class HsmLife
                 _ = Unsealed();
                 if (_unaccepted is not { } asked)
                 {
-                    throw new NotNowException("there is nothing to accept: this HSM's store is what it remembers");
+                    throw new NotNowException("there is nothing to accept: the store matches what this HSM remembers");
                 }
 
                 if (!await TryFollowAsync(_root!, cancel).ConfigureAwait(false) && !await TryAcceptAsync(asked, _root!, words, cancel).ConfigureAwait(false))

@@ -21,7 +21,7 @@ internal sealed partial class HsmLife
     private const int ReceiptFormat = 1;
     private const string WasErased = "this HSM was erased: delete it";
     private const string ReceiptItem = "erased.receipt";
-    private const string LeavesByAnother = "an HSM is taken out of its cluster by another member";
+    private const string LeavesByAnother = "an HSM must be removed from its cluster by another member";
     private const string ErasingItem = "erasing.receipt";
 
     /// <summary>Returns the application with which this blank HSM can join a cluster.</summary>
@@ -291,7 +291,7 @@ internal sealed partial class HsmLife
         SignedStatement.Require(leaving.IdentityKey.Span, "receipt", content, signature);
         if (!content.AsSpan().SequenceEqual(Receipt(cluster, leaving.Hsm)))
         {
-            throw new BirthException($"that is no receipt of {leaving.Hsm} in {cluster}");
+            throw new BirthException($"that is not a receipt of {leaving.Hsm} in {cluster}");
         }
     }
 

@@ -65,7 +65,7 @@ internal sealed partial class HsmLife
         if (await RefuseIfAwayAsync(_store.ExistsAsync(cancel)).ConfigureAwait(false))
         {
             throw new BirthException(
-                $"there is a store at {_store.Name} already. If {leftBehind}, remove it ({_store.Removal}) and try again; else it is another cluster's"
+                $"a store already exists at {_store.Name}. If {leftBehind}, remove it ({_store.Removal}) and try again. If not, it belongs to another cluster"
             );
         }
     }

@@ -98,7 +98,7 @@ internal sealed partial class HsmLife : IAsyncDisposable
                 RefuseIfZeroized();
                 if (OpenCluster.KeepsNoLog)
                 {
-                    Log.Banner(_logger, "NO AUDIT LOG: these programs are for measurements, never for keys");
+                    Log.Banner(_logger, "NO AUDIT LOG: use these programs only for measurements, never for real keys");
                 }
 
                 if (_state.Hsm.Fips is { } fips)
@@ -165,7 +165,7 @@ internal sealed partial class HsmLife : IAsyncDisposable
                     "NON_FIPS" => ClusterMode.NonFips,
                     _ => throw new BirthException($"{mode} is not a mode: FIPS or NON_FIPS"),
                 };
-                await RequireNoStoreAsync("a birth was interrupted before it told its code", cancel).ConfigureAwait(false);
+                await RequireNoStoreAsync("the cluster's creation was interrupted before it showed the activation code", cancel).ConfigureAwait(false);
 
                 ClusterIdentity.Discard(_state);
                 var drawn = ClusterIdentity.Draw(_state, root, identity, cluster, mode, _clock.GetUtcNow());
@@ -216,7 +216,7 @@ internal sealed partial class HsmLife : IAsyncDisposable
                 var cluster = _cluster ?? throw new NotNowException("this HSM has no cluster yet");
                 if (cluster.Identity.IsInitialized)
                 {
-                    throw new BirthException("this cluster is initialized already");
+                    throw new BirthException("this cluster is already initialized");
                 }
 
                 var installed = await cluster

@@ -68,7 +68,7 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
         }
         catch (Exception e) when (e is FormatException or CborContentException or InvalidOperationException)
         {
-            throw new StateException($"{state.File(Item)} has a form of another version: {e.Message}", e);
+            throw new StateException($"{state.File(Item)} has the format of another version: {e.Message}", e);
         }
     }
 

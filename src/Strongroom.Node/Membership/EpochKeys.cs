@@ -44,7 +44,7 @@ internal sealed class EpochKeys(StateDirectory state, RootKey root, HardwareIden
         {
             throw new StoreDamagedException(
                 $"the key of epoch {sent.Epoch}",
-                $"it says that {sent.DrawnBy} drew it, whom this HSM does not know as a member, or whose signature it does not have"
+                $"it says that {sent.DrawnBy} generated it, but this HSM does not know that member, or its signature is missing"
             );
         }
 

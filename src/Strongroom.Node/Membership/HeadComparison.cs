@@ -161,7 +161,7 @@ internal sealed class HeadComparison : IAsyncDisposable
 
     private static StoreException Fork(string peer, string difference) =>
         new(
-            $"The cluster's store is forked: {peer} uses another copy of it ({difference}). Stop all HSMs, let them use the copy that is to stay, and start them again"
+            $"The cluster's store is forked: {peer} uses another copy of it ({difference}). Stop all HSMs, point them to the copy that you want to keep, and start them again"
         );
 
     private ReadOnlyMemory<byte>? KeyOf(string hsm) =>

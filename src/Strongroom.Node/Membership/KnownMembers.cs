@@ -104,7 +104,7 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
             var count = ((reader.ReadStartArray() ?? 1) - 1) / 2;
             if (reader.ReadInt32() != Format)
             {
-                throw new StateException($"{state.File(Item)} has a form of another version");
+                throw new StateException($"{state.File(Item)} has the format of another version");
             }
 
             for (var i = 0; i < count; i++)

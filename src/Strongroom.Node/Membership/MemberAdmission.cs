@@ -73,7 +73,7 @@ internal sealed record MemberAdmission(
             var reader = new CborReader(content, CborConformanceMode.Canonical);
             if (reader.ReadStartArray() != Fields || reader.ReadInt32() != Format)
             {
-                throw new BirthException("the admission has the form of another version");
+                throw new BirthException("the admission has the format of another version");
             }
 
             var admission = new MemberAdmission(
@@ -106,5 +106,5 @@ internal sealed record MemberAdmission(
     }
 
     private static HeadHash ReadHash(byte[] bytes) =>
-        bytes.Length == HeadHash.Length ? HeadHash.Read(bytes) : throw new BirthException("the admission's head has another length");
+        bytes.Length == HeadHash.Length ? HeadHash.Read(bytes) : throw new BirthException("the admission's head has the wrong length");
 }

@@ -69,7 +69,7 @@ internal sealed record MemberApplication(
             var reader = new CborReader(content, CborConformanceMode.Canonical);
             if (reader.ReadStartArray() != Fields || reader.ReadInt32() != Format)
             {
-                throw new BirthException("the application has the form of another version");
+                throw new BirthException("the application has the format of another version");
             }
 
             var application = new MemberApplication(
@@ -88,7 +88,7 @@ internal sealed record MemberApplication(
             SignedStatement.Require(key, "application", content, signature);
             if (!EvpKey.TryOpenEcPublic(EcCurve.P384, application.WrappingKey, out var wrapping))
             {
-                throw new BirthException("the application's wrapping key is no point on P-384");
+                throw new BirthException("the application's wrapping key is not a point on P-384");
             }
             wrapping.Dispose();
             return (application, key);

@@ -56,7 +56,7 @@ internal sealed record SeenHead(string Cluster, string From, string To, ReadOnly
             var reader = new CborReader(content, CborConformanceMode.Canonical);
             if (reader.ReadStartArray() != Fields || reader.ReadInt32() != Format)
             {
-                throw new BirthException("the head has the form of another version");
+                throw new BirthException("the head has the format of another version");
             }
 
             var head = new SeenHead(
@@ -78,5 +78,5 @@ internal sealed record SeenHead(string Cluster, string From, string To, ReadOnly
     }
 
     private static HeadHash ReadHash(byte[] bytes) =>
-        bytes.Length == HeadHash.Length ? HeadHash.Read(bytes) : throw new BirthException("the head's hash has another length");
+        bytes.Length == HeadHash.Length ? HeadHash.Read(bytes) : throw new BirthException("the head's hash has the wrong length");
 }

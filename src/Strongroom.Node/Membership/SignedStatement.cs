@@ -28,11 +28,11 @@ internal static class SignedStatement
             var reader = new CborReader(bytes, CborConformanceMode.Canonical);
             return reader.ReadStartArray() == 2
                 ? (reader.ReadByteString(), reader.ReadByteString())
-                : throw new BirthException("that is no statement of an HSM");
+                : throw new BirthException("that is not a statement of an HSM");
         }
         catch (Exception broken) when (broken is CborContentException or InvalidOperationException)
         {
-            throw new BirthException($"that is no statement of an HSM: {broken.Message}");
+            throw new BirthException($"that is not a statement of an HSM: {broken.Message}");
         }
     }
 

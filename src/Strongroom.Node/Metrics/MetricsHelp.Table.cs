@@ -8,7 +8,7 @@ internal static class MetricsHelp
     private static readonly FrozenDictionary<string, string> Texts = new Dictionary<string, string>
     {
         // ---- HSM ----
-        ["strongroom_info"] = "Always 1; the labels say which HSM of which cluster runs which version, in which zone.",
+        ["strongroom_info"] = "Always 1; the labels give the HSM, its cluster, its version and its zone.",
         ["strongroom_up"] = "1 if the HSM serves applications.",
         ["strongroom_sealed"] = "1 while the HSM waits for its root of trust.",
         ["strongroom_failed"] = "1 once the HSM has stopped for good; its log says why.",
@@ -18,20 +18,20 @@ internal static class MetricsHelp
         ["strongroom_store_away"] = "1 if the HSM can't read the cluster's store now.",
         ["strongroom_store_member_up"] = "1 if a member of the etcd that has the cluster's records answers this HSM.",
         ["strongroom_last_backup_timestamp_seconds"] =
-            "When this HSM made its last backup of the cluster, in seconds since 1970; if it never did, when it was made itself.",
-        ["strongroom_certificate_expiry_timestamp_seconds"] = "When a certificate ends, in seconds since 1970.",
-        ["strongroom_certificate_expiry_warning_seconds"] = "60, 30 or 7 days in seconds once a certificate ends within so long; 0 before.",
+            "When this HSM made its last backup of the cluster, in seconds since 1970; if it never made one, when the HSM was created.",
+        ["strongroom_certificate_expiry_timestamp_seconds"] = "When a certificate expires, in seconds since 1970.",
+        ["strongroom_certificate_expiry_warning_seconds"] = "60, 30 or 7 days, in seconds, when a certificate expires within that time; otherwise 0.",
         ["strongroom_disk_full"] =
             "1 if that disk has no room, or the HSM's quota there is used up: logins and uses of keys go on, new keys and other changes are refused.",
-        ["strongroom_disk_free_bytes"] = "Room left on the disk that holds the HSM's state or its store.",
+        ["strongroom_disk_free_bytes"] = "Free space on the disk of the HSM's state directory or store.",
 
         // ---- Users, keys and sessions ----
         ["strongroom_users"] = "Users of the cluster.",
-        ["strongroom_users_max"] = "Users that the cluster can have.",
+        ["strongroom_users_max"] = "Maximum number of users in the cluster.",
         ["strongroom_keys"] = "Token objects of the cluster: keys, certificates, data.",
         ["strongroom_sessions"] = "Sessions open at this HSM.",
         ["strongroom_session_objects"] = "Session objects at this HSM.",
-        ["strongroom_open_operations"] = "Operations in parts that are open.",
+        ["strongroom_open_operations"] = "Open multi-part operations.",
         ["strongroom_instances"] = "Instances of applications attached to this HSM.",
         ["strongroom_live_keys"] = "Keys that are unsealed in the HSM's locked memory.",
         ["strongroom_logins_total"] = "Logins by result.",
@@ -48,7 +48,7 @@ internal static class MetricsHelp
         ["strongroom_connections"] = "Connections open.",
         ["strongroom_connections_accepted_total"] = "Connections accepted.",
         ["strongroom_connections_turned_away_total"] = "Connections closed because there were too many.",
-        ["strongroom_malformed_frames_total"] = "Frames that were none; each ended its connection.",
+        ["strongroom_malformed_frames_total"] = "Malformed frames; each one closed its connection.",
         ["strongroom_requests_total"] = "Requests read.",
         ["strongroom_refusals_total"] = "Requests answered with a return code other than CKR_OK.",
 
@@ -59,8 +59,8 @@ internal static class MetricsHelp
         ["strongroom_audit_writes_total"] = "Writes of the audit log.",
         ["strongroom_audit_fsyncs_total"] = "Fsyncs of the audit log.",
         ["strongroom_audit_reboots_total"] = "How often the audit log was opened.",
-        ["strongroom_audit_used_bytes"] = "Room that the audit log takes.",
-        ["strongroom_audit_capacity_bytes"] = "Room that the audit log may take.",
+        ["strongroom_audit_used_bytes"] = "Disk space that the audit log uses.",
+        ["strongroom_audit_capacity_bytes"] = "Disk space that the audit log may use.",
         ["strongroom_audit_full"] = "1 while the audit log has no room.",
         ["strongroom_audit_failing"] = "1 while the audit log can't be written.",
         ["strongroom_audit_unkept_events"] = "Events behind the head that the cluster's store keeps.",

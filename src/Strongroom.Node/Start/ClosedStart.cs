@@ -52,7 +52,7 @@ public static partial class ClosedStart
         {
             if (!Allowed.TryGetValue(name, out var value))
             {
-                return $"the environment variable {name} is set; strongroom-hsm starts with a cleared environment only";
+                return $"the environment variable {name} is set; strongroom-hsm starts only with a cleared environment";
             }
 
             if (value is not null && (string?)environment[name] != value)

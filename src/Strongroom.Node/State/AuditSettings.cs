@@ -46,12 +46,12 @@ internal sealed record AuditSettings
         this switch
         {
             { SegmentMiB: < 1 or > 1024 } => "audit.segmentMiB is 1 to 1024",
-            _ when CapacityMiB < 2L * SegmentMiB || CapacityMiB > 1L << 30 => "audit.capacityMiB is at least twice audit.segmentMiB, and at most 1 PiB",
-            { KeepDays: < 1 or > 36_500 } => "audit.keepDays is 1 to 36500, or is left out",
+            _ when CapacityMiB < 2L * SegmentMiB || CapacityMiB > 1L << 30 => "audit.capacityMiB must be at least twice audit.segmentMiB, and at most 1 PiB",
+            { KeepDays: < 1 or > 36_500 } => "audit.keepDays must be 1 to 36500, or left out",
             _ when !Enum.IsDefined(Mode) || (WhenFull is { } full && !Enum.IsDefined(full)) =>
-                "audit.mode is kernel or durable, audit.whenFull refuse, continue or removeOldest",
-            { Forward: null or { Count: > MostReceivers } } => $"audit.forward has at most {MostReceivers} receivers",
-            _ when Forward.DistinctBy(f => f?.Name).Count() < Forward.Count => "audit.forward: two receivers have one name",
+                "audit.mode must be kernel or durable; audit.whenFull must be refuse, continue or removeOldest",
+            { Forward: null or { Count: > MostReceivers } } => $"audit.forward can have at most {MostReceivers} receivers",
+            _ when Forward.DistinctBy(f => f?.Name).Count() < Forward.Count => "audit.forward: two receivers have the same name",
             _ => Forward.Select(f => f is null ? "audit.forward: a receiver is missing" : f.Check()).FirstOrDefault(cause => cause is not null),
         };
 

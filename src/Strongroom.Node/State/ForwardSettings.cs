@@ -43,7 +43,7 @@ internal sealed partial record ForwardSettings
         {
             { Name: null } or { To: null } => "audit.forward: a field is missing",
             _ when !ReceiverName().IsMatch(Name) => "audit.forward.name is 1 to 32 of a-z, 0-9 and -",
-            _ when !Enum.IsDefined(Kind) => "audit.forward.kind is syslog or otlp",
+            _ when !Enum.IsDefined(Kind) => "audit.forward.kind must be syslog or otlp",
             { Kind: ForwardKind.Syslog } when !HostAndPort().IsMatch(To) => $"audit.forward.to: {To} is not HOST:PORT",
             { Kind: ForwardKind.Otlp } when !Uri.TryCreate(To, UriKind.Absolute, out var uri) || uri.Scheme != Uri.UriSchemeHttps =>
                 $"audit.forward.to: {To} is not an https URL",

@@ -78,7 +78,7 @@ internal sealed partial record HsmFile(
             { Hsm: null } or { Address: null } or { Store: null } or { Audit: null } => "a field is missing",
             _ when !HsmName().IsMatch(Hsm) => $"{Hsm} is not an HSM id (hsm- and 11 to 16 of 2-7 and a-z)",
             _ when !IPAddress.TryParse(Address, out _) => $"{Address} is not an IP address",
-            { Store.Length: 0 } => "there is no path of a store",
+            { Store.Length: 0 } => "the path of the store is missing",
             { Zone: null } => "the availability zone is missing",
             _ when !ZoneName().IsMatch(Zone) => $"{Zone} is not the name of a zone (1 to 32 of a-z, A-Z, 0-9 and -)",
             { ZeroizeAfterFailedUnseals: < 3 or > 1000 } => "zeroizeAfterFailedUnseals is 3 to 1000, or is left out",

@@ -16,7 +16,7 @@ internal sealed class FileRootOfTrust(string directory, string hsm) : RootOfTrus
     public override RootOfTrustKind Kind => RootOfTrustKind.File;
 
     public override string? Banner =>
-        "DEVELOPMENT: the root of trust is a file beside the data; whoever can read the HSM's directory has its keys. Create HSMs with --root-of-trust passphrase for anything that matters.";
+        "DEVELOPMENT: the root of trust is a file beside the data; anyone who can read the HSM's directory has its keys. Create HSMs with --root-of-trust passphrase for production.";
 
     public void Store(RootKey root) => DurableFile.Write(_path, root.Bytes);
 
@@ -33,7 +33,7 @@ internal sealed class FileRootOfTrust(string directory, string hsm) : RootOfTrus
             using var file = File.OpenHandle(path);
             if ((File.GetUnixFileMode(file) & Others) != 0)
             {
-                throw new StateException($"{path} may be read by others than its owner; chmod 600 it, and take its keys for known");
+                throw new StateException($"{path} can be read by others than its owner. Run chmod 600 on it, and treat its keys as compromised");
             }
 
             var size = RandomAccess.GetLength(file);

@@ -26,7 +26,7 @@ internal sealed class PassphraseRootOfTrust(string directory, string hsm) : Root
     public static PasswordParameters NewParameters(ReadOnlyMemory<byte> passphrase) =>
         passphrase.Length < ShortestPassphrase
             ? throw new StateException(
-                $"the passphrase has {passphrase.Length} bytes; at least {ShortestPassphrase} are needed, since a thief of the directory can try at will"
+                $"the passphrase has {passphrase.Length} bytes; at least {ShortestPassphrase} are needed, because a thief of the directory can guess without limit"
             )
             : PasswordParameters.Draw(PasswordCost.RootOfTrust, fips: SelfTests.FipsProvider);
 
@@ -52,7 +52,7 @@ internal sealed class PassphraseRootOfTrust(string directory, string hsm) : Root
     {
         if (content.Length <= PasswordParameters.Size)
         {
-            throw new StateException($"what the passphrase opens is cut short: {content.Length} bytes");
+            throw new StateException($"the content under the passphrase is truncated: {content.Length} bytes");
         }
 
         var parameters = PasswordParameters.Parse(content.AsSpan(0, PasswordParameters.Size));

@@ -10,13 +10,13 @@ namespace Strongroom.Server.Apply;
 internal static class ApplyCommand
 {
     private static readonly Argument<string> Description = new("FILE") { Description = "describes the deployment; docs/clusters.md has an example" };
-    private static readonly Option<bool> Yes = new("--yes") { Description = "don't ask before it begins" };
+    private static readonly Option<bool> Yes = new("--yes") { Description = "don't ask for confirmation" };
 
     public static Command Create()
     {
         var command = CommandLineOptions.Command(
             "apply",
-            "Bring the deployment to what a file describes: endpoint, HSMs in their zones, regions' backups, prices. First shows what there is to do, and asks. What the file does not name stays.",
+            "Make the deployment match a file that describes its endpoint, HSMs and zones, backup locations and prices. Shows the plan and asks first. Parts that the file does not name are not changed.",
             "strongroom apply deployment.json",
             RunAsync,
             [CommandLineOptions.Directory, Yes, .. AdminWordsInput.Options]
@@ -52,7 +52,7 @@ internal static class ApplyCommand
         }
         catch (HsmRefusedException refusal) when (words.Count == 0 && refusal.Rv == HsmMembersCommand.FunctionRejected)
         {
-            throw new RefusalException($"An admin decides about the cluster's HSMs: {refusal.Message}", "Repeat the command with --as admin.");
+            throw new RefusalException($"An admin must approve changes of the cluster's HSMs: {refusal.Message}", "Repeat the command with --as admin.");
         }
         finally
         {
@@ -73,7 +73,7 @@ internal static class ApplyCommand
                 Screen.Line($"  - {step.Text}");
             }
 
-            if (!parsed.GetValue(Yes) && !Question.Confirm("Go on?", "Nothing was done: nobody is here to say yes. Repeat the command with --yes."))
+            if (!parsed.GetValue(Yes) && !Question.Confirm("Go on?", "Nothing was done: there is no terminal to ask on. Repeat the command with --yes."))
             {
                 return false;
             }

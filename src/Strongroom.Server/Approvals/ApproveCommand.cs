@@ -9,7 +9,7 @@ namespace Strongroom.Server.Approvals;
 /// </summary>
 internal static class ApproveCommand
 {
-    private static readonly Argument<string> TokenFile = new("FILE") { Description = "the token file, which gets the signature" };
+    private static readonly Argument<string> TokenFile = new("FILE") { Description = "the token file, to which the signature is added" };
     private static readonly Option<string> User = new("--as")
     {
         Description = "who signs",
@@ -18,13 +18,13 @@ internal static class ApproveCommand
     };
     private static readonly Option<string> Key = new("--key")
     {
-        Description = "the user's private key (PEM), whose public half is registered with the cluster",
+        Description = "the user's private key (PEM), whose public key is registered with the cluster",
         HelpName = "FILE",
         Required = true,
     };
     private static readonly Option<string?> PassphraseFile = new("--key-passphrase-file")
     {
-        Description = "file whose first line opens the key; else it is asked for, or read from a pipe",
+        Description = "file whose first line is the key's passphrase (default: ask, or read standard input)",
         HelpName = "FILE",
     };
     private static readonly Option<bool> Yes = new("--yes") { Description = "sign without asking" };
@@ -33,7 +33,7 @@ internal static class ApproveCommand
     {
         var command = CommandLineOptions.Command(
             "approve",
-            "Approve an operation that takes several admins, or sign a login with a second factor. Shows what the signature is for, and asks.",
+            "Approve an operation that needs several admins, or sign a login with a second factor. Shows what the signature is for, and asks.",
             "strongroom approve approval.token --as bob --key bob.key",
             (parsed, _) => Task.FromResult(Run(parsed)),
             User,

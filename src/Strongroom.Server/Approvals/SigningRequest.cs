@@ -47,7 +47,7 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
             if (!isRegistration)
             {
                 Screen.Warning(
-                    $"The file does not say who logs in. Sign only if you have just asked for this file yourself: else somebody logs in as {user}, or uses your signature as an approval."
+                    $"The file does not say who logs in. Sign only if you have just asked for this file yourself. If not, somebody else could log in as {user}, or use your signature as an approval."
                 );
             }
 

@@ -19,16 +19,16 @@ internal static class BackupCommand
 {
     private static readonly Option<string?> Region = new("--region")
     {
-        Description = "put it beside the backups of the CloudHSM API in this region, whose clients make clusters from it",
+        Description = "store the backup with those of the CloudHSM API in this region, so that API clients can create clusters from it",
         HelpName = "REGION",
     };
 
-    private static readonly Option<bool> WithoutKms = new("--without-kms") { Description = "leave out the KMS whose keys the cluster makes" };
+    private static readonly Option<bool> WithoutKms = new("--without-kms") { Description = "leave out the KMS that stores its keys in the cluster" };
 
     public static Command Create() =>
         CommandLineOptions.Command(
             "backup",
-            "Back up a cluster while it serves: users, keys, certificates and the KMS in one file, sealed under the HSM's root of trust and verified by reading it back.",
+            "Back up a running cluster. One file contains users, keys, certificates and the KMS. It is encrypted under the HSM's root of trust, and verified by reading it back.",
             "strongroom backup --out /media/vault/cluster.backup",
             RunAsync,
             CommandLineOptions.Directory,
@@ -47,7 +47,7 @@ internal static class BackupCommand
         var region = parsed.GetValue(Region);
         var file = (parsed.GetValue(OutputFile.Option), region) switch
         {
-            ({ }, { }) => throw new RefusalException("A backup goes to a file or to a region.", "Leave out --out or --region."),
+            ({ }, { }) => throw new RefusalException("Choose either a file or a region for the backup, not both.", "Leave out --out or --region."),
             ({ } given, _) => OutputFile.Check(Path.GetFullPath(given)),
             (_, { }) => RegionName.IsValid(region)
                 ? RegionFiles.NewBackup(layout, region, clusters.Hsms(cluster))
@@ -116,7 +116,7 @@ internal static class BackupCommand
         var rootKey = Path.Combine(layout.Hsm(HsmId.Parse(hsm.Hsm)), "root.key");
         if (hsm.RootOfTrust == "file")
         {
-            Screen.Warning($"Only the HSM's root.key opens it: keep a copy of that file elsewhere, apart from backups ({rootKey}).");
+            Screen.Warning($"Only the HSM's root.key opens it. Keep a copy of that file elsewhere, separate from the backups ({rootKey}).");
         }
 
         if (RootsOfTrust.SetOf(layout.Hsm(HsmId.Parse(hsm.Hsm))) is { } set)

@@ -43,12 +43,12 @@ internal static class RestoreCommand
     };
 
     private static readonly Option<IPAddress?> Address = AddressOption.Of(
-        "IP address of this machine that the new HSM serves on, and the endpoint for AWS's clients if this machine does not have its old address; if not given, one in 127.0.0.0/8, which only this machine reaches"
+        "IP address of this machine for the new HSM. The AWS endpoint also uses it if this machine does not have the endpoint's old address (default: a loopback address, which only this machine reaches)"
     );
 
     private static readonly Option<bool> WithoutKms = new("--without-kms")
     {
-        Description = "leave out the backup's KMS: for a cluster that you only take keys from",
+        Description = "leave out the backup's KMS, for example if you only want to copy keys from the cluster",
     };
 
     public static Command Create() =>
@@ -125,7 +125,7 @@ internal static class RestoreCommand
         if (state == "unaccepted")
         {
             throw new RefusalException(
-                $"{hsm.Hsm} of {cluster.Cluster} has a store that waits for an admin. If an earlier run has restored this backup, what is left to do is:",
+                $"{hsm.Hsm} of {cluster.Cluster} has a store that waits for an admin. If an earlier run has restored this backup, finish with:",
                 OwnCommand.In(layout, "store accept", "--cluster", cluster.Cluster)
             );
         }
@@ -155,10 +155,10 @@ internal static class RestoreCommand
             // An earlier run was interrupted, but the HSM has completed that restore by itself in the meantime.
             if ((HsmState)(await clusters.DescribeHsmAsync(hsm, cancel).ConfigureAwait(false)).State != HsmState.Unaccepted)
             {
-                throw new RefusalException($"{hsm.Hsm} has not taken the backup; the line above says why.", "Repeat the command when that is mended.");
+                throw new RefusalException($"{hsm.Hsm} did not restore the backup; the line above says why.", "Correct that, and repeat the command.");
             }
 
-            Screen.Note($"{hsm.Hsm} was just taking the backup that an earlier run had given to it.");
+            Screen.Note($"{hsm.Hsm} was still restoring the backup from an earlier run.");
         }
 
         await CompleteAsync(layout, clusters, cluster, hsm, address, cancel).ConfigureAwait(false);
@@ -186,7 +186,7 @@ internal static class RestoreCommand
 
         Screen.Line("It serves once an admin of the cluster has accepted it:");
         Screen.Command(OwnCommand.In(layout, "store accept", "--cluster", cluster.Cluster));
-        Screen.Line("Applications go on with their keys and passwords; only the HSM's address in their configuration changes.");
+        Screen.Line("Applications keep their keys and passwords; only the HSM's address in their configuration changes.");
     }
 
     private static Task<bool> TakeAsync(Layout layout, HsmRecord hsm, string backup, string? rootKey, string[] kms, CancellationToken cancel)

@@ -25,7 +25,7 @@ internal static class CeremonyCommand
     private static readonly Option<bool> NoPassphrase = new("--no-passphrase") { Description = "leave the roots' keys unencrypted (development)" };
     private static readonly Option<string?> PassphraseFile = new("--passphrase-file")
     {
-        Description = "file whose first line is the roots' passphrase; else it is asked for, or read from a pipe",
+        Description = "file whose first line is the roots' passphrase (default: ask, or read standard input)",
         HelpName = "FILE",
     };
     private static readonly Option<string> Folder = new("--ceremony")
@@ -36,7 +36,7 @@ internal static class CeremonyCommand
     };
     private static readonly Option<string?> Hsm = new("--hsm")
     {
-        Description = "state directory of a running HSM, which is asked and given its certificates",
+        Description = "state directory of the running HSM to certify",
         HelpName = "STATE",
     };
     private static readonly Option<string?> Request = new("--request")
@@ -64,7 +64,7 @@ internal static class CeremonyCommand
     private static Command MakeRoots =>
         CommandLineOptions.Command(
             "create",
-            "Make the owner's and the manufacturer's root. Their keys belong on a medium that is not connected to any service.",
+            "Create the owner's and the manufacturer's root CA. Keep their keys on an offline medium.",
             "strongroom ceremony create --out /media/vault/roots --organisation 'Example Ltd'",
             MakeRootsAsync,
             Out,
@@ -95,7 +95,7 @@ internal static class CeremonyCommand
         new CeremonyRoots(folder).Create(parsed.GetValue(Organisation)!, passphrase, TimeProvider.System.GetUtcNow());
         CryptographicOperations.ZeroMemory(passphrase);
         Screen.Done($"made the owner's and the manufacturer's root in {folder}");
-        Screen.Line("Next, a cluster whose HSM is certified under them:");
+        Screen.Line("Next, create a cluster whose HSM is certified under them:");
         Screen.Command(OwnCommand.Of("cluster create", "--root-of-trust", "passphrase", "--ceremony", folder));
         return Task.FromResult(0);
     }
@@ -111,7 +111,7 @@ internal static class CeremonyCommand
                 var fresh = await HsmCertification
                     .RunAsync(Path.Combine(Path.GetFullPath(state), "control.sock"), roots, passphrase, cancel)
                     .ConfigureAwait(false);
-                Screen.Done(fresh ? "the HSM has its two hardware certificates" : "the HSM had its hardware certificates already");
+                Screen.Done(fresh ? "the HSM has its two hardware certificates" : "the HSM already had its hardware certificates");
                 return 0;
             case (null, { } request, { } target):
                 var issued = roots.Certify(

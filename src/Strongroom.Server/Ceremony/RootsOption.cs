@@ -11,12 +11,12 @@ internal static class RootsOption
 {
     private static readonly Option<string?> Folder = new("--ceremony")
     {
-        Description = "folder of the two roots; if not given, DIR/ceremony, or where they were when the cluster's HSMs were made",
+        Description = "folder of the two roots (default: DIR/ceremony, or the folder used when the cluster's HSMs were created)",
         HelpName = "FOLDER",
     };
     private static readonly Option<string?> PassphraseFile = new("--ceremony-passphrase-file")
     {
-        Description = "file whose first line opens the roots' keys; else it is asked for, or read from a pipe",
+        Description = "file whose first line is the roots' passphrase (default: ask, or read standard input)",
         HelpName = "FILE",
     };
 

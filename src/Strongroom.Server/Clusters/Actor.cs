@@ -18,7 +18,7 @@ internal static class Actor
     };
     private static readonly Option<string?> PasswordFile = new("--as-password-file")
     {
-        Description = "file whose first line is the password of who does it",
+        Description = "file whose first line is the password of the acting user",
         HelpName = "FILE",
     };
 

@@ -7,7 +7,7 @@ namespace Strongroom.Server.Clusters;
 internal static class AddressOption
 {
     public static Option<IPAddress?> Address { get; } =
-        Of("IP address of this machine that the new HSM serves on; if not given, one in 127.0.0.0/8, which only this machine reaches");
+        Of("IP address of this machine for the new HSM (default: a loopback address, which only this machine reaches)");
 
     /// <summary>Returns the same option with another description.</summary>
     public static Option<IPAddress?> Of(string description, bool isRequired = false) =>

@@ -16,7 +16,7 @@ internal static class ApprovalPrompt
     public static Option<string?> File { get; } =
         new("--approval")
         {
-            Description = "where several admins must approve this: the file to write for them; the command goes on when they have signed it",
+            Description = "if several admins must approve: the token file to write for them. The command continues when they have signed it",
             HelpName = "FILE",
         };
 
@@ -34,7 +34,7 @@ internal static class ApprovalPrompt
         {
             await approvals.RequestAsync(file, change, cancel).ConfigureAwait(false);
             await SignedFile
-                .AwaitAsync($"{needed} admins must approve this", file, "NAME", "the approvals were there", () => approvals.ShowAsync(file, cancel))
+                .AwaitAsync($"{needed} admins must approve this", file, "NAME", "the approvals were complete", () => approvals.ShowAsync(file, cancel))
                 .ConfigureAwait(false);
         }
 
@@ -44,7 +44,7 @@ internal static class ApprovalPrompt
         }
         catch (HsmRefusedException refused) when (refused.Rv == HsmMembersCommand.FunctionRejected && file is null && needed > 1)
         {
-            throw new RefusalException($"{needed} admins must approve this. For a file that they sign:", OwnCommand.Again(parsed, File.Name, UsualFile));
+            throw new RefusalException($"{needed} admins must approve this. To get a file for them to sign, run:", OwnCommand.Again(parsed, File.Name, UsualFile));
         }
     }
 }

@@ -14,7 +14,7 @@ internal static class ClusterCommand
 {
     public static Option<string?> Cluster { get; } = new("--cluster") { Description = "cluster id; not needed if DIR has one cluster", HelpName = "CLUSTER" };
 
-    private static readonly Option<string?> OutFile = new("--out") { Description = "file to write; else standard output", HelpName = "FILE" };
+    private static readonly Option<string?> OutFile = new("--out") { Description = "file to write (default: standard output)", HelpName = "FILE" };
     private static readonly Option<string> OutFolder = new("--out")
     {
         Description = "folder to write to",
@@ -36,7 +36,7 @@ internal static class ClusterCommand
     private static readonly Option<string?> CodeFile = new("--code-file") { Description = "file whose first line is the one-time code", HelpName = "FILE" };
     private static readonly Option<string?> PasswordFile = new("--password-file")
     {
-        Description = "file whose first line is the admin's password from now on",
+        Description = "file whose first line is the admin's new password",
         HelpName = "FILE",
     };
 
@@ -52,7 +52,7 @@ internal static class ClusterCommand
             CommandLineOptions.Json
         );
         describe.Aliases.Add("list");
-        var command = new Command("cluster", "Create a cluster and bring it to life; manage its users.")
+        var command = new Command("cluster", "Create, initialize and activate a cluster, and manage its users.")
         {
             CreateClusterCommand.Create(),
             CommandLineOptions.Command(
@@ -85,7 +85,7 @@ internal static class ClusterCommand
             ),
             CommandLineOptions.Command(
                 "activate",
-                "Set the first admin's password with the one-time code. Both are asked for, read from files, or from a pipe (code, then password, a line each).",
+                "Set the first admin's password with the one-time code. The command asks for both. In scripts, pass files, or two lines on standard input: code, then password.",
                 "strongroom cluster activate --code-file activation-code",
                 ActivateAsync,
                 CommandLineOptions.Directory,
@@ -112,7 +112,7 @@ internal static class ClusterCommand
         var csr = (await clusters.GetCertificatesAsync(cluster, cancel).ConfigureAwait(false)).ClusterCsr;
         if (csr.Length == 0)
         {
-            throw new RefusalException($"{cluster.Cluster} has no certificate request: there is one only between birth and initialisation.");
+            throw new RefusalException($"{cluster.Cluster} has no certificate request: a cluster has one only until it is initialized.");
         }
 
         if (parsed.GetValue(OutFile) is { } file)
@@ -176,7 +176,7 @@ internal static class ClusterCommand
         var password = SecretInput.Read(parsed.GetValue(PasswordFile), "New password of admin", confirm: true);
         await clusters.ActivateAsync(cluster, code, password, cancel).ConfigureAwait(false);
         Screen.Done($"{cluster.Cluster} is active; its admin is called admin");
-        Screen.Line("Next, a user for your applications, and what they need to find the cluster:");
+        Screen.Line("Next, create a user for your applications, and give them the cluster's configuration:");
         Screen.Command(OwnCommand.In(layout, "cluster create-user", "--cluster", cluster.Cluster, "--name", "app", "--role", "crypto-user"));
         await ShellHint.ShowAsync(layout, cluster, cancel).ConfigureAwait(false);
         Screen.Line(

@@ -15,7 +15,7 @@ namespace Strongroom.Server.Clusters;
 /// <summary><c>strongroom cluster create</c> creates a cluster and its first HSM, and shows the one-time activation code.</summary>
 internal static class CreateClusterCommand
 {
-    private static readonly Option<string> Mode = OneOf("--mode", "fixed for the cluster's life", "NON_FIPS", "FIPS");
+    private static readonly Option<string> Mode = OneOf("--mode", "the cluster's mode, which can't be changed later", "NON_FIPS", "FIPS");
     private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.Kind("file, which is only for development");
     private static readonly Option<string> Zone = new("--zone")
     {
@@ -27,7 +27,7 @@ internal static class CreateClusterCommand
     public static Command Create() =>
         CommandLineOptions.Command(
             "create",
-            "Create a cluster and its first HSM, certify the HSM, and show the one-time activation code. With --cluster: go on with one that was begun.",
+            "Create a cluster and its first HSM, certify the HSM, and show the one-time activation code. With --cluster, continue an interrupted creation.",
             "strongroom cluster create --root-of-trust passphrase --ceremony /media/vault/roots",
             RunAsync,
             [
@@ -74,7 +74,7 @@ internal static class CreateClusterCommand
         if (await HsmBirth.StartAsync(steps, layout, hsm, again, cancel).ConfigureAwait(false) is not "blank")
         {
             throw new RefusalException(
-                $"{cluster.Cluster} is created already. Its activation code was shown once, and nobody can get it again.",
+                $"{cluster.Cluster} already exists. Its activation code was shown once, and nobody can get it again.",
                 $"If you have no code, nobody has used the cluster. Delete it, and create another one:\n{OwnCommand.In(layout, "cluster delete", "--cluster", cluster.Cluster)}"
             );
         }
@@ -103,7 +103,7 @@ internal static class CreateClusterCommand
         }
         catch (HsmRefusedException refused)
         {
-            throw new RefusalException($"The HSM is made, but {cluster.Cluster} is not born: {refused.Message}", again);
+            throw new RefusalException($"The HSM was created, but not {cluster.Cluster}: {refused.Message}", again);
         }
     }
 

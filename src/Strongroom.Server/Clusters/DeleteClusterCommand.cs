@@ -71,7 +71,7 @@ internal static class DeleteClusterCommand
             && deployment.Hsms.FirstOrDefault(hsm => hsm.Cluster == cluster.Cluster && shown.All(other => other.Hsm != hsm.Hsm)) is { } added
         )
         {
-            throw new RefusalException($"Nothing was deleted: {cluster.Cluster} has got another HSM meanwhile, {added.Hsm}.", "Repeat the command.");
+            throw new RefusalException($"Nothing was deleted: {cluster.Cluster} got another HSM in the meantime, {added.Hsm}.", "Repeat the command.");
         }
     }
 
@@ -82,7 +82,7 @@ internal static class DeleteClusterCommand
         {
             throw new RefusalException(
                 $"Nothing was deleted: {cluster.Cluster} also has {other.Hsm}, on another machine ({other.Address}).",
-                $"To delete the whole cluster, first take that HSM out: {OwnCommand.In(layout, "hsm remove", "--hsm", other.Hsm)}\nTo take out only this machine, run there for each HSM of this machine: {OwnCommand.Elsewhere(layout.Root, "hsm remove", "--hsm", here[0].Hsm)}"
+                $"To delete the whole cluster, first remove that HSM: {OwnCommand.In(layout, "hsm remove", "--hsm", other.Hsm)}\nTo remove only this machine, run there for each HSM of this machine: {OwnCommand.Elsewhere(layout.Root, "hsm remove", "--hsm", here[0].Hsm)}"
             );
         }
     }
@@ -98,7 +98,7 @@ internal static class DeleteClusterCommand
         var counts = hsms.Select(hsm => (Users: HsmMetrics.Users(hsm.Counters), Keys: HsmMetrics.Keys(hsm.Counters)))
             .FirstOrDefault(count => count.Keys is not null);
         var content = counts.Keys is null
-            ? "its users and keys (how many, only a running and unsealed HSM can tell)"
+            ? "its users and keys (only a running, unsealed HSM can count them)"
             : $"users ({counts.Users}), keys ({counts.Keys})";
         var names = string.Join(", ", hsms.Select(hsm => hsm.Hsm));
         Screen.Note(
@@ -120,7 +120,7 @@ internal static class DeleteClusterCommand
                 hsm.RootOfTrust == "file"
                     ? $"{Path.Combine(layout.Hsm(HsmId.Parse(hsm.Hsm)), "root.key")}, which opens its backups, is deleted too: copy it first if you want to restore one."
                 : hsm.RootOfTrust != RootsOfTrust.Passphrase ? $"The shares of {hsm.Hsm} open its backups: keep them as long as the backups."
-                : $"The passphrase of {hsm.Hsm} opens its backups: keep it as long as them."
+                : $"The passphrase of {hsm.Hsm} opens its backups: keep it as long as you keep the backups."
             );
         }
     }

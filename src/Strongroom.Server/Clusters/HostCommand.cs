@@ -22,28 +22,28 @@ internal static class HostCommand
 {
     private static readonly Option<string> Cluster = new("--cluster")
     {
-        Description = "the cluster that the new HSM shall join",
+        Description = "the cluster that the new HSM will join",
         HelpName = "CLUSTER",
         Required = true,
     };
-    private static readonly Option<string?> Hsm = new("--hsm") { Description = "id of the new HSM; drawn if not given", HelpName = "HSM" };
+    private static readonly Option<string?> Hsm = new("--hsm") { Description = "id of the new HSM (default: a random id)", HelpName = "HSM" };
     private static readonly Option<string> Application = FileOf("--application", "what `host enroll` wrote on the new machine");
     private static readonly Option<string> Admission = FileOf("--admission", "what `host admit` wrote on a machine of the cluster");
     private static readonly Option<string> Sha256 = new("--sha256")
     {
-        Description = "of that file, as the machine that wrote it has shown it",
+        Description = "SHA-256 of that file, as shown on the machine that wrote it",
         HelpName = "HEX",
         Required = true,
     };
-    private static readonly Option<string?> Out = new("--out") { Description = "file to write; named after the HSM if not given", HelpName = "FILE" };
+    private static readonly Option<string?> Out = new("--out") { Description = "file to write (default: named after the HSM)", HelpName = "FILE" };
 
     public static Command Create()
     {
-        var command = new Command("host", "Bring the HSM of another machine into a cluster: in three steps, or by the CloudHSM API.")
+        var command = new Command("host", "Add an HSM on another machine to a cluster, in three steps or through the CloudHSM API.")
         {
             CommandLineOptions.Command(
                 "enroll",
-                "On the new machine: make an HSM for a cluster of other machines, whose records are in etcd, and write its application.",
+                "On the new machine: create an HSM for a cluster that is stored in etcd, and write its request to join.",
                 "strongroom host enroll --cluster cluster-abcdefghijk --zone b --address 10.0.0.12",
                 EnrollAsync,
                 [
@@ -60,14 +60,14 @@ internal static class HostCommand
             ),
             CommandLineOptions.Command(
                 "admit",
-                "On a machine of the cluster: certify the HSM that has applied and admit it; by an admin, or by nobody where the cluster's setting auto-join is on.",
+                "On a machine of the cluster: certify and admit the new HSM. Needs an admin, unless the cluster's setting auto-join is on.",
                 "strongroom host admit --application hsm-abcdefghijk.application --sha256 HEX --as admin",
                 AdmitAsync,
                 [CommandLineOptions.Directory, Application, Sha256, .. RootsOption.All, .. AdminWordsInput.Options, Out]
             ),
             CommandLineOptions.Command(
                 "join",
-                "On the new machine: give the HSM its admission. It serves from then on.",
+                "On the new machine: give the HSM its admission. The HSM then starts serving.",
                 "strongroom host join --admission hsm-abcdefghijk.admission --sha256 HEX",
                 JoinAsync,
                 CommandLineOptions.Directory,
@@ -76,7 +76,7 @@ internal static class HostCommand
             ),
             CommandLineOptions.Command(
                 "leave",
-                "On the machine of an HSM that is to leave its cluster: have it destroy its keys, and write the receipt for `hsm remove` on another machine of the cluster.",
+                "On the machine of an HSM that leaves its cluster: destroy the HSM's keys, and write a receipt for `hsm remove` on another machine of the cluster.",
                 "strongroom host leave --hsm hsm-abcdefghijk --out receipt",
                 LeaveAsync,
                 CommandLineOptions.Directory,
@@ -115,7 +115,7 @@ internal static class HostCommand
         if (root is not null && root != hsm.RootOfTrust)
         {
             throw new RefusalException(
-                $"{hsm.Hsm} was made before, and its root of trust is {hsm.RootOfTrust}. To make another one, first delete it:",
+                $"{hsm.Hsm} already exists, and its root of trust is {hsm.RootOfTrust}. To create another one, first delete it:",
                 OwnCommand.In(layout, "cluster delete", "--cluster", id.Value)
             );
         }

@@ -9,6 +9,6 @@ internal static class HsmChanges
     /// <summary>Waits until no other command changes the deployment's HSMs. Read the deployment again afterwards, because it may have changed.</summary>
     public static Task<ChangeTurn> BeginAsync(Layout layout, CancellationToken cancel) =>
         ChangeTurn.TakeAsync(layout, cancel, () =>
-            Screen.Note($"Another command is changing the HSMs of {layout.Root}. This one goes on when that has ended.")
+            Screen.Note($"Another command is changing the HSMs of {layout.Root}. This command continues when that one has ended.")
         );
 }

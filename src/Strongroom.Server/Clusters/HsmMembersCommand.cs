@@ -33,7 +33,7 @@ internal static class HsmMembersCommand
 
     private static readonly Option<string?> Receipt = new("--receipt")
     {
-        Description = "of an HSM on another machine: what `host leave` wrote there",
+        Description = "for an HSM on another machine: the receipt that `host leave` wrote there",
         HelpName = "FILE",
     };
 
@@ -43,11 +43,11 @@ internal static class HsmMembersCommand
 
     public static Command Create()
     {
-        var command = new Command("hsm", "Add HSMs to a cluster, take them out, list them.")
+        var command = new Command("hsm", "Add, remove, restart and list the HSMs of a cluster.")
         {
             CommandLineOptions.Command(
                 "add",
-                "Make another HSM and have it join the cluster: same users, keys and answers from then on. An admin says so, or nobody where the cluster's setting auto-join is on. Repeat the command to go on after an interruption.",
+                "Create another HSM and join it to the cluster, with the same users and keys. Needs an admin, unless the cluster's setting auto-join is on. After an interruption, repeat the command.",
                 "strongroom hsm add --zone b --as admin",
                 AddAsync,
                 [
@@ -63,7 +63,7 @@ internal static class HsmMembersCommand
             ),
             CommandLineOptions.Command(
                 "remove",
-                "Take an HSM out of its cluster and destroy its keys; by an admin. The others keep everything. If the HSM does not answer, the cluster begins a new epoch, whose key it never gets.",
+                "Remove an HSM from its cluster and destroy its copy of the keys. Needs an admin. The other HSMs keep all users and keys. If the HSM does not answer, the cluster changes to a new encryption key, which the removed HSM never gets.",
                 "strongroom hsm remove --hsm hsm-abcdefghijk",
                 RemoveAsync,
                 [CommandLineOptions.Directory, ClusterCommand.Cluster, Hsm, Receipt, .. AdminWordsInput.Options]
@@ -74,7 +74,7 @@ internal static class HsmMembersCommand
             ZeroizeCommand.Create(),
             CommandLineOptions.Command(
                 "list",
-                "Show the cluster's HSMs, also those of other machines, where each stands and serves.",
+                "List the cluster's HSMs with state and address, including those on other machines.",
                 "strongroom hsm list --json",
                 ListAsync,
                 CommandLineOptions.Directory,

@@ -9,10 +9,10 @@ namespace Strongroom.Server.Clusters;
 internal static class PoolCommands
 {
     private static readonly Option<string> Address = Required("--address", "IP address of that machine, at which applications reach its HSMs", "ADDRESS");
-    private static readonly Option<string> Reach = Required("--reach", "the command that runs a line of shell there; words are separated by spaces", "COMMAND");
+    private static readonly Option<string> Reach = Required("--reach", "the command that runs a shell command line on that machine, such as ssh; words are separated by spaces", "COMMAND");
     private static readonly Option<string> RemoteDirectory = new("--remote-dir")
     {
-        Description = "directory of the deployment there",
+        Description = "directory of the deployment on that machine",
         HelpName = "DIR",
         DefaultValueFactory = _ => "/srv/strongroom",
     };
@@ -23,7 +23,7 @@ internal static class PoolCommands
     public static Command Add() =>
         CommandLineOptions.Command(
             "add",
-            "Let the CloudHSM API make HSMs on another machine, for clusters whose records are in etcd and whose HSMs have no passphrase: CreateHsm in this zone takes that machine. Strongroom is installed there, and this user may run it there.",
+            "Let the CloudHSM API create HSMs on another machine: CreateHsm for this zone then uses that machine. Works for clusters in etcd whose HSMs have no passphrase. Strongroom must be installed there, and this user must be allowed to run it.",
             "strongroom host add --zone b --address 10.0.0.12 --reach \"ssh strongroom@10.0.0.12\" --etcd-ca /etc/etcd/ca.crt --etcd-cert /etc/etcd/hsm-host.crt --etcd-key /etc/etcd/hsm-host.key",
             async (parsed, cancel) =>
             {
@@ -46,7 +46,7 @@ internal static class PoolCommands
                 Screen.Done($"HSMs in zone {host.Zone} are made on {host.Address}");
                 foreach (var cluster in hosts.Attended)
                 {
-                    Screen.Warning($"Not those of {cluster.Cluster}: its HSMs wait for a passphrase. Make them there with `strongroom host enroll`.");
+                    Screen.Warning($"This does not apply to {cluster.Cluster}, whose HSMs wait for a passphrase. Create them there with `strongroom host enroll`.");
                 }
 
                 return 0;
@@ -64,7 +64,7 @@ internal static class PoolCommands
     public static Command Remove() =>
         CommandLineOptions.Command(
             "remove",
-            "Make no more HSMs on a machine.",
+            "Stop creating HSMs on a machine.",
             "strongroom host remove --address 10.0.0.12",
             (parsed, _) =>
             {

@@ -15,7 +15,7 @@ internal static class SecondFactor
     public static Option<string?> Token { get; } =
         new("--token")
         {
-            Description = "where who does it has a second factor: the token file to write; the command goes on when it is signed",
+            Description = "if the acting user has a second factor: the token file to write. The command continues when it is signed",
             HelpName = "FILE",
         };
 
@@ -28,7 +28,7 @@ internal static class SecondFactor
     {
         if (parsed.GetValue(Token) is not { } file)
         {
-            throw new RefusalException($"{user} has a second factor. For a file to sign:", OwnCommand.Again(parsed, Token.Name, UsualFile));
+            throw new RefusalException($"{user} has a second factor. To get a file to sign, run:", OwnCommand.Again(parsed, Token.Name, UsualFile));
         }
 
         await QuorumTokenFile.WriteAsync(file, QuorumTokenFile.Unsigned(challenge), cancel).ConfigureAwait(false);

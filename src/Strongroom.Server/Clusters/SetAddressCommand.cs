@@ -20,12 +20,12 @@ internal static class SetAddressCommand
         Description = "HSM id; not needed if the cluster has one HSM on this machine",
         HelpName = "HSM",
     };
-    private static readonly Option<IPAddress?> Address = AddressOption.Of("IP address of this machine that the HSM serves on from now on", isRequired: true);
+    private static readonly Option<IPAddress?> Address = AddressOption.Of("the HSM's new IP address on this machine", isRequired: true);
 
     public static Command Create() =>
         CommandLineOptions.Command(
             "set-address",
-            "Change the address of an HSM of this machine. A running HSM is restarted. If it has a passphrase, its own program asks for it. The clients of this machine and the CloudHSM API use the new address from then on. Repeat the command to go on after an interruption.",
+            "Change the address of an HSM of this machine. A running HSM is restarted. If it has a passphrase, strongroom-hsm asks for it. The clients of this machine and the CloudHSM API then use the new address. After an interruption, repeat the command.",
             "strongroom hsm set-address --hsm hsm-abcdefghijk --address 192.0.2.10",
             RunAsync,
             CommandLineOptions.Directory,

@@ -20,7 +20,7 @@ internal static class UserCommands
         Required = true,
     }.WithOtherNames();
     private static readonly Option<string> UserRole = MakeRole("--role", "the user's role", "crypto-user");
-    private static readonly Option<string> AsRole = MakeRole("--as-role", "the role of who does it", "admin");
+    private static readonly Option<string> AsRole = MakeRole("--as-role", "the role of the acting user", "admin");
     private static readonly Option<string?> NewOwner = new("--new-owner")
     {
         Description = "crypto-user who gets the deleted user's keys and other objects",
@@ -37,14 +37,14 @@ internal static class UserCommands
         Option[] actor = [.. Actor.Options, AsRole];
         yield return CommandLineOptions.Command(
             "create-user",
-            "Create a user; by an admin.",
+            "Create a user. Needs an admin.",
             "strongroom cluster create-user --name app --role crypto-user",
             CreateAsync,
             [.. actor, Name, UserRole, PasswordFile, ApprovalPrompt.File]
         );
         yield return CommandLineOptions.Command(
             "list-users",
-            "List the users; anyone may.",
+            "List the users. Needs no login.",
             "strongroom cluster list-users --json",
             ListAsync,
             CommandLineOptions.Directory,
@@ -53,14 +53,14 @@ internal static class UserCommands
         );
         yield return CommandLineOptions.Command(
             "delete-user",
-            "Delete a user that owns no keys, or give the keys to --new-owner; by an admin.",
+            "Delete a user. A user who owns keys needs --new-owner. Needs an admin.",
             "strongroom cluster delete-user --name app --role crypto-user",
             DeleteAsync,
             [.. actor, Name, UserRole, NewOwner, ApprovalPrompt.File]
         );
         yield return CommandLineOptions.Command(
             "change-password",
-            "Set a user's password, which ends its logins; by an admin, or by the user (--as).",
+            "Set a user's password, which ends the user's logins. Needs an admin, or the same user (--as).",
             "strongroom cluster change-password --name app --role crypto-user",
             ChangePasswordAsync,
             [.. actor, Name, UserRole, PasswordFile, ApprovalPrompt.File]

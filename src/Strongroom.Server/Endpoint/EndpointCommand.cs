@@ -39,7 +39,7 @@ internal static class EndpointCommand
 
     public static Command Create() =>
         ExampleHelp.Add(
-            new Command("endpoint", "Serve AWS's clients: the AWS CLI, SDKs and tools made with them.")
+            new Command("endpoint", "Serve AWS's clients: the AWS CLI, SDKs and tools built on them.")
             {
                 CommandLineOptions.Command(
                     "create",
@@ -72,7 +72,7 @@ internal static class EndpointCommand
         if (new EndpointFiles(layout).Read() is { } made)
         {
             throw new RefusalException(
-                $"{layout.Root} has an endpoint already: {made.Url}, region {made.Region}.",
+                $"{layout.Root} already has an endpoint: {made.Url}, region {made.Region}.",
                 "To create another one, delete the file endpoint/endpoint.json. Users and access keys are kept."
             );
         }

@@ -16,7 +16,7 @@ internal static class GroupCommands
 
     public static Command Create() =>
         ExampleHelp.Add(
-            new Command("group", "Groups: users with the same policies.")
+            new Command("group", "Manage groups, which give several users the same policies.")
             {
                 CommandLineOptions.Command(
                     "create",

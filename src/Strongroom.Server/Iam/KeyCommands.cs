@@ -33,7 +33,7 @@ internal static class KeyCommands
 
     public static Command Create() =>
         ExampleHelp.Add(
-            new Command("key", "Access keys, with which a user's requests are signed.")
+            new Command("key", "Manage access keys, with which users sign their requests.")
             {
                 CommandLineOptions.Command(
                     "create",
@@ -55,7 +55,7 @@ internal static class KeyCommands
                 ),
                 CommandLineOptions.Command(
                     "disable",
-                    "Refuse an access key and the sessions that began with it, until it is enabled again.",
+                    "Disable an access key, and the sessions that were started with it.",
                     "strongroom iam key disable --access-key-id AKIA…",
                     (parsed, _) => SetDisabledAsync(parsed, isDisabled: true),
                     CommandLineOptions.Directory,
@@ -63,7 +63,7 @@ internal static class KeyCommands
                 ),
                 CommandLineOptions.Command(
                     "enable",
-                    "Accept a disabled access key again.",
+                    "Enable a disabled access key.",
                     "strongroom iam key enable --access-key-id AKIA…",
                     (parsed, _) => SetDisabledAsync(parsed, isDisabled: false),
                     CommandLineOptions.Directory,
@@ -71,7 +71,7 @@ internal static class KeyCommands
                 ),
                 CommandLineOptions.Command(
                     "delete",
-                    "Delete an access key. It is refused at once, and so are all sessions that began with it.",
+                    "Delete an access key. It is refused at once, and so are all sessions that were started with it.",
                     "strongroom iam key delete --access-key-id AKIA…",
                     DeleteAsync,
                     CommandLineOptions.Directory,

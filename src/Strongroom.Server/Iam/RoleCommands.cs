@@ -53,7 +53,7 @@ internal static class RoleCommands
             {
                 CommandLineOptions.Command(
                     "create",
-                    "Create a role. It may do nothing until it has a policy.",
+                    "Create a role. It has no permissions until it has a policy.",
                     "strongroom iam role create --role backup --trust trust.json",
                     CreateAsync,
                     CommandLineOptions.Directory,

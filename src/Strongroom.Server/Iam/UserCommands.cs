@@ -18,7 +18,7 @@ internal static class UserCommands
             {
                 CommandLineOptions.Command(
                     "create",
-                    "Create a user. It may do nothing until it has a policy.",
+                    "Create a user. It has no permissions until it has a policy.",
                     "strongroom iam user create --user app",
                     CreateAsync,
                     CommandLineOptions.Directory,

@@ -12,10 +12,10 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         Screen.Heading("Store these now");
         var ca = answers.Ca == InitAnswers.Elsewhere ? "" : $" and {answers.Ca}";
         Item($"Roots{(ca.Length > 0 ? " and CA" : "")}: {answers.Ceremony}{ca}. Lock the medium away. You need it again to add or restore an HSM.");
-        Item("The passphrase of the roots: keep it apart from the medium.");
+        Item("The passphrase of the roots: keep it separate from the medium.");
         Item(
             answers.RootOfTrust == "file"
-                ? $"What unseals the HSMs: copy {layout.BackupKeys} to another place than the backups. Whoever has both can read the keys."
+                ? $"What unseals the HSMs: copy {layout.BackupKeys} to another place than the backups. Anyone who has both can read the keys."
             : answers.ShareSet is not null
                 ? "The shares: each holder keeps their own, away from this machine. They open the HSMs and the backups. With too few of them the keys are lost."
             : "The passphrase of the HSMs: keep it in two places away from this machine. It unseals them after each start and opens the backups. Without it the keys are lost."
@@ -23,14 +23,14 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         foreach (var admin in answers.Admins!)
         {
             Item(
-                $"{admin}: take {Path.Combine(answers.AdminKeys!, admin + ".key")} to your own computer, and delete it here. If it was made now, its passphrase is your password of today."
+                $"{admin}: take {Path.Combine(answers.AdminKeys!, admin + ".key")} to your own computer, and delete it here. If it was just created, its passphrase is the password that you set today."
             );
         }
 
         Item(
             answers.Backups == InitAnswers.None
                 ? $"Backups: they are on this machine only. Copy {layout.Regions} to another one every day."
-                : $"Backups: they go to {answers.Backups}. Keep {ProductionSetup.BackupKeyFile(answers)} apart from them."
+                : $"Backups: they go to {answers.Backups}. Keep {ProductionSetup.BackupKeyFile(answers)} separate from them."
         );
         var secrets = answers.Kms == InitAnswers.None ? "PIN" : "PIN and its access key for the KMS";
         foreach (var application in answers.Applications!)

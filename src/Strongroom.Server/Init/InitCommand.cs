@@ -12,15 +12,15 @@ internal static class InitCommand
 {
     private static readonly Option<string?> AnswersFile = new("--answers")
     {
-        Description = "file with answers (JSON); what it does not have is asked for. docs/clusters.md has an example",
+        Description = "file with answers (JSON); the command asks for missing answers. docs/clusters.md has an example",
         HelpName = "FILE",
     };
-    private static readonly Option<bool> Yes = new("--yes") { Description = "don't ask before it begins" };
+    private static readonly Option<bool> Yes = new("--yes") { Description = "don't ask for confirmation" };
 
     public static Command Create() =>
         CommandLineOptions.Command(
             "init",
-            "Set up a production cluster: asks what it needs to know, explains each choice, and prints what to store where. Run it again to go on after an interruption.",
+            "Set up a production cluster step by step. Explains each choice, and prints what to store where. After an interruption, repeat the command.",
             "strongroom init --dir /srv/strongroom",
             RunAsync,
             [CommandLineOptions.Directory, AnswersFile, Yes, .. StoreOption.All]
@@ -49,10 +49,10 @@ internal static class InitCommand
         if (hasAsked)
         {
             Screen.Line();
-            Screen.Line($"Your answers are in {kept}. To change one, edit the file before you go on.");
+            Screen.Line($"Your answers are in {kept}. To change one, edit the file before you continue.");
             if (!parsed.GetValue(Yes) && !Question.Confirm("Set up the cluster?", "Nothing was set up: there is no terminal to ask on. Add --yes."))
             {
-                Screen.Note("Nothing was set up. To go on later:");
+                Screen.Note("Nothing was set up. To continue later:");
                 Screen.Command(OwnCommand.In(layout, "init"));
                 return 1;
             }

@@ -21,7 +21,7 @@ internal static partial class InitQuestions
         },
         new(
             "ceremony",
-            "Two roots certify every HSM. Keep them on a removable medium: whoever has them can make an HSM that passes for one of yours.",
+            "Two roots certify every HSM. Keep them on a removable medium: anyone who has them can certify an HSM as one of yours.",
             "Folder for the roots",
             answers => answers.Ceremony,
             (answers, text) => answers with { Ceremony = Path.GetFullPath(text) }
@@ -31,7 +31,7 @@ internal static partial class InitQuestions
         },
         new(
             "ca",
-            "Your CA signs the cluster's certificate, by which applications recognise the cluster. It is made here, or it signs a request on another machine.",
+            "Your CA signs the cluster's certificate, by which applications recognise the cluster. You can create the CA here, or have a CA on another machine sign a request.",
             "Folder for the CA, or 'elsewhere'",
             answers => answers.Ca,
             (answers, text) => answers with { Ca = text == InitAnswers.Elsewhere ? text : Path.GetFullPath(text) }
@@ -41,7 +41,7 @@ internal static partial class InitQuestions
         },
         new(
             "mode",
-            "FIPS allows only approved algorithms. A cluster keeps its mode for life.",
+            "FIPS allows only approved algorithms. You can't change a cluster's mode later.",
             "Mode",
             answers => answers.Mode,
             (answers, text) => answers with { Mode = text }
@@ -73,7 +73,7 @@ internal static partial class InitQuestions
         },
         new(
             "hsms",
-            "Each HSM serves on an address of this machine. An address that is 'local' can be reached from this machine only. With two HSMs, applications go on while one is upgraded or has failed.",
+            "Each HSM serves on an address of this machine. An address that is 'local' can be reached from this machine only. With two HSMs, applications keep working while one is upgraded or has failed.",
             "An address for each HSM, separated by spaces",
             answers => Words(answers.Hsms),
             (answers, text) => answers with { Hsms = Split(text) }
@@ -87,7 +87,7 @@ internal static partial class InitQuestions
         },
         new(
             "admins",
-            "With three admins, two can approve a change while one is away, and nobody can make one alone. The first admin is called 'admin'.",
+            "With three admins, two can approve a change while one is away, and no single admin can make a change. The first admin is called 'admin'.",
             "All admins, separated by spaces",
             answers => Words(answers.Admins),
             (answers, text) => answers with { Admins = Split(text) }
@@ -104,7 +104,7 @@ internal static partial class InitQuestions
         },
         new(
             "admin_keys",
-            "Admins sign their approvals, each with a key of their own. A key that is in the folder already (NAME.key) is used, others are made.",
+            "Admins sign their approvals, each with a key of their own. Existing keys in the folder (NAME.key) are used, and missing ones are generated.",
             "Folder for the admins' keys",
             answers => answers.AdminKeys,
             (answers, text) => answers with { AdminKeys = Path.GetFullPath(text) }
@@ -114,7 +114,7 @@ internal static partial class InitQuestions
         },
         new(
             "applications",
-            "Each application gets a user of its own, so that it sees only its own keys and can be shut out alone.",
+            "Each application gets a user of its own, so that it sees only its own keys and can be locked out separately.",
             "Applications, separated by spaces, or 'none'",
             answers => answers.Applications is { Length: 0 } ? InitAnswers.None : Words(answers.Applications),
             (answers, text) => answers with { Applications = text == InitAnswers.None ? [] : Split(text) }
@@ -136,7 +136,7 @@ internal static partial class InitQuestions
         },
         new(
             "backups",
-            "The cluster is backed up every 24 hours. On this machine the backups are lost with it, so name a folder on another disk or machine, or a bucket in S3 (s3://BUCKET/PREFIX).",
+            "The cluster is backed up every 24 hours. Backups on this machine are lost if the machine is lost, so name a folder on another disk or machine, or a bucket in S3 (s3://BUCKET/PREFIX).",
             "Folder or S3 bucket for the backups, or 'none'",
             answers => answers.Backups,
             (answers, text) =>
@@ -151,7 +151,7 @@ internal static partial class InitQuestions
         },
         new(
             "s3_credentials",
-            "The S3 server asks for an access key, which is in a file as the AWS CLI keeps it.",
+            "The S3 server needs an access key, in a file in the format of ~/.aws/credentials.",
             "File with the access key for S3",
             answers => answers.S3Credentials,
             (answers, text) => answers with { S3Credentials = Path.GetFullPath(text) }

@@ -37,11 +37,11 @@ internal static class KmsCommand
     {
         var admin = Actor.Options;
         var kms = ExampleHelp.Add(
-            new Command("kms", "Serve AWS's KMS API, with keys that exist in the clear in your HSMs alone.")
+            new Command("kms", "Serve the AWS KMS API. Its keys exist in the clear only inside your HSMs.")
             {
                 CommandLineOptions.Command(
                     "create",
-                    "Let this deployment's KMS make and use its keys in a cluster.",
+                    "Create this deployment's KMS, and let it use a cluster for its keys.",
                     "strongroom kms create --cluster cluster-abcdefghijk",
                     CreateAsync,
                     [.. admin, ApprovalPrompt.File]
@@ -56,14 +56,14 @@ internal static class KmsCommand
                 ),
                 CommandLineOptions.Command(
                     "epochs",
-                    "Show from when on no copy of the KMS's records opens a deleted key.",
+                    "Show when deleted keys can no longer be recovered from any copy of the KMS records.",
                     "strongroom kms epochs",
                     ListEpochsAsync,
                     [.. admin, CommandLineOptions.Json]
                 ),
                 CommandLineOptions.Command(
                     "withdraw",
-                    "Cut a KMS server off from a cluster: its next request is refused.",
+                    "Revoke a KMS server's access to a cluster. Its next request is refused.",
                     "strongroom kms withdraw --name kms-0123abcd",
                     WithdrawAsync,
                     [.. admin, Name, ApprovalPrompt.File]
@@ -139,7 +139,7 @@ internal static class KmsCommand
         var files = new KmsFiles(layout);
         if (files.Read() is { } there)
         {
-            throw new RefusalException($"{layout.Root} has a KMS already; its keys are made in {there.Cluster}.");
+            throw new RefusalException($"{layout.Root} already has a KMS; its keys are made in {there.Cluster}.");
         }
 
         if (!new EndpointFiles(layout).Exist)
@@ -217,7 +217,7 @@ internal static class KmsCommand
         );
         if (!parsed.GetValue(CommandLineOptions.Json))
         {
-            Screen.Line("A key that was deleted before an epoch began can't be opened once the epochs before it have ended.");
+            Screen.Line("A deleted key is unrecoverable when all epochs that began before its deletion have ended.");
         }
 
         return 0;

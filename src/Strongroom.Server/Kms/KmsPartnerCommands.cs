@@ -39,12 +39,12 @@ internal static class KmsPartnerCommands
     };
     private static readonly Option<string?> Account = new("--account")
     {
-        Description = "the account of the other deployment that may receive the key; its first one if you name none",
+        Description = "the account in the other deployment that may receive the key (default: its first account)",
         HelpName = "NUMBER",
     };
     private static readonly Option<string> Name = new("--name")
     {
-        Description = "by which you will know the other deployment",
+        Description = "your name for the other deployment",
         HelpName = "NAME",
         Required = true,
     };
@@ -64,7 +64,7 @@ internal static class KmsPartnerCommands
     public static IEnumerable<Command> Create() =>
         [
             ExampleHelp.Add(
-                new Command("partner", "Other deployments, to which multi-Region keys may be sent and from which they are taken.")
+                new Command("partner", "Manage the other deployments with which this one exchanges multi-Region keys.")
                 {
                     CommandLineOptions.Command(
                         "address",
@@ -75,21 +75,21 @@ internal static class KmsPartnerCommands
                     ),
                     CommandLineOptions.Command(
                         "add",
-                        "Allow keys to be sent to a deployment and taken from it.",
+                        "Allow keys to be exchanged with another deployment.",
                         "strongroom kms partner add --name paris --address paris.address",
                         AddAsync,
                         [.. Actor.Options, Name, Address, ApprovalPrompt.File]
                     ),
                     CommandLineOptions.Command(
                         "list",
-                        "List them, and show by which key they know this deployment.",
+                        "List the other deployments, and show this deployment's public key.",
                         "strongroom kms partner list",
                         ListAsync,
                         [.. Actor.Options, CommandLineOptions.Json]
                     ),
                     CommandLineOptions.Command(
                         "remove",
-                        "Send no more keys there, and take none. Keys that were sent stay.",
+                        "Stop exchanging keys with a deployment. Keys that were already sent stay there.",
                         "strongroom kms partner remove --name paris",
                         RemoveAsync,
                         [.. Actor.Options, Known, ApprovalPrompt.File]
@@ -99,7 +99,7 @@ internal static class KmsPartnerCommands
             ),
             CommandLineOptions.Command(
                 "send-key",
-                "Seal a multi-Region key for another deployment.",
+                "Encrypt a multi-Region key for another deployment.",
                 "strongroom kms send-key --key mrk-1234abcd12ab34cd56ef1234567890ab --address paris.address --file key.parcel",
                 SendAsync,
                 Key,
@@ -109,7 +109,7 @@ internal static class KmsPartnerCommands
             ),
             CommandLineOptions.Command(
                 "receive-key",
-                "Take a multi-Region key that another deployment has sealed for this one.",
+                "Import a multi-Region key that another deployment has encrypted for this one.",
                 "AWS_REGION=eu-west-3 strongroom kms receive-key --file key.parcel",
                 ReceiveAsync,
                 Parcel
@@ -122,7 +122,7 @@ internal static class KmsPartnerCommands
         await using var admin = await Actor.LoginAdminAsync(parsed, cancel).ConfigureAwait(false);
         var (address, until) = await admin.MakeKeyAddressAsync(cancel).ConfigureAwait(false);
         Write(file, AddressLabel, address.Span);
-        Screen.Done($"{file} is good until {until.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture)}; it is not secret");
+        Screen.Done($"{file} is valid until {until.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture)}; it is not secret");
         Screen.Line(
             $"This deployment signs with the key {Convert.ToHexStringLower((await admin.ListKeyPartnersAsync(cancel).ConfigureAwait(false)).Own.Span)}."
         );
@@ -185,7 +185,7 @@ internal static class KmsPartnerCommands
 
         var answer = await AskAsync("SendKey", request, cancel).ConfigureAwait(false);
         Write(file, ParcelLabel, Convert.FromBase64String(answer["Parcel"]!.GetValue<string>()));
-        Screen.Done($"{answer["KeyId"]} is in {file}, which opens in the other deployment's HSMs alone");
+        Screen.Done($"{answer["KeyId"]} is in {file}, which only the other deployment's HSMs can decrypt");
         Screen.Line("Next, in the other deployment, for any region but the primary's:");
         Screen.Command($"AWS_REGION=REGION strongroom kms receive-key --file {file}");
         return 0;

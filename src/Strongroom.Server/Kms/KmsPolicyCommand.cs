@@ -22,14 +22,14 @@ internal static class KmsPolicyCommand
     };
     private static readonly Option<string?> Policy = new("--policy-file")
     {
-        Description = "the new key policy, JSON; without it, the key's account decides by its users' own policies",
+        Description = "the new key policy, JSON (default: a policy that leaves the decision to the IAM policies of the key's account)",
         HelpName = "FILE",
     };
 
     public static Command Create() =>
         CommandLineOptions.Command(
             "replace-policy",
-            "Replace a key policy that locks everybody out. By as many admins as approve changes of the cluster; each sees the new policy first.",
+            "Replace a key policy that locks everybody out. Needs the cluster's quorum of admins. Each admin sees the new policy first.",
             "strongroom kms replace-policy --key 1234abcd-12ab-34cd-56ef-1234567890ab --as admin",
             ReplaceAsync,
             [CommandLineOptions.Directory, Key, Policy, .. AdminWordsInput.Options]

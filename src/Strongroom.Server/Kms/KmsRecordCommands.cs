@@ -22,7 +22,7 @@ internal static class KmsRecordCommands
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(200);
     private static readonly Option<string> From = new("--from")
     {
-        Description = "folder into which `strongroom restore --dir` has put a backup that has the records",
+        Description = "folder into which `strongroom restore --dir` has restored a backup with these records",
         HelpName = "DIR",
         Required = true,
     };
@@ -31,14 +31,14 @@ internal static class KmsRecordCommands
         [
             CommandLineOptions.Command(
                 "set-aside",
-                "Go on without damaged records of the KMS. By as many admins as approve changes of the cluster.",
+                "Set damaged KMS records aside, so that the KMS serves again. Needs the cluster's quorum of admins.",
                 "strongroom kms set-aside --as admin",
                 SetAsideAsync,
                 [CommandLineOptions.Directory, .. AdminWordsInput.Options]
             ),
             CommandLineOptions.Command(
                 "restore-records",
-                "Take the records that were set aside from a backup. By as many admins as approve changes of the cluster.",
+                "Restore the records that were set aside from a backup. Needs the cluster's quorum of admins.",
                 "strongroom kms restore-records --from /srv/rescue --as admin",
                 RestoreAsync,
                 [CommandLineOptions.Directory, From, .. AdminWordsInput.Options]
@@ -55,13 +55,13 @@ internal static class KmsRecordCommands
             return 0;
         }
 
-        Screen.Line("These records of the KMS are damaged. Without them, whatever they are about is gone until you restore it from a backup:");
+        Screen.Line("These records of the KMS are damaged. The keys and other resources in them are unavailable until you restore them from a backup:");
         foreach (var path in Store.Anchors.Acceptance.OfDamage(damaged).DamagedPaths)
         {
             Screen.Line($"  {path}");
         }
 
-        Screen.Line("Whether all other records are the newest ones can't be checked.");
+        Screen.Line("It can't be verified that all other records are up to date.");
         records.Approve((await ApproveAsync(parsed, made, DamagedRecords.StatementOf(damaged), "to go on without them", cancel).ConfigureAwait(false)).Span);
         await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
         for (var until = Environment.TickCount64 + (long)Within.TotalMilliseconds; records.Found == damaged; )

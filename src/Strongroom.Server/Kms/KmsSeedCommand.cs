@@ -26,7 +26,7 @@ internal static class KmsSeedCommand
     public static Command Create() =>
         CommandLineOptions.Command(
             "seed",
-            "Make keys with ids and material that are known beforehand. For tests: only where the HSMs have the development root of trust.",
+            "Create keys with predefined ids and key material, for tests. Works only if the HSMs have the development root of trust.",
             "strongroom kms seed --file keys.json",
             RunAsync,
             CommandLineOptions.Directory,
@@ -57,7 +57,7 @@ internal static class KmsSeedCommand
         if (!IsForTests(layout, made))
         {
             throw new RefusalException(
-                $"{made.Cluster} is not for tests: its HSMs have a passphrase. Whoever reads a seed file has its keys.",
+                $"{made.Cluster} is not for tests: its HSMs have a passphrase. Anyone who reads a seed file has its keys.",
                 "Import key material by aws kms import-key-material."
             );
         }

@@ -24,7 +24,7 @@ internal static class LeftKmsServers
     {
         if (await FindAsync(layout, cluster, admin, cancel).ConfigureAwait(false) is not { } others)
         {
-            Screen.Line("If that machine had a KMS server, it can still use the KMS's keys. To cut it off, find its name, and run `strongroom kms withdraw`:");
+            Screen.Line("If that machine had a KMS server, it can still use the KMS's keys. To revoke its access, find its name, and run `strongroom kms withdraw`:");
             Screen.Command(OwnCommand.In(layout, "kms servers", "--cluster", cluster.Cluster));
             return;
         }
@@ -39,8 +39,8 @@ internal static class LeftKmsServers
 
         Screen.Line(
             there.Length > 0
-                ? "The KMS server of that machine can still use the KMS's keys. To cut it off:"
-                : "If that machine had one of these KMS servers, it can still use the KMS's keys. To cut it off:"
+                ? "The KMS server of that machine can still use the KMS's keys. To revoke its access:"
+                : "If that machine had one of these KMS servers, it can still use the KMS's keys. To revoke its access:"
         );
         foreach (var name in there.Length > 0 ? there : unknown)
         {

@@ -21,18 +21,18 @@ internal static class TrailCommand
 
     public static Command Create() =>
         ExampleHelp.Add(
-            new Command("trail", "Read the log of every call to the KMS: who, what, with which key, and how it ended.")
+            new Command("trail", "Read the log of every call to the KMS, with caller, operation, key and result.")
             {
                 CommandLineOptions.Command(
                     "list",
-                    "Show the newest calls; with --json as CloudTrail writes them.",
+                    "Show the newest calls. --json prints them in CloudTrail's format.",
                     "strongroom trail list --user app --key alias/orders --since 24h",
                     ListAsync,
                     [CommandLineOptions.Directory, .. FilterOptions.All, Lines, CommandLineOptions.JsonLines]
                 ),
                 CommandLineOptions.Command(
                     "follow",
-                    "Show calls as they come, until Ctrl-C, as CloudTrail writes them.",
+                    "Print new calls in CloudTrail's format, until Ctrl-C.",
                     "strongroom trail follow --failures",
                     FollowAsync,
                     [CommandLineOptions.Directory, .. FilterOptions.WithoutTimes]
@@ -114,7 +114,7 @@ internal static class TrailCommand
 
         if (broken is not null)
         {
-            throw new RefusalException($"The log of calls is not whole: {broken}. The {events} calls before are.");
+            throw new RefusalException($"The log of calls is not intact: {broken}. The {events} calls before that are intact.");
         }
 
         Screen.Done($"{events} calls in {folder} are as they were written");

@@ -58,7 +58,7 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
         if (!requested.Trim().EndsWith(certified.Trim(), StringComparison.Ordinal))
         {
             throw new RefusalException(
-                $"{name}_HsmCertificate.crt and {name}_ClusterCsr.csr hold different keys: the request does not come from the certified HSM."
+                $"{name}_HsmCertificate.crt and {name}_ClusterCsr.csr contain different keys: the request does not come from the certified HSM."
             );
         }
 

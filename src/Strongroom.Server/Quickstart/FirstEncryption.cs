@@ -14,7 +14,7 @@ internal sealed class FirstEncryption(Layout layout)
     public async Task ShowAsync(CancellationToken cancel)
     {
         Screen.Line();
-        Screen.Heading("A KMS key encrypts; the AWS CLI is as you know it");
+        Screen.Heading("The unmodified AWS CLI encrypts with a KMS key");
         var wrapper = Path.Combine(layout.Programs, "aws");
         if (!IsInstalled())
         {
@@ -38,7 +38,7 @@ internal sealed class FirstEncryption(Layout layout)
         var opened = await AwsAsync("kms decrypt --ciphertext-blob fileb://message.encrypted --query Plaintext --output text").ConfigureAwait(false);
         if (System.Text.Encoding.UTF8.GetString(Convert.FromBase64String(opened.Trim())) != Text)
         {
-            throw new RefusalException($"What was decrypted is not what was encrypted: {opened}");
+            throw new RefusalException($"The decrypted text differs from the original: {opened}");
         }
 
         Screen.Done($"decrypted as it was  (files in {Folder})");

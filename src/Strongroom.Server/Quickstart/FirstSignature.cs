@@ -15,7 +15,7 @@ internal sealed class FirstSignature(Layout layout, IReadOnlyDictionary<string, 
     {
         Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
         Screen.Line();
-        Screen.Heading("A key in the HSM signs; OpenSSL alone verifies");
+        Screen.Heading("A key in the HSM signs; OpenSSL verifies without the HSM");
         var keys = await Tool.RunAsync(Folder, $"pkcs11-tool {Login} --list-objects --type privkey --id {KeyId}", environment, cancel).ConfigureAwait(false);
         if (!keys.Contains("Private Key Object", StringComparison.Ordinal))
         {

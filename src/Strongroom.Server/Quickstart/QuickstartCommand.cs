@@ -24,14 +24,14 @@ internal static class QuickstartCommand
 
     private static readonly Option<string> Mode = new Option<string>("--mode")
     {
-        Description = "of the cluster, fixed for its life: NON_FIPS or FIPS",
+        Description = "the cluster's mode, which can't be changed later: NON_FIPS or FIPS",
         HelpName = "MODE",
         DefaultValueFactory = _ => "NON_FIPS",
     }.AcceptOnlyFromAmong("NON_FIPS", "FIPS");
 
     private static readonly Option<int> Hsms = new("--hsms")
     {
-        Description = "how many HSMs the cluster has, in zones a, b, c …; those that there are stay",
+        Description = "number of HSMs in the cluster, in zones a, b, c …; existing HSMs are kept",
         HelpName = "N",
         DefaultValueFactory = _ => 1,
     };
@@ -39,7 +39,7 @@ internal static class QuickstartCommand
     public static Command Create() =>
         CommandLineOptions.Command(
             Name,
-            "On this machine: a cluster with one HSM, a crypto user, a first key that signs, and a KMS. Run it again at any time; what is done is kept.",
+            "Create a development cluster on this machine: one HSM, a crypto user, a first signing key and a KMS. You can repeat the command at any time; finished steps are kept.",
             "strongroom quickstart --dir .strongroom",
             RunAsync,
             CommandLineOptions.Directory,
@@ -80,7 +80,7 @@ internal static class QuickstartCommand
             await steps.CertifyAsync(hsm, layout.Ceremony, default, cancel).ConfigureAwait(false);
             var birth = await clusters.BearAsync(cluster, cancel).ConfigureAwait(false);
             customer.KeepActivationCode(birth.ActivationCode);
-            Screen.Done($"{cluster.Cluster} is born; its hardware identity is certified under both roots");
+            Screen.Done($"{cluster.Cluster} is created; its hardware identity is certified under both roots");
             state = "uninitialized";
         }
 
@@ -197,7 +197,7 @@ internal static class QuickstartCommand
         Screen.Command(OwnCommand.In(layout, "stop"));
         Screen.Line();
         Screen.Warning(
-            "This is a development set-up: the roots, your CA and all passwords lie on this machine, and the HSM unseals itself from a file beside its data."
+            "This is a development set-up: the roots, your CA and all passwords are stored on this machine, and the HSM unseals itself from a file beside its data."
         );
     }
 }

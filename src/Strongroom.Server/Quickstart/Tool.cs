@@ -91,7 +91,7 @@ internal static class Tool
         }
         catch (Win32Exception error)
         {
-            throw new RefusalException($"{words[0]} can't be run: {error.Message}", "./strongroom quickstart installs it where apt-get is there.", error);
+            throw new RefusalException($"{words[0]} can't be run: {error.Message}", "./strongroom quickstart installs it on systems with apt-get.", error);
         }
     }
 }

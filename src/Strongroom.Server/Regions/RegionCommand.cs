@@ -12,42 +12,42 @@ internal static class RegionCommand
 {
     private static readonly Option<string> Region = new("--region")
     {
-        Description = "as the clients of the CloudHSM API name it",
+        Description = "the region's name, as clients of the CloudHSM API use it",
         HelpName = "REGION",
         Required = true,
     };
     private static readonly Option<string> Store = new("--store")
     {
-        Description = "a folder, or a place in S3",
+        Description = "a folder, or an S3 location (s3://BUCKET/PREFIX)",
         HelpName = "FOLDER|s3://BUCKET/PREFIX",
         Required = true,
     };
     private static readonly Option<string> Key = new("--key")
     {
-        Description = "protects what opens the backups; made if it is not there. Each deployment that shares the store needs the same file",
+        Description = "key file that protects the keys of the backups; created if missing. All deployments that share the store need the same file",
         HelpName = "FILE",
         Required = true,
     };
-    private static readonly Option<string?> Endpoint = new("--s3-endpoint") { Description = "of an S3 server that is not Amazon's", HelpName = "URL" };
+    private static readonly Option<string?> Endpoint = new("--s3-endpoint") { Description = "URL of an S3 server other than Amazon's", HelpName = "URL" };
     private static readonly Option<string> SignedFor = new("--s3-region")
     {
-        Description = "that requests to the S3 server are signed for",
+        Description = "the region that requests to the S3 server are signed for",
         HelpName = "NAME",
         DefaultValueFactory = _ => "us-east-1",
     };
     private static readonly Option<string?> Credentials = new("--s3-credentials")
     {
-        Description = "the access key for S3, in a file as the AWS CLI keeps it (~/.aws/credentials); read again for each use",
+        Description = "the access key for S3, in a file in the format of ~/.aws/credentials; read again at each use",
         HelpName = "FILE",
     };
 
     public static Command Create() =>
         ExampleHelp.Add(
-            new Command("region", "Keep a region's backups outside this deployment, also for deployments on other machines.")
+            new Command("region", "Store a region's backups outside this deployment, where deployments on other machines can also use them.")
             {
                 CommandLineOptions.Command(
                     "store",
-                    "Choose where a region has its backups. Those that it has move there. Deployments that choose the same place and key see each other's.",
+                    "Choose where a region's backups are stored. Existing backups are moved there. Deployments with the same location and key see each other's backups.",
                     "strongroom region store --region xx-west-1 --store /mnt/backups --key region.key",
                     StoreAsync,
                     CommandLineOptions.Directory,
@@ -60,7 +60,7 @@ internal static class RegionCommand
                 ),
                 CommandLineOptions.Command(
                     "list",
-                    "Show the regions that have such a place.",
+                    "List the regions whose backups are stored outside this deployment.",
                     "strongroom region list",
                     List,
                     CommandLineOptions.Directory,
@@ -90,7 +90,7 @@ internal static class RegionCommand
         if (isNew)
         {
             Screen.Line(
-                $"{key} is new. Keep a copy away from this machine and from the backups: who has both can read the keys, and without it no other deployment can use them."
+                $"{key} is new. Keep a copy away from this machine and from the backups, because anyone who has both can read the keys. Other deployments need it to use the backups."
             );
         }
 

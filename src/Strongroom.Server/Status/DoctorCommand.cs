@@ -20,7 +20,7 @@ internal static class DoctorCommand
     public static Command Create() =>
         CommandLineOptions.Command(
             "doctor",
-            "Look for what keeps HSMs from running on this machine, and say what helps. Changes nothing. Exit code 1 if something does not work.",
+            "Find problems that keep HSMs from running on this machine, and say how to fix them. Changes nothing. Exits with 1 if something does not work.",
             "strongroom doctor --dir /srv/strongroom",
             RunAsync,
             CommandLineOptions.Directory,
@@ -71,7 +71,7 @@ internal static class DoctorCommand
     {
         if (ClockStatus.Read(layout) is { } clock)
         {
-            yield return new Finding(clock.Text, "If the clock is wrong, correct it. Else there is nothing to do: docs/decisions/0027-time-that-passed.md");
+            yield return new Finding(clock.Text, "If the clock is wrong, correct it. If not, there is nothing to do: docs/decisions/0027-time-that-passed.md");
         }
 
         var backups = StoredBackup.All(layout).ToLookup(backup => backup.Cluster);
@@ -126,7 +126,7 @@ internal static class DoctorCommand
 
             foreach (var disk in HsmMetrics.FullDisks(hsm.Counters))
             {
-                yield return new Finding($"{hsm.Hsm}: the disk of its {disk} is full", "Make room; it goes on by itself.", IsFault: true);
+                yield return new Finding($"{hsm.Hsm}: the disk of its {disk} is full", "Free some disk space. The HSM then continues by itself.", IsFault: true);
             }
         }
 
@@ -147,7 +147,7 @@ internal static class DoctorCommand
             yield return member.State == EtcdStatus.Healthy
                 ? new Finding($"{member.Name} of etcd answers at {member.Address}")
                 : new Finding(
-                    $"{member.Name} of etcd is {member.State}{(member.Cause.Length > 0 ? $": {member.Cause}" : "")}. Changes are refused once most members are",
+                    $"{member.Name} of etcd is {member.State}{(member.Cause.Length > 0 ? $": {member.Cause}" : "")}. Changes are refused if a majority of the members fails",
                     member.IsOwn ? OwnCommand.Of("logs", "--dir", status.Directory, "--hsm", member.Name) : "Start it, or replace it as docs/etcd.md describes."
                 );
         }

@@ -70,7 +70,7 @@ internal static unsafe partial class MachineChecks
         new Span<long>(state, 64).Clear();
         return adjtimex(state) == NotSynchronised
             ? new Finding(
-                "nobody sets this machine's clock; AWS's clients are refused once it is 5 minutes off",
+                "this machine's clock is not synchronized; AWS's clients are refused once it is 5 minutes off",
                 "apt-get install systemd-timesyncd, or another NTP client"
             )
             : new Finding("the clock is set by NTP");
@@ -88,7 +88,7 @@ internal static unsafe partial class MachineChecks
         var text = string.Create(CultureInfo.InvariantCulture, $"{free >> 20} MiB are free on the disk of {layout.Root}");
         return free >= LittleRoom
             ? new Finding(text)
-            : new Finding(text, "Make room: without it no key is made, and once the audit log is full none is used.", IsFault: free < NoRoom);
+            : new Finding(text, "Free some disk space. Without it no key can be created, and once the audit log is full no key can be used.", IsFault: free < NoRoom);
     }
 
     private static Finding Owner(Layout layout)

@@ -21,7 +21,7 @@ internal static class StatusCommand
     public static Command Create() =>
         CommandLineOptions.Command(
             "status",
-            "Show every HSM: whether it serves, since when, and what it has done. Exit code 1 if an HSM, a server for other clients or a custom key store does not work.",
+            "Show the state, uptime and operations of every HSM. Exits with 1 if an HSM, an API server or a custom key store does not work.",
             "strongroom status --json",
             RunAsync,
             CommandLineOptions.Directory,
@@ -121,7 +121,7 @@ internal static class StatusCommand
             Screen.Warning(
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{cluster}: the {certificate} certificate ends on {ends.UtcDateTime:yyyy-MM-dd}. No application connects after that; `cloudhsm-cli cluster certificate` renews it."
+                    $"{cluster}: the {certificate} certificate expires on {ends.UtcDateTime:yyyy-MM-dd}. No application connects after that; `cloudhsm-cli cluster certificate` renews it."
                 )
             );
         }
@@ -150,7 +150,7 @@ internal static class StatusCommand
 
         foreach (var hsm in status.Hsms.Where(hsm => hsm.RootOfTrust == HsmStatus.KeyInFile))
         {
-            Screen.Warning($"{hsm.Hsm}: development root of trust (file): whoever copies its directory has its keys.");
+            Screen.Warning($"{hsm.Hsm}: development root of trust (file): anyone who copies its directory has its keys.");
         }
     }
 

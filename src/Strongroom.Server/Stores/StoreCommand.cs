@@ -19,11 +19,11 @@ internal static class StoreCommand
 
     public static Command Create() =>
         ExampleHelp.Add(
-            new Command("store", "Decide about a store that an HSM refuses to serve.")
+            new Command("store", "Accept a store that an HSM refuses to serve.")
             {
                 CommandLineOptions.Command(
                     "accept",
-                    "Accept a store that is older than its HSM remembers (after a loss, or after a restore), or go on without its damaged records. By an admin, or by as many as the cluster's quorum asks for. A new epoch begins, and the audit log says who accepted what. Keys, users and changes that the store does not have are gone.",
+                    "Accept a store that is older than its HSM remembers (after a loss or a restore), or continue without its damaged records. Needs an admin, or the cluster's quorum of admins. A new epoch begins, and the audit log records who accepted what. Keys, users and changes that are not in the store are lost.",
                     "strongroom store accept --as admin --as-password-file admin-password",
                     AcceptAsync,
                     [CommandLineOptions.Directory, ClusterCommand.Cluster, .. AdminWordsInput.Options]

@@ -13,7 +13,7 @@ internal static class StoreOption
     public static Option<string> Store { get; } =
         new Option<string>("--store")
         {
-            Description = "where the cluster has its records: sqlite, for the HSMs of one machine, or etcd, for those of several",
+            Description = "where the cluster's records are stored: sqlite for HSMs on one machine, etcd for HSMs on several",
             HelpName = "sqlite|etcd",
             DefaultValueFactory = _ => "sqlite",
         }.AcceptOnlyFromAmong("sqlite", InEtcd);
@@ -49,7 +49,7 @@ internal static class StoreOption
     /// <summary>Returns the etcd that a file of answers names, after the same checks as for the options.</summary>
     public static EtcdAccess Check(IReadOnlyList<string> endpoints, string ca, string certificate, string key) =>
         Array.Find([ca, certificate, key], file => !File.Exists(file)) is { } missing
-            ? throw new RefusalException($"There is no file {missing}, which \"etcd\" names.", "docs/etcd.md makes certificates for etcd.")
+            ? throw new RefusalException($"There is no file {missing}, which \"etcd\" names.", "docs/etcd.md shows how to create certificates for etcd.")
             : new([.. string.Join(',', endpoints).Split(',').Select(Member)], ca, certificate, key);
 
     private static string FileOf(ParseResult parsed, Option<string?> option)
@@ -57,7 +57,7 @@ internal static class StoreOption
         var file = Path.GetFullPath(Required(parsed, option));
         return File.Exists(file)
             ? file
-            : throw new RefusalException($"There is no file {file}, which {option.Name} names.", "docs/etcd.md makes certificates for etcd.");
+            : throw new RefusalException($"There is no file {file}, which {option.Name} names.", "docs/etcd.md shows how to create certificates for etcd.");
     }
 
     private static string Required(ParseResult parsed, Option<string?> option) =>
@@ -65,7 +65,7 @@ internal static class StoreOption
             ? value
             : throw new RefusalException(
                 $"{option.Name} is missing: {option.Description}.",
-                "docs/etcd.md sets up an etcd with everything that is asked for here."
+                "docs/etcd.md shows how to set up etcd with everything that this command needs."
             );
 
     private static string Member(string endpoint)
@@ -75,13 +75,13 @@ internal static class StoreOption
         return endpoint.StartsWith("http://", StringComparison.Ordinal)
                 ? throw new RefusalException(
                     $"{endpoint} has no TLS. The HSMs use etcd only over TLS with client certificates.",
-                    "docs/etcd.md sets up such an etcd."
+                    "docs/etcd.md shows how to set up etcd with TLS."
                 )
             : Uri.TryCreate($"{Tls}{member}/", UriKind.Absolute, out var uri)
             && uri.PathAndQuery == "/"
             && member.EndsWith($":{uri.Port}", StringComparison.Ordinal)
                 ? member
-            : throw new RefusalException($"'{endpoint}' is no member of an etcd.", "Write HOST:PORT, for example 10.0.0.1:2379.");
+            : throw new RefusalException($"'{endpoint}' is not the address of an etcd member.", "Write HOST:PORT, for example 10.0.0.1:2379.");
     }
 
     private static Option<string?> Of(string name, string description, string value, string variable) =>

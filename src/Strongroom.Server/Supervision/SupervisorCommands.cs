@@ -36,7 +36,7 @@ internal static class SupervisorCommands
     {
         yield return CommandLineOptions.Command(
             "up",
-            "Start every HSM of DIR and its endpoint for AWS's clients in the background, and wait until each HSM serves or says what it waits for.",
+            "Start all HSMs and servers of DIR in the background. Waits until each HSM serves, or says what it waits for.",
             "strongroom up --dir .strongroom",
             UpAsync,
             CommandLineOptions.Directory
@@ -44,7 +44,7 @@ internal static class SupervisorCommands
         yield return UnsealCommand.Create();
         yield return CommandLineOptions.Command(
             "stop",
-            "Stop every HSM of DIR. Sessions end; keys stay.",
+            "Stop all HSMs and servers of DIR. Sessions end, and keys are kept.",
             "strongroom stop --dir .strongroom",
             StopAsync,
             CommandLineOptions.Directory

@@ -10,7 +10,7 @@ internal static class AdminWordsInput
 {
     private static readonly Option<string[]> As = new("--as")
     {
-        Description = "the admin who decides; again for each further admin, where the cluster's quorum asks for several",
+        Description = "the approving admin; repeat the option if the cluster's quorum needs several",
         HelpName = "USER",
         DefaultValueFactory = _ => ["admin"],
     };
@@ -21,7 +21,7 @@ internal static class AdminWordsInput
     };
     private static readonly Option<string[]> AsSignatureFile = new("--as-signature-file")
     {
-        Description = "signature by an admin's second factor, of what the refusal without it names",
+        Description = "an admin's second-factor signature; without it, the error message shows the text to sign",
         HelpName = "USER=FILE",
     };
 
@@ -57,7 +57,7 @@ internal static class AdminWordsInput
             if (!admins.Contains(user) || !signatures.TryAdd(user, File.ReadAllBytes(file)))
             {
                 throw new RefusalException(
-                    $"{user} is none of the admins who decide, or has another signature beside {file}.",
+                    $"{user} is not one of the approving admins, or has another signature beside {file}.",
                     "Give one --as-signature-file for each --as with a second factor."
                 );
             }

@@ -19,7 +19,7 @@ internal static class CommandLineOptions
     public static Option<string> Directory { get; } =
         new("--dir", "-d")
         {
-            Description = "the deployment's directory; without it $STRONGROOM_DIR, .strongroom, or the installed service's",
+            Description = "the deployment's directory (default: $STRONGROOM_DIR, then .strongroom, then that of the installed service)",
             HelpName = "DIR",
             DefaultValueFactory = FindDirectory,
         };

@@ -19,7 +19,7 @@ internal static class HelpCommands
         yield return version;
 
         var completion = ExampleHelp.Add(
-            new Command("completion", "Print the file that makes a shell complete commands and options."),
+            new Command("completion", "Print a script that makes a shell complete commands and options."),
             "source <(strongroom completion bash)"
         );
         foreach (var (shell, example, script) in ShellCompletion.Of("strongroom"))

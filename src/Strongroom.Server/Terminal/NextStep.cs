@@ -25,7 +25,7 @@ internal static class NextStep
             Problem.PathTooLong => "Choose a shorter --dir.",
             Problem.NewerFormat => "Use the newer strongroom that wrote it.",
             Problem.LastHsm =>
-                $"To delete the cluster: {OwnCommand.In(parsed.Layout(), "cluster delete", "--cluster", refusal.Subject)}\nIf it has HSMs on other machines, take this one out there.",
+                $"To delete the cluster: {OwnCommand.In(parsed.Layout(), "cluster delete", "--cluster", refusal.Subject)}\nIf it has HSMs on other machines, remove this HSM from one of those.",
             Problem.NoOtherHsmServes => OwnCommand.In(parsed.Layout(), "status"),
             Problem.KmsInTheWay => KeepOne(parsed.Layout(), refusal.Subject),
             Problem.WrongFile => "Copy it again, and take --sha256 from what the other machine printed.",
@@ -38,6 +38,6 @@ internal static class NextStep
     private static string KeepOne(Layout layout, string folder)
     {
         var (made, arrived) = (ShellEnvironment.Quote(Path.Combine(layout.Root, folder)), ShellEnvironment.Quote(new KmsInBackups(layout).Arrival));
-        return $"To have the backup's, put the other one aside and repeat the command:\n{OwnCommand.In(layout, "stop")} && mv {made} {made}-before-restore\nTo do without the backup's: rm -r {arrived}";
+        return $"To use the backup's, move the other one aside and repeat the command:\n{OwnCommand.In(layout, "stop")} && mv {made} {made}-before-restore\nTo do without the backup's: rm -r {arrived}";
     }
 }

@@ -43,7 +43,7 @@ internal sealed partial class OutputFile : IDisposable
 
     /// <summary>Commands that have this option write their file with <see cref="WriteAsync"/>.</summary>
     public static Option<string?> Option { get; } =
-        new("--out") { Description = "file to write; DIR/backups/CLUSTER-TIME.backup if not given", HelpName = "FILE" };
+        new("--out") { Description = "file to write (default: DIR/backups/CLUSTER-TIME.backup)", HelpName = "FILE" };
 
     private string Draft => _path + ".new";
 
@@ -53,7 +53,7 @@ internal sealed partial class OutputFile : IDisposable
 
     /// <returns><paramref name="path"/></returns>
     /// <exception cref="RefusalException">The file already exists.</exception>
-    public static string Check(string path) => File.Exists(path) ? throw new RefusalException($"{path} exists already, and is not overwritten.") : path;
+    public static string Check(string path) => File.Exists(path) ? throw new RefusalException($"{path} already exists, and is not overwritten.") : path;
 
     /// <summary>Copies a file to the path that the caller wants. The copy is durable when this method returns.</summary>
     public static async Task WriteAsync(string source, string path, CancellationToken cancel)

@@ -68,7 +68,7 @@ internal static class SecretInput
             if (!same)
             {
                 CryptographicOperations.ZeroMemory(secret);
-                throw new RefusalException("The two were not the same.", "Nothing was changed; try again.");
+                throw new RefusalException("The two entries differ.", "Nothing was changed; try again.");
             }
         }
 

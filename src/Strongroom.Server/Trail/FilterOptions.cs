@@ -22,7 +22,7 @@ internal static class FilterOptions
     };
     private static readonly Option<bool> Failures = new("--failures") { Description = "only calls that were refused" };
     private static readonly Option<string?> Since = new("--since") { Description = $"from this time on: {TypedTime.Forms}", HelpName = "TIME" };
-    private static readonly Option<string?> Until = new("--until") { Description = "before this time, in the same forms", HelpName = "TIME" };
+    private static readonly Option<string?> Until = new("--until") { Description = "events before this time, in the same forms as --since", HelpName = "TIME" };
 
     public static Option[] WithoutTimes => [User, Key, Operation, Result, Failures];
 

@@ -29,13 +29,13 @@ internal sealed record PriceList(string Currency, decimal HsmHour, decimal Milli
                     is { Currency.Length: > 0, HsmHour: >= 0, MillionOperations: >= 0, BackupGibMonth: >= 0 } prices
                 ? prices
                 : throw new RefusalException(
-                    $"{path} is no price list: it needs \"currency\", and prices that are not negative.",
+                    $"{path} is not a price list: it needs \"currency\", and prices that are not negative.",
                     """{"currency": "EUR", "hsm_hour": 1.50}"""
                 );
         }
         catch (JsonException error)
         {
-            throw new RefusalException($"{path} is no price list: {error.Message}");
+            throw new RefusalException($"{path} is not a price list: {error.Message}");
         }
     }
 

@@ -13,7 +13,7 @@ internal static class UsageCommand
     private static readonly Option<string?> Month = new("--month") { Description = "only this one, UTC", HelpName = "YYYY-MM" };
     private static readonly Option<string?> Prices = new("--prices")
     {
-        Description = "a price list, JSON, for a column with the cost; docs/usage.md has one. Else that of `strongroom apply`, if there is one",
+        Description = "a price list (JSON) that adds a cost column; docs/usage.md has an example (default: the list from `strongroom apply`, if any)",
         HelpName = "FILE",
     };
     private static readonly Option<bool> Csv = new("--csv") { Description = "print comma-separated values" };
@@ -33,7 +33,7 @@ internal static class UsageCommand
     public static Command Create() =>
         CommandLineOptions.Command(
             "usage",
-            "Show what each cluster used in each month: HSM-hours, operations, backups. Counted while the supervisor runs, and made up for when it did not.",
+            "Show what each cluster used in each month: HSM-hours, operations, backups. Times when the supervisor did not run are added afterwards.",
             "strongroom usage --month 2026-12 --prices prices.json",
             Run,
             CommandLineOptions.Directory,
@@ -47,7 +47,7 @@ internal static class UsageCommand
     {
         if (parsed.GetValue(Month) is { } wanted && !DateOnly.TryParseExact(wanted, "yyyy-MM", CultureInfo.InvariantCulture, DateTimeStyles.None, out _))
         {
-            throw new RefusalException($"'{wanted}' is no month: a year and a number, e.g. 2026-12.");
+            throw new RefusalException($"'{wanted}' is not a month. Write it like 2026-12.");
         }
 
         var own = PriceList.FileOf(parsed.Layout());

@@ -32,13 +32,13 @@ internal static partial class VaultCommand
     };
     private static readonly Option<string> User = new("--user", "--username")
     {
-        Description = "the user of `iam` whose rights the token has",
+        Description = "the IAM user whose permissions the token gets",
         HelpName = "USER",
         Required = true,
     };
     private static readonly Option<string> Name = new("--name")
     {
-        Description = "by which you know the token again",
+        Description = "a name for the token",
         HelpName = "NAME",
         Required = true,
     };
@@ -63,11 +63,11 @@ internal static partial class VaultCommand
 
     public static Command Create() =>
         ExampleHelp.Add(
-            new Command("vault", "Let storage software that speaks HashiCorp Vault use KMS keys.")
+            new Command("vault", "Let storage software that supports HashiCorp Vault use KMS keys.")
             {
                 CommandLineOptions.Command(
                     "serve",
-                    "Serve Vault's clients, with the endpoint's certificate. Tokens and secrets that are there stay.",
+                    "Serve Vault's clients, with the endpoint's certificate. Existing tokens and secrets are kept.",
                     "strongroom vault serve",
                     ServeAsync,
                     CommandLineOptions.Directory,
@@ -75,7 +75,7 @@ internal static partial class VaultCommand
                 ),
                 CommandLineOptions.Command(
                     "create-token",
-                    "Print a token, which stands for a user of `iam` and may use what that user may.",
+                    "Create and print a token, which has the permissions of an IAM user.",
                     "strongroom vault create-token --user mariadb --name db1",
                     CreateToken,
                     CommandLineOptions.Directory,
@@ -86,7 +86,7 @@ internal static partial class VaultCommand
                 ),
                 CommandLineOptions.Command(
                     "delete-token",
-                    "Take a token no more.",
+                    "Revoke a token.",
                     "strongroom vault delete-token --name db1",
                     DeleteToken,
                     CommandLineOptions.Directory,
@@ -94,7 +94,7 @@ internal static partial class VaultCommand
                 ),
                 CommandLineOptions.Command(
                     "add-secret",
-                    "Add a data key that programs read as a secret (KV engine, version 2). It is drawn when it is read for the first time.",
+                    "Add a data key that programs read as a secret (KV engine, version 2). It is generated when it is read for the first time.",
                     "strongroom vault add-secret --mount mariadb --id 1 --key alias/databases",
                     AddSecret,
                     CommandLineOptions.Directory,
@@ -154,7 +154,7 @@ internal static partial class VaultCommand
         var (user, name) = (record.Find(record.Account(parsed.GetValue(IamCommand.Account)), parsed.GetValue(User)!), parsed.GetValue(Name)!);
         var token = "hvs." + RandomNumberGenerator.GetString("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789", 43);
         Change(parsed, vault => vault.Tokens.Any(other => other.Name == name) ? throw new RefusalException($"There is a token {name} already.")
-            : vault.Tokens.Length >= MostTokens ? throw new RefusalException($"There are {MostTokens} tokens, which is the most there can be.")
+            : vault.Tokens.Length >= MostTokens ? throw new RefusalException($"There are {MostTokens} tokens, which is the maximum.")
             : vault with
             {
                 Tokens =
@@ -193,7 +193,7 @@ internal static partial class VaultCommand
         bool IsSame(VaultSecret secret) => secret.Mount == mount && secret.Id == id;
         Change(parsed, record =>
             record.Secrets.Any(secret => IsSame(secret) && secret.Ciphertext is not null)
-                ? throw new RefusalException($"There is a secret {mount}/{id} already. What is encrypted under it can't be read without it, so it stays.")
+                ? throw new RefusalException($"The secret {mount}/{id} already exists. It is not replaced, because data that is encrypted under it would be lost.")
                 : record with
                 {
                     Secrets =

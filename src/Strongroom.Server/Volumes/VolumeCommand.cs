@@ -26,12 +26,12 @@ internal static class VolumeCommand
     private static readonly Option<string?> NewKey = new("--key") { Description = "another KMS key for the copy: id, ARN or alias", HelpName = "KEY" };
     private static readonly Option<string?> Grantee = new("--grantee")
     {
-        Description = "ARN of a user or role that gets a grant for this volume's data key alone",
+        Description = "ARN of a user or role that gets a grant only for this volume's data key",
         HelpName = "ARN",
     };
     private static readonly Option<string?> Kind = new Option<string?>("--kind")
     {
-        Description = "luks2, or ext4 where the kernel has no device mapper; the default is what this machine can mount",
+        Description = "luks2, or ext4 where the kernel has no device mapper (default: the format that this machine can mount)",
         HelpName = "luks2|ext4",
     }.AcceptOnlyFromAmong(StringComparer.OrdinalIgnoreCase, "luks2", "ext4");
     private static readonly Option<string> At = new("--at")
@@ -49,11 +49,11 @@ internal static class VolumeCommand
 
     public static Command Create() =>
         ExampleHelp.Add(
-            new Command("volume", "Disks and disk images that can be mounted only with the KMS's consent.")
+            new Command("volume", "Manage disks and disk images that can be mounted only if the KMS allows it.")
             {
                 CommandLineOptions.Command(
                     "create",
-                    "Make a volume with a data key that nobody sees.",
+                    "Create a volume. Its data key is never shown.",
                     "strongroom volume create --file data.volume --size 10G --key alias/volumes",
                     CreateAsync,
                     Volume,
@@ -73,7 +73,7 @@ internal static class VolumeCommand
                 CommandLineOptions.Command("detach", "Unmount a volume.", "strongroom volume detach --file data.volume", DetachAsync, Volume),
                 CommandLineOptions.Command(
                     "copy",
-                    "Copy a detached volume, perhaps for another KMS key.",
+                    "Copy a detached volume, optionally under another KMS key.",
                     "strongroom volume copy --file data.volume --to copy.volume --key alias/archive",
                     CopyAsync,
                     Volume,
@@ -150,7 +150,7 @@ internal static class VolumeCommand
     {
         if (!hasRoom)
         {
-            Screen.Warning($"The disk has less room than {path} may take. When it is full, what is written to the volume is lost.");
+            Screen.Warning($"The disk has less room than {path} may take. When it is full, writes to the volume are lost.");
         }
     }
 
@@ -166,6 +166,6 @@ internal static class VolumeCommand
         var shift = "KMGT".IndexOf(char.ToUpperInvariant(size.Length > 0 ? size[^1] : ' '), StringComparison.Ordinal);
         return shift >= 0 && long.TryParse(size[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number is > 0 and < 1 << 20
             ? number << (10 * (shift + 1))
-            : throw new RefusalException($"'{size}' is no size: a whole number with K, M, G or T behind it, e.g. 10G.");
+            : throw new RefusalException($"'{size}' is not a size. Write a whole number followed by K, M, G or T, e.g. 10G.");
     }
 }

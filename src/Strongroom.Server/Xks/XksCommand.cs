@@ -27,13 +27,13 @@ internal static partial class XksCommand
     private const string PathEnd = "/kms/xks/v1";
     private static readonly Option<string> Listen = new("--listen")
     {
-        Description = "IP address of this machine and port; AWS asks at port 443 alone",
+        Description = "IP address of this machine and port; AWS connects only to port 443",
         HelpName = "ADDRESS:PORT",
         Required = true,
     };
     private static readonly Option<string> Certificate = new("--certificate")
     {
-        Description = "PEM file of the server's certificate and what certifies it; AWS takes public authorities alone",
+        Description = "PEM file of the server's certificate and its chain; AWS accepts only public CAs",
         HelpName = "FILE",
         Required = true,
     };
@@ -57,37 +57,37 @@ internal static partial class XksCommand
     private static readonly Option<string?> ClientAuthority = new("--client-authority")
     {
         Description =
-            "PEM file of the authority that must have certified whoever asks; '' is none: no client certificate is asked for, as for a new proxy; if it is not named, what was said before stays",
+            "PEM file of the CA for client certificates; '' turns client certificates off (default: unchanged; off for a new proxy)",
         HelpName = "FILE",
     };
     private static readonly Option<string?> ClientName = new("--client-name")
     {
         Description =
-            "name (CN) that the client certificate must have, e.g. cks.kms.eu-central-1.amazonaws.com; '' is any; if it is not named, what was said before stays",
+            "name (CN) that the client certificate must have, e.g. cks.kms.eu-central-1.amazonaws.com; '' allows any name (default: unchanged)",
         HelpName = "NAME",
     };
     private static readonly Option<string> Prefix = new("--prefix")
     {
-        Description = "tells this key store from others, e.g. team-a",
+        Description = "a name that distinguishes this key store from others, e.g. team-a",
         HelpName = "NAME",
         DefaultValueFactory = _ => "",
     };
     private static readonly Option<string[]> Keys = new("--key")
     {
-        Description = "label of an AES-256 key that it may use; several: --key A --key B; if none is named, those that it has stay",
+        Description = "label of an AES-256 key that the key store may use; can be repeated (default: unchanged)",
         HelpName = "LABEL",
         AllowMultipleArgumentsPerToken = true,
     };
     private static readonly Option<string[]> Principals = new("--principal")
     {
         Description =
-            "ARN of who may use them, * at its end for all that begin so; '*' is everybody whom AWS lets, as for a new one; if none is named, those that it has stay",
+            "ARN of a principal that may use the keys; a final * matches any rest, and '*' allows everybody whom AWS allows (default: unchanged; '*' for a new key store)",
         HelpName = "ARN",
         AllowMultipleArgumentsPerToken = true,
     };
     private static readonly Option<string> AccessKeyId = new("--access-key-id")
     {
-        Description = "the credential, as `xks list` has it",
+        Description = "the credential, as `xks list` shows it",
         HelpName = "ID",
         Required = true,
     };
@@ -98,7 +98,7 @@ internal static partial class XksCommand
             {
                 CommandLineOptions.Command(
                     "serve",
-                    "Choose address, certificate and cluster. Key stores that are there stay.",
+                    "Choose the proxy's address, certificate and cluster. Existing key stores are kept.",
                     "strongroom xks serve --listen 0.0.0.0:443 --certificate xks.crt --certificate-key xks.key --user xks",
                     ServeAsync,
                     CommandLineOptions.Directory,
@@ -113,7 +113,7 @@ internal static partial class XksCommand
                 ),
                 CommandLineOptions.Command(
                     "add-store",
-                    "Serve a key store, or change its keys and callers; prints what AWS asks for when you make it there.",
+                    "Serve a key store, or change its keys and callers. Prints the values that AWS asks for when you create the key store there.",
                     "strongroom xks add-store --prefix team-a --key backup-key",
                     AddStore,
                     CommandLineOptions.Directory,
@@ -123,7 +123,7 @@ internal static partial class XksCommand
                 ),
                 CommandLineOptions.Command(
                     "remove-store",
-                    "Serve a key store no more: nothing that is encrypted under it can be read until it is back.",
+                    "Stop serving a key store. Data that is encrypted under it can't be read until you add it again.",
                     "strongroom xks remove-store --prefix team-a",
                     RemoveStore,
                     CommandLineOptions.Directory,
@@ -131,7 +131,7 @@ internal static partial class XksCommand
                 ),
                 CommandLineOptions.Command(
                     "add-credential",
-                    "Take a second credential beside the one in use, and print it.",
+                    "Create and print a second credential, for rotation.",
                     "strongroom xks add-credential --prefix team-a",
                     AddCredential,
                     CommandLineOptions.Directory,
@@ -139,7 +139,7 @@ internal static partial class XksCommand
                 ),
                 CommandLineOptions.Command(
                     "remove-credential",
-                    "Take a credential no more.",
+                    "Revoke a credential.",
                     "strongroom xks remove-credential --prefix team-a --access-key-id AKIA…",
                     RemoveCredential,
                     CommandLineOptions.Directory,
@@ -192,7 +192,7 @@ internal static partial class XksCommand
             authorities.ImportFromPemFile(authority ?? certificate);
             if (authorities.Count == 0)
             {
-                throw new RefusalException($"{authority} has no certificate: it is to be the PEM file of the authority of client certificates.");
+                throw new RefusalException($"{authority} has no certificate. It must be the PEM file of the CA for client certificates.");
             }
         }
         catch (CryptographicException wrong)
@@ -318,7 +318,7 @@ internal static partial class XksCommand
                 ? [.. all.Where(credential => credential.AccessKeyId != id)]
                 : throw new RefusalException($"{path} has no credential {id}.")
         );
-        Screen.Done($"{path} does not take {id} any more");
+        Screen.Done($"{path} no longer accepts {id}");
         if (Find(changed, path).Credentials.Length == 0)
         {
             Screen.Warning(
@@ -390,7 +390,7 @@ internal static partial class XksCommand
         {
             "" => PathEnd,
             var prefix when PrefixPattern().IsMatch(prefix) => $"/{prefix}{PathEnd}",
-            var prefix => throw new RefusalException($"'{prefix}' is no prefix: it has at most 100 letters, digits, - and _."),
+            var prefix => throw new RefusalException($"'{prefix}' is not a valid prefix: it can have at most 100 letters, digits, - and _."),
         };
 
     private static XksCredential NewCredential() =>

@@ -12,7 +12,7 @@ public sealed class RollbackException : UnacceptedStoreException
     public RollbackException(Acceptance acceptable, string found)
         : base(
             acceptable.IsOfBackup
-                ? $"The store was restored from a backup that ends at {acceptable.Head}; what was acknowledged after that is not in it. It is served once an admin has accepted it."
+                ? $"The store was restored from a backup that ends at {acceptable.Head}. Later changes are not in it. It is served once an admin has accepted it."
                 : $"The store was rolled back: this HSM's anchor stands at {acceptable.Anchor}, the store at {acceptable.Head}; {found}.",
             acceptable
         ) => (Anchor, Store) = (acceptable.Anchor, acceptable.Head);

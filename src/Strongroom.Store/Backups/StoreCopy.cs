@@ -63,7 +63,7 @@ public static class StoreCopy
                 last =
                     outcome.Status == CommitStatus.Committed
                         ? outcome.Revision
-                        : throw new StoreException("The target store has records already, or did not answer.");
+                        : throw new StoreException("The target store already has records, or did not answer.");
             }
         }
 

@@ -31,7 +31,7 @@ public sealed class ConditionTests
     [InlineData("(label = a", ")")]
     [InlineData("label = 'a", "not closed")]
     [InlineData("colour = red", "no attribute colour")]
-    [InlineData("sign like x", "no text")]
+    [InlineData("sign like x", "is not text")]
     [InlineData("label < x", "no order")]
     [InlineData("sign = maybe", "true or false")]
     [InlineData("end-date < tomorrow", "YYYY-MM-DD")]

@@ -24,7 +24,7 @@ public sealed class DrillTests : IDisposable
             makers.Stop();
             var made = _old.Strongroom("backup", "--out", _safe["cluster.backup"]).MustSucceed();
             Assert.Contains("verified", made.Output, StringComparison.Ordinal);
-            _old.Strongroom("backup", "--out", _safe["cluster.backup"]).MustFail("exists already");
+            _old.Strongroom("backup", "--out", _safe["cluster.backup"]).MustFail("already exists");
 
             _old.Strongroom("backup", "--without-kms").MustSucceed();
             Assert.Contains("is without the KMS", _old.Strongroom("doctor").Errors, StringComparison.Ordinal);
@@ -41,7 +41,7 @@ public sealed class DrillTests : IDisposable
 
             string[] restore = ["restore", "--backup", _safe["cluster.backup"], "--ceremony", _safe["roots"]];
             _new.Strongroom(restore).MustFail("--root-key");
-            _new.Strongroom([.. restore, "--root-key", AnotherKey()]).MustFail("does not open");
+            _new.Strongroom([.. restore, "--root-key", AnotherKey()]).MustFail("can't be decrypted");
             _new.Strongroom([.. restore, "--root-key", _safe["root.key"]]).MustSucceed();
             Assert.Equal("unaccepted", _new.OnlyHsm().GetProperty("state").GetString());
             Assert.Contains("strongroom store accept", _new.Strongroom("status").Output, StringComparison.Ordinal);
@@ -50,7 +50,7 @@ public sealed class DrillTests : IDisposable
             _new.Strongroom([.. accept, "--as-signature-file", "admin"]).MustFail("USER=FILE");
             string[] signature = ["--as-signature-file", $"admin={_safe["root.key"]}"];
             _new.Strongroom([.. accept, .. signature, .. signature]).MustFail("another signature");
-            _new.Strongroom([.. accept, "--as", "another", .. signature]).MustFail("none of the admins");
+            _new.Strongroom([.. accept, "--as", "another", .. signature]).MustFail("not one of the approving admins");
             _new.Strongroom([.. accept, "--as", "another"]).MustFail("no unlocked admin");
             _new.Strongroom(accept).MustSucceed();
             Assert.Equal("active", _new.OnlyHsm().GetProperty("state").GetString());

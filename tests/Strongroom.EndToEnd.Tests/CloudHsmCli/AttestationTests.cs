@@ -86,7 +86,7 @@ public sealed class AttestationTests : IDisposable
     public void A_changed_statement_another_nonce_and_another_root_are_refused()
     {
         Assert.Contains("nonce", Refused("owner-root.crt", "0103"), StringComparison.Ordinal);
-        Assert.Contains("does not hold under", Refused("customerCA.crt", "0102"), StringComparison.Ordinal);
+        Assert.Contains("is not valid under", Refused("customerCA.crt", "0102"), StringComparison.Ordinal);
         var statement = File.ReadAllText(Statement);
         File.WriteAllText(Statement, statement.Replace("\"CKA_EXTRACTABLE\": false", "\"CKA_EXTRACTABLE\": true ", StringComparison.Ordinal));
         Assert.Contains("not the HSM's identity's", Refused("owner-root.crt", "0102"), StringComparison.Ordinal);

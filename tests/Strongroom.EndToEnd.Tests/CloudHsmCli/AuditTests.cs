@@ -89,11 +89,11 @@ public sealed class AuditTests(QuickstartDeployment deployment) : IDisposable
     {
         Assert.Contains("role", _cli.Refused(["audit", "list"]), StringComparison.Ordinal);
         Assert.Contains("no operation", _cli.Refused(["audit", "list", "--operation", "Nonsense"], "admin", _cli.AdminPin), StringComparison.Ordinal);
-        Assert.Contains("no time", _cli.Refused(["audit", "list", "--since", "yesterday-ish"], "admin", _cli.AdminPin), StringComparison.Ordinal);
+        Assert.Contains("is not a time", _cli.Refused(["audit", "list", "--since", "yesterday-ish"], "admin", _cli.AdminPin), StringComparison.Ordinal);
         Assert.Contains("no such folder", _cli.Refused(["audit", "verify", "--path", _scratch["nowhere"]]), StringComparison.Ordinal);
         Directory.CreateDirectory(Export);
         File.WriteAllText(Path.Combine(Export, "segment-00000001.log"), "x");
-        Assert.Contains("no export", _cli.Refused(["audit", "export", "--path", Export], "admin", _cli.AdminPin), StringComparison.Ordinal);
+        Assert.Contains("is not an export", _cli.Refused(["audit", "export", "--path", Export], "admin", _cli.AdminPin), StringComparison.Ordinal);
     }
 
     private static ulong Sequence(JsonElement e) => e.GetProperty("sequence").GetUInt64();

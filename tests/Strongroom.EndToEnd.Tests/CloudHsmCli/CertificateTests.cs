@@ -103,7 +103,7 @@ public sealed class CertificateTests : IDisposable
 
         NewCa();
         Sign(_scratch["new-ca.crt"], _scratch["new-ca.key"], 30);
-        Assert.Contains("does not hold under the trust anchor", Refused(_scratch["new.crt"], OldCa), StringComparison.Ordinal);
+        Assert.Contains("is not valid under the trust anchor", Refused(_scratch["new.crt"], OldCa), StringComparison.Ordinal);
         Assert.Contains("public key is not the one", Refused(_scratch["new-ca.crt"], _scratch["new-ca.crt"]), StringComparison.Ordinal);
         Assert.Contains("no PEM certificate", Refused(_scratch.Write("none", "nothing"), OldCa), StringComparison.Ordinal);
         Assert.NotEmpty(_cli.Refused(["cluster", "certificate", "install", "--certificate", _scratch["new.crt"], "--trust-anchor", _scratch["new-ca.crt"]]));

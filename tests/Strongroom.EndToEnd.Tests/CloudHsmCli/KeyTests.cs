@@ -327,7 +327,7 @@ public sealed class KeyTests : IDisposable
         foreach (var encoding in (string[])["reference-pem", "cloudhsm-reference-pem"])
         {
             Assert.Contains(
-                "no private key",
+                "is not a private key",
                 _cli.Refused(["key", "generate-file", "--encoding", encoding, "--path", _scratch["x"], "--filter", Filter, "attr.class=public-key"]),
                 StringComparison.Ordinal
             );

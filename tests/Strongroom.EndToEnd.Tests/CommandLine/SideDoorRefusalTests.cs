@@ -13,8 +13,8 @@ public sealed class SideDoorRefusalTests(QuickstartDeployment deployment)
     [InlineData("no store", "xks", "remove-store", "--prefix", "nowhere")]
     [InlineData("no store", "xks", "add-credential", "--prefix", "nowhere")]
     [InlineData("no store", "xks", "remove-credential", "--prefix", "nowhere", "--access-key-id", "X")]
-    [InlineData("no prefix", "xks", "add-store", "--prefix", "a/b")]
-    [InlineData("no month", "usage", "--month", "2026-13")]
+    [InlineData("not a valid prefix", "xks", "add-store", "--prefix", "a/b")]
+    [InlineData("not a month", "usage", "--month", "2026-13")]
     public void A_wrong_name_or_number_is_refused(string what, params string[] command)
     {
         var run = deployment.Strongroom(command);

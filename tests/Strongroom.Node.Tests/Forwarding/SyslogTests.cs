@@ -62,7 +62,7 @@ public sealed class SyslogTests(TestHsm hsm) : IClassFixture<TestHsm>, IDisposab
         Start();
         await forwarding.ForwardAsync("syslog", $"{_address}:6514", _folder.File("other.pem"));
         await ForwardingHsm.UntilAsync(
-            () => Task.FromResult(hsm.Process.Log.Contains("there does not take events", StringComparison.Ordinal)),
+            () => Task.FromResult(hsm.Process.Log.Contains("there does not accept events", StringComparison.Ordinal)),
             "the refusal stands in the log"
         );
         Assert.True(await forwarding.LagAsync() > 0);
@@ -82,7 +82,7 @@ public sealed class SyslogTests(TestHsm hsm) : IClassFixture<TestHsm>, IDisposab
         Start();
         await forwarding.ForwardAsync("syslog", $"{_address}:6514", _folder.File("damaged.pem"));
         await ForwardingHsm.UntilAsync(
-            () => Task.FromResult(hsm.Process.Log.Contains("there does not take events", StringComparison.Ordinal)),
+            () => Task.FromResult(hsm.Process.Log.Contains("there does not accept events", StringComparison.Ordinal)),
             "the refusal is in the log"
         );
         await File.WriteAllTextAsync(_folder.File("damaged.pem"), _authority.Pem, TestContext.Current.CancellationToken);

@@ -16,7 +16,7 @@ public sealed class ReplacementTests
 
         await PassAsync(world, minutes: 3);
         Assert.Equal(["a", "b", "b"], world.Fleet.Read().Hsms.Select(hsm => hsm.Zone).Order());
-        Assert.Contains("It has a successor", (await world.DescribeAsync(cluster))["Hsms"]!.ToJsonString(), StringComparison.Ordinal);
+        Assert.Contains("It has been replaced", (await world.DescribeAsync(cluster))["Hsms"]!.ToJsonString(), StringComparison.Ordinal);
 
         await PassAsync(world, minutes: 30);
         Assert.Equal(3, world.Fleet.Read().Hsms.Length);

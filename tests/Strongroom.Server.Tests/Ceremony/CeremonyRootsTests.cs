@@ -182,7 +182,7 @@ public sealed class CeremonyRootsTests : IDisposable
         request[^1] ^= 1;
 
         Assert.Contains(
-            "can't be taken",
+            "is not valid",
             Assert.Throws<ControlPlaneException>(() => roots.Certify(PemEncoding.WriteString("CERTIFICATE REQUEST", request), [], Now)).Message,
             StringComparison.Ordinal
         );

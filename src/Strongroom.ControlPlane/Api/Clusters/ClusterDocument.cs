@@ -94,7 +94,7 @@ internal static class ClusterDocument
                 ["StateMessage"] =
                     task is not null ? trouble
                     : hsm.IsServing ? null
-                    : cluster.Replaced.Contains(hsm.Hsm) ? $"It has a successor. An admin takes it out, with the command strongroom hsm remove. {Cause(hsm)}"
+                    : cluster.Replaced.Contains(hsm.Hsm) ? $"It has been replaced. An admin must remove it with the command strongroom hsm remove. {Cause(hsm)}"
                     : Cause(hsm),
             }
         );

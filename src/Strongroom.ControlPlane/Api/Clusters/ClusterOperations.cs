@@ -53,7 +53,7 @@ internal sealed class ClusterOperations(ApiParts on)
             };
             return record.Find(made.Cluster) is { Deleted: null }
                 ? throw Refusal.Invalid(
-                    $"{made.Cluster} exists. A cluster that is made from a backup has the id of the backup's cluster, so delete that one first, or restore into another deployment with the command strongroom restore."
+                    $"{made.Cluster} exists. A cluster that is created from a backup has the id of the backup's cluster, so delete that one first, or restore into another deployment with the command strongroom restore."
                 )
                 : record.With(made);
         });

@@ -112,7 +112,7 @@ internal sealed class HsmOperations(ApiParts on, Troubles troubles)
             .Count();
         if (hsms >= Most)
         {
-            throw Refusal.Invalid($"Cluster {cluster.Cluster} has {Most} HSMs, as many as it may.");
+            throw Refusal.Invalid($"Cluster {cluster.Cluster} already has the maximum of {Most} HSMs.");
         }
 
         if (hsms > 0 && cluster.Stage == ClusterStage.New)
@@ -122,7 +122,7 @@ internal sealed class HsmOperations(ApiParts on, Troubles troubles)
 
         if (hsms == 0 && cluster.Stage == ClusterStage.Active && record.BackupToRestore(cluster) is null)
         {
-            throw Refusal.Invalid($"Cluster {cluster.Cluster} has no HSM, and no backup from which its users and keys could come back.");
+            throw Refusal.Invalid($"Cluster {cluster.Cluster} has no HSM, and no backup from which its users and keys could be restored.");
         }
     }
 

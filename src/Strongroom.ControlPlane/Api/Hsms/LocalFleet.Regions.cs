@@ -67,7 +67,7 @@ internal sealed partial class LocalFleet
     {
         if (!ResourceName.IsOf(id, "backup-"))
         {
-            throw new IOException("it has no name that a backup has");
+            throw new IOException("its name is not a backup's name");
         }
 
         Directory.CreateDirectory(layout.BackupKeys, PrivateFile.OwnerOnlyDirectory);
@@ -77,7 +77,7 @@ internal sealed partial class LocalFleet
         File.Delete(card);
         if (backup.Backup != id || (backup.Hsm is { } hsm && HsmId.Parse(hsm).Value != hsm))
         {
-            throw new IOException("its card is of another backup");
+            throw new IOException("its card belongs to another backup");
         }
 
         if (rootKey is not null && !File.Exists(BackupKey(backup.Hsm!)))

@@ -64,14 +64,14 @@ internal sealed partial class LocalFleet(Layout layout) : IHsmFleet
         if (!roots.Exist && Read().Hsms.Length > 0)
         {
             throw new ControlPlaneException(
-                "The roots that certify HSMs are not on this machine. Make the HSM with the command strongroom, option --ceremony."
+                "The roots that certify HSMs are not on this machine. Create the HSM with the command strongroom, option --ceremony."
             );
         }
 
         if (roots.AreEncrypted)
         {
             throw new ControlPlaneException(
-                "The roots that certify HSMs need a passphrase, which the API can't ask for. Make the HSM with the command strongroom."
+                "The roots that certify HSMs need a passphrase, which the API can't ask for. Create the HSM with the command strongroom."
             );
         }
 
@@ -96,7 +96,7 @@ internal sealed partial class LocalFleet(Layout layout) : IHsmFleet
         if (IsInEtcd(cluster) && Hsms(cluster.Cluster).All(known => known.Hsm != hsm) && _pool.HostOf(hsm) is null)
         {
             throw new ControlPlaneException(
-                $"{hsm} was not made by this API, but on another machine. Take it out with the command strongroom hsm remove --hsm {hsm}."
+                $"{hsm} was created on another machine, not by this API. Remove it with the command strongroom hsm remove --hsm {hsm}."
             );
         }
 
@@ -138,7 +138,7 @@ internal sealed partial class LocalFleet(Layout layout) : IHsmFleet
             if (!mayBeLast)
             {
                 throw new ControlPlaneException(
-                    $"{hsm} is the last HSM of {cluster.Cluster} by now, and stays. To delete it all the same, call DeleteHsm again.",
+                    $"{hsm} is now the last HSM of {cluster.Cluster}, and was not deleted. To delete it anyway, call DeleteHsm again.",
                     Problem.LastHsm,
                     cluster.Cluster
                 );
@@ -154,7 +154,7 @@ internal sealed partial class LocalFleet(Layout layout) : IHsmFleet
         if (Hsms(cluster.Cluster) is [var hsm, ..])
         {
             throw new ControlPlaneException(
-                $"{cluster.Cluster} has got an HSM since its deletion was asked for, {hsm.Hsm}, and stays.",
+                $"{cluster.Cluster} was not deleted, because it got the HSM {hsm.Hsm} after its deletion was requested.",
                 Problem.LastHsm,
                 cluster.Cluster
             );
@@ -221,7 +221,7 @@ internal sealed partial class LocalFleet(Layout layout) : IHsmFleet
         if (!(await client.ListSettingsAsync(cancel).ConfigureAwait(false)).Any(setting => setting is { Name: "auto-join", Value: "on" }))
         {
             throw new ControlPlaneException(
-                $"The setting auto-join of {cluster.Cluster} is off, so an admin decides about its HSMs. Use the command {command}, or switch the setting on: cloudhsm-cli cluster setting set --auto-join on."
+                $"The setting auto-join of {cluster.Cluster} is off, so an admin must approve changes of its HSMs. Use the command {command}, or switch the setting on: cloudhsm-cli cluster setting set --auto-join on."
             );
         }
     }

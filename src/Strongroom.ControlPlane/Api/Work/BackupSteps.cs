@@ -164,7 +164,7 @@ internal sealed class BackupSteps(ApiFile records, IHsmFleet fleet, RegionSteps 
         {
             { IsDeleted: true } => "its deletion was interrupted",
             { State: BackupState.Creating, Origin: null } when !IsWriting(backup.Backup) => "it was not completed",
-            { State: BackupState.PendingDeletion, Deletion: { } at } when passed.IsOver(at, DeletedAfter) => "it was to be deleted for 7 days",
+            { State: BackupState.PendingDeletion, Deletion: { } at } when passed.IsOver(at, DeletedAfter) => "it was pending deletion for 7 days",
             _ => null,
         };
 

@@ -83,7 +83,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
         else if (cluster.Stage == ClusterStage.Active)
         {
             var backup = records.Current.BackupToRestore(cluster)
-                ?? throw new ControlPlaneException($"{cluster.Cluster} has no backup from which its users and keys could come back.");
+                ?? throw new ControlPlaneException($"{cluster.Cluster} has no backup from which its users and keys could be restored.");
             await fleet.RestoreAsync(cluster, task, backup, cancel).ConfigureAwait(false);
         }
         else
