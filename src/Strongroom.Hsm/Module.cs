@@ -37,17 +37,68 @@ public sealed partial class Module : IAsyncDisposable
         Users = new UserRequests(parts.State, parts.Journal, parts.Sessions, parts.Logins, parts.LoginService, parts.Accounts, parts.Gate);
         Sessions = new SessionRequests(parts.Options, parts.State, parts.Journal, parts.Sessions);
         Objects = new ObjectRequests(parts.Journal, parts.Creations, parts.Sessions, parts.Keeper, parts.Maker, parts.Finder, parts.Reader, parts.Search);
-        Keys = new KeyRequests(parts.Options, parts.Mode, parts.State, parts.Journal, parts.Creations, parts.Sessions, parts.Sharing, parts.Maker, parts.Statements, parts.Operations);
+        Keys = new KeyRequests(
+            parts.Options,
+            parts.Mode,
+            parts.State,
+            parts.Journal,
+            parts.Creations,
+            parts.Sessions,
+            parts.Sharing,
+            parts.Maker,
+            parts.Statements,
+            parts.Operations
+        );
         Crypto = new CryptoRequests(parts.Mode, parts.State, parts.Journal, parts.Sessions, parts.Logins, parts.Operations);
         Cluster = new ClusterRequests(parts.Options, parts.Mode, parts.State, parts.Committer, parts.Journal, parts.Logins, parts.Gate);
-        Quorum = new QuorumRequests(parts.Options, parts.State, parts.Journal, parts.Logins, parts.Accounts, parts.Gate, parts.Ring, parts.Tokens, parts.Quorum);
+        Quorum = new QuorumRequests(
+            parts.Options,
+            parts.State,
+            parts.Journal,
+            parts.Logins,
+            parts.Accounts,
+            parts.Gate,
+            parts.Ring,
+            parts.Tokens,
+            parts.Quorum
+        );
         Mtls = new MtlsRequests(parts.State, parts.Journal, parts.Logins, parts.Gate, parts.Mtls);
         Audit = new AuditRequests(parts.Mode, parts.State, parts.Log, parts.Journal, parts.Logins);
         Membership = new MembershipRequests(parts.Options, parts.State, parts.Committer, parts.AdminWords, parts.Journal);
-        KeyPartners = new KeyPartnerRequests(parts.State, parts.Committer, parts.Journal, parts.Logins, parts.TokenSecrets, parts.TokenRing, parts.Gate, parts.Options, parts.Mode);
+        KeyPartners = new KeyPartnerRequests(
+            parts.State,
+            parts.Committer,
+            parts.Journal,
+            parts.Logins,
+            parts.TokenSecrets,
+            parts.TokenRing,
+            parts.Gate,
+            parts.Options,
+            parts.Mode
+        );
         Replicas = new ReplicaRequests(parts.State, parts.Keys, parts.SealedKeys, parts.Committer, parts.Gate, parts.Journal);
-        KeyTokens = new KeyTokenRequests(parts.State, parts.Committer, parts.Journal, parts.TokenSecrets, parts.Counters, parts.Options, parts.Keys, parts.TokenRing, parts.Mode);
-        KmsServers = new KmsServerRequests(parts.State, parts.Committer, parts.Logins, parts.Journal, parts.AdminWords, parts.Gate, parts.TokenSecrets, parts.TokenEpochs, KeyTokens);
+        KeyTokens = new KeyTokenRequests(
+            parts.State,
+            parts.Committer,
+            parts.Journal,
+            parts.TokenSecrets,
+            parts.Counters,
+            parts.Options,
+            parts.Keys,
+            parts.TokenRing,
+            parts.Mode
+        );
+        KmsServers = new KmsServerRequests(
+            parts.State,
+            parts.Committer,
+            parts.Logins,
+            parts.Journal,
+            parts.AdminWords,
+            parts.Gate,
+            parts.TokenSecrets,
+            parts.TokenEpochs,
+            KeyTokens
+        );
         _background =
         [
             new Sweeper(parts.Instances, parts.State, parts.Committer, parts.Options.Clock).RunAsync(_stopping.Token),

@@ -20,7 +20,14 @@ internal sealed class IdentityExchange(KmsStore store, SharedRecords shared, ILo
     private bool _hasJoined;
 
     public Task RunAsync(CancellationToken stop) =>
-        Background.RepeatAsync(Interval, TimeProvider.System, ExchangeAsync, failed => failed is AwsException or IdentityException or IOException, log.IdentitiesNotShared, stop);
+        Background.RepeatAsync(
+            Interval,
+            TimeProvider.System,
+            ExchangeAsync,
+            failed => failed is AwsException or IdentityException or IOException,
+            log.IdentitiesNotShared,
+            stop
+        );
 
     private async Task ExchangeAsync(CancellationToken stop)
     {

@@ -34,7 +34,9 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     public async Task<JsonObject> DescribeAsync(string key, CancellationToken cancel)
     {
         var handle = await AskAsync(hsms.FindOneAsync(key, cancel)).ConfigureAwait(false) ?? throw Missing(key);
-        var found = await AskAsync(hsms.AskAsync(session => session.GetAttributesAsync(handle, [Cka.KeyType, Cka.ValueLen, Cka.Encrypt, Cka.Decrypt], cancel), cancel))
+        var found = await AskAsync(
+                hsms.AskAsync(session => session.GetAttributesAsync(handle, [Cka.KeyType, Cka.ValueLen, Cka.Encrypt, Cka.Decrypt], cancel), cancel)
+            )
             .ConfigureAwait(false);
         if (Number(found[0]) != Ckk.Aes || Number(found[1]) != KeySize)
         {

@@ -38,7 +38,15 @@ public sealed class ReferenceTests
         ["Strongroom.Vault"] = ["Strongroom.Aws", "Strongroom.Files"],
         ["Strongroom.Volumes"] = ["Strongroom.Aws", "Strongroom.Files"],
         ["Strongroom.Xks"] = ["Strongroom.Aws", "Strongroom.Files", "Strongroom.Wire", "Strongroom.Client"],
-        ["Strongroom.WebConsole"] = ["Strongroom.Audit", "Strongroom.Aws", "Strongroom.Files", "Strongroom.Wire", "Strongroom.Client", "Strongroom.ControlPlane"],
+        ["Strongroom.WebConsole"] =
+        [
+            "Strongroom.Audit",
+            "Strongroom.Aws",
+            "Strongroom.Files",
+            "Strongroom.Wire",
+            "Strongroom.Client",
+            "Strongroom.ControlPlane",
+        ],
         ["strongroom"] =
         [
             "Strongroom.Audit",
@@ -69,7 +77,10 @@ public sealed class ReferenceTests
                 .Descendants("Project")
                 .Select(project => project.Attribute("Path")!.Value)
                 .Where(path => path.StartsWith("src/", StringComparison.Ordinal))
-                .Select(path => XDocument.Load(Path.Combine(Repository.Folder, path)).Descendants("AssemblyName").SingleOrDefault()?.Value ?? Path.GetFileNameWithoutExtension(path))
+                .Select(path =>
+                    XDocument.Load(Path.Combine(Repository.Folder, path)).Descendants("AssemblyName").SingleOrDefault()?.Value
+                    ?? Path.GetFileNameWithoutExtension(path)
+                )
                 .Order(StringComparer.Ordinal)
         );
 

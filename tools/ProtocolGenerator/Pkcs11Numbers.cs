@@ -50,7 +50,9 @@ internal sealed partial class Pkcs11Numbers(string folder)
         + "    }.ToFrozenDictionary();\n";
 
     private IEnumerable<(string Name, ulong Value)> Of(string prefix) =>
-        _numbers.Where(number => number.Name.StartsWith(prefix, StringComparison.Ordinal) && !number.Name.EndsWith("_VENDOR_DEFINED", StringComparison.Ordinal));
+        _numbers.Where(number =>
+            number.Name.StartsWith(prefix, StringComparison.Ordinal) && !number.Name.EndsWith("_VENDOR_DEFINED", StringComparison.Ordinal)
+        );
 
     // The underscore between two digits stays: SHA3_256_HMAC becomes Sha3_256Hmac.
     private static string Pascal(string name) =>

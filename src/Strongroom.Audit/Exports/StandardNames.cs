@@ -17,7 +17,8 @@ public static class StandardNames
     );
 
     /// <summary>Returns CKM_…, or the number in hexadecimal.</summary>
-    public static string OfMechanism(uint number) => Pkcs11Names.Mechanisms.TryGetValue(number, out var name) ? name : FormattableString.Invariant($"0x{number:x8}");
+    public static string OfMechanism(uint number) =>
+        Pkcs11Names.Mechanisms.TryGetValue(number, out var name) ? name : FormattableString.Invariant($"0x{number:x8}");
 
     /// <summary>Returns CKR_…, or the number in hexadecimal.</summary>
     public static string OfResult(uint number) => Pkcs11Names.Results.TryGetValue(number, out var name) ? name : FormattableString.Invariant($"0x{number:x}");

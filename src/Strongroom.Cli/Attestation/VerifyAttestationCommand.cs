@@ -80,7 +80,8 @@ internal static class VerifyAttestationCommand
         try
         {
             var statement =
-                JsonNode.Parse(data, documentOptions: new JsonDocumentOptions { MaxDepth = 8 }) as JsonObject ?? throw new JsonException("it is not a JSON object");
+                JsonNode.Parse(data, documentOptions: new JsonDocumentOptions { MaxDepth = 8 }) as JsonObject
+                ?? throw new JsonException("it is not a JSON object");
             return Text(statement, "format") == Format ? statement : throw new JsonException($"its format is not {Format}");
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)

@@ -28,7 +28,8 @@ internal sealed class ClusterLogs : IAsyncDisposable
 
     private ClusterLogs(Call call, ClusterLink link) => (_call, _link) = (call, link);
 
-    public static Option<string?> Hsm { get; } = new("--hsm") { Description = "read only this HSM's log (default: the merged logs of all HSMs)", HelpName = "HSM" };
+    public static Option<string?> Hsm { get; } =
+        new("--hsm") { Description = "read only this HSM's log (default: the merged logs of all HSMs)", HelpName = "HSM" };
 
     /// <summary>The logs of all HSMs, in the order of the HSM ids. Includes HSMs that do not answer.</summary>
     public IReadOnlyList<HsmLog> All => _logs;

@@ -32,7 +32,8 @@ internal static class CertificateCommands
 
     private static readonly Option<bool> NextKey = new("--next-key")
     {
-        Description = "request a certificate for a new key pair, which replaces the current pair when the certificate is installed; repeating the command returns the same request",
+        Description =
+            "request a certificate for a new key pair, which replaces the current pair when the certificate is installed; repeating the command returns the same request",
     };
 
     public static IEnumerable<Command> CreateAll(CommandShell shell)

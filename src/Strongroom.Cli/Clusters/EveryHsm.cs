@@ -13,7 +13,6 @@ namespace Strongroom.Cli.Clusters;
 /// </summary>
 internal static class EveryHsm
 {
-
     /// <summary>The time limit for all answers of an HSM.</summary>
     public static readonly TimeSpan Within = TimeSpan.FromSeconds(3);
 

@@ -34,7 +34,13 @@ internal static class MtlsCommands
     public static IEnumerable<Command> CreateAll(CommandShell shell) =>
         [
             shell.Define("register-trust-anchor", "Trust the client certificates of a CA", RegisterAsync, Path, ApprovalFile.Option),
-            shell.Define("deregister-trust-anchor", "Stop trusting the client certificates of a CA, and close those clients' connections", DeregisterAsync, Reference, ApprovalFile.Option),
+            shell.Define(
+                "deregister-trust-anchor",
+                "Stop trusting the client certificates of a CA, and close those clients' connections",
+                DeregisterAsync,
+                Reference,
+                ApprovalFile.Option
+            ),
             shell.Define("list-trust-anchors", "List the CAs whose client certificates are trusted", ListAsync),
             shell.Define("get-enforcement", "Show whether clients must present a certificate", GetAsync),
             shell.Define("set-enforcement", "Set whether clients must present a certificate", SetAsync, Level, ApprovalFile.Option),

@@ -14,7 +14,10 @@ internal static class SettingCommand
 {
     private static readonly Option<string?>[] Settings =
     [
-        Switch("--pkcs1-decryption", "whether RSA PKCS#1 v1.5 decryption is allowed. Older applications need it, but its errors can reveal plaintexts to an attacker"),
+        Switch(
+            "--pkcs1-decryption",
+            "whether RSA PKCS#1 v1.5 decryption is allowed. Older applications need it, but its errors can reveal plaintexts to an attacker"
+        ),
         new("--login-age") { Description = "how long a login lasts after the password was entered: 30m, 12h, 90d, or off for no limit", HelpName = "AGE" },
         Switch("--wrap-with-trusted", "whether sensitive keys can be wrapped only by trusted keys, so that an application can't export them"),
         new("--revocation-within")
@@ -34,7 +37,12 @@ internal static class SettingCommand
     public static IEnumerable<Command> CreateAll(CommandShell shell)
     {
         yield return shell.Define("list", "Show the cluster's settings", ListAsync);
-        var set = shell.Define("set", "Change settings of the cluster. Settings that you leave out keep their values", SetAsync, [.. Settings, ApprovalFile.Option]);
+        var set = shell.Define(
+            "set",
+            "Change settings of the cluster. Settings that you leave out keep their values",
+            SetAsync,
+            [.. Settings, ApprovalFile.Option]
+        );
         set.Validators.Add(result =>
         {
             if (!Settings.Any(setting => result.GetResult(setting) is { Implicit: false }))

@@ -20,11 +20,7 @@ internal static class ExportKeyCommand
 {
     private static readonly Option<string[]> Filter = CommonOptions.Filter();
     private static readonly Option<string[]> Wrapping = CommonOptions.Filter("--wrapping-filter", required: false);
-    private static readonly Option<string?> Recipient = new("--recipient")
-    {
-        Description = "the recipient's RSA public key, PEM",
-        HelpName = "PATH",
-    };
+    private static readonly Option<string?> Recipient = new("--recipient") { Description = "the recipient's RSA public key, PEM", HelpName = "PATH" };
     private static readonly Option<string> Path = CommonOptions.Path("the file for the wrapped key");
     private static readonly Option<string> Hash = new Option<string>("--hash-function")
     {

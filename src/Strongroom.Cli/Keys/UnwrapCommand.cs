@@ -12,7 +12,6 @@ namespace Strongroom.Cli.Keys;
 /// <summary>key unwrap: imports a wrapped key into the cluster. Its attribute `local` is false.</summary>
 internal static class UnwrapCommand
 {
-
     private static readonly Dictionary<string, (KeyClass Class, KeyKind Kind)> Classes = new()
     {
         ["aes"] = (KeyClass.Secret, KeyKind.Aes),

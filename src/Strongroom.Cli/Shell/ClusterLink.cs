@@ -14,7 +14,6 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
     // An HSM that does not answer within this time counts as down. The limit is short because a person or a script is waiting.
     private static readonly TimeSpan ReachWithin = TimeSpan.FromSeconds(5);
 
-
     private readonly HsmClient _client = new(Options(configuration, configuration.Hsms));
     private HsmSession? _session;
 

@@ -85,7 +85,11 @@ internal static class CommandTree
                 ReplicateCommands.User(shell),
                 ChangePasswordCommand.Create(shell),
                 Group("change-mfa", "Change how a user logs in", ChangeMfaCommand.Create(shell)),
-                Group("change-quorum", "Change how a user approves", Group("token-sign", "Manage approvals that use signed tokens", ChangeQuorumCommand.Create(shell)))
+                Group(
+                    "change-quorum",
+                    "Change how a user approves",
+                    Group("token-sign", "Manage approvals that use signed tokens", ChangeQuorumCommand.Create(shell))
+                )
             ),
             InteractiveCommand.Create(shell),
         };

@@ -64,7 +64,8 @@ internal static class Envelope
 
         return Refuse(
             shell,
-            cause ?? $"This is a bug in cloudhsm-cli, not a mistake in your input. The command may or may not have taken effect: {e.GetType().Name}: {e.Message}"
+            cause
+                ?? $"This is a bug in cloudhsm-cli, not a mistake in your input. The command may or may not have taken effect: {e.GetType().Name}: {e.Message}"
         );
     }
 

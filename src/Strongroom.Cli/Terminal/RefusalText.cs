@@ -6,7 +6,6 @@ namespace Strongroom.Cli.Terminal;
 /// <summary>The text for a refusal by the HSM: CloudHSM's text where users' scripts may search for it, otherwise the HSM's own text.</summary>
 internal static class RefusalText
 {
-
     // These are complete messages of CloudHSM. If the HSM adds more text after them, Detail returns it for standard error.
     private static readonly string[] CloudHsmSentences =
     [

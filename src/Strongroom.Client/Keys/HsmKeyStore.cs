@@ -79,8 +79,17 @@ public sealed class HsmKeyStore : IAsyncDisposable
     /// <exception cref="CryptographicException">The user already has an RSA key with this label.</exception>
     public async Task<HsmRsa> CreateRsaAsync(string label, int keySize, CancellationToken cancel = default)
     {
-        WireAttribute[] publicKey = [Flag(Cka.Verify), Flag(Cka.Encrypt), new(Cka.ModulusBits, BitConverter.GetBytes((ulong)keySize)), new(Cka.PublicExponent, UsualExponent)];
-        return await RsaAsync(await CreatePairAsync(label, Ckm.RsaPkcsKeyPairGen, RsaType, publicKey, [Cka.Sign, Cka.Decrypt], cancel).ConfigureAwait(false), cancel)
+        WireAttribute[] publicKey =
+        [
+            Flag(Cka.Verify),
+            Flag(Cka.Encrypt),
+            new(Cka.ModulusBits, BitConverter.GetBytes((ulong)keySize)),
+            new(Cka.PublicExponent, UsualExponent),
+        ];
+        return await RsaAsync(
+                await CreatePairAsync(label, Ckm.RsaPkcsKeyPairGen, RsaType, publicKey, [Cka.Sign, Cka.Decrypt], cancel).ConfigureAwait(false),
+                cancel
+            )
             .ConfigureAwait(false);
     }
 
@@ -88,7 +97,8 @@ public sealed class HsmKeyStore : IAsyncDisposable
     /// <exception cref="CryptographicException">The user already has an elliptic-curve key with this label.</exception>
     public async Task<HsmECDsa> CreateECDsaAsync(string label, ECCurve curve, CancellationToken cancel = default) =>
         await ECDsaAsync(
-                await CreatePairAsync(label, Ckm.EcKeyPairGen, EcType, [Flag(Cka.Verify), new(Cka.EcParams, OidOf(curve))], [Cka.Sign], cancel).ConfigureAwait(false),
+                await CreatePairAsync(label, Ckm.EcKeyPairGen, EcType, [Flag(Cka.Verify), new(Cka.EcParams, OidOf(curve))], [Cka.Sign], cancel)
+                    .ConfigureAwait(false),
                 cancel
             )
             .ConfigureAwait(false);
@@ -106,7 +116,14 @@ public sealed class HsmKeyStore : IAsyncDisposable
     /// <exception cref="CryptographicException">The user already has an AES key with this label.</exception>
     public async Task<HsmAesGcm> CreateAesGcmAsync(string label, CancellationToken cancel = default)
     {
-        WireAttribute[] template = [Name(label), Flag(Cka.Token), Flag(Cka.Private), Flag(Cka.Extractable, false), new(Cka.ValueLen, BitConverter.GetBytes(32UL))];
+        WireAttribute[] template =
+        [
+            Name(label),
+            Flag(Cka.Token),
+            Flag(Cka.Private),
+            Flag(Cka.Extractable, false),
+            new(Cka.ValueLen, BitConverter.GetBytes(32UL)),
+        ];
         return new HsmAesGcm(
             new HsmKey(
                 _login,

@@ -67,27 +67,32 @@ public sealed class HsmAddresses(Layout layout)
 
     /// <summary>Follows the addresses of all HSMs until it is stopped. This is needed because an HSM can also restart without a command.</summary>
     public Task RunAsync(ILogger log, CancellationToken stop) =>
-        Background.RepeatAsync(Interval, TimeProvider.System, cancel => FollowAllAsync(log, cancel), error => error is ControlPlaneException or IOException or UnauthorizedAccessException, log.AddressesNotFollowed, stop);
+        Background.RepeatAsync(
+            Interval,
+            TimeProvider.System,
+            cancel => FollowAllAsync(log, cancel),
+            error => error is ControlPlaneException or IOException or UnauthorizedAccessException,
+            log.AddressesNotFollowed,
+            stop
+        );
 
     private async Task FollowAllAsync(ILogger log, CancellationToken stop)
     {
-                var serving = new Dictionary<string, string>();
-                foreach (
-                    var hsm in DeploymentFile
-                        .Read(layout)
-                        .Hsms.Where(hsm => HsmSettings.ReadAddress(layout, HsmId.Parse(hsm.Hsm)) is { } set && set != hsm.Address)
-                )
-                {
-                    if (await AskAsync(hsm, stop).ConfigureAwait(false) is { } address)
-                    {
-                        serving[hsm.Hsm] = address;
-                    }
-                }
+        var serving = new Dictionary<string, string>();
+        foreach (
+            var hsm in DeploymentFile.Read(layout).Hsms.Where(hsm => HsmSettings.ReadAddress(layout, HsmId.Parse(hsm.Hsm)) is { } set && set != hsm.Address)
+        )
+        {
+            if (await AskAsync(hsm, stop).ConfigureAwait(false) is { } address)
+            {
+                serving[hsm.Hsm] = address;
+            }
+        }
 
-                foreach (var hsm in Follow(serving))
-                {
-                    log.HsmMoved(hsm, serving[hsm]);
-                }
+        foreach (var hsm in Follow(serving))
+        {
+            log.HsmMoved(hsm, serving[hsm]);
+        }
     }
 
     /// <summary>The IP address in the end point that an HSM reports. Null if there is none.</summary>

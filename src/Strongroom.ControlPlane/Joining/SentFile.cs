@@ -34,7 +34,9 @@ internal static class SentFile
     {
         if (!File.Exists(path) || new FileInfo(path).Length > LargestFile)
         {
-            throw new ControlPlaneException(File.Exists(path) ? $"{path} is too large to be the file that the other machine wrote." : $"There is no file {path}.");
+            throw new ControlPlaneException(
+                File.Exists(path) ? $"{path} is too large to be the file that the other machine wrote." : $"There is no file {path}."
+            );
         }
 
         var bytes = File.ReadAllBytes(path);

@@ -15,7 +15,14 @@ public sealed class UsageMeter(Layout layout, TimeProvider time, ILogger log)
 
     /// <summary>Runs until it is stopped. Its own failures don't end it.</summary>
     public Task RunAsync(CancellationToken stop) =>
-        Background.RepeatAsync(Interval, time, LookAsync, error => error is ControlPlaneException or IOException or UnauthorizedAccessException, log.NotMetered, stop);
+        Background.RepeatAsync(
+            Interval,
+            time,
+            LookAsync,
+            error => error is ControlPlaneException or IOException or UnauthorizedAccessException,
+            log.NotMetered,
+            stop
+        );
 
     private async Task LookAsync(CancellationToken cancel)
     {

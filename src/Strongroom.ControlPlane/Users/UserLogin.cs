@@ -9,7 +9,6 @@ namespace Strongroom.ControlPlane.Users;
 /// <summary>Logs in to a cluster of this deployment. Users with a second factor are supported.</summary>
 public static class UserLogin
 {
-
     /// <param name="clusters">The clusters of this deployment.</param>
     /// <param name="cluster">The cluster to log in to.</param>
     /// <param name="role">The user's role.</param>

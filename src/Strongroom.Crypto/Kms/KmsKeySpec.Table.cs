@@ -10,7 +10,14 @@ public sealed partial class KmsKeySpec
         private static readonly (string, string[]) RsaEncryption = (EncryptDecrypt, ["RSAES_OAEP_SHA_1", "RSAES_OAEP_SHA_256"]);
         private static readonly (string, string[]) RsaSigning = (
             SignVerify,
-            ["RSASSA_PKCS1_V1_5_SHA_256", "RSASSA_PKCS1_V1_5_SHA_384", "RSASSA_PKCS1_V1_5_SHA_512", "RSASSA_PSS_SHA_256", "RSASSA_PSS_SHA_384", "RSASSA_PSS_SHA_512"]
+            [
+                "RSASSA_PKCS1_V1_5_SHA_256",
+                "RSASSA_PKCS1_V1_5_SHA_384",
+                "RSASSA_PKCS1_V1_5_SHA_512",
+                "RSASSA_PSS_SHA_256",
+                "RSASSA_PSS_SHA_384",
+                "RSASSA_PSS_SHA_512",
+            ]
         );
         private static readonly (string, string[]) Ecdh = (KeyAgreement, ["ECDH"]);
         private static readonly (string, string[]) MlDsa = (SignVerify, ["ML_DSA_SHAKE_256"]);

@@ -26,9 +26,7 @@ internal sealed partial record KeyAlgorithm
         new("RSAES_OAEP_SHA_1", (use, key, _, data, _, output) => Oaep(DigestAlgorithm.Sha1, use, key, data, output)),
         new("RSAES_OAEP_SHA_256", (use, key, _, data, _, output) => Oaep(DigestAlgorithm.Sha256, use, key, data, output)),
         new("ECDH", (use, key, _, data, _, output) => Agree(use, key, data, output)),
-        new("ML_KEM", (use, key, _, data, _, output) =>
-            Encapsulate(use, key, data, output)
-        ),
+        new("ML_KEM", (use, key, _, data, _, output) => Encapsulate(use, key, data, output)),
     ];
 
     private static KeyAlgorithm MacBy(string name, DigestAlgorithm hash) =>

@@ -50,10 +50,16 @@ internal sealed record KeySpec(KmsKeySpec Row, ObjectClass Class, KeyType Type, 
         new(row, ObjectClass.PrivateKey, type, fits, generate);
 
     private static KeySpec Ec(KmsKeySpec row, EcCurve curve) =>
-        Private(row, KeyType.Ec, key => key is EcKey ec && ec.Curve == curve, () => new EcKey(ObjectClass.PrivateKey, EvpKey.GenerateEc(curve))) with { IsApproved = curve.Approved };
+        Private(row, KeyType.Ec, key => key is EcKey ec && ec.Curve == curve, () => new EcKey(ObjectClass.PrivateKey, EvpKey.GenerateEc(curve))) with
+        {
+            IsApproved = curve.Approved,
+        };
 
     private static KeySpec PostQuantum(KmsKeySpec row, KeyType type, PostQuantumParameterSet set) =>
-        Private(row, type, key => key is PostQuantumKey held && held.Set == set, () => Generated(set)) with { IsApproved = false };
+        Private(row, type, key => key is PostQuantumKey held && held.Set == set, () => Generated(set)) with
+        {
+            IsApproved = false,
+        };
 
     private static PostQuantumKey Generated(PostQuantumParameterSet set)
     {

@@ -96,7 +96,9 @@ internal sealed class TokenMaker(TokenSecrets secrets, Clock clock, ClusterMode 
 
     /// <summary>Returns the type of key with this name, if the cluster's mode allows it and it can have this usage.</summary>
     public Outcome<KeySpec> Find(string spec, string usage) =>
-        KeySpec.Find(spec) is not { } kind || kind.Row.AlgorithmsFor(usage).Length == 0 || (mode == ClusterMode.Fips && !kind.IsApproved) ? Refusals.KmsKeySpec : kind;
+        KeySpec.Find(spec) is not { } kind || kind.Row.AlgorithmsFor(usage).Length == 0 || (mode == ClusterMode.Fips && !kind.IsApproved)
+            ? Refusals.KmsKeySpec
+            : kind;
 
     private MadeToken Seal(KmsKeyId id, KeySpec spec, string usage, KeyMaterial key)
     {

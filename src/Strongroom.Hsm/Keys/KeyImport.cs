@@ -108,7 +108,10 @@ public static class KeyImport
                 or KeyType.Sha512_224Hmac
                 or KeyType.Sha512_256Hmac
                 or KeyType.Hkdf
-                or KeyType.DraftSha3_224Hmac or KeyType.DraftSha3_256Hmac or KeyType.DraftSha3_384Hmac or KeyType.Sha3_224Hmac
+                or KeyType.DraftSha3_224Hmac
+                or KeyType.DraftSha3_256Hmac
+                or KeyType.DraftSha3_384Hmac
+                or KeyType.Sha3_224Hmac
                 or KeyType.Sha3_256Hmac
                 or KeyType.Sha3_384Hmac
                 or KeyType.Sha3_512Hmac;

@@ -27,16 +27,19 @@ public sealed class KeyPartnerRequests
     private readonly TokenRing _ring;
     private readonly KeyPost _post;
 
-    internal KeyPartnerRequests(ClusterView state, Committer committer, Journal journal, Logins logins, TokenSecrets tokenSecrets, TokenRing tokenRing, QuorumGate gate, ModuleOptions options, ClusterMode mode)
+    internal KeyPartnerRequests(
+        ClusterView state,
+        Committer committer,
+        Journal journal,
+        Logins logins,
+        TokenSecrets tokenSecrets,
+        TokenRing tokenRing,
+        QuorumGate gate,
+        ModuleOptions options,
+        ClusterMode mode
+    )
     {
-        (_state, _committer, _journal, _logins, _secrets, _ring) = (
-            state,
-            committer,
-            journal,
-            logins,
-            tokenSecrets,
-            tokenRing
-        );
+        (_state, _committer, _journal, _logins, _secrets, _ring) = (state, committer, journal, logins, tokenSecrets, tokenRing);
         _enrolments = new Enrolments(gate, _journal);
         var clock = new Clock(options.Clock, options.BootClock);
         _post = new KeyPost(_state, _secrets, _ring, new TokenMaker(_secrets, clock, mode), clock);

@@ -26,7 +26,18 @@ public sealed class KeyRequests
     private readonly KeyStatements _statements;
     private readonly KeyOperations _operations;
 
-    internal KeyRequests(ModuleOptions options, ClusterMode mode, ClusterView state, Journal journal, AuditedCreations creations, SessionTable sessions, KeySharing sharing, KeyMaker maker, KeyStatements statements, KeyOperations operations)
+    internal KeyRequests(
+        ModuleOptions options,
+        ClusterMode mode,
+        ClusterView state,
+        Journal journal,
+        AuditedCreations creations,
+        SessionTable sessions,
+        KeySharing sharing,
+        KeyMaker maker,
+        KeyStatements statements,
+        KeyOperations operations
+    )
     {
         _options = options;
         _mode = mode;

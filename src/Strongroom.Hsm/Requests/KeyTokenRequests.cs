@@ -43,7 +43,17 @@ public sealed class KeyTokenRequests
     private readonly Clock _clock;
     private readonly StoreClusterId _cluster;
 
-    internal KeyTokenRequests(ClusterView state, Committer committer, Journal journal, TokenSecrets tokenSecrets, OperationCounters counters, ModuleOptions options, ClusterKeys keys, TokenRing tokenRing, ClusterMode mode)
+    internal KeyTokenRequests(
+        ClusterView state,
+        Committer committer,
+        Journal journal,
+        TokenSecrets tokenSecrets,
+        OperationCounters counters,
+        ModuleOptions options,
+        ClusterKeys keys,
+        TokenRing tokenRing,
+        ClusterMode mode
+    )
     {
         (_state, _committer, _journal, _secrets) = (state, committer, journal, tokenSecrets);
         _counters = counters;

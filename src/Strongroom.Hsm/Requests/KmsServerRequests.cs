@@ -29,7 +29,17 @@ public sealed class KmsServerRequests
     private readonly TokenSecrets _secrets;
     private readonly TokenEpochs _epochs;
 
-    internal KmsServerRequests(ClusterView state, Committer committer, Logins logins, Journal journal, AdminWords adminWords, QuorumGate gate, TokenSecrets tokenSecrets, TokenEpochs tokenEpochs, KeyTokenRequests tokens) =>
+    internal KmsServerRequests(
+        ClusterView state,
+        Committer committer,
+        Logins logins,
+        Journal journal,
+        AdminWords adminWords,
+        QuorumGate gate,
+        TokenSecrets tokenSecrets,
+        TokenEpochs tokenEpochs,
+        KeyTokenRequests tokens
+    ) =>
         (_state, _committer, _logins, _journal, _words, _tokens, _enrolments, _secrets, _epochs) = (
             state,
             committer,

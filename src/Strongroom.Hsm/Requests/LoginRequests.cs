@@ -27,7 +27,15 @@ public sealed class LoginRequests
     private long _loginsDone;
     private long _loginsRefused;
 
-    internal LoginRequests(ModuleOptions options, ClusterView state, Journal journal, Instances instances, Logins logins, LoginService loginService, SessionTable sessions)
+    internal LoginRequests(
+        ModuleOptions options,
+        ClusterView state,
+        Journal journal,
+        Instances instances,
+        Logins logins,
+        LoginService loginService,
+        SessionTable sessions
+    )
     {
         _options = options;
         _users = state.Users;

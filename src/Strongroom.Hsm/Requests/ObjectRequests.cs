@@ -25,7 +25,16 @@ public sealed class ObjectRequests
     private readonly KeySearch _search;
     private readonly Latencies _finds = new(Buckets.OfOperations);
 
-    internal ObjectRequests(Journal journal, AuditedCreations creations, SessionTable sessions, ObjectKeeper keeper, KeyMaker maker, Finder finder, AttributeReader reader, KeySearch search)
+    internal ObjectRequests(
+        Journal journal,
+        AuditedCreations creations,
+        SessionTable sessions,
+        ObjectKeeper keeper,
+        KeyMaker maker,
+        Finder finder,
+        AttributeReader reader,
+        KeySearch search
+    )
     {
         _journal = journal;
         _creations = creations;

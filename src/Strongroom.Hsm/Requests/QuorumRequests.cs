@@ -26,7 +26,17 @@ public sealed class QuorumRequests
     private readonly ApprovalTokens _tokens;
     private readonly QuorumKeeper _quorum;
 
-    internal QuorumRequests(ModuleOptions options, ClusterView state, Journal journal, Logins logins, Accounts accounts, QuorumGate gate, KeyRing ring, ApprovalTokens approvalTokens, QuorumKeeper quorum)
+    internal QuorumRequests(
+        ModuleOptions options,
+        ClusterView state,
+        Journal journal,
+        Logins logins,
+        Accounts accounts,
+        QuorumGate gate,
+        KeyRing ring,
+        ApprovalTokens approvalTokens,
+        QuorumKeeper quorum
+    )
     {
         _options = options;
         _state = state;

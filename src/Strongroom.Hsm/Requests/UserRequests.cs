@@ -25,7 +25,15 @@ public sealed class UserRequests
     private readonly Accounts _accounts;
     private readonly QuorumGate _gate;
 
-    internal UserRequests(ClusterView state, Journal journal, SessionTable sessions, Logins logins, LoginService loginService, Accounts accounts, QuorumGate gate)
+    internal UserRequests(
+        ClusterView state,
+        Journal journal,
+        SessionTable sessions,
+        Logins logins,
+        LoginService loginService,
+        Accounts accounts,
+        QuorumGate gate
+    )
     {
         _users = state.Users;
         _journal = journal;

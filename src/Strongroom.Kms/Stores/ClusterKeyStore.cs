@@ -103,7 +103,10 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
     private async Task<ReadOnlyMemory<byte>> UseAsync(KeyFleet.Sealed key, Wire.Use use, byte[] bound, ReadOnlyMemory<byte> data, CancellationToken cancel)
     {
         var (request, label, arn) = (Guid.Parse(key.Call.RequestId), LabelOf(key.Material), key.Key.Arn);
-        var done = await AskAsync(arn, hsms.PerformAsync(request, use, new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Aad: bound, Bits: TagBits), label, data, cancel))
+        var done = await AskAsync(
+                arn,
+                hsms.PerformAsync(request, use, new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Aad: bound, Bits: TagBits), label, data, cancel)
+            )
             .ConfigureAwait(false);
         return done?.Data
             ?? throw new AwsException(

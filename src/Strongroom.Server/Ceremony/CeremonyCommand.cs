@@ -34,11 +34,7 @@ internal static class CeremonyCommand
         HelpName = "FOLDER",
         Required = true,
     };
-    private static readonly Option<string?> Hsm = new("--hsm")
-    {
-        Description = "state directory of the running HSM to certify",
-        HelpName = "STATE",
-    };
+    private static readonly Option<string?> Hsm = new("--hsm") { Description = "state directory of the running HSM to certify", HelpName = "STATE" };
     private static readonly Option<string?> Request = new("--request")
     {
         Description = "instead of --hsm: a file with the HSM's identity request (PEM)",

@@ -44,7 +44,10 @@ internal static class ApprovalPrompt
         }
         catch (HsmRefusedException refused) when (refused.Rv == HsmMembersCommand.FunctionRejected && file is null && needed > 1)
         {
-            throw new RefusalException($"{needed} admins must approve this. To get a file for them to sign, run:", OwnCommand.Again(parsed, File.Name, UsualFile));
+            throw new RefusalException(
+                $"{needed} admins must approve this. To get a file for them to sign, run:",
+                OwnCommand.Again(parsed, File.Name, UsualFile)
+            );
         }
     }
 }

@@ -9,7 +9,11 @@ namespace Strongroom.Server.Clusters;
 internal static class PoolCommands
 {
     private static readonly Option<string> Address = Required("--address", "IP address of that machine, at which applications reach its HSMs", "ADDRESS");
-    private static readonly Option<string> Reach = Required("--reach", "the command that runs a shell command line on that machine, such as ssh; words are separated by spaces", "COMMAND");
+    private static readonly Option<string> Reach = Required(
+        "--reach",
+        "the command that runs a shell command line on that machine, such as ssh; words are separated by spaces",
+        "COMMAND"
+    );
     private static readonly Option<string> RemoteDirectory = new("--remote-dir")
     {
         Description = "directory of the deployment on that machine",
@@ -46,7 +50,9 @@ internal static class PoolCommands
                 Screen.Done($"HSMs in zone {host.Zone} are made on {host.Address}");
                 foreach (var cluster in hosts.Attended)
                 {
-                    Screen.Warning($"This does not apply to {cluster.Cluster}, whose HSMs wait for a passphrase. Create them there with `strongroom host enroll`.");
+                    Screen.Warning(
+                        $"This does not apply to {cluster.Cluster}, whose HSMs wait for a passphrase. Create them there with `strongroom host enroll`."
+                    );
                 }
 
                 return 0;

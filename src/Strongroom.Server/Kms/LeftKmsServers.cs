@@ -24,7 +24,9 @@ internal static class LeftKmsServers
     {
         if (await FindAsync(layout, cluster, admin, cancel).ConfigureAwait(false) is not { } others)
         {
-            Screen.Line("If that machine had a KMS server, it can still use the KMS's keys. To revoke its access, find its name, and run `strongroom kms withdraw`:");
+            Screen.Line(
+                "If that machine had a KMS server, it can still use the KMS's keys. To revoke its access, find its name, and run `strongroom kms withdraw`:"
+            );
             Screen.Command(OwnCommand.In(layout, "kms servers", "--cluster", cluster.Cluster));
             return;
         }

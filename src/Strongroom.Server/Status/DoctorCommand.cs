@@ -126,7 +126,11 @@ internal static class DoctorCommand
 
             foreach (var disk in HsmMetrics.FullDisks(hsm.Counters))
             {
-                yield return new Finding($"{hsm.Hsm}: the disk of its {disk} is full", "Free some disk space. The HSM then continues by itself.", IsFault: true);
+                yield return new Finding(
+                    $"{hsm.Hsm}: the disk of its {disk} is full",
+                    "Free some disk space. The HSM then continues by itself.",
+                    IsFault: true
+                );
             }
         }
 

@@ -88,7 +88,11 @@ internal static unsafe partial class MachineChecks
         var text = string.Create(CultureInfo.InvariantCulture, $"{free >> 20} MiB are free on the disk of {layout.Root}");
         return free >= LittleRoom
             ? new Finding(text)
-            : new Finding(text, "Free some disk space. Without it no key can be created, and once the audit log is full no key can be used.", IsFault: free < NoRoom);
+            : new Finding(
+                text,
+                "Free some disk space. Without it no key can be created, and once the audit log is full no key can be used.",
+                IsFault: free < NoRoom
+            );
     }
 
     private static Finding Owner(Layout layout)

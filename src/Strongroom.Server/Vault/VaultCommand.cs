@@ -193,7 +193,9 @@ internal static partial class VaultCommand
         bool IsSame(VaultSecret secret) => secret.Mount == mount && secret.Id == id;
         Change(parsed, record =>
             record.Secrets.Any(secret => IsSame(secret) && secret.Ciphertext is not null)
-                ? throw new RefusalException($"The secret {mount}/{id} already exists. It is not replaced, because data that is encrypted under it would be lost.")
+                ? throw new RefusalException(
+                    $"The secret {mount}/{id} already exists. It is not replaced, because data that is encrypted under it would be lost."
+                )
                 : record with
                 {
                     Secrets =

@@ -56,14 +56,12 @@ internal static partial class XksCommand
     };
     private static readonly Option<string?> ClientAuthority = new("--client-authority")
     {
-        Description =
-            "PEM file of the CA for client certificates; '' turns client certificates off (default: unchanged; off for a new proxy)",
+        Description = "PEM file of the CA for client certificates; '' turns client certificates off (default: unchanged; off for a new proxy)",
         HelpName = "FILE",
     };
     private static readonly Option<string?> ClientName = new("--client-name")
     {
-        Description =
-            "name (CN) that the client certificate must have, e.g. cks.kms.eu-central-1.amazonaws.com; '' allows any name (default: unchanged)",
+        Description = "name (CN) that the client certificate must have, e.g. cks.kms.eu-central-1.amazonaws.com; '' allows any name (default: unchanged)",
         HelpName = "NAME",
     };
     private static readonly Option<string> Prefix = new("--prefix")

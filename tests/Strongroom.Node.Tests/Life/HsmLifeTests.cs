@@ -177,8 +177,12 @@ public sealed class HsmLifeTests : IDisposable
         var csr = (await control.GetCertificatesAsync(Cancel)).ClusterCsr;
         await RefusedAsync("public key", () => control.InitializeAsync(customer.Pem, customer.Pem, Cancel));
         await RefusedAsync("is not valid under", () => control.InitializeAsync(other.Sign(csr), customer.Pem, Cancel));
-        await RefusedAsync("is not valid under", () => control.InitializeAsync(customer.Sign(csr, to: DateTimeOffset.UtcNow.AddMinutes(-1)), customer.Pem, Cancel));
-        await RefusedAsync("is not valid under", () => control.InitializeAsync(customer.Sign(csr, from: DateTimeOffset.UtcNow.AddHours(1)), customer.Pem, Cancel));
+        await RefusedAsync("is not valid under", () =>
+            control.InitializeAsync(customer.Sign(csr, to: DateTimeOffset.UtcNow.AddMinutes(-1)), customer.Pem, Cancel)
+        );
+        await RefusedAsync("is not valid under", () =>
+            control.InitializeAsync(customer.Sign(csr, from: DateTimeOffset.UtcNow.AddHours(1)), customer.Pem, Cancel)
+        );
         await RefusedAsync("signed certificate", () => control.InitializeAsync("nonsense", customer.Pem, Cancel));
         Assert.Equal((ulong)HsmState.Uninitialized, (await control.DescribeAsync(Cancel)).State);
         await control.InitializeAsync(customer.Sign(csr), customer.Pem, Cancel);

@@ -9,7 +9,6 @@ namespace Strongroom.Server.Evidence.Gathering;
 /// <summary>Copies audit logs into the evidence folder, in the layout of <c>cloudhsm-cli audit export</c>, and verifies the copies.</summary>
 internal static class LogCopies
 {
-
     /// <summary>Returns the logs in the order of their HSMs. Adds logs that can't be read to <paramref name="gaps"/>.</summary>
     public static async Task<IReadOnlyList<CopiedLog>> GatherAsync(
         HsmClient admin,
