@@ -46,7 +46,7 @@ install_system() (
     [ "$1" != bookworm-arm64 ] || { add_arm64; return; }
     system=$root/artifacts/$1
     case $1 in
-        trixie) packages=$(printf '%s\n' "${to_build[@]##*=}" "${to_link[@]##*=}" "${to_show[@]##*=}" | sort -u | paste -sd,) ;; # as ./strongroom quickstart
+        trixie) packages=$(printf '%s\n' "${to_build[@]##*=}" "${to_link[@]##*=}" "${to_show[@]##*=}" openssl-provider-fips | sort -u | paste -sd,) ;; # as ./strongroom quickstart, and for fips.sh
         bookworm) packages=systemd,systemd-sysv,dbus,systemd-container,procps,iproute2,openssl,opensc ;; # boots in boot.sh
         sid | experimental) packages=openssl ;; # experimental: sid, with OpenSSL from experimental
         *) packages=opensc,openssl ;; # what users of an old system have
