@@ -1,0 +1,84 @@
+using Strongroom.EndToEnd.Tests.Machine;
+using Strongroom.Faults;
+
+namespace Strongroom.EndToEnd.Tests.Clusters;
+
+/// <summary>The commands of docs/roots-of-trust.md, on a cluster that begins with a key in a file.</summary>
+public sealed class RootOfTrustTests : IDisposable
+{
+    private readonly SimulatedTpm _tpm = new();
+    private readonly Scratch _scratch = new();
+    private readonly QuickstartDeployment _deployment = new();
+    private readonly Deployment _restored = new();
+
+    [Fact]
+    public void Cluster_moves_to_a_tpm_grows_recovers_is_restored_and_is_zeroized()
+    {
+        var first = _deployment.OnlyHsm().GetProperty("hsm").GetString()!;
+        Programs
+            .Run(
+                Path.Combine(Programs.Repository, "strongroom"),
+                ["ceremony", "shares", "--out", _scratch["shares"], "--holders", "ana,ben,cem", "--threshold", "2"]
+            )
+            .MustSucceed();
+        var (ana, cem) = (File.ReadAllText(_scratch["shares/share-1-ana.txt"]), File.ReadAllText(_scratch["shares/share-3-cem.txt"]));
+        _deployment
+            .StrongroomWith(ana + cem, "hsm", "set-root-of-trust", "--root-of-trust", "tpm2", "--tpm", _tpm.Device, "--share-set", _scratch["shares"])
+            .MustSucceed();
+
+        // The new HSM takes the TPM and the recovery shares from the first one.
+        var password = Path.Combine(_deployment.Dir, "customer", "admin.password");
+        _deployment.Strongroom("hsm", "add", "--tpm", _tpm.Device, "--as-password-file", password).MustSucceed();
+        _deployment.Strongroom("hsm", "restart", "--hsm", first).MustSucceed();
+        Assert.Equal(["tpm2 active", "tpm2 active"], States(_deployment));
+        var health = Programs.Run(Path.Combine(_deployment.Dir, "bin", "cloudhsm-cli"), ["cluster", "health"], _deployment.Variables).MustSucceed();
+        Assert.Contains("\"root-of-trust\": \"tpm2\"", health.Output, StringComparison.Ordinal);
+
+        RecoversFromChangedPcr(ana, cem);
+        IsRestoredWithShares(ana + cem);
+
+        _deployment.Strongroom("hsm", "zeroize", "--hsm", first).MustFail("--yes");
+        _deployment.Strongroom("hsm", "zeroize", "--hsm", first, "--yes").MustSucceed();
+        Assert.Equal(2, _tpm.Entries);
+        _deployment.Strongroom("hsm", "remove", "--hsm", first, "--as-password-file", password).MustSucceed();
+        Assert.Equal(["tpm2 active"], States(_deployment));
+        _deployment.Strongroom("cluster", "delete", "--cluster", _deployment.OnlyHsm().GetProperty("cluster").GetString()!, "--yes").MustSucceed();
+        Assert.Equal(0, _tpm.Entries);
+    }
+
+    public void Dispose()
+    {
+        _restored.Dispose();
+        _deployment.Dispose();
+        _scratch.Dispose();
+        _tpm.Dispose();
+    }
+
+    private static string[] States(Deployment deployment) =>
+        [.. deployment.Status().GetProperty("hsms").EnumerateArray().Select(hsm => $"{hsm.GetProperty("root_of_trust")} {hsm.GetProperty("state")}")];
+
+    private void RecoversFromChangedPcr(string oneShare, string anotherShare)
+    {
+        _deployment.Strongroom("stop").MustSucceed();
+        _tpm.Extend(7);
+        _ = _deployment.Strongroom("up");
+        Waiting.Until(() => _deployment.Strongroom("status", "--json").Output.Split("PCR 7 changed").Length == 3, "both HSMs name the changed PCR");
+        _deployment.StrongroomWith(oneShare, "unseal").MustSucceed();
+        Assert.Equal(["tpm2 sealed", "tpm2 sealed"], States(_deployment));
+        _deployment.StrongroomWith(anotherShare, "unseal").MustSucceed();
+        Assert.Equal(["tpm2 active", "tpm2 active"], States(_deployment));
+        Assert.Contains("runs without its TPM", _deployment.Strongroom("doctor").Output, StringComparison.Ordinal);
+        _deployment.Strongroom("hsm", "set-root-of-trust").MustSucceed();
+        Assert.DoesNotContain("runs without its TPM", _deployment.Strongroom("doctor").Output, StringComparison.Ordinal);
+    }
+
+    private void IsRestoredWithShares(string shares)
+    {
+        _deployment.Strongroom("backup", "--without-kms", "--out", _scratch["backup"]).MustSucceed();
+        string[] restore = ["restore", "--backup", _scratch["backup"], "--ceremony", Path.Combine(_deployment.Dir, "ceremony")];
+        _restored.Strongroom(restore).MustFail("for its shares");
+        _restored.StrongroomWith(shares, "unseal").MustSucceed();
+        _restored.StrongroomWith(shares, restore).MustSucceed();
+        Assert.Equal(["shares unaccepted"], States(_restored));
+    }
+}
