@@ -138,7 +138,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         }
     }
 
-    /// <summary>What a ciphertext is bound to: both parts with their lengths, so that none can be taken for a piece of the other.</summary>
+    /// <summary>A ciphertext's associated data: both parts with their lengths, so that no bytes can move from one part to the other.</summary>
     internal static byte[] Bound(byte[] associated, byte[] metadata)
     {
         var length = new byte[2];

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Strongroom.Aws.Serving;
 
-/// <summary>A server with what all have besides their API: it counts calls, and tells load balancers at <see cref="HealthPath"/> whether it works.</summary>
+/// <summary>Wraps a server: counts its calls, and tells load balancers at <see cref="HealthPath"/> whether it works.</summary>
 /// <param name="api">of its calls, see <see cref="ServedCall.Api"/></param>
 /// <param name="calls">where they are counted</param>
 /// <param name="health">null as a result: the server can do its work</param>

@@ -36,7 +36,7 @@ internal sealed class ApprovalTokens(string cluster, string hsm, Logins logins, 
 
     /// <summary>A new token.</summary>
     /// <param name="caller">Who asks.</param>
-    /// <param name="login">The caller's login, which alone may use it.</param>
+    /// <param name="login">The caller's login. No other login may use the token.</param>
     /// <param name="service">What is approved.</param>
     /// <param name="key">None for the admins' services.</param>
     /// <param name="lifetime">How long it may wait for its approvals.</param>

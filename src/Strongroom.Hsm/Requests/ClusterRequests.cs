@@ -102,7 +102,7 @@ public sealed class ClusterRequests
         return done;
     }
 
-    /// <summary>Turns auto-join on in a cluster that has no admin yet. Whoever creates the cluster can do this.</summary>
+    /// <summary>Turns auto-join on in a cluster that has no admin yet. The creator of the cluster can do this.</summary>
     public async ValueTask<Outcome> LetHsmsJoinAsync(CancellationToken cancel)
     {
         Outcome done = await _committer

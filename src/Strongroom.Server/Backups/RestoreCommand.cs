@@ -34,7 +34,7 @@ internal static class RestoreCommand
         Description = "copy of the lost HSM's root.key, if its root of trust was a file",
         HelpName = "FILE",
     };
-    private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.Kind("what opens the backup");
+    private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.Kind("the same as the backup's");
     private static readonly Option<string> Zone = new("--zone")
     {
         Description = "availability zone of the new HSM",

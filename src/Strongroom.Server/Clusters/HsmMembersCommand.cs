@@ -23,7 +23,7 @@ internal static class HsmMembersCommand
             HelpName = "ZONE",
             DefaultValueFactory = _ => "b",
         };
-    public static Option<string?> RootOfTrust { get; } = RootOfTrustOptions.Kind("what unseals the cluster's other HSMs of this machine");
+    public static Option<string?> RootOfTrust { get; } = RootOfTrustOptions.Kind("the same as the cluster's other HSMs on this machine");
     private static readonly Option<string> Hsm = new("--hsm")
     {
         Description = "HSM id",
@@ -108,7 +108,7 @@ internal static class HsmMembersCommand
             if (wanted.RootOfTrust == "file" && clusters.RootOfTrust(cluster) != "file")
             {
                 Screen.Warning(
-                    $"The cluster's other HSMs have the root of trust {clusters.RootOfTrust(cluster)}. The new one has its key in a file beside its data, and so whoever copies that folder has the cluster's keys."
+                    $"The cluster's other HSMs have the root of trust {clusters.RootOfTrust(cluster)}. The new one has its key in a file beside its data, so anyone who copies that folder has the cluster's keys."
                 );
             }
 

@@ -131,7 +131,7 @@ internal static class RegionCommand
                 "--s3-credentials FILE, with the lines [default], aws_access_key_id = …, aws_secret_access_key = …"
             ),
             _ when endpoint is not null && (!Uri.TryCreate(endpoint, UriKind.Absolute, out var url) || url.Scheme is not ("https" or "http")) =>
-                throw new RefusalException($"{endpoint} is no URL of a server.", "--s3-endpoint https://HOST:PORT"),
+                throw new RefusalException($"{endpoint} is not the URL of a server.", "--s3-endpoint https://HOST:PORT"),
             _ => record,
         };
     }

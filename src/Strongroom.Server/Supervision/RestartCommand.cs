@@ -31,7 +31,7 @@ internal static class RestartCommand
     public static Command Create() =>
         CommandLineOptions.Command(
             "restart",
-            "Start one HSM anew, with the program that is installed now, and wait until it serves; the HSM's own program asks for its passphrase or shares. So a cluster of several is upgraded one HSM after the other, while the rest goes on.",
+            "Restart one HSM with the installed version, and wait until it serves. strongroom-hsm asks for its passphrase or shares. To upgrade a cluster without downtime, restart its HSMs one at a time.",
             "strongroom hsm restart --hsm hsm-abcdefghijk",
             RunAsync,
             CommandLineOptions.Directory,

@@ -2,7 +2,7 @@ namespace Strongroom.Store.Anchors;
 
 /// <summary>
 /// Some records can't be opened, because their bytes were changed. Everything else could be served without them. But the head's sum then says nothing of the
-/// others: whoever damaged one record may have put back older forms of others. So admins decide.
+/// others: an attacker who damaged one record may have put back older forms of others. So admins decide.
 /// </summary>
 public sealed class DamagedRecordsException(Acceptance acceptable) : UnacceptedStoreException(Describe(acceptable.DamagedPaths), acceptable)
 {

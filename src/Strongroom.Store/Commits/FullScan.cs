@@ -163,7 +163,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
 
     private static string Name(StoredRecord record) => $"{record.Path} {Convert.ToHexStringLower(SHA256.HashData(record.Value.Span))}";
 
-    // What the damaged records add to the head's sum is what the others leave of it.
+    // The damaged records' share of the head's sum is that sum minus the share of all other records.
     private static void Enter(List<StoredRecord> damaged, Head head, RecordIndex index)
     {
         if (damaged.Count > MostDamaged)
