@@ -21,6 +21,8 @@ internal sealed class KmsWork(KmsParts parts, TrailKeeping trail, ILogger log)
 
     private readonly KeyEnds _ends = new(parts);
     private readonly TokenRenewal _renewal = new(parts, log);
+    private readonly Lock _starting = new();
+    private Task _newestRun = Task.CompletedTask;
 
     public int Keys => parts.State.Keys.Count();
 
@@ -35,8 +37,19 @@ internal sealed class KmsWork(KmsParts parts, TrailKeeping trail, ILogger log)
         await TryAsync("last uses", () => parts.Uses.WriteAsync(parts.Store, CancellationToken.None)).ConfigureAwait(false);
     }
 
-    public async Task DoDueAsync(CancellationToken cancel)
+    /// <summary>Runs after all earlier calls have ended. Two runs at once would compress the same file of the log of calls.</summary>
+    public Task DoDueAsync(CancellationToken cancel)
     {
+        lock (_starting)
+        {
+            var earlier = _newestRun;
+            return _newestRun = Task.Run(() => DoDueAfterAsync(earlier, cancel), CancellationToken.None);
+        }
+    }
+
+    private async Task DoDueAfterAsync(Task earlier, CancellationToken cancel)
+    {
+        await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         parts.Passed.Look();
         await TryAsync("deletions that the HSMs know of", () => _ends.CompareAsync(cancel)).ConfigureAwait(false);
         var now = parts.Time.GetUtcNow();

@@ -16,7 +16,7 @@ internal static class KeyDetailsTab
             (
                 "Last used",
                 usage is null ? null
-                : last is null ? "Never"
+                : last?["Timestamp"] is null ? "Never"
                 : Below(Time(last.Moment("Timestamp")), last.Text("Operation"))
             ),
             ("Origin", details.Text("Origin")),

@@ -30,7 +30,7 @@ public sealed class ConditionTests
     [InlineData("label = a b", "and, or, or the end")]
     [InlineData("(label = a", ")")]
     [InlineData("label = 'a", "not closed")]
-    [InlineData("colour = red", "no attribute colour")]
+    [InlineData("colour = red", "Unknown attribute colour")]
     [InlineData("sign like x", "is not text")]
     [InlineData("label < x", "no order")]
     [InlineData("sign = maybe", "true or false")]

@@ -15,7 +15,12 @@ internal sealed class PseudoTerminal : IDisposable
 
     public PseudoTerminal(string command, IReadOnlyDictionary<string, string> environment)
     {
-        var start = new ProcessStartInfo("script", ["-q", "-e", "-c", command, "/dev/null"]) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        // Tests that run in the background of a shell inherit an ignored SIGINT. A person's terminal does not ignore it.
+        var start = new ProcessStartInfo("env", ["--default-signal=INT,HUP,QUIT", "script", "-q", "-e", "-c", command, "/dev/null"])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        };
         foreach (var (name, value) in environment)
         {
             start.Environment[name] = value;

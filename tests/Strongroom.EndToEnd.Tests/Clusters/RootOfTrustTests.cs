@@ -62,7 +62,15 @@ public sealed class RootOfTrustTests : IDisposable
         _deployment.Strongroom("stop").MustSucceed();
         _tpm.Extend(7);
         _ = _deployment.Strongroom("up");
-        Waiting.Until(() => _deployment.Strongroom("status", "--json").Output.Split("PCR 7 changed").Length == 3, "both HSMs name the changed PCR");
+        Waiting.Until(
+            () =>
+                _deployment
+                    .Status()
+                    .GetProperty("hsms")
+                    .EnumerateArray()
+                    .All(hsm => hsm.GetProperty("cause").ToString().Contains("PCR 7 changed", StringComparison.Ordinal)),
+            "both HSMs name the changed PCR"
+        );
         _deployment.StrongroomWith(oneShare, "unseal").MustSucceed();
         Assert.Equal(["tpm2 sealed", "tpm2 sealed"], States(_deployment));
         _deployment.StrongroomWith(anotherShare, "unseal").MustSucceed();
