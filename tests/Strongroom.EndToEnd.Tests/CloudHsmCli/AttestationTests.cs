@@ -89,10 +89,10 @@ public sealed class AttestationTests : IDisposable
         Assert.Contains("is not valid under", Refused("customerCA.crt", "0102"), StringComparison.Ordinal);
         var statement = File.ReadAllText(Statement);
         File.WriteAllText(Statement, statement.Replace("\"CKA_EXTRACTABLE\": false", "\"CKA_EXTRACTABLE\": true ", StringComparison.Ordinal));
-        Assert.Contains("not the HSM's identity's", Refused("owner-root.crt", "0102"), StringComparison.Ordinal);
+        Assert.Contains("not made by the HSM's identity", Refused("owner-root.crt", "0102"), StringComparison.Ordinal);
         File.WriteAllText(Statement, statement);
         File.Copy(Path.Combine(Folder, "hsm.sig"), Path.Combine(Folder, "cluster.sig"), overwrite: true);
-        Assert.Contains("not the cluster's", Refused("owner-root.crt", "0102"), StringComparison.Ordinal);
+        Assert.Contains("not made by the cluster", Refused("owner-root.crt", "0102"), StringComparison.Ordinal);
     }
 
     [Fact]
