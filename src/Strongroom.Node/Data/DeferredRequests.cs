@@ -93,6 +93,11 @@ internal sealed class DeferredRequests(
             Log.ConnectionClosed(logger, peer.Address, e.Message);
             connection.Abort(new ConnectionAbortedException(e.Message));
         }
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        {
+            // The request gets no answer. The connection ends soon, and the client continues with another HSM as after any lost answer.
+            reply.Wipe();
+        }
         catch (Exception e)
         {
             Log.RequestFailed(logger, peer.Address, exchange.Head.Id, exchange.Head.Function, e);

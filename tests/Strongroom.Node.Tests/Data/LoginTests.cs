@@ -65,6 +65,31 @@ public sealed class LoginTests : IAsyncLifetime
         Assert.Equal(PinLocked, await TryAsync("victim", Right));
     }
 
+    // Clients leave an HSM whose connection ends. They would pass an error on to the application.
+    [Fact]
+    public async Task Stopping_hsm_ends_the_connection_of_a_waiting_request_without_an_error()
+    {
+        using var raw = await RawConnection.AttachedAsync(_hsm.EndPoint);
+        for (var guess = 0UL; guess < 3; guess++)
+        {
+            await GuessAsync(guess);
+            Assert.Equal(PinIncorrect, (await raw.ReceiveAsync()).Rv);
+        }
+
+        // This answer is delayed by 2 seconds. On a very slow machine it arrives before the signal.
+        await GuessAsync(3);
+        _hsm.Process.Signal("TERM");
+        var answer = raw.ReceiveAsync();
+        if (await Record.ExceptionAsync(() => answer) is not IOException)
+        {
+            Assert.Equal(PinIncorrect, (await answer).Rv);
+        }
+
+        Assert.Equal(0, await _hsm.Process.ExitAsync());
+
+        Task GuessAsync(ulong guess) => raw.SendAsync<SetPinRequest, SetPinReply>(3 + guess, new(3, Pin("victim", Wrong), Pin("victim", Right)));
+    }
+
     [Fact]
     public async Task While_one_user_is_guessed_others_log_in_from_the_same_source_without_waiting()
     {
