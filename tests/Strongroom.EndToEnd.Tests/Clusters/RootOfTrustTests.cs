@@ -75,9 +75,9 @@ public sealed class RootOfTrustTests : IDisposable
         Assert.Equal(["tpm2 sealed", "tpm2 sealed"], States(_deployment));
         _deployment.StrongroomWith(anotherShare, "unseal").MustSucceed();
         Assert.Equal(["tpm2 active", "tpm2 active"], States(_deployment));
-        Assert.Contains("runs without its TPM", _deployment.Strongroom("doctor").Output, StringComparison.Ordinal);
+        Assert.Contains("runs without its TPM", _deployment.Strongroom("doctor").Errors, StringComparison.Ordinal);
         _deployment.Strongroom("hsm", "set-root-of-trust").MustSucceed();
-        Assert.DoesNotContain("runs without its TPM", _deployment.Strongroom("doctor").Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("runs without its TPM", _deployment.Strongroom("doctor").Errors, StringComparison.Ordinal);
     }
 
     private void IsRestoredWithShares(string shares)
