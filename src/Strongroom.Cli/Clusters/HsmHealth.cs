@@ -31,7 +31,7 @@ internal sealed record HsmHealth(
 {
     private const string ClusterCertificate = "cluster";
 
-    /// <summary>What unseals the HSM when it starts.</summary>
+    /// <summary>The root of trust that unseals the HSM.</summary>
     public string? RootOfTrust { get; private init; }
 
     /// <summary>The time at which the certificate that the HSM presents to clients expires.</summary>

@@ -28,7 +28,7 @@ public static class RootsOfTrust
 
     /// <summary>Whether an HSM that reports the state Sealed will continue without a person.</summary>
     /// <param name="name">The HSM's root of trust.</param>
-    /// <param name="cause">What the HSM waits for, in its own words.</param>
+    /// <param name="cause">The reason that the HSM gives for being sealed.</param>
     public static bool IsStarting(string name, string cause) =>
         name == InFile || (name == Tpm && cause?.Contains("recovery shares", StringComparison.Ordinal) != true);
 

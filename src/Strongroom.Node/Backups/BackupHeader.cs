@@ -11,7 +11,7 @@ namespace Strongroom.Node.Backups;
 /// <param name="Cluster">The cluster's id.</param>
 /// <param name="Hsm">The id of the HSM that made the backup. Only its root of trust can open the backup.</param>
 /// <param name="Mode">The cluster's mode: FIPS or NON_FIPS.</param>
-/// <param name="RootOfTrust">What opens the backup: "file", "passphrase" or "shares".</param>
+/// <param name="RootOfTrust">The backup's root of trust: "file", "passphrase" or "shares".</param>
 /// <param name="Made">When the backup was made, in UTC.</param>
 internal sealed record BackupHeader(string Cluster, string Hsm, string Mode, string RootOfTrust, DateTimeOffset Made)
 {

@@ -16,7 +16,7 @@ namespace Strongroom.Node.Trust;
 /// <param name="Format">1.</param>
 /// <param name="RootOfTrust">The name of the type.</param>
 /// <param name="Shares">The root key, encrypted for a set of shares.</param>
-/// <param name="Tpm">What is stored in the TPM.</param>
+/// <param name="Tpm">The HSM's entries in the TPM.</param>
 /// <param name="Passphrase">The parameters with which a key is derived from the passphrase.</param>
 /// <param name="SealedKey">The root key, encrypted under the TPM's secret, the passphrase's key, or a key that is derived from both.</param>
 /// <param name="Tag">Authenticates the other fields under the root key. Otherwise, somebody could put in their own set of shares, and get the

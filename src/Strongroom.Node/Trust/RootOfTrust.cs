@@ -86,7 +86,7 @@ internal abstract class RootOfTrust
     public abstract (string Name, byte[] Data) Opener();
 
     /// <summary>Opens the root of trust of another HSM, to read its backup. Returns null if the secret is wrong.</summary>
-    /// <param name="name">What opens the backup: "file", "passphrase" or "shares".</param>
+    /// <param name="name">The backup's root of trust: "file", "passphrase" or "shares".</param>
     /// <param name="opener">The data from <see cref="Opener"/>.</param>
     /// <param name="hsm">The id of the other HSM.</param>
     /// <param name="secret">The passphrase in UTF-8, or the combined shares.</param>

@@ -44,7 +44,7 @@ internal sealed record CallFilter
 
     private static bool Same(string one, string? other) => one.Equals(other, StringComparison.OrdinalIgnoreCase);
 
-    // The caller chooses the name of a session, so that name alone never matches.
+    // The caller chooses the name of a session, so a match needs more than that name.
     private bool IsUser(LoggedCall call) =>
         new[] { call.Caller, call.User, call.User.Split('/')[0], call.AssumedBy, LoggedCall.NameIn(call.AssumedBy) }.Any(name =>
             name.Length > 0 && Same(name, User)
