@@ -6,15 +6,14 @@ using Strongroom.Kms.Stores;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>What happens by the clock: rotation, the end of imported material, deletion.</summary>
-public sealed class ClockTests : IClassFixture<ClockTests.OwnWorld>
+public sealed class ClockTests : IAsyncLifetime
 {
-    private readonly KmsWorld _world;
+    // Each test has its own KMS, because a KMS remembers how its clock has jumped, and is more careful afterwards.
+    private readonly KmsWorld _world = new();
 
-    public ClockTests(OwnWorld own)
-    {
-        _world = own.World;
-        (_world.Clock.Ahead, _world.Clock.Wrong) = (default, default);
-    }
+    public ValueTask InitializeAsync() => _world.InitializeAsync();
+
+    public ValueTask DisposeAsync() => _world.DisposeAsync();
 
     [Fact]
     public async Task Keys_rotate_expire_and_end_when_they_are_due()
@@ -217,14 +216,4 @@ public sealed class ClockTests : IClassFixture<ClockTests.OwnWorld>
 
     private async Task<string> StateAsync(string key) =>
         (await _world.CallAsync("DescribeKey", new JsonObject { ["KeyId"] = key })).Ok["KeyMetadata"]!["KeyState"]!.GetValue<string>();
-
-    /// <summary>A KMS whose clock no other tests use.</summary>
-    public sealed class OwnWorld : IAsyncLifetime
-    {
-        internal KmsWorld World { get; } = new();
-
-        public ValueTask InitializeAsync() => World.InitializeAsync();
-
-        public ValueTask DisposeAsync() => World.DisposeAsync();
-    }
 }

@@ -67,11 +67,12 @@ public sealed class EtcdPageTests : IAsyncLifetime
         await ShellAsync($"{certify}certify etcd-d {_network}4");
         var variables = string.Concat(health.Split('\n').Where(line => line.StartsWith("export ", StringComparison.Ordinal)).Select(line => line + "\n"));
 
-        // etcd refuses a new member until the others have been connected for 5 s.
+        // If the lost member was the leader, the others first elect a new one. etcd refuses a new member until the others have been connected for 5 s.
         var (removed, added) = (
             replace[..replace.IndexOf("etcdctl member add", StringComparison.Ordinal)],
             replace[replace.IndexOf("etcdctl member add", StringComparison.Ordinal)..]
         );
+        await ShellAsync($"{variables}export ETCDCTL_ENDPOINTS={_network}1:2379,{_network}2:2379; until etcdctl endpoint health; do sleep 0.2; done");
         await ShellAsync($"{variables}{removed}until {added.Trim()}; do sleep 1; done");
         Start("etcd-d", 4, settings, joining);
         await WaitForAsync(kept, "etcd-a", "etcd-b", "etcd-d");
@@ -149,11 +150,12 @@ public sealed class EtcdPageTests : IAsyncLifetime
 
     private async Task ShellAsync(string commands)
     {
-        var start = new ProcessStartInfo("timeout", ["60", "bash", "-euo", "pipefail", "-c", commands])
+        var start = new ProcessStartInfo("timeout", ["180", "bash", "-euo", "pipefail", "-c", commands])
         {
             WorkingDirectory = _folder.Path,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            Environment = { ["ETCDCTL_COMMAND_TIMEOUT"] = "30s", ["ETCDCTL_DIAL_TIMEOUT"] = "30s" },
         };
         using var shell = Process.Start(start)!;
         var error = shell.StandardError.ReadToEndAsync(Cancel);
