@@ -3647,6 +3647,40 @@ bool sr_read_get_fips_module(sr_reader *r, sr_arena *a, sr_get_fips_module_reply
     return true;
 }
 
+bool sr_write_get_quote(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_quote_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 5u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_GET_QUOTE);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_bytes(w, r->nonce.data, r->nonce.size);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_get_quote(sr_reader *r, sr_arena *a, sr_get_quote_reply *out)
+{
+    (void)a;
+    if (!sr_get_bytes(r, &out->quote, 1024u)) {
+        return false;
+    }
+    if (!sr_get_bytes(r, &out->signature, 256u)) {
+        return false;
+    }
+    if (!sr_get_bytes(r, &out->key, 256u)) {
+        return false;
+    }
+    if (!sr_get_bytes(r, &out->pcrs, 768u)) {
+        return false;
+    }
+    if (!sr_get_text(r, &out->hsm_certificates, 40000u)) {
+        return false;
+    }
+    return true;
+}
+
 bool sr_write_get_earlier_gcm_use(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_earlier_gcm_use_request *r)
 {
     size_t mark = sr_frame_begin(w);

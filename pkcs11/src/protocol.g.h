@@ -196,6 +196,7 @@
 #define SR_FUNCTION_GET_CLUSTER_HEALTH 181u
 #define SR_FUNCTION_GET_STORE_MEMBERS 184u
 #define SR_FUNCTION_GET_FIPS_MODULE 185u
+#define SR_FUNCTION_GET_QUOTE 186u
 #define SR_FUNCTION_GET_EARLIER_GCM_USE 183u
 #define SR_FUNCTION_COMPARE_HEADS 182u
 #define SR_FUNCTION_GENERATE_QUORUM_TOKEN 103u
@@ -311,6 +312,7 @@
 #define SR_RETRY_OF_get_cluster_health SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_store_members SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_fips_module SR_RETRY_ALWAYS
+#define SR_RETRY_OF_get_quote SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_earlier_gcm_use SR_RETRY_ALWAYS
 #define SR_RETRY_OF_compare_heads SR_RETRY_ALWAYS
 #define SR_RETRY_OF_generate_quorum_token SR_RETRY_UNSENT
@@ -1982,6 +1984,22 @@ typedef struct sr_get_fips_module_reply {
 } sr_get_fips_module_reply;
 bool sr_write_get_fips_module(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_fips_module_request *r);
 bool sr_read_get_fips_module(sr_reader *r, sr_arena *a, sr_get_fips_module_reply *out);
+
+/* Returns a quote of the TPM that seals this HSM: the TPM signs the nonce and its PCRs with the HSM's key in the TPM. Needs no login, so that a client can check the machine before it sends a password. */
+typedef struct sr_get_quote_request {
+    sr_bytes nonce; /* chosen by the caller; it proves that the quote is new */
+} sr_get_quote_request;
+
+/* Answers GetQuote. */
+typedef struct sr_get_quote_reply {
+    sr_bytes quote; /* TPMS_ATTEST; the signature is over exactly these bytes */
+    sr_bytes signature; /* ECDSA with SHA-256, DER */
+    sr_bytes key; /* the public key of the signature, as SubjectPublicKeyInfo */
+    sr_bytes pcrs; /* the values of the PCRs that the quote covers, 32 bytes each, in ascending order */
+    sr_bytes hsm_certificates; /* of the HSM's identity, PEM. Their subject names the key if the HSM had this TPM at its ceremony */
+} sr_get_quote_reply;
+bool sr_write_get_quote(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_quote_request *r);
+bool sr_read_get_quote(sr_reader *r, sr_arena *a, sr_get_quote_reply *out);
 
 /* Returns whether this HSM's audit log contains keys that an earlier release used with CKM_AES_GCM when it did not yet replace an IV of zeros with a generated one. No login needed. The log does not record the IVs. */
 typedef struct sr_get_earlier_gcm_use_request {

@@ -230,6 +230,7 @@ public enum Function : ulong
     GetClusterHealth = 181,
     GetStoreMembers = 184,
     GetFipsModule = 185,
+    GetQuote = 186,
     GetEarlierGcmUse = 183,
     CompareHeads = 182,
     GenerateQuorumToken = 103,
@@ -5804,6 +5805,60 @@ public readonly record struct GetFipsModuleReply(string Name, string Version, ul
         Fields.Write(writer, Name);
         Fields.Write(writer, Version);
         Fields.Write(writer, Certificate);
+    }
+}
+
+/// <summary>Returns a quote of the TPM that seals this HSM: the TPM signs the nonce and its PCRs with the HSM's key in the TPM. Needs no login, so that a client can check the machine before it sends a password.</summary>
+/// <param name="Nonce">chosen by the caller; it proves that the quote is new</param>
+public readonly record struct GetQuoteRequest(ReadOnlyMemory<byte> Nonce) : IWireRequest<GetQuoteRequest, GetQuoteReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<GetQuoteRequest>.Count => FieldCount;
+
+    static Function IWireRequest<GetQuoteRequest, GetQuoteReply>.Function => Function.GetQuote;
+
+    public static GetQuoteRequest Read(CborReader reader)
+    {
+        var @nonce = Fields.Bytes(reader, 32, "GetQuoteRequest.Nonce");
+        return new GetQuoteRequest(@nonce);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Nonce);
+    }
+}
+
+/// <summary>Answers GetQuote.</summary>
+/// <param name="Quote">TPMS_ATTEST; the signature is over exactly these bytes</param>
+/// <param name="Signature">ECDSA with SHA-256, DER</param>
+/// <param name="Key">the public key of the signature, as SubjectPublicKeyInfo</param>
+/// <param name="Pcrs">the values of the PCRs that the quote covers, 32 bytes each, in ascending order</param>
+/// <param name="HsmCertificates">of the HSM's identity, PEM. Their subject names the key if the HSM had this TPM at its ceremony</param>
+public readonly record struct GetQuoteReply(ReadOnlyMemory<byte> Quote, ReadOnlyMemory<byte> Signature, ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Pcrs, string HsmCertificates) : IWireFields<GetQuoteReply>
+{
+    public const int FieldCount = 5;
+
+    static int IWireFields<GetQuoteReply>.Count => FieldCount;
+
+    public static GetQuoteReply Read(CborReader reader)
+    {
+        var @quote = Fields.Bytes(reader, 1024, "GetQuoteReply.Quote");
+        var @signature = Fields.Bytes(reader, 256, "GetQuoteReply.Signature");
+        var @key = Fields.Bytes(reader, 256, "GetQuoteReply.Key");
+        var @pcrs = Fields.Bytes(reader, 768, "GetQuoteReply.Pcrs");
+        var @hsmCertificates = Fields.Text(reader, 40000, "GetQuoteReply.HsmCertificates");
+        return new GetQuoteReply(@quote, @signature, @key, @pcrs, @hsmCertificates);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Quote);
+        Fields.Write(writer, Signature);
+        Fields.Write(writer, Key);
+        Fields.Write(writer, Pcrs);
+        Fields.Write(writer, HsmCertificates);
     }
 }
 

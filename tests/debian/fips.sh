@@ -28,7 +28,13 @@ signs() { # signs ID TYPE MECHANISM: OpenSSL verifies the signature of a new key
 
 second_hsm_inherits_the_module() {
     strongroom hsm add --dir "$dir" --as-password-file "$dir/customer/admin.password" &&
-        [ "$(cloudhsm-cli cluster hsm-info | grep -c '"name": "OpenSSL FIPS Provider"')" = 2 ]
+        [ "$(cloudhsm-cli cluster hsm-info | grep -c '"name": "OpenSSL FIPS Provider"')" = 2 ] &&
+        for certificate in "$dir"/hsms/*/owner-hardware.crt; do openssl x509 -in "$certificate" -noout -subject; done | grep 'FIPS module OpenSSL FIPS Provider 3.*certificate 1234'
+}
+
+known_answers() {
+    PATH=$DOTNET_ROOT:$PATH STRONGROOM_FIPS_MODULE=$module STRONGROOM_FIPS_CONFIG=$config DOTNET_TieredPGO=0 \
+        "$repository/artifacts/bin/Strongroom.EndToEnd.Tests/release/Strongroom.EndToEnd.Tests" -noColor -namespace '*.Acvp'
 }
 
 damaged_module_is_refused() {
@@ -51,7 +57,8 @@ check "the audit log names the module" grep -rqa "OpenSSL FIPS Provider 3" "$dir
 check "ECDSA" signs 11 EC:prime256v1 ECDSA-SHA256
 check "RSA" signs 12 RSA:2048 SHA256-RSA-PKCS
 check "SHA-1 does not sign" says CKR_MECHANISM_INVALID token --sign --mechanism SHA1-RSA-PKCS --id 12 --input-file data --output-file signature
-check "a second HSM uses the module from its creation" second_hsm_inherits_the_module
+check "the known answers of ACVP are right" known_answers
+check "a second HSM uses the module from its creation, and its hardware certificate names it" second_hsm_inherits_the_module
 check "a backup is written and verified" strongroom backup --dir "$dir"
 check "a cluster that is not in FIPS mode is refused" says "only for clusters in FIPS mode" strongroom cluster create --dir /tmp/other --ceremony "$dir/ceremony" "${fips[@]}"
 strongroom stop --dir /tmp/other

@@ -6,6 +6,7 @@ using System.Text.Json.Nodes;
 using Strongroom.Cli.Attributes;
 using Strongroom.Cli.Audit;
 using Strongroom.Cli.Shell;
+using static Strongroom.Cli.Attestation.AttestationChecks;
 
 namespace Strongroom.Cli.Attestation;
 
@@ -52,7 +53,7 @@ internal static class VerifyAttestationCommand
 
         var identity = LogCertificates.Read(files.HsmCertificates);
         RequireOneKey(identity);
-        RequireHolds(identity, LogCertificates.Read(call.Need(Root)), "the HSM's identity", call.Need(Root));
+        RequireValid(identity, LogCertificates.Read(call.Need(Root)), "the HSM's identity", call.Need(Root));
         RequireSigned(identity[0], HashAlgorithmName.SHA384, data, files.HsmSignature, "the HSM's identity");
         Require(
             identity[0].GetNameInfo(X509NameType.SimpleName, forIssuer: false) == $"HSM:{Text(statement, "hsm")}",
@@ -60,7 +61,7 @@ internal static class VerifyAttestationCommand
         );
 
         var cluster = LogCertificates.Read(files.ClusterCertificate);
-        RequireHolds(cluster, LogCertificates.Read(call.Need(Ca)), "the cluster's certificate", call.Need(Ca));
+        RequireValid(cluster, LogCertificates.Read(call.Need(Ca)), "the cluster's certificate", call.Need(Ca));
         RequireSigned(cluster[0], HashAlgorithmName.SHA256, data, files.ClusterSignature, "the cluster");
 
         if (call.Get(Nonce) is { } nonce)
@@ -91,52 +92,4 @@ internal static class VerifyAttestationCommand
     }
 
     private static string? Text(JsonObject statement, string name) => (string?)statement[name];
-
-    private static void RequireOneKey(X509Certificate2[] certificates) =>
-        Require(
-            certificates.All(certificate => LogCertificates.KeySha256(certificate) == LogCertificates.KeySha256(certificates[0])),
-            "the identity's certificates are for different keys"
-        );
-
-    // The root of the owner or of the manufacturer is sufficient, because both certificates are for the same key.
-    private static void RequireHolds(X509Certificate2[] certificates, X509Certificate2[] roots, string what, string file)
-    {
-        foreach (var certificate in certificates)
-        {
-            using var chain = new X509Chain();
-            chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-            chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-            chain.ChainPolicy.DisableCertificateDownloads = true;
-            foreach (var root in roots)
-            {
-                (
-                    root.SubjectName.RawData.AsSpan().SequenceEqual(root.IssuerName.RawData) ? chain.ChainPolicy.CustomTrustStore : chain.ChainPolicy.ExtraStore
-                ).Add(root);
-            }
-
-            if (chain.Build(certificate))
-            {
-                return;
-            }
-        }
-
-        throw new CommandRefusedException($"Attestation verification failed: {what} is not valid under {file}");
-    }
-
-    private static void RequireSigned(X509Certificate2 certificate, HashAlgorithmName hash, byte[] data, string signature, string who)
-    {
-        using var key = certificate.GetECDsaPublicKey();
-        Require(
-            key is not null && key.VerifyData(data, AttestationFiles.Read(signature), hash, DSASignatureFormat.Rfc3279DerSequence),
-            $"the signature in {signature} was not made by {who} for this statement"
-        );
-    }
-
-    private static void Require(bool holds, string otherwise)
-    {
-        if (!holds)
-        {
-            throw new CommandRefusedException($"Attestation verification failed: {otherwise}");
-        }
-    }
 }

@@ -1,7 +1,9 @@
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Crypto;
 using Strongroom.Node.State;
 using Strongroom.Node.Trust;
+using Strongroom.Node.Trust.Tpm;
 
 namespace Strongroom.Node.Birth;
 
@@ -14,6 +16,7 @@ namespace Strongroom.Node.Birth;
 internal sealed class HardwareIdentity : IDisposable
 {
     private const string KeyItem = "identity-key.sealed";
+    private const string Description = "2.5.4.13"; // X.520
 
     /// <summary>The file with the request for the ceremony. Public.</summary>
     public const string RequestItem = "identity.csr";
@@ -65,6 +68,18 @@ internal sealed class HardwareIdentity : IDisposable
 
         var name = new X500DistinguishedNameBuilder();
         name.AddCommonName(NameOf(state.Hsm.Hsm));
+
+        // A ceremony copies only the name and the key of a request. So the name contains what the ceremony certifies besides the key.
+        if (RootFile.Find(state.Path)?.Tpm is { } tpm)
+        {
+            name.Add(Description, $"TPM key SHA-256 {Convert.ToHexStringLower(SHA256.HashData(TpmIdentity.PublicKey(tpm, state.Hsm.Hsm)))}");
+        }
+
+        if (state.Hsm.Fips is { } fips)
+        {
+            name.Add(Description, $"FIPS module {fips.Describe()}");
+        }
+
         name.AddOrganizationalUnitName("HSM identity");
         name.AddOrganizationName("Strongroom");
         var signatures = new KeySignatures(key);

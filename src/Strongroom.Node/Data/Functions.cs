@@ -62,6 +62,7 @@ internal static class Functions
         Deferred<GetClusterHealthRequest, GetClusterHealthReply>(Health.GetOfClusterAsync).FromAnyView(),
         Deferred<GetEarlierGcmUseRequest, GetEarlierGcmUseReply>(Health.GetEarlierGcmUseAsync).FromAnyView(),
         Immediate<GetFipsModuleRequest, GetFipsModuleReply>(Health.GetFipsModule).FromAnyView(),
+        Deferred<GetQuoteRequest, GetQuoteReply>(Quotes.GetAsync).FromAnyView(),
         Immediate<GetStoreMembersRequest, GetStoreMembersReply>(Health.GetStoreMembers).FromAnyView(),
         Immediate<ListHsmsRequest, ListHsmsReply>(Health.ListHsms).FromAnyView(),
         Deferred<CompareHeadsRequest, CompareHeadsReply>(Heads.CompareAsync).FromAnyView(),

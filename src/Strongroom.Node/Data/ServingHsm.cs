@@ -2,6 +2,7 @@ using Strongroom.Hsm;
 using Strongroom.Node.Birth;
 using Strongroom.Node.Membership;
 using Strongroom.Node.Metrics;
+using Strongroom.Node.Trust.Tpm;
 
 namespace Strongroom.Node.Data;
 
@@ -31,6 +32,9 @@ internal sealed record ServingHsm(
 {
     /// <summary>The number of the FIPS module's certificate, as the operator states it.</summary>
     public int? FipsCertificate { get; init; }
+
+    /// <summary>Returns the HSM's entries in its TPM. Returns null if its present root of trust has no TPM.</summary>
+    public Func<TpmSlot?> Tpm { get; init; } = () => null;
 
     /// <summary>The limits on connections.</summary>
     public ConnectionLimits Limits { get; } = new();

@@ -392,6 +392,7 @@ internal sealed partial class HsmLife : IAsyncDisposable
         )
         {
             FipsCertificate = _state.Hsm.Fips?.Certificate,
+            Tpm = () => _trust?.Described?.Tpm,
         };
         await service.ListenAsync(hsm, _state.Hsm.DataEndPoint, _clock).ConfigureAwait(false);
     }

@@ -34,6 +34,7 @@ public sealed class RootOfTrustTests : IDisposable
         var health = Programs.Run(Path.Combine(_deployment.Dir, "bin", "cloudhsm-cli"), ["cluster", "health"], _deployment.Variables).MustSucceed();
         Assert.Contains("\"root-of-trust\": \"tpm2\"", health.Output, StringComparison.Ordinal);
 
+        QuoteVerifiesOnlyIfTheCeremonyHasCertifiedTheTpm(first);
         RecoversFromChangedPcr(ana, cem);
         IsRestoredWithShares(ana + cem);
 
@@ -56,6 +57,26 @@ public sealed class RootOfTrustTests : IDisposable
 
     private static string[] States(Deployment deployment) =>
         [.. deployment.Status().GetProperty("hsms").EnumerateArray().Select(hsm => $"{hsm.GetProperty("root_of_trust")} {hsm.GetProperty("state")}")];
+
+    private void QuoteVerifiesOnlyIfTheCeremonyHasCertifiedTheTpm(string older)
+    {
+        var newer = _deployment.Status().GetProperty("hsms").EnumerateArray().Select(hsm => hsm.GetProperty("hsm").GetString()!).Single(hsm => hsm != older);
+        File.Copy(Path.Combine(_deployment.Dir, "ceremony", "owner-root.crt"), _scratch["owner-root.crt"]);
+        var page = File.ReadAllText(Path.Combine(Programs.Repository, "docs", "roots-of-trust.md"));
+        var commands = string.Concat(page.Split("\n```sh\n").Skip(1).Select(block => block.Split("\n```")[0] + "\n"));
+        _tpm.Extend(4);
+        var measured = _tpm.Run("pcrread", "sha256:4").Split("0x")[1].Trim();
+        Assert.Contains($"\"4\": \"{measured}\"", Shell($"HSM={newer}\n{commands}").MustSucceed().Output, StringComparison.OrdinalIgnoreCase);
+
+        const string Verify = "cloudhsm-cli cluster quote verify --hardware-root owner-root.crt --path quote";
+        Shell($"{Verify} --nonce 00").MustFail("another nonce");
+        Shell($"truncate -s 0 quote/pcrs.bin; truncate -s 256 quote/pcrs.bin; {Verify}").MustFail("does not contain the values");
+        Shell($"printf x >>quote/quote.bin; {Verify}").MustFail("was not made by the TPM");
+        Shell("cloudhsm-cli cluster quote get --path quote").MustFail("--hsm-id");
+        Shell($"cloudhsm-cli cluster quote get --path quote --hsm-id {older}; {Verify}").MustFail("has not certified this TPM");
+
+        Finished Shell(string script) => Programs.Run("bash", ["-euo", "pipefail", "-c", script], _deployment.Variables, folder: _scratch["."]);
+    }
 
     private void RecoversFromChangedPcr(string oneShare, string anotherShare)
     {

@@ -147,6 +147,8 @@ public sealed unsafe partial class Token : IDisposable
 
     internal (ulong Rv, byte[] Output) Sign(Mechanism mechanism, ulong key, byte[] data) => Transform("C_Sign", mechanism, key, data);
 
+    internal (ulong Rv, byte[] Output) Digest(Mechanism mechanism, byte[] data) => Transform("C_Digest", mechanism, 0, data); // C_DigestInit ignores the key
+
     internal ulong Verify(Mechanism mechanism, ulong key, byte[] data, byte[] signature)
     {
         var rv = Init("C_VerifyInit", mechanism, key);

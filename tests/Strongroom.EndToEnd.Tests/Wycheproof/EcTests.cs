@@ -3,6 +3,7 @@ using Strongroom.EndToEnd.Tests.Pkcs11Binding;
 
 namespace Strongroom.EndToEnd.Tests.Wycheproof;
 
+[Collection(typeof(SharedDeployment))]
 public sealed class EcTests(QuickstartDeployment deployment) : Suite(deployment)
 {
     private const ulong ParameterInvalid = 0x71;
@@ -115,7 +116,7 @@ public sealed class EcTests(QuickstartDeployment deployment) : Suite(deployment)
         tally.Close();
     }
 
-    private static byte[] Curve(string name) =>
+    internal static byte[] Curve(string name) =>
         name switch
         {
             "secp224r1" => [0x06, 0x05, 0x2B, 0x81, 0x04, 0x00, 0x21],
@@ -128,5 +129,5 @@ public sealed class EcTests(QuickstartDeployment deployment) : Suite(deployment)
             _ => throw new NotSupportedException(name),
         };
 
-    private static byte[] OctetString(byte[] value) => value.Length < 128 ? [0x04, (byte)value.Length, .. value] : [0x04, 0x81, (byte)value.Length, .. value];
+    internal static byte[] OctetString(byte[] value) => value.Length < 128 ? [0x04, (byte)value.Length, .. value] : [0x04, 0x81, (byte)value.Length, .. value];
 }

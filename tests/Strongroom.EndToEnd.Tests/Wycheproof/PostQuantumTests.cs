@@ -4,6 +4,7 @@ using Strongroom.EndToEnd.Tests.Pkcs11Binding;
 
 namespace Strongroom.EndToEnd.Tests.Wycheproof;
 
+[Collection(typeof(SharedDeployment))]
 public sealed class PostQuantumTests(QuickstartDeployment deployment) : Suite(deployment)
 {
     [Theory]

@@ -61,6 +61,7 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
         (Function.GetEarlierGcmUse, Ok, Ok, Ok, (hsm, _, _) => AskAsync<GetEarlierGcmUseRequest, GetEarlierGcmUseReply>(hsm, new())),
         (Function.GetStoreMembers, Ok, Ok, Ok, (hsm, _, _) => AskAsync<GetStoreMembersRequest, GetStoreMembersReply>(hsm, new())),
         (Function.GetFipsModule, Ok, Ok, Ok, (hsm, _, _) => AskAsync<GetFipsModuleRequest, GetFipsModuleReply>(hsm, new())),
+        (Function.GetQuote, Rejected, Rejected, Rejected, (hsm, _, _) => AskAsync<GetQuoteRequest, GetQuoteReply>(hsm, new(new byte[8]))),
         (Function.ListHsms, Ok, Ok, Ok, (hsm, _, _) => AskAsync<ListHsmsRequest, ListHsmsReply>(hsm, new())),
         (Function.CompareHeads, Bad, Bad, Bad, (hsm, _, _) => AskAsync<CompareHeadsRequest, CompareHeadsReply>(hsm, new(new byte[8]))),
         (Function.ListUsers, Ok, Ok, Ok, (hsm, _, _) => AskAsync<ListUsersRequest, ListUsersReply>(hsm, new(""))),

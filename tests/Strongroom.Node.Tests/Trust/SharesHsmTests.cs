@@ -12,7 +12,7 @@ public sealed class SharesHsmTests
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    [Fact(Explicit = true)]
+    [Fact]
     public async Task Holders_unseal_one_after_the_other_and_their_shares_open_a_backup()
     {
         await using var hsm = new TrustedHsm();
@@ -39,7 +39,7 @@ public sealed class SharesHsmTests
         Assert.Equal(HsmState.Active, await restored.StateAsync());
     }
 
-    [Fact(Explicit = true)]
+    [Fact]
     public async Task Root_of_trust_changes_from_a_file_to_shares_to_other_shares_to_a_passphrase()
     {
         await using var hsm = new TrustedHsm();

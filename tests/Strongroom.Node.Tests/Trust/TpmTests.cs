@@ -11,7 +11,7 @@ public sealed class TpmTests : IAsyncDisposable
     private readonly TrustedHsm _hsm = new();
     private readonly TestShares _recovery = new(2, "ana", "ben", "cem");
 
-    [Fact(Explicit = true)]
+    [Fact]
     public async Task Hsm_waits_for_its_tpm_and_starts_without_a_person_after_a_reboot()
     {
         await CreateAsync("tpm2");
@@ -23,7 +23,7 @@ public sealed class TpmTests : IAsyncDisposable
         await _hsm.Process.WaitForAsync(_hsm.State, hsm => hsm.State == (ulong)HsmState.Blank);
     }
 
-    [Fact(Explicit = true)]
+    [Fact]
     public async Task Recovery_shares_open_the_hsm_when_a_pcr_has_changed_or_the_tpm_was_cleared()
     {
         await CreateAsync("tpm2", "--pcrs", "0,7");
@@ -47,7 +47,7 @@ public sealed class TpmTests : IAsyncDisposable
         }
     }
 
-    [Fact(Explicit = true)]
+    [Fact]
     public async Task Firmware_update_needs_no_shares_when_the_pcrs_are_released_first()
     {
         await CreateAsync("tpm2");
@@ -64,7 +64,7 @@ public sealed class TpmTests : IAsyncDisposable
         AssertSealed(await _hsm.StartAsync(), "is not in the TPM");
     }
 
-    [Fact(Explicit = true)]
+    [Fact]
     public async Task Disk_does_not_open_with_another_tpm()
     {
         await CreateAsync("tpm2");
@@ -75,7 +75,7 @@ public sealed class TpmTests : IAsyncDisposable
         AssertSealed(await _hsm.StartAsync(), "the disk is in another machine");
     }
 
-    [Fact(Explicit = true)]
+    [Fact]
     public async Task Rollback_of_store_and_state_directory_together_is_detected()
     {
         await CreateAsync("tpm2");
@@ -98,7 +98,7 @@ public sealed class TpmTests : IAsyncDisposable
         await _hsm.Process.WaitForAsync(_hsm.State, hsm => hsm.State == (ulong)HsmState.Unaccepted);
     }
 
-    [Fact(Explicit = true)]
+    [Fact]
     public async Task Combination_needs_both_the_passphrase_and_the_tpm_and_ignores_a_lockout()
     {
         await CreateAsync("tpm2+passphrase");
@@ -118,7 +118,7 @@ public sealed class TpmTests : IAsyncDisposable
         Assert.Equal(HsmState.Blank, await _hsm.StateAsync());
     }
 
-    [Fact(Explicit = true)]
+    [Fact]
     public async Task Zeroize_removes_the_key_from_the_tpm_so_that_an_earlier_copy_does_not_start()
     {
         await CreateAsync("tpm2");

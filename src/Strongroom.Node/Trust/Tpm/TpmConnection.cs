@@ -169,7 +169,7 @@ internal sealed unsafe partial class TpmConnection : IDisposable
     private uint CreateStorageKey()
     {
         var empty = TpmStructures.Empty;
-        Must(Esys_CreatePrimary(_context, Owner, Password, None, None, empty, TpmStructures.StorageKey(), empty, empty, out var key, 0, 0, 0, 0));
+        Must(Esys_CreatePrimary(_context, Owner, Password, None, None, empty, TpmStructures.StorageKey(), empty, empty, out var key, null, 0, 0, 0));
         return Loaded(key);
     }
 }

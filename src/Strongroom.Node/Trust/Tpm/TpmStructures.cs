@@ -21,6 +21,35 @@ internal static unsafe class TpmStructures
     /// </summary>
     public static byte[] StorageKey() => Public("0023" + "000B" + "00030472" + "0000" + "000600800043" + "0010" + "0003" + "0010" + "00000000");
 
+    /// <summary>
+    /// A key that signs only what the TPM itself has produced: ECDSA, P-256, SHA-256; fixedTPM, fixedParent, sensitiveDataOrigin, userWithAuth,
+    /// noDA, restricted, sign. The TPM derives a different key for each value of <paramref name="unique"/>, which has 32 bytes.
+    /// </summary>
+    public static byte[] AttestationKey(ReadOnlySpan<byte> unique) =>
+        Public("0023" + "000B" + "00050472" + "0000" + "0010" + "0018000B" + "0003" + "0010" + "0020" + Convert.ToHexString(unique) + "0000");
+
+    /// <summary>Returns the coordinates of an <see cref="AttestationKey"/>, and frees its TPM2B_PUBLIC.</summary>
+    public static (byte[] X, byte[] Y) TakePoint(byte* publicPart)
+    {
+        const int PointAt = 22;
+        var wire = Empty;
+        var code = Tss.Tss2_MU_TPM2B_PUBLIC_Marshal(publicPart, wire, (nuint)wire.Length, 0);
+        Tss.Esys_Free(publicPart);
+        Must(code);
+        return TwoNumbers(wire.AsSpan(PointAt));
+    }
+
+    /// <summary>Returns the two numbers of an ECDSA signature, and frees its TPMT_SIGNATURE.</summary>
+    public static (byte[] R, byte[] S) TakeSignature(byte* signature)
+    {
+        const int NumbersAt = 4;
+        var wire = Empty;
+        var code = Tss.Tss2_MU_TPMT_SIGNATURE_Marshal(signature, wire, (nuint)wire.Length, 0);
+        Tss.Esys_Free(signature);
+        Must(code);
+        return TwoNumbers(wire.AsSpan(NumbersAt));
+    }
+
     /// <summary>Sealed data that only a policy opens: fixedTPM, fixedParent, adminWithPolicy, noDA.</summary>
     public static byte[] SealedData(ReadOnlySpan<byte> policy) => Public("0008" + "000B" + "00000492" + "0020" + Convert.ToHexString(policy) + "0010" + "0000");
 
@@ -54,7 +83,7 @@ internal static unsafe class TpmStructures
         return structure;
     }
 
-    /// <summary>A TPM2B_AUTH.</summary>
+    /// <summary>A TPM2B_AUTH, or a TPM2B_DATA.</summary>
     public static SecretBuffer Auth(ReadOnlySpan<byte> password)
     {
         var structure = SecretBuffer.Allocate(Room);
@@ -86,6 +115,13 @@ internal static unsafe class TpmStructures
         var first = *(uint*)list == 0 ? null : new Span<byte>(list + sizeof(uint) + sizeof(ushort), *(ushort*)(list + sizeof(uint))).ToArray();
         Tss.Esys_Free(list);
         return first;
+    }
+
+    private static (byte[], byte[]) TwoNumbers(ReadOnlySpan<byte> wire)
+    {
+        var first = wire.Slice(2, BinaryPrimitives.ReadUInt16BigEndian(wire));
+        var rest = wire[(2 + first.Length)..];
+        return (first.ToArray(), rest.Slice(2, BinaryPrimitives.ReadUInt16BigEndian(rest)).ToArray());
     }
 
     private static byte[] Public(string hex)

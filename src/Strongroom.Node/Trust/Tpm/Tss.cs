@@ -35,6 +35,12 @@ internal static unsafe partial class Tss
     [LibraryImport(Marshalling)]
     public static partial uint Tss2_MU_TPML_PCR_SELECTION_Unmarshal(ReadOnlySpan<byte> wire, nuint length, nint offset, Span<byte> structure);
 
+    [LibraryImport(Marshalling)]
+    public static partial uint Tss2_MU_TPM2B_PUBLIC_Marshal(byte* structure, Span<byte> wire, nuint length, nint offset);
+
+    [LibraryImport(Marshalling)]
+    public static partial uint Tss2_MU_TPMT_SIGNATURE_Marshal(byte* structure, Span<byte> wire, nuint length, nint offset);
+
     [LibraryImport(Esys)]
     public static partial uint Esys_Initialize(out nint context, nint tcti, nint version);
 
@@ -86,7 +92,7 @@ internal static unsafe partial class Tss
         ReadOnlySpan<byte> outsideInfo,
         ReadOnlySpan<byte> creationPcrs,
         out uint handle,
-        nint publicPart,
+        byte** publicPart,
         nint data,
         nint hash,
         nint ticket
@@ -130,6 +136,9 @@ internal static unsafe partial class Tss
         out byte* selected,
         out byte* values
     );
+
+    [LibraryImport(Esys)]
+    public static partial uint Esys_Quote(nint context, uint key, uint s1, uint s2, uint s3, ReadOnlySpan<byte> nonce, ReadOnlySpan<ushort> scheme, ReadOnlySpan<byte> selection, out byte* quote, out byte* signature);
 
     [LibraryImport(Esys)]
     public static partial uint Esys_PolicyPCR(nint context, uint session, uint s1, uint s2, uint s3, ReadOnlySpan<byte> digest, ReadOnlySpan<byte> selection);
