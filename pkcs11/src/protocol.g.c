@@ -2341,6 +2341,35 @@ bool sr_read_get_key_info(sr_reader *r, sr_arena *a, sr_get_key_info_reply *out)
     return true;
 }
 
+bool sr_write_get_key_times(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_key_times_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 5u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_GET_KEY_TIMES);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_uint(w, r->key);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_get_key_times(sr_reader *r, sr_arena *a, sr_get_key_times_reply *out)
+{
+    (void)a;
+    if (!sr_get_uint(r, &out->created)) {
+        return false;
+    }
+    out->unused.present = false;
+    if (!sr_get_null(r)) {
+        if (!sr_get_uint(r, &out->unused.value)) {
+            return false;
+        }
+        out->unused.present = true;
+    }
+    return true;
+}
+
 bool sr_write_search_keys(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_search_keys_request *r)
 {
     size_t mark = sr_frame_begin(w);

@@ -154,6 +154,7 @@
 #define SR_FUNCTION_SHARE_KEY 100u
 #define SR_FUNCTION_UNSHARE_KEY 101u
 #define SR_FUNCTION_GET_KEY_INFO 102u
+#define SR_FUNCTION_GET_KEY_TIMES 137u
 #define SR_FUNCTION_SEARCH_KEYS 130u
 #define SR_FUNCTION_ATTEST_KEY 131u
 #define SR_FUNCTION_GET_HEALTH 132u
@@ -270,6 +271,7 @@
 #define SR_RETRY_OF_share_key SR_RETRY_UNSENT
 #define SR_RETRY_OF_unshare_key SR_RETRY_UNSENT
 #define SR_RETRY_OF_get_key_info SR_RETRY_ALWAYS
+#define SR_RETRY_OF_get_key_times SR_RETRY_ALWAYS
 #define SR_RETRY_OF_search_keys SR_RETRY_ALWAYS
 #define SR_RETRY_OF_attest_key SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_health SR_RETRY_ALWAYS
@@ -1377,6 +1379,19 @@ typedef struct sr_get_key_info_reply {
 } sr_get_key_info_reply;
 bool sr_write_get_key_info(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_key_info_request *r);
 bool sr_read_get_key_info(sr_reader *r, sr_arena *a, sr_get_key_info_reply *out);
+
+/* Returns when a key was created, and when this HSM last used it. For every user who can see the key. */
+typedef struct sr_get_key_times_request {
+    uint64_t key; /* handle */
+} sr_get_key_times_request;
+
+/* Answers GetKeyTimes. */
+typedef struct sr_get_key_times_reply {
+    uint64_t created; /* seconds since 1970 */
+    struct { uint64_t value; bool present; } unused; /* seconds since the last use; absent for a session key, and if this HSM has not used the key since it started */
+} sr_get_key_times_reply;
+bool sr_write_get_key_times(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_key_times_request *r);
+bool sr_read_get_key_times(sr_reader *r, sr_arena *a, sr_get_key_times_reply *out);
 
 /* Returns the keys that match a query and that the caller can see, with attributes, ordered by handle. The query is in reverse Polish notation over a stack of booleans; one value must remain at the end. An empty query matches all keys. */
 typedef struct sr_search_keys_request {

@@ -188,6 +188,7 @@ public enum Function : ulong
     ShareKey = 100,
     UnshareKey = 101,
     GetKeyInfo = 102,
+    GetKeyTimes = 137,
     SearchKeys = 130,
     AttestKey = 131,
     GetHealth = 132,
@@ -3855,6 +3856,51 @@ public readonly record struct GetKeyInfoReply(string Owner, WireKeyUser[] Shared
         Fields.WriteList(writer, SharedWith, static (w, item) => item.Write(w));
         Fields.Write(writer, ManageQuorum);
         Fields.Write(writer, UseQuorum);
+    }
+}
+
+/// <summary>Returns when a key was created, and when this HSM last used it. For every user who can see the key.</summary>
+/// <param name="Key">handle</param>
+public readonly record struct GetKeyTimesRequest(ulong Key) : IWireRequest<GetKeyTimesRequest, GetKeyTimesReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<GetKeyTimesRequest>.Count => FieldCount;
+
+    static Function IWireRequest<GetKeyTimesRequest, GetKeyTimesReply>.Function => Function.GetKeyTimes;
+
+    public static GetKeyTimesRequest Read(CborReader reader)
+    {
+        var @key = Fields.UInt(reader);
+        return new GetKeyTimesRequest(@key);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Key);
+    }
+}
+
+/// <summary>Answers GetKeyTimes.</summary>
+/// <param name="Created">seconds since 1970</param>
+/// <param name="Unused">seconds since the last use; absent for a session key, and if this HSM has not used the key since it started</param>
+public readonly record struct GetKeyTimesReply(ulong Created, ulong? Unused = null) : IWireFields<GetKeyTimesReply>
+{
+    public const int FieldCount = 2;
+
+    static int IWireFields<GetKeyTimesReply>.Count => FieldCount;
+
+    public static GetKeyTimesReply Read(CborReader reader)
+    {
+        var @created = Fields.UInt(reader);
+        var @unused = Fields.OptionalUInt(reader);
+        return new GetKeyTimesReply(@created, @unused);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Created);
+        Fields.Write(writer, Unused);
     }
 }
 

@@ -32,10 +32,7 @@ public static class ClusterKeyList
     /// <summary>Returns a key's reference as all commands print it.</summary>
     public static string Reference(ulong handle) => $"0x{handle:x16}";
 
-    /// <summary>
-    /// Returns the keys of all users. The HSMs store no time with a key, so <see cref="KeyFacts.MaterialSince"/> is null. The audit logs have
-    /// this time.
-    /// </summary>
+    /// <summary>Returns the keys of all users. <see cref="KeyFacts.MaterialSince"/> is null: the audit logs have the time, also for copies of keys.</summary>
     /// <param name="admin">A client that is logged in as an admin.</param>
     /// <param name="cluster">The cluster's id.</param>
     /// <param name="cancel">Stops waiting.</param>

@@ -19,18 +19,11 @@ public static class KmsKeyList
             {
                 var metadata = (await CallAsync(kms, "DescribeKey", new() { ["KeyId"] = arn }, cancel).ConfigureAwait(false))["KeyMetadata"]!;
                 var (spec, origin) = ((string?)metadata["KeySpec"], (string?)metadata["Origin"]);
-                key = key with
-                {
-                    Kind = spec,
-                    IsExtractable = origin == "EXTERNAL_KEY_STORE" ? null : origin == "EXTERNAL",
-                    IsRetired = (string?)metadata["KeyState"] is "Disabled" or "PendingDeletion" or "PendingReplicaDeletion",
-                };
                 var rotations =
                     spec == "SYMMETRIC_DEFAULT" && origin is "AWS_KMS" or "EXTERNAL"
                         ? await ListAsync(kms, "ListKeyRotations", "Rotations", new() { ["KeyId"] = arn }, cancel).ConfigureAwait(false)
                         : [];
-                var newest = rotations.Select(rotation => (double?)rotation["RotationDate"]).Max() ?? (double)metadata["CreationDate"]!;
-                keys.Add(key with { MaterialSince = DateTimeOffset.UnixEpoch.AddSeconds(newest) });
+                keys.Add(FactsOf(metadata, rotations.Select(rotation => (double?)rotation["RotationDate"]).Max()));
             }
             catch (KmsClientException refused) when (refused.Message.StartsWith("The KMS refused", StringComparison.Ordinal))
             {
@@ -40,6 +33,18 @@ public static class KmsKeyList
 
         return keys;
     }
+
+    /// <summary>Returns the facts about a key.</summary>
+    /// <param name="metadata">The KeyMetadata of DescribeKey.</param>
+    /// <param name="rotated">The last rotation in seconds since 1970. Null if there was none.</param>
+    public static KeyFacts FactsOf(JsonNode metadata, double? rotated) =>
+        new((string)metadata["AWSAccountId"]!, (string)metadata["KeyId"]!, (string)metadata["Arn"]!)
+        {
+            Kind = (string?)metadata["KeySpec"],
+            IsExtractable = (string?)metadata["Origin"] is var origin && origin == "EXTERNAL_KEY_STORE" ? null : origin == "EXTERNAL",
+            IsRetired = (string?)metadata["KeyState"] is "Disabled" or "PendingDeletion" or "PendingReplicaDeletion",
+            MaterialSince = DateTimeOffset.UnixEpoch.AddSeconds(rotated ?? (double)metadata["CreationDate"]!),
+        };
 
     private static async Task<List<JsonNode>> ListAsync(KmsConnection kms, string operation, string list, JsonObject input, CancellationToken cancel)
     {

@@ -17,6 +17,8 @@ internal sealed class TokenObjects
 
     public KeysInUse InUse { get; } = new();
 
+    public KeyUseTimes LastUses { get; } = new();
+
     /// <summary>Number of token objects in the cluster.</summary>
     public long Count => Interlocked.Read(ref _count);
 
@@ -62,6 +64,7 @@ internal sealed class TokenObjects
 
     public void Remove(ObjectHandle handle)
     {
+        LastUses.Forget(handle);
         if (_byHandle.TryGetValue(handle, out HsmObject? item))
         {
             InUse.Destroying(item);

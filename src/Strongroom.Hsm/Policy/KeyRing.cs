@@ -61,8 +61,16 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return Refusals.NeedsContextLogin;
         }
 
+        if (!judgeOnly)
+        {
+            tokenObjects.LastUses.Note(handle);
+        }
+
         return Lease(item, caller, approval);
     }
+
+    /// <summary>Returns the time since this HSM last used a key from <see cref="Describe"/>. Returns null if it has not used the key since it started.</summary>
+    public TimeSpan? UnusedFor(HsmObject key) => tokenObjects.LastUses.Since(key.Handle);
 
     /// <summary>
     /// Returns a key that will be wrapped with a wrapping key from <see cref="Use"/>. Only the owner of the key can get it, not users with

@@ -58,6 +58,20 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     {
         call.IsAbout(key.Arn);
         GrantTokens.Check(state, call);
+        if (Refuse(call, operation, key, context, alias) is { } reason)
+        {
+            throw call.Rights.Denied(OperationRule.Of(operation).Action, key.Arn, reason);
+        }
+
+        call.Proof?.Invoke();
+    }
+
+    /// <summary>Whether <see cref="Authorise"/> would succeed. For lists, which are not logged as a call about each of their keys.</summary>
+    public bool Allows(AwsCall call, string operation, KnownKey key) => Refuse(call, operation, key, null, null) is null;
+
+    // Returns the end of AWS's message, or null if the caller has permission.
+    private string? Refuse(AwsCall call, string operation, KnownKey key, EncryptionContext? context, string? alias)
+    {
         // Cryptographic operations ask only these two policies. Other operations can ask more, such as a key's new policy.
         var rule = OperationRule.Of(operation);
         if (rule.Usage is null || call.Rights.NeedsValues || key.Policy.NeedsValues)
@@ -67,27 +81,11 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
 
         var action = rule.Action;
         var (own, byKey) = Decide(call, action, key);
-        if (own == Decision.Denied || byKey.IsDenied)
-        {
-            throw call.Rights.Denied(
-                action,
-                key.Arn,
-                own == Decision.Denied ? "with an explicit deny in an identity-based policy" : "with an explicit deny in a resource-based policy"
-            );
-        }
-
-        if (!IsAllowed(call, key, own, byKey) && !GrantRules.Allow(state.GrantsOf(key.Record.Name), call, operation, context, own))
-        {
-            throw call.Rights.Denied(
-                action,
-                key.Arn,
-                byKey.AllowsAccount
-                    ? $"because no identity-based policy allows the {action} action"
-                    : $"because no resource-based policy allows the {action} action"
-            );
-        }
-
-        call.Proof?.Invoke();
+        return own == Decision.Denied ? "with an explicit deny in an identity-based policy"
+            : byKey.IsDenied ? "with an explicit deny in a resource-based policy"
+            : IsAllowed(call, key, own, byKey) || GrantRules.Allow(state.GrantsOf(key.Record.Name), call, operation, context, own) ? null
+            : byKey.AllowsAccount ? $"because no identity-based policy allows the {action} action"
+            : $"because no resource-based policy allows the {action} action";
     }
 
     /// <summary>Whether policies allow an operation without any grant. The values of the request's condition keys must already be set.</summary>

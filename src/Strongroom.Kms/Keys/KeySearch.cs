@@ -7,7 +7,8 @@ namespace Strongroom.Kms.Keys;
 
 /// <summary>
 /// ListKeyDetails, which AWS does not have: a page of the account's keys with their details, filtered on the server. Keys with an alias come first.
-/// It needs kms:ListKeys, and shows and searches only what the caller could also get with ListAliases, DescribeKey, GetKeyLastUsage and ListResourceTags.
+/// It needs kms:ListKeys, and shows and searches only what the caller could also get with ListAliases, DescribeKey, GetKeyLastUsage,
+/// ListKeyRotations and ListResourceTags.
 /// </summary>
 internal sealed class KeySearch(KmsParts parts)
 {
@@ -95,6 +96,7 @@ internal sealed class KeySearch(KmsParts parts)
                 ["KeyId"] = key.Record.Id,
                 ["Aliases"] = seesAliases ? Members.Array(parts.State.AliasesOf(key.Record.Name).Select(name => (JsonNode)name)) : null,
                 ["KeyMetadata"] = May(call, "DescribeKey", key) ? KeyDocument.Of(key.Record, parts.State) : null,
+                ["LastRotationDate"] = key.Record.Materials.Max(material => material.Rotated) is { } rotated && May(call, "ListKeyRotations", key) ? Members.Seconds(rotated) : null,
                 ["KeyLastUsage"] = May(call, "GetKeyLastUsage", key)
                     ? Members.Compact(
                         new JsonObject { ["Timestamp"] = parts.Uses.Of(parts.State, key.Record.Name) is { } use ? Members.Seconds(use.Time) : null }
@@ -103,21 +105,5 @@ internal sealed class KeySearch(KmsParts parts)
             }
         );
 
-    private bool May(AwsCall call, string operation, KnownKey key)
-    {
-        try
-        {
-            parts.Access.Authorise(call, operation, key, null);
-            return true;
-        }
-        catch (AwsException)
-        {
-            return false;
-        }
-        finally
-        {
-            // A list is not logged as a call about each of its keys.
-            call.Resources.Clear();
-        }
-    }
+    private bool May(AwsCall call, string operation, KnownKey key) => parts.Access.Allows(call, operation, key);
 }

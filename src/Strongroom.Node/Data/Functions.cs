@@ -41,6 +41,7 @@ internal static class Functions
         Deferred<ShareKeyRequest, ShareKeyReply>(Sharing.ShareAsync),
         Deferred<UnshareKeyRequest, UnshareKeyReply>(Sharing.UnshareAsync),
         Immediate<GetKeyInfoRequest, GetKeyInfoReply>(Sharing.GetInfo, (exchange, request) => exchange.Awaits(request.Key)),
+        Immediate<GetKeyTimesRequest, GetKeyTimesReply>(Sharing.GetTimes, (exchange, request) => exchange.Awaits(request.Key)),
         Immediate<PrepareRequest, PrepareReply>(Operations.Prepare, (exchange, request) => exchange.Awaits(request.Key)),
         Immediate<PerformRequest, PerformReply>(Operations.Perform, (exchange, request) => exchange.Awaits(request.Key)),
         Immediate<PerformForRequest, PerformForReply>(Operations.PerformFor, (exchange, request) => exchange.Awaits(request.Key)),

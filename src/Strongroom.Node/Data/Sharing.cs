@@ -5,7 +5,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.Node.Data;
 
-/// <summary>Functions with which the owners of keys share them.</summary>
+/// <summary>Functions that share keys, and that show who may use a key and when it was used.</summary>
 internal static class Sharing
 {
     public static async ValueTask<Outcome<ShareKeyReply>> ShareAsync(Exchange exchange, ShareKeyRequest request, CancellationToken cancel) =>
@@ -29,6 +29,12 @@ internal static class Sharing
                 (ulong)info.Value.UseQuorum
             )
             : info.Cause;
+    }
+
+    public static Outcome<GetKeyTimesReply> GetTimes(Exchange exchange, GetKeyTimesRequest request)
+    {
+        var info = exchange.Module.Keys.GetInfo(exchange.Caller, new ObjectHandle(request.Key));
+        return info.IsOk ? new GetKeyTimesReply((ulong)Math.Max(0, info.Value.Created.ToUnixTimeSeconds()), (ulong?)info.Value.UnusedFor?.TotalSeconds) : info.Cause;
     }
 
     /// <summary>Converts the options for sharing and approvals of a new key.</summary>

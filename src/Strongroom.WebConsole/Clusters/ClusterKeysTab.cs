@@ -60,13 +60,14 @@ internal static class ClusterKeysTab
         var found = await session.SearchAsync(query, HandleOf(visit["after"]) ?? 0, 0, PageSize + 1, count: false, types, visit.Cancel);
         var keys = found.Keys.Take(PageSize).ToArray();
         var terms = await Task.WhenAll(keys.Select(key => login.Client.GetKeyInfoAsync(key.Handle, visit.Cancel)));
+        var uses = await LastKeyUses.ShowAsync(visit, login.Client, [.. keys.Select(key => key.Handle)]);
         var isUser = login.Role == Role.CryptoUser;
         return Card(
             "Keys",
             Join(
                 When(!isUser, Notice("quiet", "Admins can't create or use keys. Log in as a crypto user for that.")),
                 Form.Filter("cluster", Field.Hidden("id", cluster.Id), Field.Hidden("tab", "keys"), Field.Optional("Label", "text", visit["text"])),
-                Table(["Key", "Type", "Attributes", "Owner", "Actions"], keys.Zip(terms, (key, info) => Row(cluster, login, key, info)), "No keys were found."),
+                Table(["Key", "Type", "Attributes", "Owner", "Last used", "Actions"], keys.Select((key, index) => Row(cluster, login, key, terms[index], uses[index])), "No keys were found."),
                 Pager(visit.IsSet("after") ? Address(null) : null, found.Keys.Length > PageSize ? Address(ReferenceOf(keys[^1].Handle)) : null)
             ),
             When(
@@ -85,7 +86,7 @@ internal static class ClusterKeysTab
         string Address(string? after) => To("cluster", ("id", cluster.Id), ("tab", "keys"), ("text", visit["text"]), ("after", after));
     }
 
-    private static Html?[] Row(ShownCluster cluster, ClusterLogin login, WireFoundKey key, GetKeyInfoReply info)
+    private static Html?[] Row(ShownCluster cluster, ClusterLogin login, WireFoundKey key, GetKeyInfoReply info, Html lastUse)
     {
         var values = key.Attributes.Where(one => one.Value is not null).ToDictionary(one => one.Type, one => one.Value!.Value.ToArray());
         var (reference, label) = (ReferenceOf(key.Handle), Encoding.UTF8.GetString(values.GetValueOrDefault(Cka.Label, [])));
@@ -99,6 +100,7 @@ internal static class ClusterKeysTab
             Below(Types.GetValueOrDefault(type, $"0x{type:x}") + (bits > 0 ? $"-{bits}" : ""), Classes.GetValueOrDefault(Number(Cka.Class), "")),
             Below(string.Join(", ", Flags.Where(flag => values.GetValueOrDefault(flag.Type) is [not 0]).Select(flag => flag.Name)), quorum),
             Below(info.Owner, shared.Length == 0 ? "" : "shared with " + string.Join(", ", shared)),
+            lastUse,
             Actions(
                 When(!isOwner && login.Role == Role.Admin, Link(To("activity", ("key", reference), ("show", "all")), "Uses")),
                 When(

@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
 using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Hsms;
+using Strongroom.Wire;
 
 namespace Strongroom.WebConsole.Clusters;
 
@@ -108,27 +109,29 @@ internal static class ClusterPage
         );
     }
 
-    // Only the HSM knows its version. The result is empty if it does not answer quickly.
-    private static async Task<string> VersionAsync(Visit visit, ShownCluster cluster, JsonNode hsm)
+    // Only the HSM knows its version and its FIPS module. The result is null if it does not answer quickly.
+    private static async Task<Html?> VersionAsync(Visit visit, ShownCluster cluster, JsonNode hsm)
     {
         if (cluster.IsNew || hsm.Text("State") != "ACTIVE" || !IPAddress.TryParse(hsm.Text("EniIp") + hsm.Text("EniIpV6"), out var address))
         {
-            return "";
+            return null;
         }
 
         try
         {
             await using var all = await ClusterLogin.ConnectAsync(visit, cluster);
             await using var one = all.At(new IPEndPoint(address, HsmAddress.Port), TimeSpan.FromSeconds(3));
-            return (await one.GetClusterInfoAsync(visit.Cancel)).Version;
+            var info = await one.GetClusterInfoAsync(visit.Cancel);
+            var module = info.FipsProvider ? await one.CallAsync<GetFipsModuleRequest, GetFipsModuleReply>(new(), visit.Cancel) : default;
+            return Below(info.Version, info.FipsProvider ? $"{module.Name} {module.Version}{(module.Certificate == 0 ? "" : $", certificate {module.Certificate}")}" : "");
         }
         catch (Exception failed) when (failed is HsmUnreachableException or HsmRefusedException or HsmNotTrustedException or ControlPlaneException)
         {
-            return "";
+            return null;
         }
     }
 
-    private static Html?[] Row(ShownCluster cluster, JsonNode hsm, string version, JsonNode? load)
+    private static Html?[] Row(ShownCluster cluster, JsonNode hsm, Html? version, JsonNode? load)
     {
         var id = hsm.Text("HsmId");
         var effect =

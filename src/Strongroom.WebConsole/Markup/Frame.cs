@@ -11,6 +11,7 @@ internal static class Frame
         ("Clusters", "clusters"),
         ("KMS keys", "keys"),
         ("Key stores", "stores"),
+        ("Key rules", "rules"),
         ("People and programs", "people"),
         ("Activity", "activity"),
     ];

@@ -5,6 +5,7 @@ using Strongroom.WebConsole.KeyStores;
 using Strongroom.WebConsole.Logins;
 using Strongroom.WebConsole.Overview;
 using Strongroom.WebConsole.People;
+using Strongroom.WebConsole.Rules;
 
 namespace Strongroom.WebConsole.Serving;
 
@@ -68,6 +69,8 @@ internal static class Routes
             ["GET people"] = PeoplePage.ShowAsync,
             ["GET person"] = IdentityPage.ShowAsync,
             ["POST people/change"] = PeopleChanges.RunAsync,
+
+            ["GET rules"] = RulesPage.ShowAsync,
 
             ["GET activity"] = ActivityPage.ShowAsync,
             ["GET activity/export"] = ActivityPage.ExportAsync,

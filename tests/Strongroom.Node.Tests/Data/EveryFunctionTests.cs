@@ -85,6 +85,7 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
         (Function.GetObjectSize, Obj, Ok, Obj, (hsm, key, _) => AskAsync<GetObjectSizeRequest, GetObjectSizeReply>(hsm, new(Session, key))),
         (Function.AttestKey, Obj, In, Obj, (hsm, key, _) => AskAsync<AttestKeyRequest, AttestKeyReply>(hsm, new(Session, key))),
         (Function.GetKeyInfo, In, Ok, Obj, (hsm, key, _) => AskAsync<GetKeyInfoRequest, GetKeyInfoReply>(hsm, new(key))),
+        (Function.GetKeyTimes, In, Ok, Obj, (hsm, key, _) => AskAsync<GetKeyTimesRequest, GetKeyTimesReply>(hsm, new(key))),
         (Function.CreateObject, In, In, Ok, (hsm, _, creation) =>
             AskAsync<CreateObjectRequest, CreateObjectReply>(hsm, new(Session, creation, [.. Secret, new(0x11, new byte[32])]))
         ),

@@ -16,7 +16,7 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
     private readonly Scratch _files = new();
 
     /// <summary>One test, because each step needs the cluster of the steps before it. The cluster's account is new, so it begins without anything.</summary>
-    [Fact(Explicit = true)]
+    [Fact]
     public async Task Empty_account_gets_a_cluster_with_users_keys_a_key_store_approvals_and_backups()
     {
         console.AddUserIn("222222222222", "operator", "*");
@@ -41,6 +41,7 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
 
         await tab.CheckAsync("cluster-users");
         await ManageKeysAsync(cluster);
+        await CheckRulesAsync(tab, cluster);
 
         // A key store needs two HSMs.
         await tab.GoAsync($"cluster?id={cluster}");
@@ -49,6 +50,7 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
         await tab.Page.Locator("main[data-watch='']").WaitForAsync();
         await tab.CheckAsync("cluster");
         await ConnectKeyStoreAsync(tab);
+        await SeeLastUseAsync(tab, cluster);
         await ApproveAsync(tab, cluster);
 
         // The timeline has the HSM's events between the calls, and none of the first account.
@@ -148,6 +150,28 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
         await tab.FillAsync(("Label", "backups"));
         await tab.SubmitAsync("Search");
         await tab.SeeAsync("No keys were found");
+    }
+
+    private async Task CheckRulesAsync(Tab tab, string cluster)
+    {
+        var rules = Path.Combine(console.Deployment.Dir, "key-rules.json");
+        File.WriteAllText(rules, $$"""{ "clusters": { "{{cluster}}": { "rotate_within_days": 1, "non_extractable": true, "second_approver": true } } }""");
+        await tab.FollowAsync("Key rules");
+        File.Delete(rules);
+        var findings = await tab.TextAsync("table");
+        Assert.Matches(@"needs only one admin[\s\S]*web server[\s\S]*second_approver\s+Violated\s+its owner can manage it", findings);
+        Assert.DoesNotMatch("rotate_within_days|non_extractable", findings);
+    }
+
+    // The KMS uses its key in the cluster, at one of the two HSMs.
+    private async Task SeeLastUseAsync(Tab tab, string cluster)
+    {
+        var key = tab.Page.Url.Split("id=")[1].Split('&')[0];
+        await console.KmsAsync("operator", "Encrypt", new() { ["KeyId"] = key, ["Plaintext"] = "aGk=" });
+        await tab.GoAsync($"cluster?id={cluster}&tab=keys");
+        Assert.Equal(1, await tab.Page.Locator("tr:has-text('kmsuser'):has-text('AES-256') time").CountAsync());
+        Assert.Contains("Not since the HSMs started", await tab.TextAsync("tr:has-text('web server')"), StringComparison.Ordinal);
+        Assert.DoesNotContain("did not answer", await tab.TextAsync("table"), StringComparison.Ordinal);
     }
 
     private async Task ConnectKeyStoreAsync(Tab tab)

@@ -7,7 +7,7 @@ namespace Strongroom.WebConsole.Tests.Browser;
 [Collection<InBrowser>]
 public sealed class PeoplePageTests(ServedConsole console)
 {
-    [Fact(Explicit = true)]
+    [Fact]
     public async Task Changes_of_users_groups_and_roles_take_effect_and_are_logged()
     {
         await using var tab = await console.LogInAsync();

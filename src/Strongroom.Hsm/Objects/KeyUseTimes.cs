@@ -1,0 +1,27 @@
+using System.Collections.Concurrent;
+using Strongroom.Hsm.Identifiers;
+
+namespace Strongroom.Hsm.Objects;
+
+/// <summary>When this HSM last used each token key. The times are only in memory, so that a use needs no write. The audit log has all uses.</summary>
+internal sealed class KeyUseTimes
+{
+    // Whole seconds of a clock that nobody can set. Most uses only read their entry, so threads that share a key don't slow each other.
+    private readonly ConcurrentDictionary<ObjectHandle, long> _seconds = new();
+
+    private static long Now => Environment.TickCount64 / 1000;
+
+    public void Note(ObjectHandle key)
+    {
+        long now = Now;
+        if (!key.IsSession && (!_seconds.TryGetValue(key, out long noted) || noted != now))
+        {
+            _seconds[key] = now;
+        }
+    }
+
+    /// <summary>Returns null if the key has not been used since this HSM started.</summary>
+    public TimeSpan? Since(ObjectHandle key) => _seconds.TryGetValue(key, out long noted) ? TimeSpan.FromSeconds(Now - noted) : null;
+
+    public void Forget(ObjectHandle key) => _seconds.TryRemove(key, out _);
+}

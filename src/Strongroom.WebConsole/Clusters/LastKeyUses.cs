@@ -1,0 +1,39 @@
+using System.Net;
+using System.Net.Sockets;
+using Strongroom.Client;
+using Strongroom.Wire;
+
+namespace Strongroom.WebConsole.Clusters;
+
+/// <summary>Asks all HSMs of a cluster when they last used some keys. Each HSM knows only its own uses since its start.</summary>
+internal static class LastKeyUses
+{
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
+
+    /// <summary>Returns a table cell for each key.</summary>
+    public static async Task<Html[]> ShowAsync(Visit visit, HsmClient cluster, ulong[] keys)
+    {
+        var hsms = (await cluster.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), visit.Cancel)).Hsms;
+        var answers = await Task.WhenAll(hsms.Select(hsm => AskAsync(cluster, hsm, keys, visit.Cancel)));
+        var (now, missing) = (visit.Site.Time.GetUtcNow(), answers.Contains(null) ? "An HSM did not answer" : "");
+        return
+        [
+            .. keys.Select((_, index) =>
+                Below(answers.Min(answer => answer?[index].Unused) is { } seconds ? Time(now.AddSeconds(-(double)seconds)) : Quiet("Not since the HSMs started"), missing)),
+        ];
+    }
+
+    private static async Task<GetKeyTimesReply[]?> AskAsync(HsmClient cluster, WireHsmPlace hsm, ulong[] keys, CancellationToken cancel)
+    {
+        try
+        {
+            var address = (await Dns.GetHostAddressesAsync(hsm.Address, cancel))[0];
+            await using var client = cluster.At(new IPEndPoint(address, (int)hsm.Port), AnswerWithin);
+            return await Task.WhenAll(keys.Select(key => client.CallAsync<GetKeyTimesRequest, GetKeyTimesReply>(new(key), cancel)));
+        }
+        catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or HsmNotTrustedException or SocketException)
+        {
+            return null;
+        }
+    }
+}
