@@ -54,6 +54,7 @@ internal sealed class KmsApi
         _operations = new(StringComparer.Ordinal)
         {
             ["CreateKey"] = creation.CreateAsync,
+            ["CreateKeyWithId"] = creation.CreateAsync,
             ["DescribeKey"] = reading.DescribeAsync,
             ["ListKeys"] = reading.ListAsync,
             ["ListKeyDetails"] = new KeySearch(parts).ListAsync,

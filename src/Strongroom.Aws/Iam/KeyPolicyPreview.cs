@@ -18,6 +18,7 @@ internal static class KeyPolicyPreview
     private static readonly string[] Others =
     [
         "CreateKey",
+        "CreateKeyWithId",
         "GenerateRandom",
         "ListAliases",
         "ListKeyDetails",

@@ -54,6 +54,9 @@ internal sealed record KeyReference(string Account, string? Id, string? Alias)
 
     public static string NewId(bool isMultiRegion) => isMultiRegion ? $"{MultiRegionPrefix}{Guid.NewGuid():N}" : Guid.NewGuid().ToString();
 
+    /// <summary>Whether a text has the form of the ids that <see cref="NewId"/> returns.</summary>
+    public static bool IsId(string text, bool isMultiRegion) => IsId(text) && text.StartsWith(MultiRegionPrefix, StringComparison.Ordinal) == isMultiRegion;
+
     public string Arn(string region) => Alias is null ? KeyRecord.ArnOf(region, Account, Id!) : AliasRecord.ArnOf(region, Account, Alias);
 
     private static bool IsId(string text) =>

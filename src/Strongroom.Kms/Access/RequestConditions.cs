@@ -46,6 +46,7 @@ internal static class RequestConditions
         ["EnableKeyRotation"] = ("kms:RotationPeriodInDays", ["365"]),
         ["ImportKeyMaterial"] = ("kms:ExpirationModel", ["KEY_MATERIAL_EXPIRES"]),
         ["CreateKey"] = ("kms:BypassPolicyLockoutSafetyCheck", False),
+        ["CreateKeyWithId"] = ("kms:BypassPolicyLockoutSafetyCheck", False),
         ["PutKeyPolicy"] = ("kms:BypassPolicyLockoutSafetyCheck", False),
         ["ReplaceKeyPolicy"] = ("kms:BypassPolicyLockoutSafetyCheck", False),
         ["ReceiveKey"] = ("kms:BypassPolicyLockoutSafetyCheck", False),

@@ -7,7 +7,10 @@ using Strongroom.Kms.Tags;
 
 namespace Strongroom.Kms.Keys;
 
-/// <summary>CreateKey, and the keys of services. These are created when a client first asks for them.</summary>
+/// <summary>
+/// CreateKey, and the keys of services, which are created when a client first asks for them. Also CreateKeyWithId, which AWS does not have:
+/// a migration uses it to keep a key's ARN.
+/// </summary>
 internal sealed class KeyCreation(KmsParts parts)
 {
     private const int MostKeys = 100_000;
@@ -21,6 +24,12 @@ internal sealed class KeyCreation(KmsParts parts)
         if (key.Tags.Length > 0)
         {
             call.Rights.Require("kms:TagResource", "*");
+        }
+
+        if (call.Input.OptionalText("NewKeyId") is { } id)
+        {
+            call.Rights.Require("kms:CreateKeyWithId", "*");
+            key = await WithIdAsync(key, id, cancel).ConfigureAwait(false);
         }
 
         // This comes after the permission checks, so that callers who can't create keys learn nothing about the key stores.
@@ -66,6 +75,15 @@ internal sealed class KeyCreation(KmsParts parts)
         return parts.State.Key(new KeyName(call.Region, parts.State.Alias(call.Region, call.Caller.AccountId, alias)!.Key))!;
     }
 
+    private static AwsException Taken(string id) => new("AlreadyExistsException", $"The key id {id} is or was in use in this deployment.");
+
+    // The HSMs know keys only by their id. So deleting a second key with the same id, in any account or region, would also end the first one.
+    private async Task<KeyRecord> WithIdAsync(KeyRecord key, string id, CancellationToken cancel) =>
+        !KeyReference.IsId(id, key.IsMultiRegion) ? throw KmsErrors.Invalid("NewKeyId must be a UUID in lower case, or mrk- and 32 hexadecimal digits for a multi-Region key.")
+        : key.Origin is not (KeyRecord.FromKms or KeyRecord.Imported) ? throw KmsErrors.Unsupported("A key in a custom key store can't have a chosen id.")
+        : parts.State.AnyKey(id) is not null || await parts.Fleet.KnowsEndAsync(id, cancel).ConfigureAwait(false) ? throw Taken(id)
+        : key with { Id = id };
+
     private async Task<KeyRecord> MakeAsync(AwsCall call, KeyRecord key, CancellationToken cancel)
     {
         if (parts.State.KeysOf(key.Region, key.Account).Count >= MostKeys)
@@ -83,16 +101,14 @@ internal sealed class KeyCreation(KmsParts parts)
             return await StoreKeyCreation.MakeAsync(parts, call, key, cancel).ConfigureAwait(false);
         }
 
-        return await parts
-            .Store.ChangeAsync(
-                set =>
-                {
-                    set.Put(key);
-                    return key;
-                },
-                cancel
-            )
-            .ConfigureAwait(false);
+        var isChosen = call.Input.ContainsKey("NewKeyId");
+        return await (isChosen ? parts.Store.ChangeInTurnAsync(key.Id, Put, cancel) : parts.Store.ChangeAsync(Put, cancel)).ConfigureAwait(false);
+
+        KeyRecord Put(ChangeSet set)
+        {
+            set.Put(isChosen && set.State.AnyKey(key.Id) is not null ? throw Taken(key.Id) : key);
+            return key;
+        }
     }
 
     private KeyRecord Read(AwsCall call)

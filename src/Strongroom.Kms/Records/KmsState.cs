@@ -16,6 +16,7 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
     private readonly ConcurrentDictionary<(string Region, string Account, bool IsAlias), OrderedNames> _owned = new();
     private readonly ConcurrentDictionary<KeyName, LastUse> _uses = new();
     private readonly ConcurrentDictionary<KeyName, StoreRecord> _stores = new();
+    private readonly ConcurrentDictionary<string, bool> _regions = new(StringComparer.Ordinal); // that have had a key
 
     /// <summary>All keys as they are stored, including imported material that has expired.</summary>
     public IEnumerable<KnownKey> Keys => _keys.Values;
@@ -25,6 +26,9 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
 
     /// <summary>Returns a key as it is stored, including imported material that has expired.</summary>
     public KeyRecord? Written(KeyName name) => _keys.GetValueOrDefault(name)?.Record;
+
+    /// <summary>Returns a key with this id, of any account and region.</summary>
+    public KeyRecord? AnyKey(string id) => _regions.Keys.Select(region => Written(new KeyName(region, id))).FirstOrDefault(key => key is not null);
 
     public AliasRecord? Alias(string region, string account, string name) => _aliases.GetValueOrDefault(AliasRecord.PathOf(region, account, name));
 
@@ -79,6 +83,7 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
         switch (record)
         {
             case KeyRecord key:
+                _regions.TryAdd(key.Region, true);
                 _keys[key.Name] = new KnownKey(key);
                 KeysOf(key.Region, key.Account).Add(key.Id);
                 break;

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Strongroom.Server.Migration.KeyFiles;
 using Strongroom.Server.Migration.KmsKeys;
+using Strongroom.Server.Migration.LocalKms;
 using Strongroom.Server.Migration.Pkcs11;
 using Strongroom.Server.Migration.Tokens;
 using Strongroom.Server.Migration.Transit;
@@ -23,6 +24,7 @@ internal static class MigrateCommand
                 MigrateTokenCommand.Create(),
                 MigrateFilesCommand.Create(),
                 MigrateKmsCommand.Create(),
+                MigrateLocalKmsCommand.Create(),
                 MigrateTransitCommand.Create(),
             },
             "strongroom migrate pkcs11 --module /usr/lib/softhsm/libsofthsm2.so --dry-run"

@@ -21,6 +21,7 @@ internal static class KmsStatements
     private static readonly string[] Shown =
     [
         "CreateKey",
+        "CreateKeyWithId",
         "ImportKeyMaterial",
         "DeleteImportedKeyMaterial",
         "ReplicateKey",

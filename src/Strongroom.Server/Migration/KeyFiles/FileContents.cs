@@ -14,12 +14,12 @@ internal sealed class FileContents(string? passphraseFile, MigrationReport repor
 {
     private const int Largest = 16 << 20;
     private const string FriendlyName = "1.2.840.113549.1.9.20";
-    private const string OtherKey = "the passphrase is wrong, or the key is neither RSA nor EC; `cloudhsm-cli key import pkcs8` reads more types";
+    private const string OtherKey = "the passphrase is wrong, or the key is not of the types RSA, EC, Ed25519 and X25519; `cloudhsm-cli key import pkcs8` reads more types";
 
     // The passphrase of the file that is being read.
     private char[]? _passphrase;
 
-    public List<(string Label, AsymmetricAlgorithm Key)> Keys { get; } = [];
+    public List<FileKey> Keys { get; } = [];
 
     public List<X509Certificate2> Certificates { get; } = [];
 
@@ -38,6 +38,10 @@ internal sealed class FileContents(string? passphraseFile, MigrationReport repor
                 var (from, to) = (ShellEnvironment.Quote(path), ShellEnvironment.Quote(Path.ChangeExtension(path, "p12")));
                 Refuse(path, $"convert this Java keystore first: keytool -importkeystore -srckeystore {from} -destkeystore {to} -deststoretype PKCS12");
             }
+            else if (OpenPgpFile.Is(bytes))
+            {
+                ReadOpenPgp(path, bytes);
+            }
             else if (bytes is [0x30, >= 0x80, ..])
             {
                 ReadPkcs12(path, bytes);
@@ -49,7 +53,7 @@ internal sealed class FileContents(string? passphraseFile, MigrationReport repor
         }
         catch (Exception damaged) when (damaged is CryptographicException or AsnContentException)
         {
-            Refuse(path, $"it is damaged, or neither PEM nor PKCS#12: {damaged.Message}");
+            Refuse(path, $"it is damaged, or not PEM, PKCS#12 or OpenPGP: {damaged.Message}");
         }
         finally
         {
@@ -61,7 +65,7 @@ internal sealed class FileContents(string? passphraseFile, MigrationReport repor
 
     public void Dispose()
     {
-        Keys.ForEach(entry => entry.Key.Dispose());
+        Keys.ForEach(key => key.Dispose());
         Certificates.ForEach(certificate => certificate.Dispose());
     }
 
@@ -87,13 +91,15 @@ internal sealed class FileContents(string? passphraseFile, MigrationReport repor
             else if (kind.EndsWith("PRIVATE KEY", StringComparison.Ordinal))
             {
                 isEmpty = false;
+                var isEncrypted = kind.StartsWith("ENCRYPTED", StringComparison.Ordinal);
+                var der = Convert.FromBase64String(rest[fields.Base64Data].ToString());
                 AddKey(
                     path,
                     null,
-                    kind.StartsWith("ENCRYPTED", StringComparison.Ordinal)
-                        ? key => key.ImportFromEncryptedPem(block, Passphrase(path))
-                        : key => key.ImportFromPem(block)
+                    isEncrypted ? key => key.ImportFromEncryptedPem(block, Passphrase(path)) : key => key.ImportFromPem(block),
+                    () => isEncrypted ? Pkcs8PrivateKeyInfo.DecryptAndDecode(Passphrase(path), der, out _) : Pkcs8PrivateKeyInfo.Decode(der, out _, skipCopy: true)
                 );
+                CryptographicOperations.ZeroMemory(der);
             }
         }
 
@@ -101,7 +107,7 @@ internal sealed class FileContents(string? passphraseFile, MigrationReport repor
         {
             Refuse(
                 path,
-                text.Contains("BEGIN PGP", StringComparison.Ordinal) ? "OpenPGP keys are not supported" : "it contains no private key or certificate in PEM"
+                text.Contains("BEGIN PGP", StringComparison.Ordinal) ? "it contains no secret key; run: gpg --export-secret-keys" : "it contains no private key or certificate in PEM"
             );
         }
     }
@@ -146,12 +152,15 @@ internal sealed class FileContents(string? passphraseFile, MigrationReport repor
                 Certificates.Add(certificate.GetCertificate());
                 break;
             case Pkcs12ShroudedKeyBag encrypted:
-                AddKey(path, name, key =>
-                    key.ImportEncryptedPkcs8PrivateKey(_passphrase is [] ? "" : Passphrase(path), encrypted.EncryptedPkcs8PrivateKey.Span, out _)
+                AddKey(
+                    path,
+                    name,
+                    key => key.ImportEncryptedPkcs8PrivateKey(_passphrase is [] ? "" : Passphrase(path), encrypted.EncryptedPkcs8PrivateKey.Span, out _),
+                    () => Pkcs8PrivateKeyInfo.DecryptAndDecode(_passphrase is [] ? "" : Passphrase(path), encrypted.EncryptedPkcs8PrivateKey, out _)
                 );
                 break;
             case Pkcs12KeyBag plain:
-                AddKey(path, name, key => key.ImportPkcs8PrivateKey(plain.Pkcs8PrivateKey.Span, out _));
+                AddKey(path, name, key => key.ImportPkcs8PrivateKey(plain.Pkcs8PrivateKey.Span, out _), () => Pkcs8PrivateKeyInfo.Decode(plain.Pkcs8PrivateKey, out _, skipCopy: true));
                 break;
             default:
                 report.Add("entry", name ?? path, MoveResult.Stays("it is neither a private key nor a certificate"));
@@ -159,24 +168,61 @@ internal sealed class FileContents(string? passphraseFile, MigrationReport repor
         }
     }
 
-    private void AddKey(string path, string? label, Action<AsymmetricAlgorithm> import)
+    private void ReadOpenPgp(string path, byte[] bytes)
     {
-        foreach (var create in new Func<AsymmetricAlgorithm>[] { RSA.Create, ECDsa.Create })
+        foreach (var packet in OpenPgpFile.Packets(bytes) is [_, ..] packets ? packets : throw new CryptographicException("it contains no secret key"))
         {
-            var key = create();
-            try
+            var label = $"{Path.GetFileNameWithoutExtension(path)}-{OpenPgpFile.IdOf(packet)}";
+            if (OpenPgpFile.ObstacleOf(packet) is { } obstacle)
+            {
+                report.Add("OpenPGP key", label, MoveResult.Stays(obstacle));
+                continue;
+            }
+
+            _ = OpenPgpFile.IsEncrypted(packet) ? Passphrase(path) : default;
+            if (OpenPgpFile.Open(label, packet, _passphrase ?? []) is { } key)
+            {
+                Keys.Add(key);
+            }
+            else
+            {
+                report.Add("OpenPGP key", label, MoveResult.Failed("the passphrase is wrong"));
+            }
+        }
+    }
+
+    private void AddKey(string path, string? label, Action<AsymmetricAlgorithm> import, Func<Pkcs8PrivateKeyInfo> decode)
+    {
+        label ??= Path.GetFileNameWithoutExtension(path);
+        if ((Try(() => Import(RSA.Create())) ?? Try(() => Import(ECDsa.Create())) ?? Try(() => FileKey.Find25519(label, decode()))) is { } found)
+        {
+            Keys.Add(found);
+        }
+        else
+        {
+            Refuse(path, OtherKey);
+        }
+
+        FileKey Import(AsymmetricAlgorithm key)
+        {
+            using (key)
             {
                 import(key);
-                Keys.Add((label ?? Path.GetFileNameWithoutExtension(path), key));
-                return;
-            }
-            catch (Exception other) when (other is CryptographicException or ArgumentException or PlatformNotSupportedException)
-            {
-                key.Dispose();
+                return FileKey.Of(label, key);
             }
         }
 
-        Refuse(path, OtherKey);
+        static FileKey? Try(Func<FileKey?> read)
+        {
+            try
+            {
+                return read();
+            }
+            catch (Exception other) when (other is CryptographicException or ArgumentException or PlatformNotSupportedException)
+            {
+                return null;
+            }
+        }
     }
 
     private ReadOnlySpan<char> Passphrase(string path)

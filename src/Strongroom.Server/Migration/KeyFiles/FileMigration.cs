@@ -16,12 +16,12 @@ internal sealed class FileMigration(Pkcs11Token token, MigrationReport report)
     public void Run(FileContents contents)
     {
         Dictionary<string, (string Label, bool HasFailed)> keys = [];
-        foreach (var (label, key) in contents.Keys)
+        foreach (var key in contents.Keys)
         {
-            var id = IdOf(key.ExportSubjectPublicKeyInfo());
-            var result = Try(() => Move(label, id, key));
-            keys.TryAdd(Convert.ToHexString(id), (label, result.Outcome == MoveOutcome.Failed));
-            report.Add(key is RSA ? "RSA private key" : "EC private key", label, result);
+            var id = IdOf(key.PublicKey);
+            var result = Try(() => Move(key.Label, id, key));
+            keys.TryAdd(Convert.ToHexString(id), (key.Label, result.Outcome == MoveOutcome.Failed));
+            report.Add($"{key.Kind} private key", key.Label, result);
         }
 
         foreach (var certificate in contents.Certificates.DistinctBy(certificate => certificate.GetCertHashString(HashAlgorithmName.SHA256)))
@@ -46,7 +46,7 @@ internal sealed class FileMigration(Pkcs11Token token, MigrationReport report)
         }
     }
 
-    private MoveResult Move(string label, byte[] id, AsymmetricAlgorithm key)
+    private MoveResult Move(string label, byte[] id, FileKey key)
     {
         var same = token.Find(ObjectAttributes.Of(Ck.Class.PrivateKey).Allow(Token).Set(Id, id));
         if (same is [] && token.Find(ObjectAttributes.Of(Ck.Class.PrivateKey).Allow(Token).Set(Label, label)) is not [])
@@ -60,11 +60,7 @@ internal sealed class FileMigration(Pkcs11Token token, MigrationReport report)
         }
 
         var handle = same is [var found, ..] ? found : Import(label, id, key);
-        var challenge = Challenge.Create();
-        var isVerified = key is RSA rsa
-            ? rsa.VerifyData(challenge, token.Sign(Ck.Mechanism.Sha256Rsa, handle, challenge), HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
-            : ((ECDsa)key).VerifyData(challenge, token.Sign(Ck.Mechanism.Ecdsa, handle, SHA256.HashData(challenge)), HashAlgorithmName.SHA256);
-        if (!isVerified)
+        if (!IsSame(handle, key))
         {
             return MoveResult.Failed($"the key with id {Convert.ToHexStringLower(id)} in the HSM is not the key in the file");
         }
@@ -74,22 +70,37 @@ internal sealed class FileMigration(Pkcs11Token token, MigrationReport report)
             PublicHalf.Ensure(token, handle);
         }
 
-        return new(same is [] ? MoveOutcome.Moved : MoveOutcome.Present, $"verified by a signature; id {Convert.ToHexStringLower(id)}");
+        return new(same is [] ? MoveOutcome.Moved : MoveOutcome.Present, $"verified by {(key.Type is Ck.KeyType.Rsa or Ck.KeyType.Ec ? "a signature" : "its public key")}; id {Convert.ToHexStringLower(id)}");
     }
 
-    private ulong Import(string label, byte[] id, AsymmetricAlgorithm key)
+    private bool IsSame(ulong handle, FileKey key)
     {
-        var template = ObjectAttributes.Of(Ck.Class.PrivateKey, key is RSA ? Ck.KeyType.Rsa : Ck.KeyType.Ec).Set(Label, label).Set(Id, id);
+        if (key.Type is not (Ck.KeyType.Rsa or Ck.KeyType.Ec))
+        {
+            // The HSM computes the point from the private key.
+            return TokenObject.Read(token, handle).Attributes[EcPoint].AsSpan().EndsWith(key.PublicKey.AsSpan(^32));
+        }
+
+        var challenge = Challenge.Create();
+        using AsymmetricAlgorithm known = key.Type == Ck.KeyType.Rsa ? RSA.Create() : ECDsa.Create();
+        known.ImportSubjectPublicKeyInfo(key.PublicKey, out _);
+        return known is RSA rsa
+            ? rsa.VerifyData(challenge, token.Sign(Ck.Mechanism.Sha256Rsa, handle, challenge), HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
+            : ((ECDsa)known).VerifyData(challenge, token.Sign(Ck.Mechanism.Ecdsa, handle, SHA256.HashData(challenge)), HashAlgorithmName.SHA256);
+    }
+
+    private ulong Import(string label, byte[] id, FileKey key)
+    {
+        var template = ObjectAttributes.Of(Ck.Class.PrivateKey, key.Type).Set(Label, label).Set(Id, id).Allow(Token);
+        template = key.Type switch
+        {
+            Ck.KeyType.Rsa => template.Allow(Sign, Decrypt),
+            Ck.KeyType.Ec => template.Allow(Sign, Derive),
+            Ck.KeyType.Edwards => template.Allow(Sign),
+            _ => template.Allow(Derive),
+        };
         using var recipient = ImportKeyPair.ToRsa(_import.Value.PublicKey);
-        var plain = key.ExportPkcs8PrivateKey();
-        try
-        {
-            return _import.Value.Import(RsaAesWrapping.Wrap(recipient, plain), template.Allow(Token, Sign, key is RSA ? Decrypt : Derive));
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(plain);
-        }
+        return _import.Value.Import(RsaAesWrapping.Wrap(recipient, key.Pkcs8), template);
     }
 
     private MoveResult Move(string label, byte[] id, X509Certificate2 certificate)

@@ -20,7 +20,7 @@ internal sealed class ImportedMaterial(KmsCalls source, KmsCalls target, JsonObj
     /// <param name="isDryRun">Whether to change nothing.</param>
     public async Task<MoveResult> MoveAsync(JsonObject? copy, bool isDryRun)
     {
-        var where = copy is null ? "" : $"now {copy.Field("Arn")}; ";
+        var where = copy is null ? "" : copy.Field("Arn") == key.Field("Arn") ? "same ARN; " : $"now {copy.Field("Arn")}; ";
         if (key.Field("Origin") != Imported)
         {
             var duty = key.Field("KeyUsage") switch
@@ -57,23 +57,11 @@ internal sealed class ImportedMaterial(KmsCalls source, KmsCalls target, JsonObj
 
     private async Task ImportAsync(string copyId)
     {
-        var wanted = new JsonObject
-        {
-            ["WrappingAlgorithm"] = IsSecretKey ? "RSAES_OAEP_SHA_256" : "RSA_AES_KEY_WRAP_SHA_256",
-            ["WrappingKeySpec"] = "RSA_3072",
-        };
-        var parameters = await target.CallAsync("GetParametersForImport", copyId, wanted).ConfigureAwait(false);
-        var request = key.Pick("ValidTo");
-        request["ExpirationModel"] = request.Count > 0 ? "KEY_MATERIAL_EXPIRES" : "KEY_MATERIAL_DOES_NOT_EXPIRE";
-        request["ImportToken"] = parameters.Field("ImportToken");
         var path = Path.Combine(folder!, FileName);
         var material = File.ReadAllBytes(path);
         try
         {
-            using var recipient = RSA.Create();
-            recipient.ImportSubjectPublicKeyInfo(Convert.FromBase64String(parameters.Field("PublicKey")), out _);
-            var wrapped = IsSecretKey ? recipient.Encrypt(material, RSAEncryptionPadding.OaepSHA256) : RsaAesWrapping.Wrap(recipient, material);
-            request["EncryptedKeyMaterial"] = Convert.ToBase64String(wrapped);
+            await target.ImportAsync(copyId, material, IsSecretKey, key.Pick("ValidTo")).ConfigureAwait(false);
         }
         catch (Exception error) when (error is CryptographicException or FormatException)
         {
@@ -83,8 +71,6 @@ internal sealed class ImportedMaterial(KmsCalls source, KmsCalls target, JsonObj
         {
             CryptographicOperations.ZeroMemory(material);
         }
-
-        await target.CallAsync("ImportKeyMaterial", copyId, request).ConfigureAwait(false);
     }
 
     private async Task<bool> IsSameAsync(string copyId)

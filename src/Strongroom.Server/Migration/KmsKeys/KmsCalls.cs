@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
@@ -36,6 +37,50 @@ internal sealed class KmsCalls(KmsAccess access, CancellationToken cancel) : IDi
         more ??= [];
         more["KeyId"] = key;
         return CallAsync(operation, more);
+    }
+
+    /// <summary>Creates a key, and returns its metadata. A KMS of Strongroom gives it the wanted id if that is free and has the right form.</summary>
+    /// <param name="request">The request of CreateKey.</param>
+    /// <param name="id">Null for a KMS that chooses all ids itself.</param>
+    public async Task<JsonObject> CreateKeyAsync(JsonObject request, string? id)
+    {
+        try
+        {
+            if (id is not null)
+            {
+                var withId = (JsonObject)request.DeepClone();
+                withId["NewKeyId"] = id;
+                return (await CallAsync("CreateKeyWithId", withId).ConfigureAwait(false))["KeyMetadata"] as JsonObject ?? [];
+            }
+        }
+        catch (KmsClientException refused) when (refused.Message.Contains("AlreadyExistsException", StringComparison.Ordinal) || refused.Message.Contains("NewKeyId", StringComparison.Ordinal))
+        {
+            // The report names the new ARN.
+        }
+
+        return (await CallAsync("CreateKey", request).ConfigureAwait(false))["KeyMetadata"] as JsonObject ?? [];
+    }
+
+    /// <summary>Wraps material for a key whose origin is EXTERNAL, and imports it.</summary>
+    /// <param name="key">The key's id.</param>
+    /// <param name="material">The bytes of a secret key, or a private key in PKCS#8.</param>
+    /// <param name="isSecretKey">Which of the two it is.</param>
+    /// <param name="expiry">Contains ValidTo, or nothing.</param>
+    public async Task ImportAsync(string key, byte[] material, bool isSecretKey, JsonObject expiry)
+    {
+        var wanted = new JsonObject
+        {
+            ["WrappingAlgorithm"] = isSecretKey ? "RSAES_OAEP_SHA_256" : "RSA_AES_KEY_WRAP_SHA_256",
+            ["WrappingKeySpec"] = "RSA_3072",
+        };
+        var parameters = await CallAsync("GetParametersForImport", key, wanted).ConfigureAwait(false);
+        using var recipient = RSA.Create();
+        recipient.ImportSubjectPublicKeyInfo(Convert.FromBase64String(parameters.Field("PublicKey")), out _);
+        var wrapped = isSecretKey ? recipient.Encrypt(material, RSAEncryptionPadding.OaepSHA256) : RsaAesWrapping.Wrap(recipient, material);
+        expiry["ExpirationModel"] = expiry.Count > 0 ? "KEY_MATERIAL_EXPIRES" : "KEY_MATERIAL_DOES_NOT_EXPIRE";
+        expiry["ImportToken"] = parameters.Field("ImportToken");
+        expiry["EncryptedKeyMaterial"] = Convert.ToBase64String(wrapped);
+        await CallAsync("ImportKeyMaterial", key, expiry).ConfigureAwait(false);
     }
 
     public async Task<JsonObject> DescribeAsync(string key) => (await CallAsync("DescribeKey", key).ConfigureAwait(false))["KeyMetadata"] as JsonObject ?? [];

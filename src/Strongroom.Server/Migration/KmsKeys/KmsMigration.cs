@@ -5,7 +5,7 @@ using Strongroom.Server.Terminal;
 namespace Strongroom.Server.Migration.KmsKeys;
 
 /// <summary>Creates a counterpart for each key of one KMS in another KMS. A tag on the counterpart names the original, so that a later run finds it.</summary>
-internal sealed class KmsMigration(KmsCalls source, KmsCalls target, MigrationReport report, string? materialFolder)
+internal sealed class KmsMigration(KmsCalls source, KmsCalls target, MigrationReport report, string? materialFolder, bool keepsIds)
 {
     public const string OriginTag = "migrated-from";
 
@@ -106,6 +106,6 @@ internal sealed class KmsMigration(KmsCalls source, KmsCalls target, MigrationRe
             .. (await source.TagsAsync(arn).ConfigureAwait(false)).Where(KeySettings.IsCopied).Select(tag => tag.DeepClone()),
             new JsonObject { ["TagKey"] = OriginTag, ["TagValue"] = arn },
         ]);
-        return (await target.CallAsync("CreateKey", request).ConfigureAwait(false))["KeyMetadata"] as JsonObject ?? [];
+        return await target.CreateKeyAsync(request, keepsIds ? key.Field("KeyId") : null).ConfigureAwait(false);
     }
 }

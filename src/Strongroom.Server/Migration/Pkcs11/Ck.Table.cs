@@ -14,7 +14,7 @@ internal static class Ck
         SecretKey = Cko.SecretKey,
     }
 
-    /// <summary>The key types that can be moved, apart from the HMAC types for SHA-1 and SHA-2, which <see cref="IsHmac"/> recognizes.</summary>
+    /// <summary>The key types that can be moved, apart from the HMAC types for SHA-1, SHA-2 and SHA-3, which <see cref="IsHmac"/> recognizes.</summary>
     public enum KeyType : ulong
     {
         Rsa = Ckk.Rsa,
@@ -180,5 +180,5 @@ internal static class Ck
         CKR_FUNCTION_REJECTED = Ckr.FunctionRejected,
     }
 
-    public static bool IsHmac(KeyType type) => (ulong)type is 0x28 or (>= 0x2B and <= 0x2E) or 0x43 or 0x44;
+    public static bool IsHmac(KeyType type) => (ulong)type is 0x28 or (>= 0x2B and <= 0x2E) or (>= 0x36 and <= 0x39) or 0x43 or 0x44;
 }

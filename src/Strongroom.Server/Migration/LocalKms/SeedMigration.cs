@@ -1,0 +1,136 @@
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Clients;
+using Strongroom.Server.Migration.KmsKeys;
+
+namespace Strongroom.Server.Migration.LocalKms;
+
+/// <summary>Creates the keys and aliases of a seed file of local-kms. The keys keep their ids, so a later run finds them.</summary>
+internal sealed class SeedMigration(KmsCalls kms, MigrationReport report)
+{
+    /// <exception cref="FormatException">The file has no keys.</exception>
+    public async Task RunAsync(JsonObject seed)
+    {
+        // In the older format, Keys is a list of AES keys.
+        var lists = seed["Keys"] is JsonObject groups ? groups.Select(group => group.Value).OfType<JsonObject>().SelectMany(kinds => kinds) : [new("Aes", seed["Keys"])];
+        var entries = lists.SelectMany(list => (list.Value as JsonArray ?? []).OfType<JsonObject>(), (list, entry) => (Kind: list.Key, Entry: entry)).ToArray();
+        HashSet<string> usable = [];
+        foreach (var (kind, entry) in entries is [] ? throw new FormatException("it has no keys") : entries)
+        {
+            var metadata = entry["Metadata"] as JsonObject ?? [];
+            var result = await TryAsync(() => MoveKeyAsync(kind, entry, metadata)).ConfigureAwait(false);
+            report.Add("key", metadata.Field("KeyId"), result);
+            if (result.Outcome is MoveOutcome.Moved or MoveOutcome.Present)
+            {
+                usable.Add(metadata.Field("KeyId"));
+            }
+        }
+
+        var present = await kms.ListAsync("Aliases").ConfigureAwait(false);
+        foreach (var alias in (seed["Aliases"] as JsonArray ?? []).OfType<JsonObject>())
+        {
+            var other = present.Find(one => one.Field("AliasName") == alias.Field("AliasName"))?.Field("TargetKeyId");
+            var result =
+                !usable.Contains(alias.Field("TargetKeyId")) ? MoveResult.Stays("its key was not moved")
+                : other is null ? await TryAsync(() => CreateAliasAsync(alias)).ConfigureAwait(false)
+                : other == alias.Field("TargetKeyId") ? new(MoveOutcome.Present, "")
+                : MoveResult.Failed($"the KMS has this alias for the key {other}");
+            report.Add("alias", alias.Field("AliasName"), result);
+        }
+    }
+
+    private static async Task<MoveResult> TryAsync(Func<Task<MoveResult>> move)
+    {
+        try
+        {
+            return await move().ConfigureAwait(false);
+        }
+        catch (Exception refused) when (refused is KmsClientException or FormatException or CryptographicException)
+        {
+            return MoveResult.Failed(refused.Message);
+        }
+    }
+
+    private async Task<MoveResult> CreateAliasAsync(JsonObject alias)
+    {
+        if (!report.IsDryRun)
+        {
+            await kms.CallAsync("CreateAlias", alias.Pick("AliasName", "TargetKeyId")).ConfigureAwait(false);
+        }
+
+        return new(MoveOutcome.Moved, "");
+    }
+
+    private async Task<MoveResult> MoveKeyAsync(string kind, JsonObject entry, JsonObject metadata)
+    {
+        if (LocalKey.Read(kind, entry) is not { } key)
+        {
+            return MoveResult.Stays("the file has no material for it");
+        }
+
+        try
+        {
+            var id = metadata.Field("KeyId");
+            var copy = await FindAsync(id).ConfigureAwait(false);
+            if (copy is not null && (copy.Field("KeySpec"), copy.Field("KeyUsage"), copy.Field("Origin")) != (key.Spec, key.Usage, ImportedMaterial.Imported))
+            {
+                return MoveResult.Failed("the KMS has another kind of key with this id");
+            }
+
+            var isMissing = copy is null || copy.Field("KeyState") == "PendingImport";
+            if (report.IsDryRun)
+            {
+                return new(isMissing ? MoveOutcome.Moved : MoveOutcome.Present, "");
+            }
+
+            if (copy is null)
+            {
+                var request = metadata.Pick("Description");
+                (request["NewKeyId"], request["KeySpec"], request["KeyUsage"], request["Origin"]) = (id, key.Spec, key.Usage, ImportedMaterial.Imported);
+                await kms.CallAsync("CreateKeyWithId", request).ConfigureAwait(false);
+            }
+
+            // A KMS accepts a repeated import only of the same material. That verifies the keys whose results .NET can't compute.
+            var isComparable = key.Spec is not (ImportedMaterial.Symmetric or "HMAC_224");
+            if (isMissing || !isComparable)
+            {
+                await kms.ImportAsync(id, key.Material, key.PublicKey is null, []).ConfigureAwait(false);
+            }
+
+            var outcome = isMissing ? MoveOutcome.Moved : MoveOutcome.Present;
+            return key.Spec == ImportedMaterial.Symmetric ? new(outcome, "each KMS has its own ciphertexts; re-encrypt its data")
+                : !isComparable ? new(outcome, "")
+                : await IsSameAsync(id, key).ConfigureAwait(false) ? new(outcome, $"verified by {(key.PublicKey is null ? "a MAC" : "its public key")}")
+                : MoveResult.Failed("the KMS has other material under this id");
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(key.Material);
+        }
+    }
+
+    private async Task<JsonObject?> FindAsync(string id)
+    {
+        try
+        {
+            return await kms.DescribeAsync(id).ConfigureAwait(false);
+        }
+        catch (KmsClientException missing) when (missing.Message.Contains("NotFoundException", StringComparison.Ordinal))
+        {
+            return null;
+        }
+    }
+
+    private async Task<bool> IsSameAsync(string id, LocalKey key)
+    {
+        if (key.PublicKey is not null)
+        {
+            return (await kms.CallAsync("GetPublicKey", id).ConfigureAwait(false)).Field("PublicKey") == Convert.ToBase64String(key.PublicKey);
+        }
+
+        var (message, bits) = (Challenge.Create(), 8 * key.Material.Length);
+        var request = new JsonObject { ["Message"] = Convert.ToBase64String(message), ["MacAlgorithm"] = $"HMAC_SHA_{bits}" };
+        var mac = Convert.FromBase64String((await kms.CallAsync("GenerateMac", id, request).ConfigureAwait(false)).Field("Mac"));
+        return mac.AsSpan().SequenceEqual(CryptographicOperations.HmacData(new HashAlgorithmName($"SHA{bits}"), key.Material, message));
+    }
+}
