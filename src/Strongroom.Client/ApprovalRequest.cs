@@ -12,7 +12,6 @@ namespace Strongroom.Client;
 /// <param name="User">who asks</param>
 /// <param name="Key">handle, for the services of keys; else 0</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-[Obsolete(ProtocolLayer.Notice, DiagnosticId = ProtocolLayer.DiagnosticId)]
 public sealed record ApprovalRequest(string Cluster, string Hsm, QuorumService Service, Role Role, string User, ulong Key)
 {
     private const int Format = 1;

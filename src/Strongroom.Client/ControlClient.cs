@@ -12,7 +12,6 @@ namespace Strongroom.Client;
 /// </summary>
 /// <param name="socketPath">Path of the HSM's control.sock.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-[Obsolete(ProtocolLayer.Notice, DiagnosticId = ProtocolLayer.DiagnosticId)]
 public sealed class ControlClient(string socketPath) : IAsyncDisposable
 {
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(60);

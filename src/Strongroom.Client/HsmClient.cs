@@ -13,7 +13,6 @@ namespace Strongroom.Client;
 /// <see cref="HsmNotTrustedException"/> (the server is not part of this cluster).
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-[Obsolete(ProtocolLayer.Notice, DiagnosticId = ProtocolLayer.DiagnosticId)]
 public sealed partial class HsmClient : IAsyncDisposable
 {
     private readonly HsmClientOptions _options;

@@ -13,7 +13,7 @@ public sealed record HsmClientOptions
     /// <param name="path">Path of the file.</param>
     /// <param name="cluster">Id of the cluster, if the file contains several. Null: the only one.</param>
     /// <exception cref="InvalidDataException">The file is not valid. The message contains the reason.</exception>
-    public static HsmClientOptions FromFile(string path, string? cluster = null) => ConfiguredCluster.Read(path, cluster);
+    public static HsmClientOptions FromFile(string path, string? cluster = null) => ClusterConfigurationFile.Read(path, cluster);
 
     /// <summary>The cluster's id, "cluster-…". HSMs of other clusters are refused. Null: any cluster that <see cref="Trust"/> accepts.</summary>
     public required string? ClusterId { get; init; }

@@ -7,7 +7,6 @@ namespace Strongroom.Client;
 /// A PKCS#11 session. It works with keys as the instance's logged-in user. Handles are 64-bit numbers that are valid in the whole cluster.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-[Obsolete(ProtocolLayer.Notice, DiagnosticId = ProtocolLayer.DiagnosticId)]
 public sealed class HsmSession : IAsyncDisposable
 {
     private const int PageSize = 4096;

@@ -8,7 +8,6 @@ namespace Strongroom.Client;
 /// <param name="ManageQuorum">Number of approvals needed to manage it: 0, or 2 to 8.</param>
 /// <param name="UseQuorum">Number of approvals needed to use it: 0, or 2 to 8.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-[Obsolete(ProtocolLayer.Notice, DiagnosticId = ProtocolLayer.DiagnosticId)]
 public sealed record KeyTerms(IReadOnlyList<string> ShareWith, ulong ManageQuorum = 0, ulong UseQuorum = 0)
 {
     /// <summary>Only the owner can use the key, without approvals.</summary>

@@ -13,7 +13,6 @@ namespace Strongroom.Client;
 /// signatures.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-[Obsolete(ProtocolLayer.Notice, DiagnosticId = ProtocolLayer.DiagnosticId)]
 public static class QuorumTokenFile
 {
     /// <summary>The value of "version" in each file.</summary>

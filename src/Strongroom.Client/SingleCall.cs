@@ -6,7 +6,6 @@ namespace Strongroom.Client;
 
 /// <summary>Sends one request to one HSM and does not repeat it. For callers that do something else if there is no answer.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-[Obsolete(ProtocolLayer.Notice, DiagnosticId = ProtocolLayer.DiagnosticId)]
 public static class SingleCall
 {
     /// <summary>Connects as a new instance without a login, sends the request, and closes the connection.</summary>

@@ -13,7 +13,6 @@ namespace Strongroom.Client;
 /// Secret keys are identified by their labels.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-[Obsolete(ProtocolLayer.Notice, DiagnosticId = ProtocolLayer.DiagnosticId)]
 public sealed class StandingLogin : IAsyncDisposable
 {
     private const ulong LengthAttribute = 0x161,

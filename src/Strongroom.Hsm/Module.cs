@@ -70,8 +70,8 @@ public sealed partial class Module : IAsyncDisposable
             parts.Committer,
             parts.Journal,
             parts.Logins,
-            parts.TokenSecrets,
-            parts.TokenRing,
+            parts.KeyTokenSecrets,
+            parts.KeyTokenRing,
             parts.Gate,
             parts.Options,
             parts.Mode
@@ -81,11 +81,11 @@ public sealed partial class Module : IAsyncDisposable
             parts.State,
             parts.Committer,
             parts.Journal,
-            parts.TokenSecrets,
+            parts.KeyTokenSecrets,
             parts.Counters,
             parts.Options,
             parts.Keys,
-            parts.TokenRing,
+            parts.KeyTokenRing,
             parts.Mode
         );
         KmsServers = new KmsServerRequests(
@@ -95,7 +95,7 @@ public sealed partial class Module : IAsyncDisposable
             parts.Journal,
             parts.AdminWords,
             parts.Gate,
-            parts.TokenSecrets,
+            parts.KeyTokenSecrets,
             parts.TokenEpochs,
             KeyTokens
         );

@@ -54,15 +54,15 @@ internal sealed class ModuleParts : IDisposable
         Reader = new AttributeReader(Ring, Journal);
         Statements = new KeyStatements(Ring);
         Search = new KeySearch(Finder, Reader);
-        TokenSecrets = new TokenSecrets(state.Kms, keys, options.TokenKeys);
+        KeyTokenSecrets = new KeyTokenSecrets(state.Kms, keys, options.TokenKeys);
         Passed = options.Passed ?? new PassedTime(null, wall, options.BootClock);
-        TokenRing = new TokenRing(state, TokenSecrets, Passed);
+        KeyTokenRing = new KeyTokenRing(state, KeyTokenSecrets, Passed);
         TokenEpochs = new TokenEpochs(
             state,
             committer,
-            TokenSecrets,
-            TokenRing,
-            new TokenKeyExchange(options.Cluster, options.Hsm, state, TokenSecrets.Epochs, committer),
+            KeyTokenSecrets,
+            KeyTokenRing,
+            new TokenKeyExchange(options.Cluster, options.Hsm, state, KeyTokenSecrets.Epochs, committer),
             Journal,
             clock,
             Passed,
@@ -135,9 +135,9 @@ internal sealed class ModuleParts : IDisposable
     /// <summary>For data that is destroyed after some time.</summary>
     public PassedTime Passed { get; }
 
-    public TokenSecrets TokenSecrets { get; }
+    public KeyTokenSecrets KeyTokenSecrets { get; }
 
-    public TokenRing TokenRing { get; }
+    public KeyTokenRing KeyTokenRing { get; }
 
     public TokenEpochs TokenEpochs { get; }
 
@@ -153,8 +153,8 @@ internal sealed class ModuleParts : IDisposable
     {
         Live.Dispose();
         TokenEpochs.Dispose();
-        TokenRing.Dispose();
-        TokenSecrets.Dispose();
+        KeyTokenRing.Dispose();
+        KeyTokenSecrets.Dispose();
         SealedKeys.Dispose();
         Handles.Dispose();
         Tickets.Dispose();

@@ -11,7 +11,7 @@ namespace Strongroom.Kms;
 /// the server and its commands change. This class copies changes from the file to the records, and changes by other servers from the
 /// records to the file. Each direction takes at most half a second.
 /// </summary>
-internal sealed class IdentityExchange(KmsStore store, SharedRecords shared, ILogger log)
+internal sealed class IdentityExchange(RecordStore store, SharedRecords shared, ILogger log)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(400);
     private readonly IdentityStore _identities = shared.Identities;

@@ -1,22 +1,14 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Kms.Access;
-using Strongroom.Kms.Aliases;
 using Strongroom.Kms.Attestation;
-using Strongroom.Kms.Grants;
-using Strongroom.Kms.Imports;
-using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
-using Strongroom.Kms.Regions;
-using Strongroom.Kms.Rotation;
 using Strongroom.Kms.Stores;
-using Strongroom.Kms.Tags;
 using Strongroom.Kms.Trail;
-using Strongroom.Kms.Use;
 
 namespace Strongroom.Kms;
 
-/// <summary>All operations of the KMS API. Every call is logged.</summary>
+/// <summary>Runs the operations in <see cref="KmsOperations"/>, and logs every call.</summary>
 internal sealed class KmsApi
 {
     // The maximum length of a call's outcome in its event, in bytes. The outcome is a response or a refusal.
@@ -28,94 +20,20 @@ internal sealed class KmsApi
     private readonly TrailLog _log;
     private readonly TrailQueue _trail;
     private readonly TimeProvider _time;
-    private readonly KmsStore _store;
+    private readonly RecordStore _store;
     private volatile string? _trouble;
 
-    public KmsApi(KmsParts parts, CallQuotas quotas, Recipients recipients, TrailLog trail)
+    public KmsApi(
+        Dictionary<string, Func<AwsCall, CancellationToken, Task<JsonObject>>> operations,
+        RecordStore store,
+        TimeProvider time,
+        CallQuotas quotas,
+        Recipients recipients,
+        TrailLog trail
+    )
     {
-        (_quotas, _recipients, _log, _trail, _time, _store) = (quotas, recipients, trail, new TrailQueue(trail), parts.Time, parts.Store);
-        var creation = new KeyCreation(parts);
-        var reading = new KeyReading(parts, creation);
-        var switches = new KeySwitches(parts);
-        var deletion = new KeyDeletion(parts);
-        var encryption = new EncryptionOperations(parts);
-        var dataKeys = new DataKeyOperations(parts);
-        var signing = new SigningOperations(parts);
-        var agreement = new AgreementOperations(parts);
-        var rotation = new RotationOperations(parts);
-        var imports = new ImportOperations(parts);
-        var aliases = new AliasOperations(parts);
-        var policies = new PolicyOperations(parts);
-        var tags = new TagOperations(parts);
-        var grants = new GrantOperations(parts);
-        var regions = new RegionOperations(parts);
-        var partners = new PartnerOperations(parts);
-        var (storeSetup, stores) = (new StoreSetup(parts), new StoreOperations(parts));
-        _operations = new(StringComparer.Ordinal)
-        {
-            ["CreateKey"] = creation.CreateAsync,
-            ["CreateKeyWithId"] = creation.CreateAsync,
-            ["DescribeKey"] = reading.DescribeAsync,
-            ["ListKeys"] = reading.ListAsync,
-            ["ListKeyDetails"] = new KeySearch(parts).ListAsync,
-            ["GetPublicKey"] = reading.GetPublicKeyAsync,
-            ["GetKeyLastUsage"] = reading.GetLastUsageAsync,
-            ["EnableKey"] = switches.EnableAsync,
-            ["DisableKey"] = switches.DisableAsync,
-            ["UpdateKeyDescription"] = switches.DescribeAsync,
-            ["ScheduleKeyDeletion"] = deletion.ScheduleAsync,
-            ["CancelKeyDeletion"] = deletion.CancelAsync,
-            ["Encrypt"] = encryption.EncryptAsync,
-            ["Decrypt"] = encryption.DecryptAsync,
-            ["ReEncrypt"] = encryption.ReEncryptAsync,
-            ["GenerateDataKey"] = dataKeys.GenerateAsync,
-            ["GenerateDataKeyWithoutPlaintext"] = dataKeys.GenerateWithoutPlaintextAsync,
-            ["GenerateDataKeyPair"] = dataKeys.GeneratePairAsync,
-            ["GenerateDataKeyPairWithoutPlaintext"] = dataKeys.GeneratePairWithoutPlaintextAsync,
-            ["GenerateRandom"] = dataKeys.GenerateRandomAsync,
-            ["Sign"] = signing.SignAsync,
-            ["Verify"] = signing.VerifyAsync,
-            ["GenerateMac"] = signing.GenerateMacAsync,
-            ["VerifyMac"] = signing.VerifyMacAsync,
-            ["DeriveSharedSecret"] = agreement.DeriveAsync,
-            ["Encapsulate"] = agreement.EncapsulateAsync,
-            ["Decapsulate"] = agreement.DecapsulateAsync,
-            ["EnableKeyRotation"] = rotation.EnableAsync,
-            ["DisableKeyRotation"] = rotation.DisableAsync,
-            ["GetKeyRotationStatus"] = rotation.GetStatusAsync,
-            ["RotateKeyOnDemand"] = rotation.RotateAsync,
-            ["ListKeyRotations"] = rotation.ListAsync,
-            ["GetParametersForImport"] = imports.BeginAsync,
-            ["ImportKeyMaterial"] = imports.ImportAsync,
-            ["DeleteImportedKeyMaterial"] = imports.DeleteAsync,
-            ["CreateAlias"] = aliases.CreateAsync,
-            ["UpdateAlias"] = aliases.UpdateAsync,
-            ["DeleteAlias"] = aliases.DeleteAsync,
-            ["ListAliases"] = aliases.ListAsync,
-            ["GetKeyPolicy"] = policies.GetAsync,
-            ["PutKeyPolicy"] = policies.PutAsync,
-            ["ReplaceKeyPolicy"] = policies.ReplaceAsync,
-            ["ListKeyPolicies"] = policies.ListAsync,
-            ["TagResource"] = tags.TagAsync,
-            ["UntagResource"] = tags.UntagAsync,
-            ["ListResourceTags"] = tags.ListAsync,
-            ["CreateGrant"] = grants.CreateAsync,
-            ["ListGrants"] = grants.ListAsync,
-            ["ListRetirableGrants"] = grants.ListRetirableAsync,
-            ["RetireGrant"] = grants.RetireAsync,
-            ["RevokeGrant"] = grants.RevokeAsync,
-            ["CreateCustomKeyStore"] = storeSetup.CreateAsync,
-            ["UpdateCustomKeyStore"] = storeSetup.UpdateAsync,
-            ["DescribeCustomKeyStores"] = stores.DescribeAsync,
-            ["ConnectCustomKeyStore"] = stores.ConnectAsync,
-            ["DisconnectCustomKeyStore"] = stores.DisconnectAsync,
-            ["DeleteCustomKeyStore"] = stores.DeleteAsync,
-            ["ReplicateKey"] = regions.ReplicateAsync,
-            ["UpdatePrimaryRegion"] = regions.UpdatePrimaryAsync,
-            ["SendKey"] = partners.SendAsync,
-            ["ReceiveKey"] = partners.ReceiveAsync,
-            ["RestoreRecords"] = new RestoreOperations(parts).RestoreAsync,
-        };
+        (_quotas, _recipients, _log, _trail, _time, _store) = (quotas, recipients, trail, new TrailQueue(trail), time, store);
+        _operations = operations;
     }
 
     /// <summary>Why the newest call could not be logged; null if it was logged.</summary>

@@ -9,6 +9,7 @@ using Strongroom.Files;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Attestation;
 using Strongroom.Kms.Fleet;
+using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
 using Strongroom.Kms.Rotation;
 using Strongroom.Kms.Seeds;
@@ -166,40 +167,64 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         var metadataKey = await fleet.GetMetadataKeyAsync(stop).ConfigureAwait(false);
         var passed = new PassedTime(Path.Combine(known.Folder, "time.json"), time, known.BootClock);
         _trouble = "it is reading its records";
-        await using var store = await KmsStore
+        await using var records = await RecordStore
             .OpenAsync(Path.Combine(known.Folder, "records"), known.Shared, known.Hsms.ClusterId!, metadataKey, anchorKey, time, stop)
             .ConfigureAwait(false);
-        await using var stores = new StoreConnections(store, fleet, known.Clusters, known.Proxies);
-        using var connector = new StoreConnector(store, stores, known.Clusters, log);
+        await using var connections = new KeyStoreConnections(records, fleet, known.Clusters, known.Proxies);
+        using var connector = new KeyStoreConnector(records, connections, known.Clusters, log);
         var uses = new LastUses(time);
-        var parts = new KmsParts(store, fleet, stores, connector, new KeyAccess(store.State, uses, time), uses, time, passed, new OwnEvents(trail, time));
+        var (state, access, events) = (records.State, new KeyAccess(records.State, uses, time), new OwnEvents(trail, time));
+        var changes = new KeyChange(records, access);
+        var rotating = new Rotating(changes, fleet, events, time);
+        var (ends, renewal) = (new KeyEnds(state, changes, fleet, passed, time), new KeyTokenRenewal(records, state, fleet, passed, time, log));
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var work = new KmsWork(parts, new TrailKeeping(known.Trail, known.TrailMost, log), log);
+        var work = new KmsWork(
+            records,
+            state,
+            changes,
+            rotating,
+            connections,
+            uses,
+            ends,
+            renewal,
+            events,
+            passed,
+            time,
+            new TrailKeeping(known.Trail, known.TrailMost, log),
+            log
+        );
         var working = Task.WhenAll(
             work.RunAsync(ending.Token),
             connector.RunAsync(ending.Token),
-            known.Seed is null ? Task.CompletedTask : new Seeding(parts, known.Seed, log).RunAsync(ending.Token),
-            known.Shared is null ? Task.CompletedTask : new IdentityExchange(store, known.Shared, log).RunAsync(ending.Token)
+            known.Seed is null ? Task.CompletedTask : new Seeding(records, state, fleet, time, known.Seed, log).RunAsync(ending.Token),
+            known.Shared is null ? Task.CompletedTask : new IdentityExchange(records, known.Shared, log).RunAsync(ending.Token)
         );
-        Versions.Follow(store.State);
-        log.Serves(known.Hsms.ClusterId!, store.State.Keys.Count());
-        if (LoggedSecrets.Advise(store.State.Stores) is { } advice)
+        Versions.Follow(state);
+        log.Serves(known.Hsms.ClusterId!, state.Keys.Count());
+        if (LoggedSecrets.Advise(state.Stores) is { } advice)
         {
             log.MustAct(advice);
         }
 
         _serving.TrySetResult(
             (
-                new KmsApi(parts, new CallQuotas(known.Quotas, time), new Recipients(known.AttestationAuthorities, time), trail),
+                new KmsApi(
+                    KmsOperations.Create(records, access, changes, rotating, fleet, connections, connector, uses, passed, time),
+                    records,
+                    time,
+                    new CallQuotas(known.Quotas, time),
+                    new Recipients(known.AttestationAuthorities, time),
+                    trail
+                ),
                 work,
-                new KmsHealth(parts, known.Trail)
+                new KmsHealth(records, state, fleet, connections, known.Trail)
             )
         );
         try
         {
-            if (await Task.WhenAny(store.Stopped, fleet.Unknown).WaitAsync(stop).ConfigureAwait(false) == store.Stopped)
+            if (await Task.WhenAny(records.Stopped, fleet.Unknown).WaitAsync(stop).ConfigureAwait(false) == records.Stopped)
             {
-                var cause = await store.Stopped.ConfigureAwait(false);
+                var cause = await records.Stopped.ConfigureAwait(false);
                 throw new StoreException(cause.Message, cause);
             }
 

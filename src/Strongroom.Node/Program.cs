@@ -15,11 +15,11 @@ try
     {
         "run" => await RunCommand.RunAsync(arguments),
         "create" => await CreateCommand.RunAsync(arguments),
-        "unseal" => await UnsealCommand.RunAsync(arguments),
-        "restore" => await RestoreCommand.RunAsync(arguments),
-        "create-shares" => SharesCommand.Run(arguments),
-        "set-root-of-trust" => await SetRootOfTrustCommand.RunAsync(arguments),
-        "zeroize" => await ZeroizeCommand.RunAsync(arguments),
+        "unseal" => await UnsealHsmCommand.RunAsync(arguments),
+        "restore" => await RestoreHsmCommand.RunAsync(arguments),
+        "create-shares" => SplitKeyCommand.Run(arguments),
+        "set-root-of-trust" => await SetHsmRootCommand.RunAsync(arguments),
+        "zeroize" => await ZeroizeHsmCommand.RunAsync(arguments),
         _ => Usage.Print(Console.Out),
     };
 }

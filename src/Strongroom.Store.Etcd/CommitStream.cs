@@ -59,7 +59,7 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
     /// <returns>True if etcd has compacted the next commits. False if the stream broke.</returns>
     private async Task<bool> FollowAsync(CancellationToken stop)
     {
-        EtcdMember? member = null;
+        MemberConnection? member = null;
         var late = _late = new();
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
         try

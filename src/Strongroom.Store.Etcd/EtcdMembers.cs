@@ -52,14 +52,14 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
         where T : class, IAnswer => AskAsync(call, mayRepeat: false, AnswerDeadline, cancel);
 
     /// <summary>Opens a stream for watches. If the stream fails, call <see cref="Leave"/> with the member.</summary>
-    public (EtcdMember Member, AsyncDuplexStreamingCall<WatchRequest, WatchResponse> Stream) Watch(CancellationToken cancel)
+    public (MemberConnection Member, AsyncDuplexStreamingCall<WatchRequest, WatchResponse> Stream) Watch(CancellationToken cancel)
     {
         var member = _ring.First;
         return (member, member.Changes.Watch(new CallOptions(RequireLeader, cancellationToken: cancel)));
     }
 
     /// <summary>Sends later requests to another member.</summary>
-    public void Leave(EtcdMember member) => _ring.Leave(member);
+    public void Leave(MemberConnection member) => _ring.Leave(member);
 
     /// <summary>The state of every member some seconds ago. Empty before <see cref="Follow"/> is called.</summary>
     public IReadOnlyList<StoreMember> States => _list?.States ?? [];

@@ -11,7 +11,7 @@ namespace Strongroom.Store.Etcd;
 internal sealed class MemberList : IDisposable
 {
     private const string Tls = "https://";
-    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
 
     private readonly MemberRing _ring;
@@ -39,7 +39,7 @@ internal sealed class MemberList : IDisposable
 
     private async Task RunAsync(TimeProvider clock, CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(LookEvery, clock);
+        using var timer = new PeriodicTimer(Interval, clock);
         try
         {
             do
@@ -122,7 +122,7 @@ internal sealed class MemberList : IDisposable
     }
 
     // Returns why the member did not answer. Returns null if it answered.
-    private async Task<string?> AskAsync(EtcdMember member, Func<CallOptions, Task> ask, CancellationToken stop)
+    private async Task<string?> AskAsync(MemberConnection member, Func<CallOptions, Task> ask, CancellationToken stop)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
         deadline.CancelAfter(AnswerWithin);

@@ -8,7 +8,7 @@ internal sealed class MemberRing(EtcdLocation location, FollowedAddresses addres
     private readonly Lock _lock = new();
 
     // Replaced under _lock. Any thread may read it. If a thread still uses a member that was just removed, one of its calls fails.
-    private volatile Turn _turn = new([.. addresses.Current.Select(address => new EtcdMember(address, location))], 0);
+    private volatile Turn _turn = new([.. addresses.Current.Select(address => new MemberConnection(address, location))], 0);
 
     /// <summary>The addresses of the members. Only <see cref="MemberList"/> changes them.</summary>
     public FollowedAddresses Addresses { get; private set; } = addresses;
@@ -16,12 +16,12 @@ internal sealed class MemberRing(EtcdLocation location, FollowedAddresses addres
     public int Count => _turn.Members.Length;
 
     /// <summary>The member to ask first.</summary>
-    public EtcdMember First => _turn is var (members, first) ? members[first] : throw new InvalidOperationException();
+    public MemberConnection First => _turn is var (members, first) ? members[first] : throw new InvalidOperationException();
 
-    public IReadOnlyList<EtcdMember> All => _turn.Members;
+    public IReadOnlyList<MemberConnection> All => _turn.Members;
 
     /// <summary>Makes the next member the first one, unless another thread has already done so.</summary>
-    public void Leave(EtcdMember member)
+    public void Leave(MemberConnection member)
     {
         lock (_lock)
         {
@@ -39,9 +39,9 @@ internal sealed class MemberRing(EtcdLocation location, FollowedAddresses addres
         lock (_lock)
         {
             var (members, first) = _turn;
-            EtcdMember[] now =
+            MemberConnection[] now =
             [
-                .. changed.Current.Select(address => Array.Find(members, member => member.Address == address) ?? new EtcdMember(address, location)),
+                .. changed.Current.Select(address => Array.Find(members, member => member.Address == address) ?? new MemberConnection(address, location)),
             ];
             _turn = new(now, Math.Max(0, Array.IndexOf(now, members[first])));
             Addresses = changed;
@@ -56,5 +56,5 @@ internal sealed class MemberRing(EtcdLocation location, FollowedAddresses addres
         }
     }
 
-    private sealed record Turn(EtcdMember[] Members, int First);
+    private sealed record Turn(MemberConnection[] Members, int First);
 }

@@ -38,22 +38,22 @@ internal sealed class TransitEngine(TransitKeys keys)
     public async Task<VaultAnswer> ChangeAsync(string[] route, JsonObject request) =>
         route switch
         {
-            ["datakey", var kind and ("plaintext" or "wrapped"), _, ..] => await DrawAsync(KeyName.Of(route[2..]), request, kind == "plaintext")
+            ["datakey", var kind and ("plaintext" or "wrapped"), _, ..] => await DrawAsync(TransitKeyName.Of(route[2..]), request, kind == "plaintext")
                 .ConfigureAwait(false),
             ["encrypt", _, ..] => await Batch
-                .AnswerAsync(request, TransitRequest.Encrypt, item => CreateAndEncryptAsync(KeyName.Of(route[1..]), item))
+                .AnswerAsync(request, TransitRequest.Encrypt, item => CreateAndEncryptAsync(TransitKeyName.Of(route[1..]), item))
                 .ConfigureAwait(false),
             ["decrypt", _, ..] => await Batch
-                .AnswerAsync(request, TransitRequest.Decrypt, item => DecryptAsync(KeyName.Of(route[1..]), item))
+                .AnswerAsync(request, TransitRequest.Decrypt, item => DecryptAsync(TransitKeyName.Of(route[1..]), item))
                 .ConfigureAwait(false),
             ["rewrap", _, ..] => await Batch
-                .AnswerAsync(request, TransitRequest.Rewrap, item => RewrapAsync(KeyName.Of(route[1..]), item))
+                .AnswerAsync(request, TransitRequest.Rewrap, item => RewrapAsync(TransitKeyName.Of(route[1..]), item))
                 .ConfigureAwait(false),
 
             // The path after the name could be an operation of Vault, such as /rotate, so the name can't contain slashes here.
-            ["keys", var name] => await keys.CreateAsync(KeyName.Of([name]), request).ConfigureAwait(false),
-            ["keys", _, .., "rotate"] => await keys.RotateAsync(KeyName.Of(route[1..^1]), request).ConfigureAwait(false),
-            ["keys", _, .., "config"] => await keys.ConfigureAsync(KeyName.Of(route[1..^1]), request).ConfigureAwait(false),
+            ["keys", var name] => await keys.CreateAsync(TransitKeyName.Of([name]), request).ConfigureAwait(false),
+            ["keys", _, .., "rotate"] => await keys.RotateAsync(TransitKeyName.Of(route[1..^1]), request).ConfigureAwait(false),
+            ["keys", _, .., "config"] => await keys.ConfigureAsync(TransitKeyName.Of(route[1..^1]), request).ConfigureAwait(false),
             ["keys", _, .., var operation] when OtherKeyOperations.Contains(operation) => throw Unsupported($"keys/NAME/{operation}"),
             [var operation, ..] when OtherOperations.Contains(operation) => throw Unsupported(operation),
             _ => throw VaultRefusal.NotFound,
@@ -64,13 +64,13 @@ internal sealed class TransitEngine(TransitKeys keys)
         route switch
         {
             ["keys"] => new JsonObject { ["keys"] = await keys.ListAsync().ConfigureAwait(false) },
-            ["keys", ..] => await keys.DescribeAsync(KeyName.Of(route[1..])).ConfigureAwait(false),
+            ["keys", ..] => await keys.DescribeAsync(TransitKeyName.Of(route[1..])).ConfigureAwait(false),
             ["export", ..] => throw Parameters.Invalid("key is not exportable: it never leaves the HSMs"),
             [var operation, ..] when OtherOperations.Contains(operation) => throw Unsupported(operation),
             _ => throw VaultRefusal.NotFound,
         };
 
-    private async Task<VaultAnswer> DrawAsync(KeyName key, JsonObject request, bool reveal)
+    private async Task<VaultAnswer> DrawAsync(TransitKeyName key, JsonObject request, bool reveal)
     {
         TransitRequest.DataKey.Check(request);
         var bits = request.Number("bits") ?? 256;
@@ -90,7 +90,7 @@ internal sealed class TransitEngine(TransitKeys keys)
     }
 
     // As in Vault, the first encryption creates a missing key if the user may create keys. With a context, that key is derived.
-    private async Task<JsonObject> CreateAndEncryptAsync(KeyName key, JsonObject item)
+    private async Task<JsonObject> CreateAndEncryptAsync(TransitKeyName key, JsonObject item)
     {
         var plaintext = item["plaintext"] is null ? throw Parameters.Invalid("missing plaintext to encrypt") : item.Base64("plaintext") ?? [];
         if (plaintext.Length > VaultBody.LongestValue)
@@ -113,7 +113,7 @@ internal sealed class TransitEngine(TransitKeys keys)
         return await EncryptAsync(key, item, plaintext).ConfigureAwait(false);
     }
 
-    private async Task<JsonObject> EncryptAsync(KeyName key, JsonObject item, byte[] plaintext)
+    private async Task<JsonObject> EncryptAsync(TransitKeyName key, JsonObject item, byte[] plaintext)
     {
         var context = ContextBinding.Of(item).Current;
         if (plaintext.Length is > 0 and <= SealedValue.LongestDirect)
@@ -127,7 +127,7 @@ internal sealed class TransitEngine(TransitKeys keys)
         return Encrypted(drawn, SealedValue.Seal(drawn.Blob("CiphertextBlob")!, drawn.Blob("Plaintext")!, plaintext), item);
     }
 
-    private async Task<JsonObject> DecryptAsync(KeyName key, JsonObject item)
+    private async Task<JsonObject> DecryptAsync(TransitKeyName key, JsonObject item)
     {
         var ciphertext = TransitCiphertext.Read(item);
         var opened = await BoundAsync(item, context =>
@@ -146,7 +146,7 @@ internal sealed class TransitEngine(TransitKeys keys)
         };
     }
 
-    private async Task<JsonObject> RewrapAsync(KeyName key, JsonObject item)
+    private async Task<JsonObject> RewrapAsync(TransitKeyName key, JsonObject item)
     {
         var ciphertext = TransitCiphertext.Read(item);
         var made = await BoundAsync(item, context => keys.UseAsync(

@@ -11,7 +11,7 @@ internal sealed partial class TransitKeys
     private static readonly SemaphoreSlim Creating = new(1, 1);
 
     /// <summary>Creates a key if it does not exist. Vault's clients request this before each use, to be sure that the key exists.</summary>
-    public async Task<VaultAnswer> CreateAsync(KeyName name, JsonObject request)
+    public async Task<VaultAnswer> CreateAsync(TransitKeyName name, JsonObject request)
     {
         TransitRequest.CreateKey.Check(request);
         var (isDerived, days) = (request.Flag("derived"), RotationPeriod.DaysOf(request) ?? 0);
@@ -34,7 +34,7 @@ internal sealed partial class TransitKeys
 
     /// <summary>Creates a key for its first encryption.</summary>
     /// <returns>false if the user may not create keys, or no key can have this name</returns>
-    public async Task<bool> TryCreateAsync(KeyName name, bool isDerived)
+    public async Task<bool> TryCreateAsync(TransitKeyName name, bool isDerived)
     {
         if (name.NewAlias is null)
         {
@@ -52,7 +52,7 @@ internal sealed partial class TransitKeys
         }
     }
 
-    private async Task EnsureAsync(KeyName name, bool isDerived, int days)
+    private async Task EnsureAsync(TransitKeyName name, bool isDerived, int days)
     {
         if (await ExistsAsync(name).ConfigureAwait(false))
         {
@@ -73,7 +73,7 @@ internal sealed partial class TransitKeys
         }
     }
 
-    private async Task CreateAsync(KeyName name, bool isDerived, int days)
+    private async Task CreateAsync(TransitKeyName name, bool isDerived, int days)
     {
         var alias = name.NewAlias
             ?? throw Parameters.Invalid(

@@ -25,7 +25,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     /// <param name="request">the request of the client</param>
     /// <exception cref="VaultRefusal">The key requires a context, and the request has none.</exception>
     /// <exception cref="AwsException">The KMS refuses.</exception>
-    public async Task<JsonObject> UseAsync(KeyName key, string operation, JsonObject input, JsonObject request)
+    public async Task<JsonObject> UseAsync(TransitKeyName key, string operation, JsonObject input, JsonObject request)
     {
         try
         {
@@ -63,14 +63,14 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
             page = await ask("ListAliases", new JsonObject { ["Marker"] = marker?.DeepClone() }).ConfigureAwait(false);
             foreach (var alias in page["Aliases"]!.AsArray().Where(alias => alias!["TargetKeyId"] is not null))
             {
-                names.Add((JsonNode)KeyName.OfAlias(alias!["AliasName"]!.GetValue<string>()));
+                names.Add((JsonNode)TransitKeyName.OfAlias(alias!["AliasName"]!.GetValue<string>()));
             }
         }
 
         return names;
     }
 
-    public async Task<JsonObject> DescribeAsync(KeyName name)
+    public async Task<JsonObject> DescribeAsync(TransitKeyName name)
     {
         var key = await FindAsync(name).ConfigureAwait(false);
         var id = key["KeyId"]!.GetValue<string>();
@@ -98,7 +98,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
         };
     }
 
-    public async Task<VaultAnswer> RotateAsync(KeyName name, JsonObject request)
+    public async Task<VaultAnswer> RotateAsync(TransitKeyName name, JsonObject request)
     {
         TransitRequest.Rotate.Check(request);
         var key = await FindAsync(name).ConfigureAwait(false);
@@ -107,7 +107,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     }
 
     /// <summary>Changes the period of automatic rotation. Other settings are accepted only with values that are true already.</summary>
-    public async Task<VaultAnswer> ConfigureAsync(KeyName name, JsonObject request)
+    public async Task<VaultAnswer> ConfigureAsync(TransitKeyName name, JsonObject request)
     {
         TransitRequest.Configure.Check(request);
         var days = RotationPeriod.DaysOf(request);
@@ -135,10 +135,10 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
             ? ask("DisableKeyRotation", new JsonObject { ["KeyId"] = key })
             : ask("EnableKeyRotation", new JsonObject { ["KeyId"] = key, ["RotationPeriodInDays"] = days });
 
-    private async Task<JsonNode> FindAsync(KeyName key) =>
+    private async Task<JsonNode> FindAsync(TransitKeyName key) =>
         (await AskAsync(key, name => ask("DescribeKey", new JsonObject { ["KeyId"] = name })).ConfigureAwait(false))["KeyMetadata"]!;
 
-    private async Task<bool> ExistsAsync(KeyName key)
+    private async Task<bool> ExistsAsync(TransitKeyName key)
     {
         try
         {
@@ -152,7 +152,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     }
 
     // If the user may not describe the key, the answer is the refusal of the KMS.
-    private async Task<bool> IsDerivedAsync(KeyName key)
+    private async Task<bool> IsDerivedAsync(TransitKeyName key)
     {
         try
         {
@@ -169,7 +169,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
         && description.StartsWith("transit/", StringComparison.Ordinal)
         && description.EndsWith(Derived, StringComparison.Ordinal);
 
-    private static async Task<JsonObject> AskAsync(KeyName key, Func<string, Task<JsonObject>> ask)
+    private static async Task<JsonObject> AskAsync(TransitKeyName key, Func<string, Task<JsonObject>> ask)
     {
         foreach (var name in key.Candidates[..^1])
         {

@@ -15,7 +15,7 @@ namespace Strongroom.WebConsole;
 /// </summary>
 public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimeProvider time)
 {
-    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private readonly ConsoleFiles _files = new(layout);
     private readonly EndpointFiles _endpoint = new(layout);
@@ -44,7 +44,7 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
             _log.ConsoleServes(settings.PublicAddress);
             while (!HasChanged(mark))
             {
-                await Task.Delay(LookEvery, time, stop);
+                await Task.Delay(Interval, time, stop);
                 await site.Sessions.EndExpiredAsync();
                 site.Waiting.ForgetExpired();
             }

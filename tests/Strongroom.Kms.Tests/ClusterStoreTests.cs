@@ -217,7 +217,7 @@ public sealed class ClusterStoreTests(KmsWorld world, TestHsm customer) : IClass
             );
         }
 
-        await using var login = ClusterLogin.Keep(customer.Options, Password);
+        await using var login = KmsUserLogin.Keep(customer.Options, Password);
         Assert.All(await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => login.FindOneAsync("together", cancel))), key => Assert.NotNull(key));
     }
 
@@ -237,7 +237,7 @@ public sealed class ClusterStoreTests(KmsWorld world, TestHsm customer) : IClass
 
     /// <summary>AWS's clients wait for a minute.</summary>
     [Fact]
-    public void Clients_hear_of_a_cluster_that_hangs() => Assert.True(ClusterLogin.Options(customer.Options).AnswerWithin <= TimeSpan.FromSeconds(10));
+    public void Clients_hear_of_a_cluster_that_hangs() => Assert.True(KmsUserLogin.Options(customer.Options).AnswerWithin <= TimeSpan.FromSeconds(10));
 
     [Fact]
     public async Task A_clone_of_a_lost_cluster_takes_its_place()
@@ -351,11 +351,11 @@ public sealed class ClusterStoreTests(KmsWorld world, TestHsm customer) : IClass
     {
         var cancel = TestContext.Current.CancellationToken;
         await SetPasswordAsync();
-        await using var store = new ClusterKeyStore(ClusterLogin.Keep(customer.Options, Password), () => Task.FromResult(false));
+        await using var store = new ClusterKeyStore(KmsUserLogin.Keep(customer.Options, Password), () => Task.FromResult(false));
         await store.CheckHealthAsync(cancel);
         await store.CheckHealthAsync(cancel);
         await SetPasswordAsync("anotherpassword");
-        var failure = await Assert.ThrowsAsync<StoreFailure>(() => store.CheckHealthAsync(cancel));
+        var failure = await Assert.ThrowsAsync<KeyStoreFailure>(() => store.CheckHealthAsync(cancel));
         Assert.StartsWith("kmsuser can't log in", failure.Message, StringComparison.Ordinal);
     }
 
@@ -364,26 +364,26 @@ public sealed class ClusterStoreTests(KmsWorld world, TestHsm customer) : IClass
     {
         var cancel = TestContext.Current.CancellationToken;
         await SetPasswordAsync();
-        var begun = new ClusterSettings(Cluster(), "", "", Password);
+        var begun = new ClusterStoreSettings(Cluster(), "", "", Password);
 
         // It ends before kmsuser has the new password …
-        await Assert.ThrowsAsync<IOException>(() => ClusterLogin.TakeOverAsync(world.Clusters, begun, Interrupt, cancel));
+        await Assert.ThrowsAsync<IOException>(() => KmsUserLogin.TakeOverAsync(world.Clusters, begun, Interrupt, cancel));
         await (await LogInAsync(Password)).DisposeAsync();
 
         // … or after that, and before anybody knows it.
         var pending = begun;
-        await ClusterLogin.TakeOverAsync(world.Clusters, pending, Keep, cancel);
-        var finished = await ClusterLogin.TakeOverAsync(world.Clusters, pending, Interrupt, cancel);
+        await KmsUserLogin.TakeOverAsync(world.Clusters, pending, Keep, cancel);
+        var finished = await KmsUserLogin.TakeOverAsync(world.Clusters, pending, Interrupt, cancel);
         Assert.Equal((pending.NextPassword, null), (finished.Password, finished.NextPassword));
         await (await LogInAsync(finished.Password)).DisposeAsync();
 
-        Task Keep(ClusterSettings settings)
+        Task Keep(ClusterStoreSettings settings)
         {
             pending = settings;
             return Task.CompletedTask;
         }
 
-        Task Interrupt(ClusterSettings settings)
+        Task Interrupt(ClusterStoreSettings settings)
         {
             Assert.NotNull(settings.NextPassword);
             throw new IOException();

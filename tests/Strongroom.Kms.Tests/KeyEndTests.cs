@@ -46,7 +46,7 @@ public sealed class KeyEndTests(KmsWorld world)
         epochs.Add(1, SecretBuffer.Random(ClusterKeys.KeyLength));
         using var sealer = new Sealer(epochs, "key token");
         await using (
-            var store = await KmsStore.OpenAsync(
+            var store = await RecordStore.OpenAsync(
                 Path.Combine(folder, "records"),
                 null,
                 "cluster-testtesttes",

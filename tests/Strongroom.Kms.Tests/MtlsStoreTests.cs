@@ -36,25 +36,25 @@ public sealed class MtlsStoreTests(TestHsm customer) : IClassFixture<TestHsm>
         );
         Assert.True(connected.IsLost);
 
-        var settings = new ClusterSettings(TestHsm.Cluster, "", "", Password);
+        var settings = new ClusterStoreSettings(TestHsm.Cluster, "", "", Password);
         foreach (var refused in (HsmClientOptions[])[customer.Options, customer.Options with { ClientCertificate = Issue(stranger) }])
         {
             // Retries would take an hour.
-            await using var client = new HsmClient(ClusterLogin.Options(refused) with { ReachWithin = TimeSpan.FromHours(1) });
+            await using var client = new HsmClient(KmsUserLogin.Options(refused) with { ReachWithin = TimeSpan.FromHours(1) });
             var refusal = await Assert.ThrowsAsync<HsmUnreachableException>(() =>
                 client.EchoAsync(new byte[1], cancel).WaitAsync(TimeSpan.FromMinutes(2), cancel)
             );
             Assert.True(refusal.IsCertificateRefused);
 
-            var failure = await Assert.ThrowsAsync<StoreFailure>(() => ConnectAsync(refused));
+            var failure = await Assert.ThrowsAsync<KeyStoreFailure>(() => ConnectAsync(refused));
             Assert.Equal("NETWORK_ERRORS", failure.Code);
             Assert.Contains("cluster_client_certificate", failure.Message, StringComparison.Ordinal);
         }
 
         Assert.NotEqual(Password, (await ConnectAsync(accepted)).Password);
 
-        Task<ClusterSettings> ConnectAsync(HsmClientOptions hsms) =>
-            ClusterLogin.TakeOverAsync(
+        Task<ClusterStoreSettings> ConnectAsync(HsmClientOptions hsms) =>
+            KmsUserLogin.TakeOverAsync(
                 new TestClusters { [TestHsm.Cluster] = new(IsActive: true, ["one"], "", "", hsms) },
                 settings,
                 _ => Task.CompletedTask,
@@ -70,5 +70,5 @@ public sealed class MtlsStoreTests(TestHsm customer) : IClassFixture<TestHsm>
         }
     }
 
-    private static ClusterKeyStore Open(HsmClientOptions hsms) => new(ClusterLogin.Keep(hsms, Password), () => Task.FromResult(false));
+    private static ClusterKeyStore Open(HsmClientOptions hsms) => new(KmsUserLogin.Keep(hsms, Password), () => Task.FromResult(false));
 }

@@ -50,7 +50,7 @@ public sealed class TrailEventTests
     {
         const string Earlier =
             """{"account":"000000000001","region":"xx-central-1","id":"cks-1","name":"vault","created":"2026-01-01T00:00:00Z","format":1,"proxy":{"endpoint":"https://xks.example","path":"/kms/xks/v1","access_key_id":"A","secret":"s","connectivity":"PUBLIC_ENDPOINT"} }""";
-        var store = (StoreRecord)RecordJson.Read("stores/", Encoding.UTF8.GetBytes(Earlier));
+        var store = (KeyStoreRecord)RecordJson.Read("stores/", Encoding.UTF8.GetBytes(Earlier));
         Assert.Contains("replace the proxy credential of cks-1 (xx-central-1)", LoggedSecrets.Advise([store]), StringComparison.Ordinal);
         Assert.Null(LoggedSecrets.Advise([store with { Proxy = store.Proxy! with { IsUnlogged = true } }, store with { Proxy = null }]));
     }

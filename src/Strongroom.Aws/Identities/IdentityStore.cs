@@ -26,10 +26,10 @@ public sealed class IdentityStore(string folder) : IDisposable
     private static readonly TimeSpan Settled = TimeSpan.FromSeconds(1);
 
     // Limits how often the file is checked if there are thousands of requests in a second.
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(10);
 
     // After this time no server uses the old file any more. The clock that servers read may also be up to 10 ms late.
-    private static readonly TimeSpan SeenWithin = 3 * LookEvery;
+    private static readonly TimeSpan SeenWithin = 3 * Interval;
 
     // Readers need no lock, because the value is always replaced as a whole. If two readers read the file at the same time, both results
     // are correct.
@@ -48,7 +48,7 @@ public sealed class IdentityStore(string folder) : IDisposable
 
     /// <summary>Returns the current identities.</summary>
     /// <exception cref="IdentityException">The file is missing, damaged, or not encrypted under this server's root key.</exception>
-    public KnownIdentities Read() => _held is { } held && Environment.TickCount64 - held.LookedAt < LookEvery.TotalMilliseconds ? held.Identities : Look();
+    public KnownIdentities Read() => _held is { } held && Environment.TickCount64 - held.LookedAt < Interval.TotalMilliseconds ? held.Identities : Look();
 
     /// <summary>
     /// Applies a change to the record. When this returns, the new record is durable and the server uses it. If there is no file yet, the

@@ -19,7 +19,7 @@ public class SealedFile<T>(string folder, string name, JsonTypeInfo<T> type, Fun
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     // The file system's clock may give two changes the same time. So the file is read again after this time, even if its time is unchanged.
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
     private readonly string _file = Path.Combine(folder, name + ".sealed");
     private readonly string _root = Path.Combine(folder, "root.key");
 
@@ -56,7 +56,7 @@ public class SealedFile<T>(string folder, string name, JsonTypeInfo<T> type, Fun
             }
         }
 
-        _seen = new Seen(record, written, Environment.TickCount64 + (long)LookEvery.TotalMilliseconds);
+        _seen = new Seen(record, written, Environment.TickCount64 + (long)Interval.TotalMilliseconds);
         return record;
     }
 

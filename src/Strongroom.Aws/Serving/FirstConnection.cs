@@ -9,7 +9,7 @@ namespace Strongroom.Aws.Serving;
 internal sealed class FirstConnection : IDisposable
 {
     private const int Backlog = 512;
-    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private readonly Socket _socket;
 
     // Written once by Dispose, read by the waiting thread.
@@ -58,7 +58,7 @@ internal sealed class FirstConnection : IDisposable
         {
             while (!_isStopped)
             {
-                if (_socket.Poll(LookEvery, SelectMode.SelectRead) && !_isStopped)
+                if (_socket.Poll(Interval, SelectMode.SelectRead) && !_isStopped)
                 {
                     _isTaken = true;
                     return _socket;

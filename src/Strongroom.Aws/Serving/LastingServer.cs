@@ -7,7 +7,7 @@ namespace Strongroom.Aws.Serving;
 /// <summary>Runs a server whose settings are in a file. Starts it when the file says what to serve, and restarts it when the file changes.</summary>
 public static class LastingServer
 {
-    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     // HSMs that are just starting answer within a second, so the first failures are not logged.
     private static readonly RetryPause FirstPause = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(4));
@@ -29,7 +29,7 @@ public static class LastingServer
                 pause = TimeSpan.Zero;
                 if (!await serve(stop).ConfigureAwait(false))
                 {
-                    pause = LookEvery;
+                    pause = Interval;
                     state?.HasNothingToServe();
                 }
 
@@ -80,7 +80,7 @@ public static class LastingServer
         {
             while (isSame())
             {
-                await Task.Delay(LookEvery, stop).ConfigureAwait(false);
+                await Task.Delay(Interval, stop).ConfigureAwait(false);
             }
         }
         finally

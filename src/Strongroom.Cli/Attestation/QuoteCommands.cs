@@ -15,7 +15,11 @@ internal static class QuoteCommands
 
     private static readonly Option<string> Folder = CommonOptions.Path("the quote's folder");
     private static readonly Option<string?> Hsm = new("--hsm-id") { Description = "the HSM; needed if the cluster has several", HelpName = "HSM" };
-    private static readonly Option<string?> Nonce = new("--nonce") { Description = "a random value from the verifier, which proves that the quote is new", HelpName = "HEX" };
+    private static readonly Option<string?> Nonce = new("--nonce")
+    {
+        Description = "a random value from the verifier, which proves that the quote is new",
+        HelpName = "HEX",
+    };
     private static readonly Option<string> Root = new("--hardware-root")
     {
         Description = "the root of the HSM's owner or of its manufacturer, PEM",
@@ -26,7 +30,14 @@ internal static class QuoteCommands
     public static Command[] CreateAll(CommandShell shell) =>
         [
             shell.Define("get", "Get a quote from the TPM of an HSM. Example: cluster quote get --path quote --nonce 5f1e09c2", GetAsync, Folder, Hsm, Nonce),
-            shell.Define("verify", "Verify a quote offline. Example: cluster quote verify --path quote --hardware-root owner-root.crt --nonce 5f1e09c2", Verify, Folder, Root, Nonce),
+            shell.Define(
+                "verify",
+                "Verify a quote offline. Example: cluster quote verify --path quote --hardware-root owner-root.crt --nonce 5f1e09c2",
+                Verify,
+                Folder,
+                Root,
+                Nonce
+            ),
         ];
 
     private static async Task<JsonNode> GetAsync(Call call)
@@ -54,7 +65,9 @@ internal static class QuoteCommands
     }
 
     private static Task<JsonNode> Verify(Call call) =>
-        Task.FromResult<JsonNode>(new JsonObject { ["message"] = "Quote verified successfully", ["quote"] = new QuoteFiles(call.Need(Folder)).Verify(call.Need(Root), NonceOf(call)) });
+        Task.FromResult<JsonNode>(
+            new JsonObject { ["message"] = "Quote verified successfully", ["quote"] = new QuoteFiles(call.Need(Folder)).Verify(call.Need(Root), NonceOf(call)) }
+        );
 
     private static byte[]? NonceOf(Call call) =>
         (call.Get(Nonce) is { } hex ? AttributeValue.ParseHex("--nonce", hex) : null) is var nonce && nonce is { Length: > LongestNonce }

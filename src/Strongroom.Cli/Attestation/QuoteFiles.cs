@@ -49,7 +49,9 @@ internal sealed class QuoteFiles(string folder)
         var keySha256 = Convert.ToHexStringLower(SHA256.HashData(key.ExportSubjectPublicKeyInfo()));
         var hsm = identity[0].GetNameInfo(X509NameType.SimpleName, forIssuer: false);
         Require(
-            identity[0].SubjectName.EnumerateRelativeDistinguishedNames().Any(part => !part.HasMultipleElements && part.GetSingleElementValue() == $"TPM key SHA-256 {keySha256}"),
+            identity[0]
+                .SubjectName.EnumerateRelativeDistinguishedNames()
+                .Any(part => !part.HasMultipleElements && part.GetSingleElementValue() == $"TPM key SHA-256 {keySha256}"),
             $"the ceremony has not certified this TPM for {hsm}. If the HSM got its TPM after the ceremony, or the TPM was cleared, replace the HSM with strongroom hsm add and hsm remove"
         );
 
@@ -59,14 +61,19 @@ internal sealed class QuoteFiles(string folder)
             $"the signature in {Signature} was not made by the TPM for this quote"
         );
         var quote = QuoteStatement.Parse(bytes) ?? throw new CommandRefusedException($"{Quote} is not a quote of a TPM");
-        Require(values.Length == quote.Pcrs.Length * PcrSize && SHA256.HashData(values).AsSpan().SequenceEqual(quote.PcrDigest), $"{Pcrs} does not contain the values that the TPM has signed");
+        Require(
+            values.Length == quote.Pcrs.Length * PcrSize && SHA256.HashData(values).AsSpan().SequenceEqual(quote.PcrDigest),
+            $"{Pcrs} does not contain the values that the TPM has signed"
+        );
         Require(nonce is null || nonce.AsSpan().SequenceEqual(quote.Nonce), "the quote has another nonce");
         return new JsonObject
         {
             ["hsm-id"] = hsm.Replace("HSM:", "", StringComparison.Ordinal),
             ["tpm-key-sha256"] = keySha256,
             ["nonce"] = Convert.ToHexStringLower(quote.Nonce),
-            ["pcrs"] = new JsonObject(quote.Pcrs.Zip(values.Chunk(PcrSize), (pcr, value) => KeyValuePair.Create<string, JsonNode?>($"{pcr}", Convert.ToHexStringLower(value)))),
+            ["pcrs"] = new JsonObject(
+                quote.Pcrs.Zip(values.Chunk(PcrSize), (pcr, value) => KeyValuePair.Create<string, JsonNode?>($"{pcr}", Convert.ToHexStringLower(value)))
+            ),
         };
     }
 

@@ -14,7 +14,12 @@ internal sealed record QuoteStatement(byte[] Nonce, int[] Pcrs, byte[] PcrDigest
     public static QuoteStatement? Parse(ReadOnlySpan<byte> bytes)
     {
         // A restricted key signs data with this beginning only if the TPM has produced the data.
-        if (bytes is not [0xFF, 0x54, 0x43, 0x47, 0x80, 0x18, .. var rest] || !TryTake(ref rest, out _) || !TryTake(ref rest, out var nonce) || rest.Length < ClockAndFirmware)
+        if (
+            bytes is not [0xFF, 0x54, 0x43, 0x47, 0x80, 0x18, .. var rest]
+            || !TryTake(ref rest, out _)
+            || !TryTake(ref rest, out var nonce)
+            || rest.Length < ClockAndFirmware
+        )
         {
             return null;
         }

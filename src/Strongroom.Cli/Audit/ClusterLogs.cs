@@ -114,7 +114,7 @@ internal sealed class ClusterLogs : IAsyncDisposable
                 .. places
                     .Where(place => _logs.All(log => log.Hsm != place.Hsm))
                     .ToArray()
-                    .Select(place => Add(place.Hsm, new HsmAddress(place.Address, (int)place.Port))),
+                    .Select(place => Add(place.Hsm, new HostAndPort(place.Address, (int)place.Port))),
             ];
         }
         catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException)
@@ -131,7 +131,7 @@ internal sealed class ClusterLogs : IAsyncDisposable
         }
     }
 
-    private HsmLog Add(string hsm, HsmAddress address)
+    private HsmLog Add(string hsm, HostAndPort address)
     {
         var client = _link.Client.At(address.Resolve(), AnswerWithin);
         _clients.Add(client);

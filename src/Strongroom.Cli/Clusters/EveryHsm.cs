@@ -78,7 +78,7 @@ internal static class EveryHsm
 
     private static async Task<Reply<T>> AskOneAsync<T>(
         ClusterLink cluster,
-        HsmAddress address,
+        HostAndPort address,
         Func<HsmClient, GetClusterInfoReply, CancellationToken, Task<T>> ask,
         CancellationToken cancel
     )
@@ -123,7 +123,7 @@ internal static class EveryHsm
         }
     }
 
-    private static HsmAddress AddressOf(WireHsmPlace place) => new(place.Address, (int)place.Port);
+    private static HostAndPort AddressOf(WireHsmPlace place) => new(place.Address, (int)place.Port);
 
-    private sealed record Reply<T>(HsmAddress Address, string? Hsm, WireHsmPlace[] Places, T? Value, string? Cause);
+    private sealed record Reply<T>(HostAndPort Address, string? Hsm, WireHsmPlace[] Places, T? Value, string? Cause);
 }

@@ -105,7 +105,7 @@ internal static class HealthCommand
         settings.Where(setting => setting.Name == name).Select(setting => setting.Value).FirstOrDefault();
 
     // Listing users needs no login. Returns 0 if the HSM does not answer.
-    private static async Task<int> CountAdminsAsync(ClusterLink cluster, HsmAddress hsm, CancellationToken cancel)
+    private static async Task<int> CountAdminsAsync(ClusterLink cluster, HostAndPort hsm, CancellationToken cancel)
     {
         var client = cluster.Single(hsm, EveryHsm.Within);
         await using (client.ConfigureAwait(false))
@@ -122,7 +122,7 @@ internal static class HealthCommand
     }
 
     // HSMs of older releases do not send their settings with their health. HSMs of the first release do not send them at all.
-    private static async Task<WireSetting[]> SettingsAsync(ClusterLink cluster, HsmAddress hsm, CancellationToken cancel)
+    private static async Task<WireSetting[]> SettingsAsync(ClusterLink cluster, HostAndPort hsm, CancellationToken cancel)
     {
         var client = cluster.Single(hsm, EveryHsm.Within);
         await using (client.ConfigureAwait(false))

@@ -85,7 +85,7 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
         var ours = entry["hsms"] is not null;
         var cluster = ours ? entry : entry["cluster"] ?? throw new JsonException("a cluster has neither \"hsms\" nor \"cluster\"");
         var hsms = (ours ? cluster["hsms"] : cluster["servers"])?.AsArray() ?? throw new JsonException("a cluster has no \"servers\"");
-        HsmAddress[] addresses =
+        HostAndPort[] addresses =
         [
             .. hsms.Where(hsm => (bool?)hsm?["enable"] ?? true)
                 .Select(hsm => ReadAddress(hsm ?? throw new JsonException("an HSM is null"), ours ? "address" : "hostname")),
@@ -99,15 +99,15 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
             )
             {
                 NextKeySha256 = (string?)cluster[ConfiguredKeys.Next],
-                Client = ClientFiles.Of(cluster),
+                Client = ClientCertificateFiles.Of(cluster),
                 Zone = (string?)cluster["zone"],
                 TriesAgain = (string?)cluster["options"]?["retry_mode"] != "off",
             }
             : throw new JsonException($"a cluster has {addresses.Length} HSMs; 1 to {MaxHsms} are allowed");
     }
 
-    private static HsmAddress ReadAddress(JsonNode hsm, string name) =>
-        new(Text(hsm, name), Port(hsm["port"]) is { } port and > 0 and <= ushort.MaxValue ? port : HsmAddress.UsualPort);
+    private static HostAndPort ReadAddress(JsonNode hsm, string name) =>
+        new(Text(hsm, name), Port(hsm["port"]) is { } port and > 0 and <= ushort.MaxValue ? port : HostAndPort.UsualPort);
 
     // The port is a number, but some tools write it as text.
     private static int? Port(JsonNode? port) =>

@@ -13,7 +13,7 @@ namespace Strongroom.Cli.Configuration;
 /// <param name="KeySha256">The SHA-256 of the SubjectPublicKeyInfo in the cluster's certificate, in hexadecimal. Null in files of
 /// CloudHSM's own tools, which have no such pin.</param>
 /// <param name="Hsms">The addresses of the HSMs, at least one.</param>
-internal sealed record ClusterConfiguration(string? ClusterId, string CaFile, string? KeySha256, IReadOnlyList<HsmAddress> Hsms)
+internal sealed record ClusterConfiguration(string? ClusterId, string CaFile, string? KeySha256, IReadOnlyList<HostAndPort> Hsms)
 {
     /// <summary>The hash of the cluster's next key, while the key is being replaced. Null if it is not being replaced.</summary>
     public string? NextKeySha256 { get; init; }
@@ -25,12 +25,12 @@ internal sealed record ClusterConfiguration(string? ClusterId, string CaFile, st
     public bool TriesAgain { get; init; } = true;
 
     /// <summary>The files with the certificate that this client presents and its key. Null if none are configured.</summary>
-    public ClientFiles? Client { get; init; }
+    public ClientCertificateFiles? Client { get; init; }
 
     /// <summary>Reads the certificate that this client presents, with its chain. Returns null if none is configured.</summary>
     public SslStreamCertificateContext? ClientCertificate() => Client is null ? null : ReadClientCertificate(Client);
 
-    public static SslStreamCertificateContext ReadClientCertificate(ClientFiles files)
+    public static SslStreamCertificateContext ReadClientCertificate(ClientCertificateFiles files)
     {
         try
         {

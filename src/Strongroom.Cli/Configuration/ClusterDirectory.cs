@@ -25,7 +25,7 @@ internal static class ClusterDirectory
 
     /// <exception cref="CommandRefusedException">There are no credentials, the API does not answer, or it knows no address of this
     /// cluster.</exception>
-    public static async Task<HsmAddress[]> AddressesAsync(string clusterId, string? region, string? endpoint, CancellationToken cancel)
+    public static async Task<HostAndPort[]> AddressesAsync(string clusterId, string? region, string? endpoint, CancellationToken cancel)
     {
         region ??= Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION") ?? "us-east-1";
         endpoint ??= string.Equals(Variable("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"), "true", StringComparison.OrdinalIgnoreCase)
@@ -85,13 +85,16 @@ internal static class ClusterDirectory
         }
     }
 
-    private static HsmAddress[] Read(string clusterId, JsonNode? answer)
+    private static HostAndPort[] Read(string clusterId, JsonNode? answer)
     {
         var cluster = answer?["Clusters"]?.AsArray().FirstOrDefault(one => (string?)one?["ClusterId"] == clusterId)
             ?? throw new CommandRefusedException($"The CloudHSM API knows no cluster {clusterId}");
-        HsmAddress[] addresses =
+        HostAndPort[] addresses =
         [
-            .. (cluster["Hsms"]?.AsArray() ?? []).Select(hsm => (string?)hsm?["EniIp"]).OfType<string>().Select(ip => new HsmAddress(ip, HsmAddress.UsualPort)),
+            .. (cluster["Hsms"]?.AsArray() ?? [])
+                .Select(hsm => (string?)hsm?["EniIp"])
+                .OfType<string>()
+                .Select(ip => new HostAndPort(ip, HostAndPort.UsualPort)),
         ];
         return addresses.Length > 0 ? addresses : throw new CommandRefusedException($"{clusterId} has no HSM with an address");
     }

@@ -13,7 +13,7 @@ namespace Strongroom.Cli.Configuration;
 /// CA.</param>
 /// <param name="CaFile">The file with the customer's CA.</param>
 /// <param name="Hsms">The addresses of the HSMs.</param>
-internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaFile, HsmAddress[] Hsms)
+internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaFile, HostAndPort[] Hsms)
 {
     /// <summary>Whether the options contain an address or a cluster id.</summary>
     public static bool IsAddressed(ParseResult parsed) =>
@@ -97,11 +97,11 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         {
             var caFile = Path.GetFullPath(given);
             var isOurs = cluster["hsms"] is not null;
-            HsmAddress[] hsms =
+            HostAndPort[] hsms =
             [
-                .. ((isOurs ? cluster["hsms"] : cluster["servers"]) as JsonArray ?? []).Select(hsm => new HsmAddress(
+                .. ((isOurs ? cluster["hsms"] : cluster["servers"]) as JsonArray ?? []).Select(hsm => new HostAndPort(
                     (string)hsm![isOurs ? "address" : "hostname"]!,
-                    (int?)hsm["port"] ?? HsmAddress.UsualPort
+                    (int?)hsm["port"] ?? HostAndPort.UsualPort
                 )),
             ];
             _ = await ProbeAsync(
@@ -176,22 +176,23 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
     private static SslStreamCertificateContext? ClientCertificate(ParseResult parsed, JsonObject? cluster)
     {
         var files =
-            parsed.GetValue(ConfigureOptions.ClientCertificate) is { } certificate ? new ClientFiles(certificate, parsed.GetValue(ConfigureOptions.ClientKey))
+            parsed.GetValue(ConfigureOptions.ClientCertificate) is { } certificate
+                ? new ClientCertificateFiles(certificate, parsed.GetValue(ConfigureOptions.ClientKey))
             : cluster is null ? null
-            : ClientFiles.Of(cluster);
+            : ClientCertificateFiles.Of(cluster);
         return files is null ? null : ClusterConfiguration.ReadClientCertificate(files);
     }
 
     // All HSMs of a cluster have the same key, so the first answer is sufficient. The other addresses may belong to HSMs that are down.
     private static async Task<ClusterProbe> ProbeAsync(
-        HsmAddress[] addresses,
+        HostAndPort[] addresses,
         ClusterTrust trust,
         SslStreamCertificateContext? client,
         CancellationToken cancel
     )
     {
         HsmUnreachableException? last = null;
-        foreach (var address in HsmAddress.ResolveAny(addresses))
+        foreach (var address in HostAndPort.ResolveAny(addresses))
         {
             try
             {
@@ -206,16 +207,16 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         throw last ?? (Exception)new CommandRefusedException("The cluster has no HSM whose key could be read");
     }
 
-    private static HsmAddress ParseAddress(string text)
+    private static HostAndPort ParseAddress(string text)
     {
         if (IPAddress.TryParse(text, out _))
         {
-            return new HsmAddress(text, HsmAddress.UsualPort);
+            return new HostAndPort(text, HostAndPort.UsualPort);
         }
 
         if (IPEndPoint.TryParse(text, out var endpoint))
         {
-            return new HsmAddress(endpoint.Address.ToString(), endpoint.Port);
+            return new HostAndPort(endpoint.Address.ToString(), endpoint.Port);
         }
 
         var colon = text.LastIndexOf(':');
@@ -223,7 +224,7 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
             colon > 0
             && ushort.TryParse(text.AsSpan(colon + 1), System.Globalization.NumberStyles.None, System.Globalization.CultureInfo.InvariantCulture, out var port)
             && port > 0
-            ? new HsmAddress(text[..colon], port)
-            : new HsmAddress(text, HsmAddress.UsualPort);
+            ? new HostAndPort(text[..colon], port)
+            : new HostAndPort(text, HostAndPort.UsualPort);
     }
 }

@@ -24,5 +24,5 @@ internal static class FindKeysCommand
             [Where, .. ListKeysCommand.PageOptions]
         );
 
-    private static Task<JsonNode> RunAsync(Call call) => ListKeysCommand.PageAsync(call, KeyFilter.Where(Condition.Parse(call.Need(Where))));
+    private static Task<JsonNode> RunAsync(Call call) => ListKeysCommand.PageAsync(call, KeyFilter.Where(SearchCondition.Parse(call.Need(Where))));
 }

@@ -25,7 +25,7 @@ internal sealed class KeyFilter
     public static KeyFilter Everything { get; } = new(null, []);
 
     /// <summary>Selects the keys that match a query.</summary>
-    public static KeyFilter Where(KeyQuery query) => new(null, query.ToArray());
+    public static KeyFilter Where(QueryBuilder query) => new(null, query.ToArray());
 
     public static KeyFilter Parse(IReadOnlyList<string> terms)
     {
@@ -36,7 +36,7 @@ internal sealed class KeyFilter
                 : throw new CommandRefusedException("A filter is either one key-reference or attributes, not both");
         }
 
-        var query = new KeyQuery();
+        var query = new QueryBuilder();
         var seen = new HashSet<string>();
         foreach (var term in terms)
         {

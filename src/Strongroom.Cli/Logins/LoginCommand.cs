@@ -44,7 +44,7 @@ internal static class LoginCommand
             await cluster.Client.BeginMfaLoginAsync(credentials.Identity.UserType, credentials.Identity.Name, call.Cancel).ConfigureAwait(false)
         ).ToArray();
         await QuorumTokenFile.WriteAsync(path, QuorumTokenFile.Unsigned(challenge), call.Cancel).ConfigureAwait(false);
-        await cluster.LogInAsync(credentials, challenge, TokenFile.AskForSignature(call.Prompt, path), call.Cancel).ConfigureAwait(false);
+        await cluster.LogInAsync(credentials, challenge, ChallengeFiles.AskForSignature(call.Prompt, path), call.Cancel).ConfigureAwait(false);
         return credentials.Identity.ToJson();
     }
 

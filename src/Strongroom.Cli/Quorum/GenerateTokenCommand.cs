@@ -48,7 +48,7 @@ internal static class GenerateTokenCommand
     private static async Task<JsonObject> RegistrationAsync(Call call, ClusterLink cluster)
     {
         var challenge = (await cluster.Client.BeginQuorumRegistrationAsync(call.Cancel).ConfigureAwait(false)).ToArray();
-        return QuorumTokenFile.Unsigned(TokenFile.Hash(challenge), challenge);
+        return QuorumTokenFile.Unsigned(ChallengeFiles.Hash(challenge), challenge);
     }
 
     private static async Task<JsonObject> TokenAsync(Call call, ClusterLink cluster, Service service)

@@ -27,7 +27,7 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
     /// <summary>Creates a client that connects to only one of the cluster's HSMs.</summary>
     /// <param name="hsm">The address of the HSM.</param>
     /// <param name="reachWithin">The time limit for connecting. Null: the same as for the cluster.</param>
-    public HsmClient Single(HsmAddress hsm, TimeSpan? reachWithin = null) =>
+    public HsmClient Single(HostAndPort hsm, TimeSpan? reachWithin = null) =>
         new(Options(Configuration, [hsm]) with { FollowCluster = false, ReachWithin = reachWithin ?? ReachWithin });
 
     /// <summary>Returns the read-write session in which this program manages keys.</summary>
@@ -78,11 +78,11 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
         }
     }
 
-    private static HsmClientOptions Options(ClusterConfiguration cluster, IReadOnlyList<HsmAddress> hsms) =>
+    private static HsmClientOptions Options(ClusterConfiguration cluster, IReadOnlyList<HostAndPort> hsms) =>
         new()
         {
             ClusterId = cluster.ClusterId,
-            Hsms = HsmAddress.ResolveAny(hsms),
+            Hsms = HostAndPort.ResolveAny(hsms),
             Zone = cluster.Zone,
             Trust = cluster.Trust(),
             ClientCertificate = cluster.ClientCertificate(),

@@ -74,7 +74,12 @@ internal static class CommandTree
                 Group(
                     "token-sign",
                     "Manage approvals that use signed tokens",
-                    [GenerateTokenCommand.Create(shell), TokenCommands.List(shell), TokenCommands.Delete(shell), .. SettingsCommands.CreateAll(shell)]
+                    [
+                        GenerateTokenCommand.Create(shell),
+                        QuorumTokenCommands.List(shell),
+                        QuorumTokenCommands.Delete(shell),
+                        .. SettingsCommands.CreateAll(shell),
+                    ]
                 )
             ),
             Group(

@@ -63,7 +63,7 @@ internal static class ChangeMfaCommand
     {
         var challenge = (await cluster.Client.BeginMfaRegistrationAsync(change.Name, (Role)change.Role, call.Cancel).ConfigureAwait(false)).ToArray();
         await QuorumTokenFile.WriteAsync(path, QuorumTokenFile.Unsigned(challenge), call.Cancel).ConfigureAwait(false);
-        var signature = TokenFile.AskForSignature(call.Prompt, path);
-        return change with { Key = TokenFile.PublicKey(call.Prompt.Line("Enter public key PEM file path")), Challenge = challenge, Signature = signature };
+        var signature = ChallengeFiles.AskForSignature(call.Prompt, path);
+        return change with { Key = ChallengeFiles.PublicKey(call.Prompt.Line("Enter public key PEM file path")), Challenge = challenge, Signature = signature };
     }
 }

@@ -30,7 +30,7 @@ internal static class ChangeQuorumCommand
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var path = call.Need(SignedToken);
-        var (key, token) = (TokenFile.PublicKey(call.Need(PublicKey)), QuorumTokenFile.Only(QuorumTokenFile.Read(path), path));
+        var (key, token) = (ChallengeFiles.PublicKey(call.Need(PublicKey)), QuorumTokenFile.Only(QuorumTokenFile.Read(path), path));
         var cluster = await call.LoggedInAsync().ConfigureAwait(false);
         await cluster
             .Client.RegisterQuorumKeyAsync(key, QuorumTokenFile.Bytes(token, "approval_data", path), QuorumTokenFile.Bytes(token, "signed", path), call.Cancel)

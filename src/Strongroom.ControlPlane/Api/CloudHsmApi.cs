@@ -48,8 +48,8 @@ public sealed class CloudHsmApi : IAwsApi, IDisposable
         var clusters = new ClusterOperations(_parts);
         var hsms = new HsmOperations(_parts, troubles);
         var backups = new BackupOperations(_parts);
-        var tags = new TagOperations(records);
-        var policies = new PolicyOperations(records);
+        var tags = new ResourceTagOperations(records);
+        var policies = new ResourcePolicyOperations(records);
         _operations = new(StringComparer.Ordinal)
         {
             ["CreateCluster"] = clusters.CreateAsync,

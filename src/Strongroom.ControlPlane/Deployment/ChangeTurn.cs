@@ -1,3 +1,5 @@
+using Strongroom.Files;
+
 namespace Strongroom.ControlPlane.Deployment;
 
 /// <summary>
@@ -8,7 +10,6 @@ public sealed class ChangeTurn : IDisposable
 {
     // A command may wait for a passphrase that a person types.
     private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(50);
     private readonly FileStream _held;
 
     private ChangeTurn(FileStream held) => _held = held;
@@ -22,7 +23,7 @@ public sealed class ChangeTurn : IDisposable
     {
         ArgumentNullException.ThrowIfNull(layout);
         Directory.CreateDirectory(layout.Root);
-        for (var until = Environment.TickCount64 + (long)LongestWait.TotalMilliseconds; ; await Task.Delay(LookEvery, cancel).ConfigureAwait(false))
+        for (var patience = new Patience(LongestWait); ; await patience.PauseAsync(cancel).ConfigureAwait(false))
         {
             if (TryTake(layout) is { } turn)
             {
@@ -31,7 +32,7 @@ public sealed class ChangeTurn : IDisposable
 
             waits?.Invoke();
             waits = null;
-            if (Environment.TickCount64 > until)
+            if (patience.IsOver)
             {
                 throw new ControlPlaneException(
                     $"Another command has been changing the HSMs of {layout.Root} for {LongestWait.TotalMinutes:0} minutes. Wait until it has ended, or stop it. Then repeat this command."

@@ -36,7 +36,7 @@ public sealed class EndpointService(
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 
     // The endpoint's certificate and first account change when the KMS joins other servers.
-    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
     private readonly EndpointFiles _files = new(layout);
     private readonly ILogger _log = loggers.CreateLogger(Name);
 
@@ -146,7 +146,7 @@ public sealed class EndpointService(
     {
         while (!hasChanged())
         {
-            await _reloaded.WaitAsync(LookEvery, stop).ConfigureAwait(false);
+            await _reloaded.WaitAsync(Interval, stop).ConfigureAwait(false);
         }
     }
 

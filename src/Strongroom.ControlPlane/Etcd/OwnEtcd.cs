@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Supervision;
+using Strongroom.Files;
 
 namespace Strongroom.ControlPlane.Etcd;
 
@@ -21,7 +22,6 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     private static readonly string[] Names = ["etcd-a", "etcd-b", "etcd-c"];
     private static readonly TimeSpan ReadyWithin = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
 
     private static readonly Dictionary<string, string> Environment = new()
     {
@@ -106,19 +106,19 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     public async Task WaitAsync(CancellationToken cancel)
     {
         for (
-            var until = System.Environment.TickCount64 + (long)ReadyWithin.TotalMilliseconds;
+            var patience = new Patience(ReadyWithin);
             !(await Task.WhenAll(members.Select(member => IsHealthyAsync(member, cancel))).ConfigureAwait(false)).Any(healthy => healthy);
 
         )
         {
-            if (System.Environment.TickCount64 > until)
+            if (patience.IsOver)
             {
                 throw new ControlPlaneException(
                     $"etcd was not ready within {ReadyWithin.TotalSeconds:0} s. The end of {LogFile(members[0])}:\n{string.Join('\n', LogTail.Read(LogFile(members[0]), 5))}"
                 );
             }
 
-            await Task.Delay(LookEvery, cancel).ConfigureAwait(false);
+            await patience.PauseAsync(cancel).ConfigureAwait(false);
         }
     }
 

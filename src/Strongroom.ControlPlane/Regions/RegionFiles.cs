@@ -92,7 +92,7 @@ public sealed class RegionFiles(Layout layout)
         PrivateFile.Write(RecordFile(region), JsonSerializer.Serialize(record, DeploymentJson.Default.RegionRecord) + "\n");
     }
 
-    internal static IRegionStore Open(RegionRecord record) => record.Bucket is null ? new FolderStore(record.Store) : new S3Store(record);
+    internal static IRegionStore Open(RegionRecord record) => record.Bucket is null ? new FolderRegionStore(record.Store) : new S3RegionStore(record);
 
     internal byte[] ReadKey(string region) => Convert.FromHexString(File.ReadAllText(KeyFile(region)).Trim());
 

@@ -20,7 +20,7 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
     private const nint PidfdSendSignal = 424;
     private const nint PidfdOpen = 434;
 
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
     private ProcessHandle(int id, nint descriptor)
         : base(ownsHandle: true)
@@ -127,7 +127,7 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
                 return false;
             }
 
-            await Task.Delay(LookEvery, time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Interval, time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         return true;

@@ -3,6 +3,7 @@ using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Endpoint;
 using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Status;
+using Strongroom.Files;
 
 namespace Strongroom.ControlPlane.Supervision;
 
@@ -11,7 +12,6 @@ public sealed class Readiness(Layout layout)
 {
     // An HSM with one million keys is ready within 30 s. A busy machine is given twice that time.
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(50);
 
     // If an HSM ends this often during the wait, waiting longer does not help. Starts before the wait don't count.
     private const int HopelessStarts = 3;
@@ -28,10 +28,10 @@ public sealed class Readiness(Layout layout)
         var reader = new StatusReader(layout);
         var status = await WaitForHsmsAsync(reader, cancel).ConfigureAwait(false);
         new HsmAddresses(layout).Follow(status.Hsms.ToDictionary(hsm => hsm.Hsm, hsm => hsm.Address));
-        for (var until = Environment.TickCount64 + (long)ServersWithin.TotalMilliseconds; ; await Task.Delay(LookEvery, cancel).ConfigureAwait(false))
+        for (var patience = new Patience(ServersWithin); ; await patience.PauseAsync(cancel).ConfigureAwait(false))
         {
             status = await reader.AddServersAsync(status, cancel).ConfigureAwait(false);
-            if (status.ServersServe || !status.IsServing || Environment.TickCount64 > until)
+            if (status.ServersServe || !status.IsServing || patience.IsOver)
             {
                 return await reader.AddEtcdAsync(status, cancel).ConfigureAwait(false);
             }
@@ -41,7 +41,7 @@ public sealed class Readiness(Layout layout)
     private static async Task<DeploymentStatus> WaitForHsmsAsync(StatusReader reader, CancellationToken cancel)
     {
         var startsBefore = new Dictionary<string, int>();
-        for (var until = Environment.TickCount64 + (long)Within.TotalMilliseconds; ; await Task.Delay(LookEvery, cancel).ConfigureAwait(false))
+        for (var patience = new Patience(Within); ; await patience.PauseAsync(cancel).ConfigureAwait(false))
         {
             var status = await reader.ReadHsmsAsync(cancel).ConfigureAwait(false);
             foreach (var hsm in status.Hsms)
@@ -49,10 +49,7 @@ public sealed class Readiness(Layout layout)
                 startsBefore.TryAdd(hsm.Hsm, hsm.Starts);
             }
 
-            if (
-                status.Hsms.All(hsm => hsm.State is not ("down" or "starting") || hsm.Starts - startsBefore[hsm.Hsm] >= HopelessStarts)
-                || Environment.TickCount64 > until
-            )
+            if (status.Hsms.All(hsm => hsm.State is not ("down" or "starting") || hsm.Starts - startsBefore[hsm.Hsm] >= HopelessStarts) || patience.IsOver)
             {
                 return status;
             }

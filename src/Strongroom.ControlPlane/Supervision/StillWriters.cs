@@ -10,7 +10,7 @@ namespace Strongroom.ControlPlane.Supervision;
 /// </summary>
 internal sealed class StillWriters(Layout layout, TimeProvider time, ILogger log)
 {
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(300);
 
     private readonly Dictionary<string, (TurnHolder Holder, long Since)> _seen = [];
@@ -21,7 +21,7 @@ internal sealed class StillWriters(Layout layout, TimeProvider time, ILogger log
     /// <param name="stop">Stops the checks.</param>
     public async Task RunAsync(Func<IReadOnlyList<ClusterId>> clusters, Func<IReadOnlyCollection<int>> children, CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(LookEvery, time);
+        using var timer = new PeriodicTimer(Interval, time);
         try
         {
             while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))

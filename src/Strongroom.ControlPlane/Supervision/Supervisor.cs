@@ -16,7 +16,7 @@ namespace Strongroom.ControlPlane.Supervision;
 /// <param name="beside">Other work that runs until the supervisor stops; null if there is none.</param>
 public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Func<CancellationToken, Task>? beside = null)
 {
-    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     // Protects the set of children, which requests on the socket and the start can change. The children themselves can be read without this lock.
     private readonly Lock _lock = new();
@@ -63,7 +63,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         var looking = new StillWriters(layout, time, log).RunAsync(() => _shared, () => [.. Children().Select(child => child.Process.Report.Pid)], stop.Token);
         while (!stop.IsCancellationRequested)
         {
-            await Task.Delay(LookEvery, time, stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Interval, time, stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!pidFile.IsInPlace())
             {
                 cause = $"{layout.Root} was removed";

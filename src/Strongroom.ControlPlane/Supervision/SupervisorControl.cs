@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Etcd;
+using Strongroom.Files;
 
 namespace Strongroom.ControlPlane.Supervision;
 
@@ -11,7 +12,6 @@ public sealed class SupervisorControl(Layout layout)
 
     // HSMs end first, then their etcd.
     private static readonly TimeSpan StopWithin = (2 * SupervisedProcess.StopWithin) + TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(25);
 
     /// <summary>Ensures that a supervisor runs and has applied strongroom.json. If one already runs, it continues.</summary>
     /// <exception cref="ControlPlaneException">The supervisor did not start within 15 s. The message contains the end of its log.</exception>
@@ -25,11 +25,7 @@ public sealed class SupervisorControl(Layout layout)
         Process? started = null;
         try
         {
-            for (
-                var until = Environment.TickCount64 + (long)StartWithin.TotalMilliseconds;
-                Environment.TickCount64 < until;
-                await Task.Delay(LookEvery, cancel).ConfigureAwait(false)
-            )
+            for (var patience = new Patience(StartWithin); !patience.IsOver; await patience.PauseAsync(cancel).ConfigureAwait(false))
             {
                 if (await AskToReloadAsync(cancel).ConfigureAwait(false) is { } report)
                 {
@@ -81,11 +77,7 @@ public sealed class SupervisorControl(Layout layout)
         await supervisor.WaitAsync(TimeProvider.System, cancel).ConfigureAwait(false);
 
         // systemd starts its service again itself. Wait for that. A supervisor that is started by a command would take the service's place.
-        for (
-            var until = Environment.TickCount64 + (long)StartWithin.TotalMilliseconds;
-            isService && Environment.TickCount64 < until;
-            await Task.Delay(LookEvery, cancel).ConfigureAwait(false)
-        )
+        for (var patience = new Patience(StartWithin); isService && !patience.IsOver; await patience.PauseAsync(cancel).ConfigureAwait(false))
         {
             isService = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel).ConfigureAwait(false) is null;
         }
@@ -105,13 +97,13 @@ public sealed class SupervisorControl(Layout layout)
         return await supervisor.WaitAsync(TimeProvider.System, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Whether a supervisor answers now or within <paramref name="patience"/>. systemd needs a moment to start one again.</summary>
-    public async Task<bool> AnswersAsync(TimeSpan patience, CancellationToken cancel)
+    /// <summary>Whether a supervisor answers now or within <paramref name="within"/>. systemd needs a moment to start one again.</summary>
+    public async Task<bool> AnswersAsync(TimeSpan within, CancellationToken cancel)
     {
-        for (var until = Environment.TickCount64 + (long)patience.TotalMilliseconds; ; await Task.Delay(LookEvery, cancel).ConfigureAwait(false))
+        for (var patience = new Patience(within); ; await patience.PauseAsync(cancel).ConfigureAwait(false))
         {
             var answers = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel).ConfigureAwait(false) is not null;
-            if (answers || Environment.TickCount64 > until)
+            if (answers || patience.IsOver)
             {
                 return answers;
             }
@@ -164,15 +156,15 @@ public sealed class SupervisorControl(Layout layout)
 
         process.AskToEnd();
         for (
-            var until = Environment.TickCount64 + (long)StopWithin.TotalMilliseconds;
+            var patience = new Patience(StopWithin);
             Find(await ReportAsync().ConfigureAwait(false)).Starts == before.Starts;
-            await Task.Delay(LookEvery, cancel).ConfigureAwait(false)
+            await patience.PauseAsync(cancel).ConfigureAwait(false)
         )
         {
-            if (Environment.TickCount64 > until)
+            if (patience.IsOver)
             {
                 process.End();
-                until = long.MaxValue;
+                patience = new Patience(TimeSpan.MaxValue);
             }
         }
 
@@ -187,11 +179,7 @@ public sealed class SupervisorControl(Layout layout)
     public async Task DropAsync(IReadOnlyCollection<string> hsms, CancellationToken cancel)
     {
         ChildReport[]? children = null;
-        for (
-            var until = Environment.TickCount64 + (long)StopWithin.TotalMilliseconds;
-            Environment.TickCount64 < until;
-            await Task.Delay(LookEvery, cancel).ConfigureAwait(false)
-        )
+        for (var patience = new Patience(StopWithin); !patience.IsOver; await patience.PauseAsync(cancel).ConfigureAwait(false))
         {
             if (PidFile.Holder(layout) is null)
             {
@@ -238,7 +226,7 @@ public sealed class SupervisorControl(Layout layout)
     // has no socket yet, so it is found by its command line.
     private async Task<ProcessHandle?> FindAsync(CancellationToken cancel)
     {
-        for (var until = Environment.TickCount64 + (long)StartWithin.TotalMilliseconds; ; await Task.Delay(LookEvery, cancel).ConfigureAwait(false))
+        for (var patience = new Patience(StartWithin); ; await patience.PauseAsync(cancel).ConfigureAwait(false))
         {
             if (
                 (
@@ -256,7 +244,7 @@ public sealed class SupervisorControl(Layout layout)
                 return null;
             }
 
-            if (Environment.TickCount64 > until)
+            if (patience.IsOver)
             {
                 throw new ControlPlaneException($"The supervisor of {layout.Root} does not answer. It may be process {holder}.");
             }

@@ -7,7 +7,7 @@ namespace Strongroom.Hsm.KeyPartners;
 /// Signs and reads messages between clusters about KMS keys. A message is the signature (64 bytes) followed by the content. The signing key
 /// of a cluster never changes, and all its HSMs derive it.
 /// </summary>
-internal sealed class ClusterSignature(TokenSecrets secrets)
+internal sealed class ClusterSignature(KeyTokenSecrets secrets)
 {
     private const string Purpose = "key partner";
 

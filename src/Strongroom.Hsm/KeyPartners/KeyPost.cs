@@ -18,7 +18,7 @@ namespace Strongroom.Hsm.KeyPartners;
 /// Sends multi-Region KMS keys to clusters that admins have enrolled, and receives keys from them. The KMS server can't choose other
 /// receivers. Otherwise a server that an attacker controls could copy every such key.
 /// </summary>
-internal sealed class KeyPost(ClusterView state, TokenSecrets secrets, TokenRing ring, TokenMaker maker, Clock clock)
+internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTokenRing ring, KeyTokenMaker maker, Clock clock)
 {
     // Used instead of a key id when the private key of an address is encrypted.
     private const string AddressName = "key address";
@@ -190,7 +190,7 @@ internal sealed class KeyPost(ClusterView state, TokenSecrets secrets, TokenRing
                     return Refusals.KeyParcelWrong;
                 }
 
-                tokens.Add(new MadeToken(secrets.Seal(id.ToString(), encoded), token.MaterialId, TokenMaker.PublicKeyOf(key)));
+                tokens.Add(new MadeToken(secrets.Seal(id.ToString(), encoded), token.MaterialId, KeyTokenMaker.PublicKeyOf(key)));
             }
         }
         catch (Exception unknown) when (unknown is FormatException or ArgumentException or IndexOutOfRangeException or CryptoException)

@@ -34,8 +34,8 @@ internal sealed class TokenEpochs : IDisposable
     private readonly ClusterView _state;
     private readonly KmsView _view;
     private readonly Committer _committer;
-    private readonly TokenSecrets _secrets;
-    private readonly TokenRing _ring;
+    private readonly KeyTokenSecrets _secrets;
+    private readonly KeyTokenRing _ring;
     private readonly TokenKeyExchange _exchange;
     private readonly Journal _journal;
     private readonly Clock _clock;
@@ -49,8 +49,8 @@ internal sealed class TokenEpochs : IDisposable
     public TokenEpochs(
         ClusterView state,
         Committer committer,
-        TokenSecrets secrets,
-        TokenRing ring,
+        KeyTokenSecrets secrets,
+        KeyTokenRing ring,
         TokenKeyExchange exchange,
         Journal journal,
         Clock clock,
@@ -181,7 +181,7 @@ internal sealed class TokenEpochs : IDisposable
                 _secrets.Epochs.Keep(secret.Epoch, key.Span);
             }
 
-            changes.Add(Put(new TokenEpoch(secret.Epoch, TokenKeys.CheckOf(key.Span), Stored, _clock.Wall)));
+            changes.Add(Put(new TokenEpoch(secret.Epoch, KeyTokenKeys.CheckOf(key.Span), Stored, _clock.Wall)));
         }
 
         if (stored.Length == 0 || _exchange.Lacking(_view.NewestInStore).Any())
@@ -233,7 +233,7 @@ internal sealed class TokenEpochs : IDisposable
         ulong number = Math.Max(newest?.Number ?? 0, _secrets.Epochs.Newest) + 1;
         using SecretBuffer key = SecretBuffer.Random(ClusterKeys.KeyLength);
         _secrets.Epochs.Keep(number, key.Span);
-        var next = new TokenEpoch(number, TokenKeys.CheckOf(key.Span), newest is null ? _clock.Wall : null, _clock.Wall);
+        var next = new TokenEpoch(number, KeyTokenKeys.CheckOf(key.Span), newest is null ? _clock.Wall : null, _clock.Wall);
         return await WriteAsync(
                 () => _view.Epochs.Values.MaxBy(epoch => epoch.Number)?.Number == newest?.Number,
                 [KmsRecords.PathOfEpoch(number), KmsRecords.PathOfEpoch((newest?.Number ?? 0) + 1)],

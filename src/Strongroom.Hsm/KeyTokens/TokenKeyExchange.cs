@@ -12,7 +12,7 @@ namespace Strongroom.Hsm.KeyTokens;
 /// in memory. Another HSM writes the epoch keys beside it, encrypted for that public key. So nobody can decrypt them later, even with a
 /// copy of the store and all files of an HSM.
 /// </summary>
-internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView state, TokenKeys keys, Committer committer) : IDisposable
+internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView state, KeyTokenKeys keys, Committer committer) : IDisposable
 {
     private EvpKey? _question;
 

@@ -36,7 +36,11 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
 
         // A key's record may still have the id of a deleted user; it is ignored.
         string[] shared = [.. item.Value.SharedWith.Select(users.Find).OfType<UserRecord>().Select(user => user.Name).Order(StringComparer.Ordinal)];
-        return new KeyInfo(users.Find(item.Value.Owner)?.Name ?? "", shared, item.Value.ManageQuorum, item.Value.UseQuorum) { Created = item.Value.Created, UnusedFor = ring.UnusedFor(item.Value) };
+        return new KeyInfo(users.Find(item.Value.Owner)?.Name ?? "", shared, item.Value.ManageQuorum, item.Value.UseQuorum)
+        {
+            Created = item.Value.Created,
+            UnusedFor = ring.UnusedFor(item.Value),
+        };
     }
 
     /// <summary>Returns the crypto-users with these names, each only once.</summary>

@@ -23,8 +23,8 @@ public sealed class KeyPartnerRequests
     private readonly Journal _journal;
     private readonly Logins _logins;
     private readonly Enrolments _enrolments;
-    private readonly TokenSecrets _secrets;
-    private readonly TokenRing _ring;
+    private readonly KeyTokenSecrets _secrets;
+    private readonly KeyTokenRing _ring;
     private readonly KeyPost _post;
 
     internal KeyPartnerRequests(
@@ -32,8 +32,8 @@ public sealed class KeyPartnerRequests
         Committer committer,
         Journal journal,
         Logins logins,
-        TokenSecrets tokenSecrets,
-        TokenRing tokenRing,
+        KeyTokenSecrets tokenSecrets,
+        KeyTokenRing tokenRing,
         QuorumGate gate,
         ModuleOptions options,
         ClusterMode mode
@@ -42,7 +42,7 @@ public sealed class KeyPartnerRequests
         (_state, _committer, _journal, _logins, _secrets, _ring) = (state, committer, journal, logins, tokenSecrets, tokenRing);
         _enrolments = new Enrolments(gate, _journal);
         var clock = new Clock(options.Clock, options.BootClock);
-        _post = new KeyPost(_state, _secrets, _ring, new TokenMaker(_secrets, clock, mode), clock);
+        _post = new KeyPost(_state, _secrets, _ring, new KeyTokenMaker(_secrets, clock, mode), clock);
     }
 
     /// <summary>Returns the enrolled clusters by name, and the public key that identifies this cluster to them. For admins.</summary>

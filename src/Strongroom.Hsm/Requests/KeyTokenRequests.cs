@@ -37,9 +37,9 @@ public sealed class KeyTokenRequests
     private readonly Committer _committer;
     private readonly Journal _journal;
     private readonly OperationCounters _counters;
-    private readonly TokenSecrets _secrets;
-    private readonly TokenRing _ring;
-    private readonly TokenMaker _maker;
+    private readonly KeyTokenSecrets _secrets;
+    private readonly KeyTokenRing _ring;
+    private readonly KeyTokenMaker _maker;
     private readonly Clock _clock;
     private readonly StoreClusterId _cluster;
 
@@ -47,11 +47,11 @@ public sealed class KeyTokenRequests
         ClusterView state,
         Committer committer,
         Journal journal,
-        TokenSecrets tokenSecrets,
+        KeyTokenSecrets tokenSecrets,
         OperationCounters counters,
         ModuleOptions options,
         ClusterKeys keys,
-        TokenRing tokenRing,
+        KeyTokenRing tokenRing,
         ClusterMode mode
     )
     {
@@ -60,7 +60,7 @@ public sealed class KeyTokenRequests
         _clock = new Clock(options.Clock, options.BootClock);
         _cluster = keys.Cluster;
         _ring = tokenRing;
-        _maker = new TokenMaker(_secrets, _clock, mode);
+        _maker = new KeyTokenMaker(_secrets, _clock, mode);
     }
 
     /// <summary>Returns the key under which the KMS encrypts its own records. It is the only key that leaves the HSM.</summary>
@@ -147,7 +147,7 @@ public sealed class KeyTokenRequests
                         using SecretBuffer encoded = pair.EncodeForWrapping().Value;
                         revealed?.Write(encoded.Span);
                         return (Outcome<(ReadOnlyMemory<byte>, ReadOnlyMemory<byte>)>)
-                            (KmsCiphertext.Seal(key, context.Span, encoded.Span), TokenMaker.PublicKeyOf(pair));
+                            (KmsCiphertext.Seal(key, context.Span, encoded.Span), KeyTokenMaker.PublicKeyOf(pair));
                     }));
 
     /// <summary>Decrypts a ciphertext of <see cref="Seal"/>.</summary>

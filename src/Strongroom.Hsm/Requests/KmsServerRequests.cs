@@ -26,7 +26,7 @@ public sealed class KmsServerRequests
     private readonly AdminWords _words;
     private readonly KeyTokenRequests _tokens;
     private readonly Enrolments _enrolments;
-    private readonly TokenSecrets _secrets;
+    private readonly KeyTokenSecrets _secrets;
     private readonly TokenEpochs _epochs;
 
     internal KmsServerRequests(
@@ -36,7 +36,7 @@ public sealed class KmsServerRequests
         Journal journal,
         AdminWords adminWords,
         QuorumGate gate,
-        TokenSecrets tokenSecrets,
+        KeyTokenSecrets tokenSecrets,
         TokenEpochs tokenEpochs,
         KeyTokenRequests tokens
     ) =>

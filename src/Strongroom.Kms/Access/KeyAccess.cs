@@ -45,7 +45,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     public KnownKey RequireWithoutPolicy(AwsCall call) => Named(call, OperationRule.Of(call.Operation), call.Input.Text("KeyId")).Key;
 
     /// <summary>Returns the key that a request names, for conditions that compare keys. This does not check whether the caller can use the key.</summary>
-    public KnownKey? Find(AwsCall call, string name) => Find(KeyReference.Parse(name, call, takesAlias: true), call.Region);
+    public KnownKey? Find(AwsCall call, string name) => Find(KmsKeyReference.Parse(name, call, takesAlias: true), call.Region);
 
     /// <summary>Checks whether the caller has permission for an operation on a key.</summary>
     /// <param name="call">The request.</param>
@@ -133,7 +133,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
 
     private (KnownKey Key, string? Alias) Named(AwsCall call, OperationRule rule, string name)
     {
-        var reference = KeyReference.Parse(name, call, rule.TakesAlias);
+        var reference = KmsKeyReference.Parse(name, call, rule.TakesAlias);
         var key = Find(reference, call.Region);
         if (reference.Account != call.Caller.AccountId && (key is null || !rule.OtherAccounts))
         {
@@ -151,7 +151,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             );
     }
 
-    private KnownKey? Find(KeyReference reference, string region)
+    private KnownKey? Find(KmsKeyReference reference, string region)
     {
         var id = reference.Id ?? state.Alias(region, reference.Account, reference.Alias!)?.Key;
         return id is not null && state.Key(new KeyName(region, id)) is { } key && key.Record.Account == reference.Account ? key : null;

@@ -11,18 +11,18 @@ namespace Strongroom.Kms.Access;
 /// GetKeyPolicy, PutKeyPolicy and ListKeyPolicies. Also ReplaceKeyPolicy, which AWS does not have: with it, the cluster's admins
 /// replace a policy that locks everybody out.
 /// </summary>
-internal sealed class PolicyOperations(KmsParts parts)
+internal sealed class PolicyOperations(RecordStore records, KeyAccess access, KeyChange changes)
 {
     public Task<JsonObject> GetAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = parts.Access.Require(call);
+        var key = access.Require(call);
         CheckName(call);
         return Task.FromResult(new JsonObject { ["Policy"] = KeyPolicies.Show(call, key.Record), ["PolicyName"] = KeyPolicies.Name });
     }
 
     public Task<JsonObject> PutAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = parts.Access.Require(call).Record;
+        var key = access.Require(call).Record;
         CheckName(call);
         if (key.Service is not null)
         {
@@ -30,7 +30,7 @@ internal sealed class PolicyOperations(KmsParts parts)
         }
 
         var wanted = KeyPolicies.Apply(call, key);
-        return parts.ChangeAsync(call, changed => changed with { Policy = wanted.Policy, PrincipalIds = wanted.PrincipalIds }, cancel);
+        return changes.ChangeAsync(call, changed => changed with { Policy = wanted.Policy, PrincipalIds = wanted.PrincipalIds }, cancel);
     }
 
     /// <summary>
@@ -39,7 +39,7 @@ internal sealed class PolicyOperations(KmsParts parts)
     /// </summary>
     public async Task<JsonObject> ReplaceAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = parts.Access.RequireWithoutPolicy(call).Record;
+        var key = access.RequireWithoutPolicy(call).Record;
         call.IsAbout(key.Arn);
         RequestConditions.AddRequest(call, call.Operation);
         RequestConditions.AddKey(call, key);
@@ -53,12 +53,12 @@ internal sealed class PolicyOperations(KmsParts parts)
         var statement = StatementOf(key, wanted);
         if (call.Input.Blob("Approval") is { } approval)
         {
-            if (!parts.Store.IsApproved(statement, approval))
+            if (!records.IsApproved(statement, approval))
             {
                 throw new AwsException("AccessDeniedException", $"The cluster's admins have not approved this: {statement}.");
             }
 
-            await parts
+            await changes
                 .ChangeAsync(
                     key.Name,
                     KeyNeed.None,
@@ -91,7 +91,7 @@ internal sealed class PolicyOperations(KmsParts parts)
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
-        parts.Access.Require(call);
+        access.Require(call);
         return Task.FromResult(Paging.Of(call, "PolicyNames", 100, [KeyPolicies.Name], name => name, name => name));
     }
 

@@ -10,7 +10,7 @@ namespace Strongroom.Kms.Aliases;
 /// CreateAlias, UpdateAlias, DeleteAlias and ListAliases. To change an alias, a caller needs two permissions: for the alias, from its
 /// own policies, and for the key. To list aliases, its own policies are sufficient.
 /// </summary>
-internal sealed class AliasOperations(KmsParts parts)
+internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAccess access, TimeProvider time)
 {
     private const int MostOfKey = 50;
 
@@ -24,8 +24,8 @@ internal sealed class AliasOperations(KmsParts parts)
         }
 
         call.Rights.Require("kms:CreateAlias", arn);
-        var key = parts.Access.Require(call, call.Operation, call.Input.Text("TargetKeyId")).Record;
-        var now = parts.Time.GetUtcNow();
+        var key = access.Require(call, call.Operation, call.Input.Text("TargetKeyId")).Record;
+        var now = time.GetUtcNow();
         return await WriteAsync(
                 set =>
                     set.Alias(key.Region, key.Account, name) is not null
@@ -41,12 +41,12 @@ internal sealed class AliasOperations(KmsParts parts)
     {
         var (name, arn) = ReadName(call);
         call.Rights.Require("kms:UpdateAlias", arn);
-        var key = parts.Access.Require(call, call.Operation, call.Input.Text("TargetKeyId")).Record;
+        var key = access.Require(call, call.Operation, call.Input.Text("TargetKeyId")).Record;
         KeyStates.Require(key, KeyNeed.NotEnding);
         var old = Find(call, name, arn);
-        if (parts.State.Key(new KeyName(old.Region, old.Key)) is { } before)
+        if (state.Key(new KeyName(old.Region, old.Key)) is { } before)
         {
-            parts.Access.Authorise(call, call.Operation, before, context: null);
+            access.Authorise(call, call.Operation, before, context: null);
             if (before.Record.Usage != key.Usage || Kind(before.Record) != Kind(key))
             {
                 throw KmsErrors.Invalid(
@@ -56,7 +56,7 @@ internal sealed class AliasOperations(KmsParts parts)
         }
 
         return await WriteAsync(
-                set => (set.Alias(key.Region, key.Account, name) ?? throw NotFound(arn)) with { Key = key.Id, Updated = parts.Time.GetUtcNow() },
+                set => (set.Alias(key.Region, key.Account, name) ?? throw NotFound(arn)) with { Key = key.Id, Updated = time.GetUtcNow() },
                 key,
                 cancel
             )
@@ -68,13 +68,13 @@ internal sealed class AliasOperations(KmsParts parts)
         var (name, arn) = ReadName(call);
         call.Rights.Require("kms:DeleteAlias", arn);
         var old = Find(call, name, arn);
-        if (parts.State.Key(new KeyName(old.Region, old.Key)) is { } key)
+        if (state.Key(new KeyName(old.Region, old.Key)) is { } key)
         {
-            parts.Access.Authorise(call, call.Operation, key, context: null);
+            access.Authorise(call, call.Operation, key, context: null);
         }
 
-        await parts
-            .Store.ChangeAsync(
+        await records
+            .ChangeAsync(
                 set =>
                 {
                     set.Delete((set.Alias(old.Region, old.Account, name) ?? throw NotFound(arn)).Path);
@@ -97,7 +97,7 @@ internal sealed class AliasOperations(KmsParts parts)
                     call,
                     "Aliases",
                     50,
-                    parts.State.AliasesOf(parts.Access.RequireWithoutPolicy(call).Record.Name).Order(StringComparer.Ordinal),
+                    state.AliasesOf(access.RequireWithoutPolicy(call).Record.Name).Order(StringComparer.Ordinal),
                     name => name,
                     name => Show(region, account, name)!,
                     most: 100
@@ -108,8 +108,8 @@ internal sealed class AliasOperations(KmsParts parts)
         // The aliases of services are listed even while they have no key.
         string[] Next(string after, int most) =>
             [
-                .. parts
-                    .State.AliasesOf(region, account)
+                .. state
+                    .AliasesOf(region, account)
                     .Next(after, most)
                     .Union(ManagedKeys.Services.Select(ManagedKeys.AliasOf).Where(name => string.CompareOrdinal(name, after) > 0))
                     .Order(StringComparer.Ordinal)
@@ -119,7 +119,7 @@ internal sealed class AliasOperations(KmsParts parts)
     }
 
     private JsonObject? Show(string region, string account, string name) =>
-        parts.State.Alias(region, account, name) is { } alias
+        state.Alias(region, account, name) is { } alias
             ? new JsonObject
             {
                 ["AliasName"] = name,
@@ -138,8 +138,8 @@ internal sealed class AliasOperations(KmsParts parts)
             throw KmsErrors.Managed(key.Arn);
         }
 
-        await parts
-            .Store.ChangeInTurnAsync(
+        await records
+            .ChangeInTurnAsync(
                 key.Name.Path,
                 set =>
                 {
@@ -159,7 +159,7 @@ internal sealed class AliasOperations(KmsParts parts)
         return [];
     }
 
-    private AliasRecord Find(AwsCall call, string name, string arn) => parts.State.Alias(call.Region, call.Caller.AccountId, name) ?? throw NotFound(arn);
+    private AliasRecord Find(AwsCall call, string name, string arn) => state.Alias(call.Region, call.Caller.AccountId, name) ?? throw NotFound(arn);
 
     private static AwsException NotFound(string arn) => KmsErrors.NotFound($"Alias {arn} is not found.");
 

@@ -1,26 +1,28 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
+using Strongroom.Kms.Access;
 using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
+using Strongroom.Kms.Use;
 
 namespace Strongroom.Kms.Grants;
 
 /// <summary>CreateGrant, ListGrants, ListRetirableGrants, RetireGrant and RevokeGrant.</summary>
-internal sealed class GrantOperations(KmsParts parts)
+internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAccess access, TimeProvider time)
 {
     private const int MostOfKey = 50_000;
     private static readonly string[] Everywhere = ["CreateGrant", "RetireGrant", "DescribeKey"];
 
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
-        var known = parts.Access.Require(call);
+        var known = access.Require(call);
         var key = known.Record;
         var wanted = Read(call, key);
-        GrantRules.CheckDelegation(parts.State.GrantsOf(key.Name), known, call, wanted);
-        KmsParts.EndDryRun(call);
-        var grant = await parts
-            .Store.ChangeInTurnAsync(
+        GrantRules.CheckDelegation(state.GrantsOf(key.Name), known, call, wanted);
+        UseRequest.EndDryRun(call);
+        var grant = await records
+            .ChangeInTurnAsync(
                 wanted.Name is null ? wanted.Path : key.Name.Path,
                 set =>
                 {
@@ -49,8 +51,8 @@ internal sealed class GrantOperations(KmsParts parts)
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = parts.Access.Require(call).Record;
-        var grants = parts.State.GrantsOf(key.Name);
+        var key = access.Require(call).Record;
+        var grants = state.GrantsOf(key.Name);
         var (id, grantee) = (call.Input.OptionalText("GrantId"), PrincipalIn(call.Input, "GranteePrincipal"));
         IEnumerable<GrantRecord> all =
             call.Input.ContainsKey("GranteeServicePrincipal") ? []
@@ -76,9 +78,9 @@ internal sealed class GrantOperations(KmsParts parts)
                 call,
                 "Grants",
                 50,
-                parts.State.RetirableBy(call.Region, principal).Next,
+                state.RetirableBy(call.Region, principal).Next,
                 name =>
-                    name.Split('/') is [var key, var id] && parts.State.GrantsOf(new KeyName(call.Region, key)).ById.GetValueOrDefault(id) is { } grant
+                    name.Split('/') is [var key, var id] && state.GrantsOf(new KeyName(call.Region, key)).ById.GetValueOrDefault(id) is { } grant
                         ? Show(grant)
                         : null,
                 most: 100
@@ -93,11 +95,11 @@ internal sealed class GrantOperations(KmsParts parts)
     {
         var grant = (call.Input.OptionalText("GrantToken"), call.Input.OptionalText("KeyId"), call.Input.OptionalText("GrantId")) switch
         {
-            ({ } token, null, null) => GrantTokens.Find(parts.State, call, token),
+            ({ } token, null, null) => GrantTokens.Find(state, call, token),
             (null, { } key, { } id) => FindById(call, key, id),
             _ => throw KmsErrors.Invalid("Either GrantToken, or KeyId and GrantId, must be given."),
         };
-        var arn = parts.State.Key(grant.KeyName)?.Arn ?? grant.Key;
+        var arn = state.Key(grant.KeyName)?.Arn ?? grant.Key;
         call.IsAbout(arn);
         var mayRetire =
             (grant.Retirer is { } retirer && call.Caller.Is(retirer) && (grant.RetirerId is null || call.Caller.Is(grant.RetirerId)))
@@ -113,22 +115,22 @@ internal sealed class GrantOperations(KmsParts parts)
             call.Rights.Require("kms:RetireGrant", arn);
         }
 
-        KmsParts.EndDryRun(call);
+        UseRequest.EndDryRun(call);
         return await DeleteAsync(grant, cancel).ConfigureAwait(false);
     }
 
     public async Task<JsonObject> RevokeAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = parts.Access.Require(call).Record;
-        var grant = parts.State.GrantsOf(key.Name).ById.GetValueOrDefault(call.Input.Text("GrantId")) ?? throw NoGrant(call.Input.Text("GrantId"));
-        KmsParts.EndDryRun(call);
+        var key = access.Require(call).Record;
+        var grant = state.GrantsOf(key.Name).ById.GetValueOrDefault(call.Input.Text("GrantId")) ?? throw NoGrant(call.Input.Text("GrantId"));
+        UseRequest.EndDryRun(call);
         return await DeleteAsync(grant, cancel).ConfigureAwait(false);
     }
 
     private async Task<JsonObject> DeleteAsync(GrantRecord grant, CancellationToken cancel)
     {
-        await parts
-            .Store.ChangeAsync(
+        await records
+            .ChangeAsync(
                 set =>
                 {
                     set.Delete((set.Grant(grant.KeyName, grant.Id) ?? throw NoGrant(grant.Id)).Path);
@@ -141,7 +143,7 @@ internal sealed class GrantOperations(KmsParts parts)
     }
 
     private GrantRecord FindById(AwsCall call, string key, string id) =>
-        parts.State.GrantsOf(new KeyName(call.Region, Access.KeyReference.Parse(key, call, takesAlias: false).Id!)).ById.GetValueOrDefault(id)
+        state.GrantsOf(new KeyName(call.Region, Access.KmsKeyReference.Parse(key, call, takesAlias: false).Id!)).ById.GetValueOrDefault(id)
         ?? throw NoGrant(id);
 
     private GrantRecord Read(AwsCall call, KeyRecord key)
@@ -189,7 +191,7 @@ internal sealed class GrantOperations(KmsParts parts)
             grantee,
             operations,
             call.Caller.AccountId,
-            parts.Time.GetUtcNow()
+            time.GetUtcNow()
         )
         {
             GranteeId = call.Rights.IdOf(grantee),
@@ -222,7 +224,7 @@ internal sealed class GrantOperations(KmsParts parts)
         Members.Compact(
             new JsonObject
             {
-                ["KeyId"] = parts.State.Key(grant.KeyName)?.Arn,
+                ["KeyId"] = state.Key(grant.KeyName)?.Arn,
                 ["GrantId"] = grant.Id,
                 ["Name"] = grant.Name,
                 ["CreationDate"] = Members.Seconds(grant.Created),

@@ -1,5 +1,8 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
+using Strongroom.Files;
+using Strongroom.Kms.Access;
+using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
 
@@ -8,7 +11,7 @@ namespace Strongroom.Kms.Imports;
 /// <summary>
 /// Key material that customers import: GetParametersForImport, ImportKeyMaterial and DeleteImportedKeyMaterial. The HSM unwraps the material.
 /// </summary>
-internal sealed class ImportOperations(KmsParts parts)
+internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyFleet fleet, PassedTime passed, TimeProvider time)
 {
     /// <summary>The maximum time until imported key material expires. Material can also be imported without an expiry date.</summary>
     public static readonly TimeSpan LongestLife = TimeSpan.FromDays(365);
@@ -34,7 +37,7 @@ internal sealed class ImportOperations(KmsParts parts)
             );
         }
 
-        var begun = await parts.Fleet.BeginImportAsync(call.RequestId, key.Id, spec, cancel).ConfigureAwait(false);
+        var begun = await fleet.BeginImportAsync(call.RequestId, key.Id, spec, cancel).ConfigureAwait(false);
         return new JsonObject
         {
             ["KeyId"] = key.Arn,
@@ -49,8 +52,8 @@ internal sealed class ImportOperations(KmsParts parts)
         var key = Require(call);
         var validTo = ReadEnd(call);
         var (algorithm, sealedKey) = ImportToken.Read(call.Input.Blob("ImportToken")!);
-        var material = await parts
-            .Fleet.FinishImportAsync(call.RequestId, key, sealedKey, algorithm, call.Input.Blob("EncryptedKeyMaterial")!, cancel)
+        var material = await fleet
+            .FinishImportAsync(call.RequestId, key, sealedKey, algorithm, call.Input.Blob("EncryptedKeyMaterial")!, cancel)
             .ConfigureAwait(false) with
         {
             ValidTo = validTo,
@@ -62,7 +65,7 @@ internal sealed class ImportOperations(KmsParts parts)
         }
 
         var isNew = call.Input.OptionalText("ImportType") == "NEW_KEY_MATERIAL";
-        await parts.ChangeAsync(key.Name, KeyNeed.NotEnding, old => With(old, material, isNew), cancel).ConfigureAwait(false);
+        await changes.ChangeAsync(key.Name, KeyNeed.NotEnding, old => With(old, material, isNew), cancel).ConfigureAwait(false);
         return new JsonObject { ["KeyId"] = key.Arn, ["KeyMaterialId"] = material.Id };
     }
 
@@ -75,7 +78,7 @@ internal sealed class ImportOperations(KmsParts parts)
             throw KmsErrors.NotFound($"Key material {id} of key {key.Arn} does not exist.");
         }
 
-        await parts.ChangeAsync(key.Name, KeyNeed.None, old => old.Without(id), cancel).ConfigureAwait(false);
+        await changes.ChangeAsync(key.Name, KeyNeed.None, old => old.Without(id), cancel).ConfigureAwait(false);
         return Members.Compact(new JsonObject { ["KeyId"] = key.Arn, ["KeyMaterialId"] = id });
     }
 
@@ -128,8 +131,8 @@ internal sealed class ImportOperations(KmsParts parts)
             return expires ? throw KmsErrors.Invalid("A validTo date must be set if the ExpirationModel is KEY_MATERIAL_EXPIRES") : null;
         }
 
-        parts.Passed.Look();
-        var now = parts.Time.GetUtcNow();
+        passed.Look();
+        var now = time.GetUtcNow();
         return !expires ? throw KmsErrors.Invalid("A validTo date must not be set if the ExpirationModel is KEY_MATERIAL_DOES_NOT_EXPIRE")
             : seconds > now.ToUnixTimeSeconds() && seconds <= (now + LongestLife).ToUnixTimeSeconds()
                 ? DateTimeOffset.FromUnixTimeMilliseconds((long)(seconds * 1000))
@@ -138,7 +141,7 @@ internal sealed class ImportOperations(KmsParts parts)
 
     private KeyRecord Require(AwsCall call)
     {
-        var key = parts.Access.Require(call).Record;
+        var key = access.Require(call).Record;
         return key.Origin == KeyRecord.Imported ? key : throw KmsErrors.Origin(key.Arn, key.Origin);
     }
 

@@ -6,27 +6,25 @@ using Strongroom.Kms.Records;
 namespace Strongroom.Kms.Keys;
 
 /// <summary>Changes one key, as most operations do.</summary>
-internal static class KeyChange
+internal sealed class KeyChange(RecordStore records, KeyAccess access)
 {
     /// <summary>Changes the key that the request names, if the caller has permission.</summary>
     /// <returns>The empty answer of operations that return nothing.</returns>
-    public static async Task<JsonObject> ChangeAsync(this KmsParts parts, AwsCall call, Func<KeyRecord, KeyRecord> change, CancellationToken cancel)
+    public async Task<JsonObject> ChangeAsync(AwsCall call, Func<KeyRecord, KeyRecord> change, CancellationToken cancel)
     {
-        var key = parts.Access.Require(call).Record;
-        await parts
-            .ChangeAsync(key.Service is null ? key.Name : throw KmsErrors.Managed(key.Arn), OperationRule.Of(call.Operation).Need, change, cancel)
+        var key = access.Require(call).Record;
+        await ChangeAsync(key.Service is null ? key.Name : throw KmsErrors.Managed(key.Arn), OperationRule.Of(call.Operation).Need, change, cancel)
             .ConfigureAwait(false);
         return [];
     }
 
     /// <summary>Changes a key. If it is a multi-Region key, the properties that all its regions share change in all of them at once.</summary>
-    /// <param name="parts">The objects of the KMS.</param>
     /// <param name="name">The name of the key.</param>
     /// <param name="need">The state that the key must still have.</param>
     /// <param name="change">Returns the key with the changes.</param>
     /// <param name="cancel">Cancels the change.</param>
-    public static Task<KeyRecord> ChangeAsync(this KmsParts parts, KeyName name, KeyNeed need, Func<KeyRecord, KeyRecord> change, CancellationToken cancel) =>
-        parts.Store.ChangeAsync(
+    public Task<KeyRecord> ChangeAsync(KeyName name, KeyNeed need, Func<KeyRecord, KeyRecord> change, CancellationToken cancel) =>
+        records.ChangeAsync(
             set =>
             {
                 var old = set.Key(name) ?? throw KmsErrors.NotFound($"Key '{name.Id}' does not exist");

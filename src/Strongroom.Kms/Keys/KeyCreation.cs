@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Kms.Access;
+using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Records;
 using Strongroom.Kms.Stores;
 using Strongroom.Kms.Tags;
@@ -11,7 +12,7 @@ namespace Strongroom.Kms.Keys;
 /// CreateKey, and the keys of services, which are created when a client first asks for them. Also CreateKeyWithId, which AWS does not have:
 /// a migration uses it to keep a key's ARN.
 /// </summary>
-internal sealed class KeyCreation(KmsParts parts)
+internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreKeyCreation inStores, KeyFleet fleet, TimeProvider time)
 {
     private const int MostKeys = 100_000;
 
@@ -33,17 +34,17 @@ internal sealed class KeyCreation(KmsParts parts)
         }
 
         // This comes after the permission checks, so that callers who can't create keys learn nothing about the key stores.
-        key = KeyPolicies.Apply(call, StoreKeyCreation.Check(parts, call, key));
-        return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(await MakeAsync(call, key, cancel).ConfigureAwait(false), parts.State) };
+        key = KeyPolicies.Apply(call, inStores.Check(call, key));
+        return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(await MakeAsync(call, key, cancel).ConfigureAwait(false), state) };
     }
 
     /// <summary>Returns the key of alias/aws/SERVICE in the caller's account. The key is created if it does not exist.</summary>
     public async Task<KnownKey> ManagedAsync(AwsCall call, string service, CancellationToken cancel)
     {
         var alias = ManagedKeys.AliasOf(service);
-        if (parts.State.Alias(call.Region, call.Caller.AccountId, alias) is null)
+        if (state.Alias(call.Region, call.Caller.AccountId, alias) is null)
         {
-            var now = parts.Time.GetUtcNow();
+            var now = time.GetUtcNow();
             var key = New(call, KeyKinds.Symmetric, KeyKinds.EncryptDecrypt) with
             {
                 Service = service,
@@ -52,9 +53,9 @@ internal sealed class KeyCreation(KmsParts parts)
                 RotationDays = 365,
                 NextRotation = now.AddDays(365),
             };
-            key = key with { Materials = [await parts.Fleet.MakeAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel).ConfigureAwait(false)] };
-            await parts
-                .Store.ChangeAsync(
+            key = key with { Materials = [await fleet.MakeAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel).ConfigureAwait(false)] };
+            await records
+                .ChangeAsync(
                     set =>
                     {
                         // Another request may have been faster. Key and alias are written together, because nobody could delete a service's key that has no
@@ -72,37 +73,38 @@ internal sealed class KeyCreation(KmsParts parts)
                 .ConfigureAwait(false);
         }
 
-        return parts.State.Key(new KeyName(call.Region, parts.State.Alias(call.Region, call.Caller.AccountId, alias)!.Key))!;
+        return state.Key(new KeyName(call.Region, state.Alias(call.Region, call.Caller.AccountId, alias)!.Key))!;
     }
 
     private static AwsException Taken(string id) => new("AlreadyExistsException", $"The key id {id} is or was in use in this deployment.");
 
     // The HSMs know keys only by their id. So deleting a second key with the same id, in any account or region, would also end the first one.
     private async Task<KeyRecord> WithIdAsync(KeyRecord key, string id, CancellationToken cancel) =>
-        !KeyReference.IsId(id, key.IsMultiRegion) ? throw KmsErrors.Invalid("NewKeyId must be a UUID in lower case, or mrk- and 32 hexadecimal digits for a multi-Region key.")
+        !KmsKeyReference.IsId(id, key.IsMultiRegion)
+            ? throw KmsErrors.Invalid("NewKeyId must be a UUID in lower case, or mrk- and 32 hexadecimal digits for a multi-Region key.")
         : key.Origin is not (KeyRecord.FromKms or KeyRecord.Imported) ? throw KmsErrors.Unsupported("A key in a custom key store can't have a chosen id.")
-        : parts.State.AnyKey(id) is not null || await parts.Fleet.KnowsEndAsync(id, cancel).ConfigureAwait(false) ? throw Taken(id)
+        : state.AnyKey(id) is not null || await fleet.KnowsEndAsync(id, cancel).ConfigureAwait(false) ? throw Taken(id)
         : key with { Id = id };
 
     private async Task<KeyRecord> MakeAsync(AwsCall call, KeyRecord key, CancellationToken cancel)
     {
-        if (parts.State.KeysOf(key.Region, key.Account).Count >= MostKeys)
+        if (state.KeysOf(key.Region, key.Account).Count >= MostKeys)
         {
             throw KmsErrors.Limit($"An account has at most {MostKeys} keys in a region.");
         }
 
         if (key.Origin == KeyRecord.FromKms)
         {
-            key = key with { Materials = [await parts.Fleet.MakeAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel).ConfigureAwait(false)] };
+            key = key with { Materials = [await fleet.MakeAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel).ConfigureAwait(false)] };
         }
 
         if (key.Store is not null)
         {
-            return await StoreKeyCreation.MakeAsync(parts, call, key, cancel).ConfigureAwait(false);
+            return await inStores.MakeAsync(call, key, cancel).ConfigureAwait(false);
         }
 
         var isChosen = call.Input.ContainsKey("NewKeyId");
-        return await (isChosen ? parts.Store.ChangeInTurnAsync(key.Id, Put, cancel) : parts.Store.ChangeAsync(Put, cancel)).ConfigureAwait(false);
+        return await (isChosen ? records.ChangeInTurnAsync(key.Id, Put, cancel) : records.ChangeAsync(Put, cancel)).ConfigureAwait(false);
 
         KeyRecord Put(ChangeSet set)
         {
@@ -150,8 +152,8 @@ internal sealed class KeyCreation(KmsParts parts)
         {
             Account = call.Caller.AccountId,
             Region = call.Region,
-            Id = KeyReference.NewId(isMultiRegion),
-            Created = parts.Time.GetUtcNow(),
+            Id = KmsKeyReference.NewId(isMultiRegion),
+            Created = time.GetUtcNow(),
             Spec = spec,
             Usage = usage,
             Policy = KeyPolicies.Default(call.Caller.AccountId, call.Region),

@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Files;
+using Strongroom.Kms.Access;
+using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Records;
 using Strongroom.Kms.Stores;
 
@@ -11,7 +13,7 @@ namespace Strongroom.Kms.Keys;
 /// begins. So even an attacker who controls this server can't shorten the period, and an older copy of the records does not restore the key.
 /// In the HSMs, a multi-Region key ends with its last region.
 /// </summary>
-internal sealed class KeyDeletion(KmsParts parts)
+internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange changes, KeyFleet fleet, PassedTime passedTime, TimeProvider time)
 {
     private const int Shortest = 7,
         Longest = 30;
@@ -19,7 +21,7 @@ internal sealed class KeyDeletion(KmsParts parts)
     public async Task<JsonObject> ScheduleAsync(AwsCall call, CancellationToken cancel)
     {
         var days = call.Input.Number("PendingWindowInDays") ?? Longest;
-        var key = parts.Access.Require(call).Record;
+        var key = access.Require(call).Record;
         if (days is < Shortest or > Longest)
         {
             throw KmsErrors.Invalid(
@@ -32,10 +34,10 @@ internal sealed class KeyDeletion(KmsParts parts)
             throw KmsErrors.Managed(key.Arn);
         }
 
-        parts.Passed.Look();
+        passedTime.Look();
 
         // The record is changed first. If this server stops now, the background work informs the HSMs later.
-        key = await parts
+        key = await changes
             .ChangeAsync(
                 key.Name,
                 KeyNeed.NotEnding,
@@ -44,14 +46,14 @@ internal sealed class KeyDeletion(KmsParts parts)
                     {
                         Decisions = old.Decisions + 1,
                         DeletionWait = days,
-                        Deletion = old is { IsPrimary: true, ReplicaRegions.Length: > 0 } ? null : parts.Time.GetUtcNow().AddDays(days),
+                        Deletion = old is { IsPrimary: true, ReplicaRegions.Length: > 0 } ? null : time.GetUtcNow().AddDays(days),
                     },
                 cancel
             )
             .ConfigureAwait(false);
-        if (IsLast(key, parts.State))
+        if (IsLast(key, kmsState))
         {
-            await parts.Fleet.SetEndAsync(call.RequestId, key.Id, days, key.Decisions, cancel).ConfigureAwait(false);
+            await fleet.SetEndAsync(call.RequestId, key.Id, days, key.Decisions, cancel).ConfigureAwait(false);
         }
 
         return Members.Compact(
@@ -67,24 +69,24 @@ internal sealed class KeyDeletion(KmsParts parts)
 
     public async Task<JsonObject> CancelAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = parts.Access.Require(call).Record;
+        var key = access.Require(call).Record;
         if (key.DeletionWait is null || key.IsUnmade)
         {
             throw KmsErrors.State(key.Arn, "not pending deletion");
         }
 
         // The background work deletes the key within a minute, and may have begun already.
-        if (IsOver(key, parts.Passed))
+        if (IsOver(key, passedTime))
         {
             throw KmsErrors.NotFound($"Key '{key.Arn}' does not exist");
         }
 
-        if (IsLast(key, parts.State))
+        if (IsLast(key, kmsState))
         {
-            await parts.Fleet.SetEndAsync(call.RequestId, key.Id, 0, key.Decisions + 1, cancel).ConfigureAwait(false);
+            await fleet.SetEndAsync(call.RequestId, key.Id, 0, key.Decisions + 1, cancel).ConfigureAwait(false);
         }
 
-        await parts
+        await changes
             .ChangeAsync(
                 key.Name,
                 KeyNeed.None,
@@ -97,7 +99,7 @@ internal sealed class KeyDeletion(KmsParts parts)
 
     /// <summary>Whether a key's waiting period is over. Then its deletion can no longer be cancelled.</summary>
     public static bool IsOver(KeyRecord key, PassedTime passed) =>
-        key is { Deletion: { } end, DeletionWait: { } days } && passed.IsOver(end, key.IsUnmade ? StoreKeyCreation.MadeWithin : TimeSpan.FromDays(days));
+        key is { Deletion: { } end, DeletionWait: { } days } && passed.IsOver(end, key.IsUnmade ? KeyStoreKeyCreation.MadeWithin : TimeSpan.FromDays(days));
 
     /// <summary>Whether this record is the last one of a key in the KMS's own HSMs. A multi-Region key has one record for each region.</summary>
     public static bool IsLast(KeyRecord key, KmsState state) =>

@@ -1,24 +1,26 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
+using Strongroom.Kms.Access;
 using Strongroom.Kms.Records;
+using Strongroom.Kms.Work;
 
 namespace Strongroom.Kms.Keys;
 
 /// <summary>DescribeKey, ListKeys, GetPublicKey and GetKeyLastUsage.</summary>
-internal sealed class KeyReading(KmsParts parts, KeyCreation creation)
+internal sealed class KeyReading(KmsState state, KeyAccess access, LastUses uses, KeyCreation creation)
 {
     public async Task<JsonObject> DescribeAsync(AwsCall call, CancellationToken cancel)
     {
         if (
             ManagedKeys.ServiceOf(call.Input.Text("KeyId")) is { } service
-            && parts.State.Alias(call.Region, call.Caller.AccountId, ManagedKeys.AliasOf(service)) is null
+            && state.Alias(call.Region, call.Caller.AccountId, ManagedKeys.AliasOf(service)) is null
         )
         {
             call.Rights.Require("kms:DescribeKey", AliasRecord.ArnOf(call.Region, call.Caller.AccountId, ManagedKeys.AliasOf(service)));
             await creation.ManagedAsync(call, service, cancel).ConfigureAwait(false);
         }
 
-        return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(parts.Access.Require(call).Record, parts.State) };
+        return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(access.Require(call).Record, state) };
     }
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
@@ -26,7 +28,7 @@ internal sealed class KeyReading(KmsParts parts, KeyCreation creation)
         call.Rights.Require("kms:ListKeys", "*");
         var (region, account) = (call.Region, call.Caller.AccountId);
         return Task.FromResult(
-            Paging.Of(call, "Keys", 100, parts.State.KeysOf(region, account).Next, id => new JsonObject
+            Paging.Of(call, "Keys", 100, state.KeysOf(region, account).Next, id => new JsonObject
             {
                 ["KeyId"] = id,
                 ["KeyArn"] = KeyRecord.ArnOf(region, account, id),
@@ -36,7 +38,7 @@ internal sealed class KeyReading(KmsParts parts, KeyCreation creation)
 
     public Task<JsonObject> GetPublicKeyAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = parts.Access.Require(call).Record;
+        var key = access.Require(call).Record;
         return !KeyKinds.IsAsymmetric(key.Spec)
             ? throw KmsErrors.Unsupported($"{key.Arn} is a {(key.Spec == KeyKinds.Symmetric ? "symmetric" : "HMAC")} key, which has no public key.")
             : Task.FromResult(
@@ -54,8 +56,8 @@ internal sealed class KeyReading(KmsParts parts, KeyCreation creation)
 
     public Task<JsonObject> GetLastUsageAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = parts.Access.Require(call).Record;
-        var last = parts.Uses.Of(parts.State, key.Name);
+        var key = access.Require(call).Record;
+        var last = uses.Of(state, key.Name);
         return Task.FromResult(
             Members.Compact(
                 new JsonObject

@@ -4,17 +4,17 @@ using Strongroom.Aws;
 namespace Strongroom.Kms.Keys;
 
 /// <summary>EnableKey, DisableKey and UpdateKeyDescription.</summary>
-internal sealed class KeySwitches(KmsParts parts)
+internal sealed class KeySwitches(KeyChange changes)
 {
     public Task<JsonObject> EnableAsync(AwsCall call, CancellationToken cancel) =>
-        parts.ChangeAsync(call, key => key.IsDisabled ? key with { IsDisabled = false } : key, cancel);
+        changes.ChangeAsync(call, key => key.IsDisabled ? key with { IsDisabled = false } : key, cancel);
 
     public Task<JsonObject> DisableAsync(AwsCall call, CancellationToken cancel) =>
-        parts.ChangeAsync(call, key => key.IsDisabled ? key : key with { IsDisabled = true }, cancel);
+        changes.ChangeAsync(call, key => key.IsDisabled ? key : key with { IsDisabled = true }, cancel);
 
     public Task<JsonObject> DescribeAsync(AwsCall call, CancellationToken cancel)
     {
         var description = call.Input.Text("Description");
-        return parts.ChangeAsync(call, key => key with { Description = description }, cancel);
+        return changes.ChangeAsync(call, key => key with { Description = description }, cancel);
     }
 }

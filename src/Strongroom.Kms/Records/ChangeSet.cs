@@ -29,7 +29,7 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
     public GrantRecord? Grant(KeyName key, string id) =>
         state.GrantsOf(key).ById.GetValueOrDefault(id) is { } grant && view.Version(grant.Path) is not null ? grant : null;
 
-    public StoreRecord? Store(KeyName name) => view.Version(StoreRecord.PathOf(name)) is null ? null : state.Store(name);
+    public KeyStoreRecord? Store(KeyName name) => view.Version(KeyStoreRecord.PathOf(name)) is null ? null : state.Store(name);
 
     /// <summary>Returns the identities of all servers as they are now; null if there are none yet.</summary>
     public IdentitiesRecord? Identities() => view.Version(IdentitiesRecord.Path) is null ? null : state.Identities;
@@ -60,7 +60,7 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
 
     public void Put(GrantRecord grant) => Put(grant.Path, JsonSerializer.SerializeToUtf8Bytes(grant, RecordJson.Default.GrantRecord));
 
-    public void Put(StoreRecord store) => Put(store.Path, JsonSerializer.SerializeToUtf8Bytes(store, RecordJson.Default.StoreRecord));
+    public void Put(KeyStoreRecord store) => Put(store.Path, JsonSerializer.SerializeToUtf8Bytes(store, RecordJson.Default.KeyStoreRecord));
 
     public void Put(KeyName key, LastUse use) => Put(LastUse.PathOf(key), JsonSerializer.SerializeToUtf8Bytes(use, RecordJson.Default.LastUse));
 
@@ -83,7 +83,7 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
             case GrantRecord grant:
                 Put(grant);
                 break;
-            case StoreRecord store:
+            case KeyStoreRecord store:
                 Put(store);
                 break;
             default:

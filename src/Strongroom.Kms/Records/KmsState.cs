@@ -15,7 +15,7 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
     private readonly ConcurrentDictionary<(string Region, string Retirer), OrderedNames> _retirable = new();
     private readonly ConcurrentDictionary<(string Region, string Account, bool IsAlias), OrderedNames> _owned = new();
     private readonly ConcurrentDictionary<KeyName, LastUse> _uses = new();
-    private readonly ConcurrentDictionary<KeyName, StoreRecord> _stores = new();
+    private readonly ConcurrentDictionary<KeyName, KeyStoreRecord> _stores = new();
     private readonly ConcurrentDictionary<string, bool> _regions = new(StringComparer.Ordinal); // that have had a key
 
     /// <summary>All keys as they are stored, including imported material that has expired.</summary>
@@ -35,13 +35,13 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
     /// <summary>The identities of all servers that share the records; null if only this server uses the records.</summary>
     public IdentitiesRecord? Identities { get; private set; }
 
-    public IEnumerable<StoreRecord> Stores => _stores.Values;
+    public IEnumerable<KeyStoreRecord> Stores => _stores.Values;
 
     /// <param name="name">The region and id of the store.</param>
-    public StoreRecord? Store(KeyName name) => _stores.GetValueOrDefault(name);
+    public KeyStoreRecord? Store(KeyName name) => _stores.GetValueOrDefault(name);
 
     /// <summary>Whether the key store that has the key is connected. The KMS's own HSMs always count as connected.</summary>
-    public bool IsAvailable(KeyRecord key) => key.Store is null || Store(new KeyName(key.Region, key.Store))?.State == StoreRecord.Connected;
+    public bool IsAvailable(KeyRecord key) => key.Store is null || Store(new KeyName(key.Region, key.Store))?.State == KeyStoreRecord.Connected;
 
     public ImmutableSortedSet<string> AliasesOf(KeyName key) => _aliasesOfKeys.GetValueOrDefault(key, []);
 
@@ -104,7 +104,7 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
             case IdentitiesRecord identities:
                 Identities = identities;
                 break;
-            case StoreRecord store:
+            case KeyStoreRecord store:
                 _stores[store.Place] = store;
                 break;
             case LastUse use:

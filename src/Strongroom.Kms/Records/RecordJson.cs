@@ -10,7 +10,7 @@ namespace Strongroom.Kms.Records;
 [JsonSerializable(typeof(AliasRecord))]
 [JsonSerializable(typeof(GrantRecord))]
 [JsonSerializable(typeof(LastUse))]
-[JsonSerializable(typeof(StoreRecord))]
+[JsonSerializable(typeof(KeyStoreRecord))]
 [JsonSerializable(typeof(IdentitiesRecord))]
 internal sealed partial class RecordJson : JsonSerializerContext
 {
@@ -25,7 +25,7 @@ internal sealed partial class RecordJson : JsonSerializerContext
             "aliases/" => Read(path, content, Default.AliasRecord, record => record.Format),
             "grants/" => Read(path, content, Default.GrantRecord, record => record.Format),
             "uses/" => Read(path, content, Default.LastUse, record => record.Format),
-            "stores/" => Read(path, content, Default.StoreRecord, record => record.Format),
+            "stores/" => Read(path, content, Default.KeyStoreRecord, record => record.Format),
             "identities/" => Read(path, content, Default.IdentitiesRecord, record => record.Format),
             _ => throw new FormatException($"{path} is not a record that this version knows."),
         };

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
+using Strongroom.Kms.Fleet;
 using Strongroom.Store;
 using Strongroom.Wire;
 
@@ -10,7 +11,7 @@ namespace Strongroom.Kms.Records;
 /// RestoreRecords, which AWS does not have. It restores records that were damaged and set aside. The records come from a backup and
 /// are still sealed. The cluster's admins must have approved them. The HSMs refuse a key if they know of its deletion.
 /// </summary>
-internal sealed class RestoreOperations(KmsParts parts)
+internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet)
 {
     /// <summary>Restores missing records. Without an approval, nothing changes, and the answer contains the statement that admins must approve.</summary>
     public async Task<JsonObject> RestoreAsync(AwsCall call, CancellationToken cancel)
@@ -30,7 +31,7 @@ internal sealed class RestoreOperations(KmsParts parts)
             return answer;
         }
 
-        if (!parts.Store.IsApproved(statement, approval))
+        if (!kmsStore.IsApproved(statement, approval))
         {
             throw new AwsException("AccessDeniedException", $"The cluster's admins have not approved this: {statement}.");
         }
@@ -42,7 +43,7 @@ internal sealed class RestoreOperations(KmsParts parts)
             records.Add(record is KeyRecord key ? await RenewAsync(key, cancel).ConfigureAwait(false) : record);
         }
 
-        await parts.Store.ChangeAsync(set => Put(set, given, records), cancel).ConfigureAwait(false);
+        await kmsStore.ChangeAsync(set => Put(set, given, records), cancel).ConfigureAwait(false);
         return answer;
     }
 
@@ -50,7 +51,7 @@ internal sealed class RestoreOperations(KmsParts parts)
     {
         try
         {
-            return RecordJson.Read(path, parts.Store.Open(path, content));
+            return RecordJson.Read(path, kmsStore.Open(path, content));
         }
         catch (Exception broken) when (broken is StoreException or FormatException)
         {
@@ -67,7 +68,7 @@ internal sealed class RestoreOperations(KmsParts parts)
         }
 
         Material[] there = [.. key.Materials.Where(material => material.IsThere)];
-        var renewed = await parts.Fleet.RenewAsync([.. there.Select(material => new WireKeyToken(key.Id, material.Token))], cancel).ConfigureAwait(false);
+        var renewed = await fleet.RenewAsync([.. there.Select(material => new WireKeyToken(key.Id, material.Token))], cancel).ConfigureAwait(false);
         for (var i = 0; i < there.Length; i++)
         {
             if (renewed[i].Token.IsEmpty)

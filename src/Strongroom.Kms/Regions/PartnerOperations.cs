@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Kms.Access;
+using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
 using Strongroom.Kms.Tags;
@@ -13,11 +14,11 @@ namespace Strongroom.Kms.Regions;
 /// SendKey and ReceiveKey, which AWS does not have. They transfer a multi-Region key to a region that another deployment serves. Only the HSMs of that
 /// deployment can open the parcel with the key. There, the key is a replica. Its material changes only when the deployment receives a newer parcel.
 /// </summary>
-internal sealed class PartnerOperations(KmsParts parts)
+internal sealed class PartnerOperations(RecordStore records, KmsState state, KeyAccess access, KeyFleet fleet, TimeProvider time)
 {
     public async Task<JsonObject> SendAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = parts.Access.Require(call, "ReplicateKey", call.Input.Text("KeyId")).Record;
+        var key = access.Require(call, "ReplicateKey", call.Input.Text("KeyId")).Record;
         if (!key.IsMultiRegion)
         {
             throw KmsErrors.Unsupported($"{key.Arn} is not a multi-region key.");
@@ -38,15 +39,15 @@ internal sealed class PartnerOperations(KmsParts parts)
             Recipient = call.Input.OptionalText("Account"),
             Materials = Array.ConvertAll(key.Materials, material => material with { Token = [] }),
         };
-        var parcel = await parts
-            .Fleet.SendAsync(call.RequestId, key, JsonSerializer.SerializeToUtf8Bytes(told, RecordJson.Default.KeyRecord), call.Input.Blob("Address")!, cancel)
+        var parcel = await fleet
+            .SendAsync(call.RequestId, key, JsonSerializer.SerializeToUtf8Bytes(told, RecordJson.Default.KeyRecord), call.Input.Blob("Address")!, cancel)
             .ConfigureAwait(false);
         return new JsonObject { ["KeyId"] = key.Arn, ["Parcel"] = Convert.ToBase64String(parcel.Span) };
     }
 
     public async Task<JsonObject> ReceiveAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = Read(call, await parts.Fleet.ReceiveAsync(call.RequestId, call.Input.Blob("Parcel")!, cancel).ConfigureAwait(false));
+        var key = Read(call, await fleet.ReceiveAsync(call.RequestId, call.Input.Blob("Parcel")!, cancel).ConfigureAwait(false));
         if (key.IsPrimary)
         {
             throw KmsErrors.Unsupported($"{key.Arn} has its primary in this region, {call.Region}: receive it in another one (AWS_REGION).");
@@ -61,23 +62,23 @@ internal sealed class PartnerOperations(KmsParts parts)
             call.Rights.Require("kms:TagResource", "*");
         }
 
-        if (parts.State.Key(key.Name) is { } known)
+        if (state.Key(key.Name) is { } known)
         {
-            parts.Access.Authorise(call, "ReplicateKey", known, context: null);
+            access.Authorise(call, "ReplicateKey", known, context: null);
         }
         else
         {
             key = KeyPolicies.Apply(call, key);
         }
 
-        key = await parts.Store.ChangeInTurnAsync(key.Id, set => Take(set, key), cancel).ConfigureAwait(false);
-        return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(key, parts.State) };
+        key = await records.ChangeInTurnAsync(key.Id, set => Take(set, key), cancel).ConfigureAwait(false);
+        return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(key, state) };
     }
 
     // Parcels of older deployments name no account. Then the recipient is the account that already has the key here, or else the deployment's first account.
     private void RequireRecipient(AwsCall call, string key, string? named)
     {
-        var recipient = named ?? parts.State.Keys.FirstOrDefault(known => known.Record.Id == key)?.Record.Account ?? call.Rights.FirstAccount;
+        var recipient = named ?? state.Keys.FirstOrDefault(known => known.Record.Id == key)?.Record.Account ?? call.Rights.FirstAccount;
         if (recipient != call.Caller.AccountId)
         {
             throw new AwsException(
@@ -99,7 +100,7 @@ internal sealed class PartnerOperations(KmsParts parts)
                 Account = call.Caller.AccountId,
                 Region = call.Region,
                 Id = received.Key,
-                Created = parts.Time.GetUtcNow(),
+                Created = time.GetUtcNow(),
                 Spec = received.Spec,
                 Usage = received.Usage,
                 Policy = "",

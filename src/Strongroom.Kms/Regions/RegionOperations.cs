@@ -13,11 +13,11 @@ namespace Strongroom.Kms.Regions;
 /// decrypt data that another region has encrypted. But each region has its own policy, grants, aliases and tags.
 /// All regions of a server use the same HSMs.
 /// </summary>
-internal sealed class RegionOperations(KmsParts parts)
+internal sealed class RegionOperations(RecordStore records, KmsState state, KeyAccess access, KeyChange changes, TimeProvider time)
 {
     public async Task<JsonObject> ReplicateAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = parts.Access.Require(call).Record;
+        var key = access.Require(call).Record;
         var region = call.Input.Text("ReplicaRegion");
         if (!RegionName.IsValid(region))
         {
@@ -27,7 +27,7 @@ internal sealed class RegionOperations(KmsParts parts)
         var replica = key with
         {
             Region = region,
-            Created = parts.Time.GetUtcNow(),
+            Created = time.GetUtcNow(),
             Description = call.Input.OptionalText("Description") ?? "",
             Tags = TagRules.Read(call.Input),
             IsDisabled = false,
@@ -43,8 +43,8 @@ internal sealed class RegionOperations(KmsParts parts)
         }
 
         replica = KeyPolicies.Apply(call, replica);
-        replica = await parts
-            .Store.ChangeAsync(
+        replica = await records
+            .ChangeAsync(
                 set =>
                 {
                     var primary = set.Key(key.Name) ?? throw KmsErrors.NotFound($"Key '{key.Arn}' does not exist");
@@ -78,7 +78,7 @@ internal sealed class RegionOperations(KmsParts parts)
             .ConfigureAwait(false);
         return new JsonObject
         {
-            ["ReplicaKeyMetadata"] = KeyDocument.Of(replica, parts.State),
+            ["ReplicaKeyMetadata"] = KeyDocument.Of(replica, state),
             ["ReplicaPolicy"] = KeyPolicies.Show(call, replica),
             ["ReplicaTags"] = Members.Array(replica.Tags.Select(tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value })),
         };
@@ -89,20 +89,20 @@ internal sealed class RegionOperations(KmsParts parts)
     /// </summary>
     public async Task<JsonObject> UpdatePrimaryAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = parts.Access.Require(call).Record;
+        var key = access.Require(call).Record;
         var region = call.Input.Text("PrimaryRegion");
         if (region == key.PrimaryRegion && key.PrimaryAccount is null)
         {
             throw key.IsPrimary ? KmsErrors.Unsupported($"{key.Arn} is already the multi-region primary key.") : KmsErrors.NotPrimary(key.Arn);
         }
 
-        if (parts.State.Key(key.Name with { Region = region }) is { } next)
+        if (state.Key(key.Name with { Region = region }) is { } next)
         {
             call.Rights.Context["aws:RequestedRegion"] = [region];
-            parts.Access.Authorise(call, call.Operation, next, context: null);
+            access.Authorise(call, call.Operation, next, context: null);
         }
 
-        await parts
+        await changes
             .ChangeAsync(
                 key.Name,
                 KeyNeed.Usable,

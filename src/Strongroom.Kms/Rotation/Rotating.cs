@@ -1,20 +1,22 @@
 using System.Text.Json.Nodes;
+using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
+using Strongroom.Kms.Trail;
 
 namespace Strongroom.Kms.Rotation;
 
 /// <summary>Gives a key new material, on request or by schedule.</summary>
-internal static class Rotating
+internal sealed class Rotating(KeyChange changes, KeyFleet fleet, OwnEvents events, TimeProvider time)
 {
     /// <summary>
     /// Rotates a key. The HSMs create the new material. If the key's material is imported, the imported material that waits for the rotation is used.
     /// </summary>
-    public static async Task RotateAsync(this KmsParts parts, KeyRecord key, string request, bool isOnDemand, CancellationToken cancel)
+    public async Task RotateAsync(KeyRecord key, string request, bool isOnDemand, CancellationToken cancel)
     {
         try
         {
-            await parts.Events.RunAsync("RotateKey", key, () => ReplaceAsync(parts, key, request, isOnDemand, cancel)).ConfigureAwait(false);
+            await events.RunAsync("RotateKey", key, () => ReplaceAsync(key, request, isOnDemand, cancel)).ConfigureAwait(false);
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
@@ -23,12 +25,12 @@ internal static class Rotating
     }
 
     // Returns the details for the log, or null if the key has not changed.
-    private static async Task<JsonObject?> ReplaceAsync(KmsParts parts, KeyRecord key, string request, bool isOnDemand, CancellationToken cancel)
+    private async Task<JsonObject?> ReplaceAsync(KeyRecord key, string request, bool isOnDemand, CancellationToken cancel)
     {
         JsonObject? details = null;
-        var made = key.Origin == KeyRecord.FromKms ? await parts.Fleet.MakeAsync(request, key.Id, key.Spec, key.Usage, cancel).ConfigureAwait(false) : null;
-        var now = parts.Time.GetUtcNow();
-        await parts
+        var made = key.Origin == KeyRecord.FromKms ? await fleet.MakeAsync(request, key.Id, key.Spec, key.Usage, cancel).ConfigureAwait(false) : null;
+        var now = time.GetUtcNow();
+        await changes
             .ChangeAsync(
                 key.Name,
                 KeyNeed.Usable,

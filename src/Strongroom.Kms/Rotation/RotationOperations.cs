@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
+using Strongroom.Kms.Access;
 using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
 
@@ -8,7 +9,7 @@ namespace Strongroom.Kms.Rotation;
 /// <summary>
 /// Key rotation. The new material encrypts, and all old material can still decrypt. Only symmetric keys rotate. Multi-Region keys rotate at their primary.
 /// </summary>
-internal sealed class RotationOperations(KmsParts parts)
+internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyChange changes, Rotating rotating, TimeProvider time)
 {
     private const int UsualDays = 365;
     private const int MostOnDemand = 25;
@@ -25,7 +26,7 @@ internal sealed class RotationOperations(KmsParts parts)
                     : key with
                     {
                         RotationDays = period,
-                        NextRotation = parts.Time.GetUtcNow().AddDays(period),
+                        NextRotation = time.GetUtcNow().AddDays(period),
                     },
             cancel
         );
@@ -37,7 +38,7 @@ internal sealed class RotationOperations(KmsParts parts)
     public Task<JsonObject> GetStatusAsync(AwsCall call, CancellationToken cancel)
     {
         // Keys that can't rotate have a status too, because Terraform asks for it after it has created any key.
-        var key = parts.Access.Require(call).Record;
+        var key = access.Require(call).Record;
         if (key.Store is not null)
         {
             throw KmsErrors.Origin(key.Arn, key.Origin);
@@ -71,12 +72,12 @@ internal sealed class RotationOperations(KmsParts parts)
             throw KmsErrors.NothingToRotateTo(key.Arn);
         }
 
-        if (key.NextRotation - parts.Time.GetUtcNow() < BeforeSchedule)
+        if (key.NextRotation - time.GetUtcNow() < BeforeSchedule)
         {
             throw new AwsException("ConflictException", $"An automatic rotation of {key.Arn} begins within {BeforeSchedule.TotalMinutes:0} minutes.");
         }
 
-        await parts.RotateAsync(key, call.RequestId, isOnDemand: true, cancel).ConfigureAwait(false);
+        await rotating.RotateAsync(key, call.RequestId, isOnDemand: true, cancel).ConfigureAwait(false);
         return new JsonObject { ["KeyId"] = key.Arn };
     }
 
@@ -94,7 +95,7 @@ internal sealed class RotationOperations(KmsParts parts)
         || KeyChange
             .RegionsOf(key)
             .All(region =>
-                parts.State.Key(key.Name with { Region = region }) is not { Record: var one }
+                state.Key(key.Name with { Region = region }) is not { Record: var one }
                 || Array.Exists(one.Materials, own => own.Id == material.Id && own.IsThere)
             );
 
@@ -102,7 +103,7 @@ internal sealed class RotationOperations(KmsParts parts)
     // rotate automatically, so the error is about its origin and not about the missing material.
     private async Task<JsonObject> ChangeAsync(AwsCall call, Func<KeyRecord, KeyRecord> change, CancellationToken cancel)
     {
-        await parts.ChangeAsync(Require(call, imported: false).Name, KeyNeed.Usable, change, cancel).ConfigureAwait(false);
+        await changes.ChangeAsync(Require(call, imported: false).Name, KeyNeed.Usable, change, cancel).ConfigureAwait(false);
         return [];
     }
 
@@ -139,7 +140,7 @@ internal sealed class RotationOperations(KmsParts parts)
 
     private KeyRecord Require(AwsCall call, bool imported)
     {
-        var key = parts.Access.Require(call).Record;
+        var key = access.Require(call).Record;
         return key.Spec != KeyKinds.Symmetric ? throw KmsErrors.Unsupported("")
             : key.Origin != KeyRecord.FromKms && !(imported && key.Origin == KeyRecord.Imported) ? throw KmsErrors.Origin(key.Arn, key.Origin)
             : key.Service is not null && call.Operation != "ListKeyRotations" ? throw KmsErrors.Managed(key.Arn)

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
 using Strongroom.Files;
 using Strongroom.Kms.Access;
+using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
 
@@ -12,10 +13,10 @@ namespace Strongroom.Kms.Seeds;
 /// Creates the keys of a seed file. This happens once each time the file is written. The keys are imported in the same way as those
 /// of a customer. So their material is in plaintext in this process for a moment.
 /// </summary>
-internal sealed class Seeding(KmsParts parts, SeedPlan plan, ILogger log)
+internal sealed class Seeding(RecordStore records, KmsState state, KeyFleet fleet, TimeProvider time, SeedPlan plan, ILogger log)
 {
     private const int AesKeySize = 32;
-    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan TryAgainAfter = TimeSpan.FromMinutes(1);
 
     public async Task RunAsync(CancellationToken stop)
@@ -33,7 +34,7 @@ internal sealed class Seeding(KmsParts parts, SeedPlan plan, ILogger log)
                 again = await SeedAsync(stop).ConfigureAwait(false) ? long.MaxValue : Environment.TickCount64 + (long)TryAgainAfter.TotalMilliseconds;
             }
 
-            await Task.Delay(LookEvery, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Interval, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -59,9 +60,9 @@ internal sealed class Seeding(KmsParts parts, SeedPlan plan, ILogger log)
 
     private async Task SeedAsync(SeedKey seed, CancellationToken cancel)
     {
-        var now = parts.Time.GetUtcNow();
+        var now = time.GetUtcNow();
         var (account, region) = (seed.Account ?? plan.Account, seed.Region ?? plan.Region);
-        if (parts.State.Key(new KeyName(region, seed.Id)) is null)
+        if (state.Key(new KeyName(region, seed.Id)) is null)
         {
             var key = new KeyRecord
             {
@@ -76,8 +77,8 @@ internal sealed class Seeding(KmsParts parts, SeedPlan plan, ILogger log)
                 Policy = KeyPolicies.Default(account),
             };
             key = key with { Materials = [await ImportAsync(key, seed, cancel).ConfigureAwait(false)] };
-            await parts
-                .Store.ChangeAsync(
+            await records
+                .ChangeAsync(
                     set =>
                     {
                         set.Put(key);
@@ -88,10 +89,10 @@ internal sealed class Seeding(KmsParts parts, SeedPlan plan, ILogger log)
                 .ConfigureAwait(false);
         }
 
-        foreach (var alias in (seed.Aliases ?? []).Where(alias => parts.State.Alias(region, account, alias)?.Key != seed.Id))
+        foreach (var alias in (seed.Aliases ?? []).Where(alias => state.Alias(region, account, alias)?.Key != seed.Id))
         {
-            await parts
-                .Store.ChangeAsync(
+            await records
+                .ChangeAsync(
                     set =>
                     {
                         set.Put(new AliasRecord(account, region, alias, seed.Id, now, now));
@@ -106,18 +107,18 @@ internal sealed class Seeding(KmsParts parts, SeedPlan plan, ILogger log)
     private async Task<Material> ImportAsync(KeyRecord key, SeedKey seed, CancellationToken cancel)
     {
         var request = Guid.NewGuid().ToString();
-        var begun = await parts.Fleet.BeginImportAsync(request, key.Id, "RSA_2048", cancel).ConfigureAwait(false);
+        var begun = await fleet.BeginImportAsync(request, key.Id, "RSA_2048", cancel).ConfigureAwait(false);
         using var wrapping = RSA.Create();
         wrapping.ImportSubjectPublicKeyInfo(begun.PublicKey.Span, out _);
         var material = seed.Read();
         try
         {
             return KeyKinds.IsAsymmetric(key.Spec)
-                ? await parts
-                    .Fleet.FinishImportAsync(request, key, begun.ImportToken, "RSA_AES_KEY_WRAP_SHA_256", WrapTwice(wrapping, material), cancel)
+                ? await fleet
+                    .FinishImportAsync(request, key, begun.ImportToken, "RSA_AES_KEY_WRAP_SHA_256", WrapTwice(wrapping, material), cancel)
                     .ConfigureAwait(false)
-                : await parts
-                    .Fleet.FinishImportAsync(
+                : await fleet
+                    .FinishImportAsync(
                         request,
                         key,
                         begun.ImportToken,

@@ -76,7 +76,7 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
         }
     }
 
-    /// <exception cref="StoreFailure">The user can't log in, or no HSM answers.</exception>
+    /// <exception cref="KeyStoreFailure">The user can't log in, or no HSM answers.</exception>
     public async Task CheckHealthAsync(CancellationToken cancel)
     {
         try
@@ -85,7 +85,7 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
         }
         catch (AwsException refused)
         {
-            throw new StoreFailure(StoreFailure.Internal, refused.Message);
+            throw new KeyStoreFailure(KeyStoreFailure.Internal, refused.Message);
         }
     }
 
@@ -140,7 +140,7 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
         {
             // SDKs do not retry after this error. The next connection reads the certificate again.
             _isLost = true;
-            throw new AwsException("KMSInvalidStateException", $"{subject} can't be used: {ClusterLogin.CertificateRefused(refusal)}");
+            throw new AwsException("KMSInvalidStateException", $"{subject} can't be used: {KmsUserLogin.CertificateRefused(refusal)}");
         }
         catch (Exception lost) when (lost is HsmUnreachableException or HsmNotTrustedException)
         {

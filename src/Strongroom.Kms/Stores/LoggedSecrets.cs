@@ -8,7 +8,7 @@ namespace Strongroom.Kms.Stores;
 internal static class LoggedSecrets
 {
     /// <summary>Returns advice for the operator; null if there is nothing to do.</summary>
-    public static string? Advise(IEnumerable<StoreRecord> stores)
+    public static string? Advise(IEnumerable<KeyStoreRecord> stores)
     {
         string[] found =
         [

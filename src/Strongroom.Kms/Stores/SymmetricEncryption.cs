@@ -4,7 +4,7 @@ using Strongroom.Kms.Records;
 namespace Strongroom.Kms.Stores;
 
 /// <summary>Encrypts and decrypts with symmetric keys. Their material can be in the KMS's own HSMs or in a custom key store.</summary>
-internal sealed class SymmetricEncryption(KeyFleet fleet, StoreConnections stores)
+internal sealed class SymmetricEncryption(KeyFleet fleet, KeyStoreConnections stores)
 {
     public async Task<ReadOnlyMemory<byte>> EncryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> data, CancellationToken cancel) =>
         key.Key.Store is null

@@ -1,22 +1,23 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
+using Strongroom.Kms.Access;
 using Strongroom.Kms.Keys;
 
 namespace Strongroom.Kms.Tags;
 
 /// <summary>TagResource, UntagResource and ListResourceTags.</summary>
-internal sealed class TagOperations(KmsParts parts)
+internal sealed class TagOperations(KeyAccess access, KeyChange changes)
 {
     public Task<JsonObject> TagAsync(AwsCall call, CancellationToken cancel)
     {
         var added = TagRules.Read(call.Input);
-        return parts.ChangeAsync(call, key => key with { Tags = TagRules.Merge(key.Tags, added) }, cancel);
+        return changes.ChangeAsync(call, key => key with { Tags = TagRules.Merge(key.Tags, added) }, cancel);
     }
 
     public Task<JsonObject> UntagAsync(AwsCall call, CancellationToken cancel)
     {
         var removed = call.Input.Texts("TagKeys").ToHashSet(StringComparer.Ordinal);
-        return parts.ChangeAsync(call, key => key with { Tags = [.. key.Tags.Where(tag => !removed.Contains(tag.Key))] }, cancel);
+        return changes.ChangeAsync(call, key => key with { Tags = [.. key.Tags.Where(tag => !removed.Contains(tag.Key))] }, cancel);
     }
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel) =>
@@ -25,7 +26,7 @@ internal sealed class TagOperations(KmsParts parts)
                 call,
                 "Tags",
                 TagRules.Most,
-                parts.Access.Require(call).Record.Tags.OrderBy(tag => tag.Key, StringComparer.Ordinal),
+                access.Require(call).Record.Tags.OrderBy(tag => tag.Key, StringComparer.Ordinal),
                 tag => tag.Key,
                 tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value },
                 TagRules.Most

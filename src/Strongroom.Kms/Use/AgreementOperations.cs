@@ -3,23 +3,26 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Crypto;
+using Strongroom.Kms.Access;
+using Strongroom.Kms.Fleet;
+using Strongroom.Kms.Work;
 
 namespace Strongroom.Kms.Use;
 
 /// <summary>DeriveSharedSecret, Encapsulate and Decapsulate.</summary>
-internal sealed class AgreementOperations(KmsParts parts)
+internal sealed class AgreementOperations(KeyAccess access, KeyFleet fleet, LastUses uses)
 {
     private const int SecretSize = 32;
     private const byte Uncompressed = 4;
 
     public async Task<JsonObject> DeriveAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = parts.Access.Require(call);
-        var algorithm = KmsParts.AlgorithmOf(call, key, "KeyAgreementAlgorithm");
+        var key = access.Require(call);
+        var algorithm = UseRequest.AlgorithmOf(call, key, "KeyAgreementAlgorithm");
         var point = PointOf(call.Input.Blob("PublicKey")!, key.Record.Spec);
-        var secret = await parts.Fleet.UseAsync(KmsParts.Current(call, key), Wire.Use.Derive, algorithm, isDigest: false, point, cancel).ConfigureAwait(false);
-        KmsParts.EndDryRun(call);
-        parts.Uses.Note(call, key);
+        var secret = await fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Derive, algorithm, isDigest: false, point, cancel).ConfigureAwait(false);
+        UseRequest.EndDryRun(call);
+        uses.Note(call, key);
         return new JsonObject
         {
             ["KeyId"] = key.Arn,
@@ -31,13 +34,13 @@ internal sealed class AgreementOperations(KmsParts parts)
 
     public async Task<JsonObject> EncapsulateAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = parts.Access.Require(call);
-        var algorithm = KmsParts.AlgorithmOf(call, key, "EncapsulationAlgorithm");
-        KmsParts.EndDryRun(call);
-        var made = await parts
-            .Fleet.UseAsync(KmsParts.Current(call, key), Wire.Use.Encapsulate, algorithm, isDigest: false, Array.Empty<byte>(), cancel)
+        var key = access.Require(call);
+        var algorithm = UseRequest.AlgorithmOf(call, key, "EncapsulationAlgorithm");
+        UseRequest.EndDryRun(call);
+        var made = await fleet
+            .UseAsync(UseRequest.Current(call, key), Wire.Use.Encapsulate, algorithm, isDigest: false, Array.Empty<byte>(), cancel)
             .ConfigureAwait(false);
-        parts.Uses.Note(call, key);
+        uses.Note(call, key);
         return new JsonObject
         {
             ["KeyId"] = key.Arn,
@@ -49,20 +52,13 @@ internal sealed class AgreementOperations(KmsParts parts)
 
     public async Task<JsonObject> DecapsulateAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = parts.Access.Require(call);
-        var algorithm = KmsParts.AlgorithmOf(call, key, "EncapsulationAlgorithm");
-        var secret = await parts
-            .Fleet.UseAsync(
-                KmsParts.Current(call, key),
-                Wire.Use.Decapsulate,
-                algorithm,
-                isDigest: false,
-                call.Input.Blob("SharedSecretCiphertextBlob"),
-                cancel
-            )
+        var key = access.Require(call);
+        var algorithm = UseRequest.AlgorithmOf(call, key, "EncapsulationAlgorithm");
+        var secret = await fleet
+            .UseAsync(UseRequest.Current(call, key), Wire.Use.Decapsulate, algorithm, isDigest: false, call.Input.Blob("SharedSecretCiphertextBlob"), cancel)
             .ConfigureAwait(false);
-        KmsParts.EndDryRun(call);
-        parts.Uses.Note(call, key);
+        UseRequest.EndDryRun(call);
+        uses.Note(call, key);
         return new JsonObject
         {
             ["KeyId"] = key.Arn,

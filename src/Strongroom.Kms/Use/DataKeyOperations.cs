@@ -1,14 +1,23 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Kms.Access;
+using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
 using Strongroom.Kms.Stores;
+using Strongroom.Kms.Work;
 
 namespace Strongroom.Kms.Use;
 
 /// <summary>GenerateDataKey and its variants, and GenerateRandom.</summary>
-internal sealed class DataKeyOperations(KmsParts parts)
+internal sealed class DataKeyOperations(
+    KmsState state,
+    KeyAccess access,
+    KeyFleet fleet,
+    SymmetricEncryption symmetric,
+    KeyStoreConnections connections,
+    LastUses uses
+)
 {
     public Task<JsonObject> GenerateAsync(AwsCall call, CancellationToken cancel) => GenerateAsync(call, reveal: true, cancel);
 
@@ -24,15 +33,15 @@ internal sealed class DataKeyOperations(KmsParts parts)
         call.Proof?.Invoke();
         var length = call.Input.Number("NumberOfBytes") ?? throw KmsErrors.Invalid("NumberOfBytes is required.");
         var drawn = call.Input.OptionalText("CustomKeyStoreId") is { } id
-            ? DrawInAsync(StoreOperations.Find(parts.State, call, id), length, cancel)
-            : parts.Fleet.DrawRandomAsync(length, cancel);
+            ? DrawInAsync(KeyStoreOperations.Find(state, call, id), length, cancel)
+            : fleet.DrawRandomAsync(length, cancel);
         return new JsonObject { ["Plaintext"] = Convert.ToBase64String((await drawn.ConfigureAwait(false)).Span) };
     }
 
-    private async Task<ReadOnlyMemory<byte>> DrawInAsync(StoreRecord store, int length, CancellationToken cancel) =>
-        store.State == StoreRecord.Connected
-            ? await (await parts.Stores.OfAsync(store.Place, store.Id, cancel).ConfigureAwait(false)).DrawAsync(length, cancel).ConfigureAwait(false)
-            : throw StoreOperations.State(store, "must be connected");
+    private async Task<ReadOnlyMemory<byte>> DrawInAsync(KeyStoreRecord store, int length, CancellationToken cancel) =>
+        store.State == KeyStoreRecord.Connected
+            ? await (await connections.OfAsync(store.Place, store.Id, cancel).ConfigureAwait(false)).DrawAsync(length, cancel).ConfigureAwait(false)
+            : throw KeyStoreOperations.State(store, "must be connected");
 
     private async Task<JsonObject> GenerateAsync(AwsCall call, bool reveal, CancellationToken cancel)
     {
@@ -44,9 +53,9 @@ internal sealed class DataKeyOperations(KmsParts parts)
             (null, { } bytes) => bytes,
             _ => throw KmsErrors.Invalid("Please specify either number of bytes or key spec."),
         };
-        KmsParts.EndDryRun(call);
-        var (ciphertext, plaintext) = await parts.Keys.DrawAsync(KmsParts.Current(call, key), context.Canonical, length, reveal, cancel).ConfigureAwait(false);
-        parts.Uses.Note(call, key);
+        UseRequest.EndDryRun(call);
+        var (ciphertext, plaintext) = await symmetric.DrawAsync(UseRequest.Current(call, key), context.Canonical, length, reveal, cancel).ConfigureAwait(false);
+        uses.Note(call, key);
         return Members.Compact(
             new JsonObject
             {
@@ -72,9 +81,9 @@ internal sealed class DataKeyOperations(KmsParts parts)
             throw KmsErrors.Unsupported("KeyPairSpec SM2 is not supported in this region.");
         }
 
-        KmsParts.EndDryRun(call);
-        var made = await parts.Fleet.DrawPairAsync(KmsParts.Current(call, key), context.Canonical, spec, reveal, cancel).ConfigureAwait(false);
-        parts.Uses.Note(call, key);
+        UseRequest.EndDryRun(call);
+        var made = await fleet.DrawPairAsync(UseRequest.Current(call, key), context.Canonical, spec, reveal, cancel).ConfigureAwait(false);
+        uses.Note(call, key);
         return Members.Compact(
             new JsonObject
             {
@@ -91,7 +100,7 @@ internal sealed class DataKeyOperations(KmsParts parts)
     private (KnownKey Key, EncryptionContext Context) RequireSymmetric(AwsCall call)
     {
         var context = EncryptionContext.Read(call.Input);
-        var key = parts.Access.Require(call, context);
+        var key = access.Require(call, context);
         return key.Record.Spec == KeyKinds.Symmetric ? (key, context) : throw KmsErrors.Algorithm(KeyKinds.Symmetric, key.Record.Spec);
     }
 }

@@ -20,28 +20,29 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
     public KeyFleet.Sealed Sealed(AwsCall call) => new(call, Key.Record, Material ?? Key.Record.Current!);
 
     /// <summary>Returns the key with which a request decrypts, for conditions that compare keys; null if the key can't be found.</summary>
-    /// <param name="parts">The objects of the KMS.</param>
+    /// <param name="access">Checks the permission.</param>
+    /// <param name="state">The records.</param>
     /// <param name="call">The request.</param>
     /// <param name="prefix">The beginning of the members' names: empty or Source.</param>
-    public static KnownKey? KeyOf(KmsParts parts, AwsCall call, string prefix) =>
-        call.Input.OptionalText($"{prefix}KeyId") is { } named ? parts.Access.Find(call, named)
-        : call.Input.Blob("CiphertextBlob") is { } ciphertext && CiphertextName.Read(ciphertext) is { } name
-            ? parts.State.Key(new KeyName(call.Region, name.Key))
+    public static KnownKey? KeyOf(KeyAccess access, KmsState state, AwsCall call, string prefix) =>
+        call.Input.OptionalText($"{prefix}KeyId") is { } named ? access.Find(call, named)
+        : call.Input.Blob("CiphertextBlob") is { } ciphertext && CiphertextName.Read(ciphertext) is { } name ? state.Key(new KeyName(call.Region, name.Key))
         : null;
 
     /// <summary>Finds the key and checks that the caller can decrypt with it.</summary>
-    /// <param name="parts">The objects of the KMS.</param>
+    /// <param name="access">Checks the permission.</param>
+    /// <param name="state">The records.</param>
     /// <param name="call">The request.</param>
     /// <param name="operation">Decrypt or ReEncryptFrom.</param>
     /// <param name="prefix">The beginning of the members' names: empty or Source.</param>
-    public static Decryption Begin(KmsParts parts, AwsCall call, string operation, string prefix)
+    public static Decryption Begin(KeyAccess access, KmsState state, AwsCall call, string operation, string prefix)
     {
         var context = EncryptionContext.Read(call.Input, $"{prefix}EncryptionContext");
         var named = call.Input.OptionalText($"{prefix}KeyId");
         if (call.Input.Flag("DryRun") && call.Input.Texts("DryRunModifiers").Contains("IGNORE_CIPHERTEXT"))
         {
-            var asked = named ?? KeyOf(parts, call, prefix)?.Arn ?? throw KmsErrors.Invalid($"{prefix}KeyId is required if the ciphertext is ignored.");
-            return new Decryption(parts.Access.Require(call, operation, asked, context), null, "", context, []);
+            var asked = named ?? KeyOf(access, state, call, prefix)?.Arn ?? throw KmsErrors.Invalid($"{prefix}KeyId is required if the ciphertext is ignored.");
+            return new Decryption(access.Require(call, operation, asked, context), null, "", context, []);
         }
 
         var ciphertext = call.Input.Blob("CiphertextBlob")
@@ -50,10 +51,10 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
         var algorithm = call.Input.OptionalText($"{prefix}EncryptionAlgorithm") ?? KeyKinds.Symmetric;
         if (algorithm != KeyKinds.Symmetric)
         {
-            var asymmetric = parts.Access.Require(call, operation, named ?? throw KmsErrors.Invalid("KeyId is required for asymmetric algorithms."), context);
+            var asymmetric = access.Require(call, operation, named ?? throw KmsErrors.Invalid("KeyId is required for asymmetric algorithms."), context);
             return context.Entries.Count > 0
                 ? throw KmsErrors.Invalid("EncryptionContext is not supported with asymmetric algorithms.")
-                : new Decryption(asymmetric, null, KmsParts.AlgorithmOf(call, asymmetric, $"{prefix}EncryptionAlgorithm"), context, ciphertext);
+                : new Decryption(asymmetric, null, UseRequest.AlgorithmOf(call, asymmetric, $"{prefix}EncryptionAlgorithm"), context, ciphertext);
         }
 
         var name = CiphertextName.Read(ciphertext);
@@ -62,13 +63,13 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
             throw KmsErrors.InvalidCiphertext;
         }
 
-        if (named is null && parts.State.Key(new KeyName(call.Region, name!.Key)) is not { })
+        if (named is null && state.Key(new KeyName(call.Region, name!.Key)) is not { })
         {
             throw new AwsException("AccessDeniedException", Unknown);
         }
 
-        var key = parts.Access.Require(call, operation, named ?? parts.State.Key(new KeyName(call.Region, name!.Key))!.Arn, context, name?.Key);
-        _ = KmsParts.AlgorithmOf(call, key, $"{prefix}EncryptionAlgorithm");
+        var key = access.Require(call, operation, named ?? state.Key(new KeyName(call.Region, name!.Key))!.Arn, context, name?.Key);
+        _ = UseRequest.AlgorithmOf(call, key, $"{prefix}EncryptionAlgorithm");
         return name is null
             ? throw KmsErrors.InvalidCiphertext
             : new Decryption(

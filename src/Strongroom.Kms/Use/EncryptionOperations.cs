@@ -1,24 +1,27 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Kms.Access;
+using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
+using Strongroom.Kms.Stores;
+using Strongroom.Kms.Work;
 
 namespace Strongroom.Kms.Use;
 
 /// <summary>Encrypt, Decrypt and ReEncrypt.</summary>
-internal sealed class EncryptionOperations(KmsParts parts)
+internal sealed class EncryptionOperations(KmsState state, KeyAccess access, KeyFleet fleet, SymmetricEncryption symmetric, LastUses uses)
 {
     public async Task<JsonObject> EncryptAsync(AwsCall call, CancellationToken cancel)
     {
         var context = EncryptionContext.Read(call.Input);
-        var key = parts.Access.Require(call, context);
-        var algorithm = KmsParts.AlgorithmOf(call, key, "EncryptionAlgorithm");
+        var key = access.Require(call, context);
+        var algorithm = UseRequest.AlgorithmOf(call, key, "EncryptionAlgorithm");
         var plaintext = call.Input.Blob("Plaintext")!;
         CheckLength(key, algorithm, plaintext.Length, context);
-        KmsParts.EndDryRun(call);
+        UseRequest.EndDryRun(call);
         var ciphertext = await EncryptAsync(call, key, algorithm, context, plaintext, cancel).ConfigureAwait(false);
-        parts.Uses.Note(call, key);
+        uses.Note(call, key);
         return new JsonObject
         {
             ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.Span),
@@ -29,11 +32,11 @@ internal sealed class EncryptionOperations(KmsParts parts)
 
     public async Task<JsonObject> DecryptAsync(AwsCall call, CancellationToken cancel)
     {
-        var from = Decryption.Begin(parts, call, call.Operation, "");
+        var from = Decryption.Begin(access, state, call, call.Operation, "");
         EndQuestion(from);
         var plaintext = await DecryptAsync(call, from, cancel).ConfigureAwait(false);
-        KmsParts.EndDryRun(call);
-        parts.Uses.Note(call, from.Key);
+        UseRequest.EndDryRun(call);
+        uses.Note(call, from.Key);
         return Members.Compact(
             new JsonObject
             {
@@ -47,17 +50,18 @@ internal sealed class EncryptionOperations(KmsParts parts)
 
     public async Task<JsonObject> ReEncryptAsync(AwsCall call, CancellationToken cancel)
     {
-        var isSameKey = Decryption.KeyOf(parts, call, "Source") is { } known && known.Arn == parts.Access.Find(call, call.Input.Text("DestinationKeyId"))?.Arn;
+        var isSameKey =
+            Decryption.KeyOf(access, state, call, "Source") is { } known && known.Arn == access.Find(call, call.Input.Text("DestinationKeyId"))?.Arn;
         call.Rights.Context["kms:ReEncryptOnSameKey"] = [isSameKey ? "true" : "false"];
-        var source = Decryption.Begin(parts, call, "ReEncryptFrom", "Source");
+        var source = Decryption.Begin(access, state, call, "ReEncryptFrom", "Source");
         var context = EncryptionContext.Read(call.Input, "DestinationEncryptionContext");
-        var key = parts.Access.Require(call, "ReEncryptTo", call.Input.Text("DestinationKeyId"), context);
-        var algorithm = KmsParts.AlgorithmOf(call, key, "DestinationEncryptionAlgorithm");
+        var key = access.Require(call, "ReEncryptTo", call.Input.Text("DestinationKeyId"), context);
+        var algorithm = UseRequest.AlgorithmOf(call, key, "DestinationEncryptionAlgorithm");
         EndQuestion(source);
         var ciphertext = await ReEncryptAsync(call, source, key, algorithm, context, cancel).ConfigureAwait(false);
-        KmsParts.EndDryRun(call);
-        parts.Uses.Note(call, source.Key);
-        parts.Uses.Note(call, key);
+        UseRequest.EndDryRun(call);
+        uses.Note(call, source.Key);
+        uses.Note(call, key);
         return Members.Compact(
             new JsonObject
             {
@@ -91,8 +95,8 @@ internal sealed class EncryptionOperations(KmsParts parts)
     {
         if (source.Algorithm == KeyKinds.Symmetric && algorithm == KeyKinds.Symmetric)
         {
-            return await parts
-                .Keys.ReEncryptAsync(source.Sealed(call), source.Context.Canonical, source.Ciphertext, KmsParts.Current(call, key), context.Canonical, cancel)
+            return await symmetric
+                .ReEncryptAsync(source.Sealed(call), source.Context.Canonical, source.Ciphertext, UseRequest.Current(call, key), context.Canonical, cancel)
                 .ConfigureAwait(false);
         }
 
@@ -109,14 +113,14 @@ internal sealed class EncryptionOperations(KmsParts parts)
         ReadOnlyMemory<byte> plaintext,
         CancellationToken cancel
     ) =>
-        algorithm != KeyKinds.Symmetric ? parts.Fleet.UseAsync(KmsParts.Current(call, key), Wire.Use.Encrypt, algorithm, isDigest: false, plaintext, cancel)
-        : key.Record.Store is null ? parts.Fleet.EncryptAsync(KmsParts.Current(call, key), context.Canonical, plaintext, cancel)
-        : parts.Keys.EncryptAsync(KmsParts.Current(call, key), context.Canonical, plaintext, cancel);
+        algorithm != KeyKinds.Symmetric ? fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Encrypt, algorithm, isDigest: false, plaintext, cancel)
+        : key.Record.Store is null ? fleet.EncryptAsync(UseRequest.Current(call, key), context.Canonical, plaintext, cancel)
+        : symmetric.EncryptAsync(UseRequest.Current(call, key), context.Canonical, plaintext, cancel);
 
     private Task<ReadOnlyMemory<byte>> DecryptAsync(AwsCall call, Decryption from, CancellationToken cancel) =>
         from.Algorithm == KeyKinds.Symmetric
-            ? parts.Keys.DecryptAsync(from.Sealed(call), from.Context.Canonical, from.Ciphertext, cancel)
-            : parts.Fleet.UseAsync(from.Sealed(call), Wire.Use.Decrypt, from.Algorithm, isDigest: false, from.Ciphertext, cancel);
+            ? symmetric.DecryptAsync(from.Sealed(call), from.Context.Canonical, from.Ciphertext, cancel)
+            : fleet.UseAsync(from.Sealed(call), Wire.Use.Decrypt, from.Algorithm, isDigest: false, from.Ciphertext, cancel);
 
     // RFC 8017, 7.1.1: The maximum length for OAEP is the length of the modulus, minus twice the length of the hash, minus 2 bytes.
     private static void CheckLength(KnownKey key, string algorithm, int length, EncryptionContext context)

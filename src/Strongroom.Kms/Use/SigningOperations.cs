@@ -1,18 +1,21 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
+using Strongroom.Kms.Access;
+using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Records;
+using Strongroom.Kms.Work;
 
 namespace Strongroom.Kms.Use;
 
 /// <summary>Sign and Verify, GenerateMac and VerifyMac.</summary>
-internal sealed class SigningOperations(KmsParts parts)
+internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUses uses)
 {
     public async Task<JsonObject> SignAsync(AwsCall call, CancellationToken cancel)
     {
         var (key, algorithm, isDigest, message) = Read(call);
-        KmsParts.EndDryRun(call);
-        var signature = await parts.Fleet.UseAsync(KmsParts.Current(call, key), Wire.Use.Sign, algorithm, isDigest, message, cancel).ConfigureAwait(false);
-        parts.Uses.Note(call, key);
+        UseRequest.EndDryRun(call);
+        var signature = await fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Sign, algorithm, isDigest, message, cancel).ConfigureAwait(false);
+        uses.Note(call, key);
         return new JsonObject
         {
             ["KeyId"] = key.Arn,
@@ -24,17 +27,13 @@ internal sealed class SigningOperations(KmsParts parts)
     public async Task<JsonObject> VerifyAsync(AwsCall call, CancellationToken cancel)
     {
         var (key, algorithm, isDigest, message) = Read(call);
-        if (
-            !await parts
-                .Fleet.VerifyAsync(KmsParts.Current(call, key), algorithm, isDigest, message, call.Input.Blob("Signature"), cancel)
-                .ConfigureAwait(false)
-        )
+        if (!await fleet.VerifyAsync(UseRequest.Current(call, key), algorithm, isDigest, message, call.Input.Blob("Signature"), cancel).ConfigureAwait(false))
         {
             throw new AwsException("KMSInvalidSignatureException", "");
         }
 
-        KmsParts.EndDryRun(call);
-        parts.Uses.Note(call, key);
+        UseRequest.EndDryRun(call);
+        uses.Note(call, key);
         return new JsonObject
         {
             ["KeyId"] = key.Arn,
@@ -45,13 +44,13 @@ internal sealed class SigningOperations(KmsParts parts)
 
     public async Task<JsonObject> GenerateMacAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = parts.Access.Require(call);
-        var algorithm = KmsParts.AlgorithmOf(call, key, "MacAlgorithm");
-        KmsParts.EndDryRun(call);
-        var mac = await parts
-            .Fleet.UseAsync(KmsParts.Current(call, key), Wire.Use.Sign, algorithm, isDigest: false, call.Input.Blob("Message"), cancel)
+        var key = access.Require(call);
+        var algorithm = UseRequest.AlgorithmOf(call, key, "MacAlgorithm");
+        UseRequest.EndDryRun(call);
+        var mac = await fleet
+            .UseAsync(UseRequest.Current(call, key), Wire.Use.Sign, algorithm, isDigest: false, call.Input.Blob("Message"), cancel)
             .ConfigureAwait(false);
-        parts.Uses.Note(call, key);
+        uses.Note(call, key);
         return new JsonObject
         {
             ["Mac"] = Convert.ToBase64String(mac.Span),
@@ -62,19 +61,19 @@ internal sealed class SigningOperations(KmsParts parts)
 
     public async Task<JsonObject> VerifyMacAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = parts.Access.Require(call);
-        var algorithm = KmsParts.AlgorithmOf(call, key, "MacAlgorithm");
+        var key = access.Require(call);
+        var algorithm = UseRequest.AlgorithmOf(call, key, "MacAlgorithm");
         if (
-            !await parts
-                .Fleet.VerifyAsync(KmsParts.Current(call, key), algorithm, isDigest: false, call.Input.Blob("Message"), call.Input.Blob("Mac"), cancel)
+            !await fleet
+                .VerifyAsync(UseRequest.Current(call, key), algorithm, isDigest: false, call.Input.Blob("Message"), call.Input.Blob("Mac"), cancel)
                 .ConfigureAwait(false)
         )
         {
             throw new AwsException("KMSInvalidMacException", "");
         }
 
-        KmsParts.EndDryRun(call);
-        parts.Uses.Note(call, key);
+        UseRequest.EndDryRun(call);
+        uses.Note(call, key);
         return new JsonObject
         {
             ["KeyId"] = key.Arn,
@@ -85,8 +84,8 @@ internal sealed class SigningOperations(KmsParts parts)
 
     private (KnownKey Key, string Algorithm, bool IsDigest, byte[] Message) Read(AwsCall call)
     {
-        var key = parts.Access.Require(call);
-        var algorithm = KmsParts.AlgorithmOf(call, key, "SigningAlgorithm");
+        var key = access.Require(call);
+        var algorithm = UseRequest.AlgorithmOf(call, key, "SigningAlgorithm");
         var type = call.Input.OptionalText("MessageType") ?? "RAW";
         var message = call.Input.Blob("Message")!;
         var fits = (algorithm, type) switch

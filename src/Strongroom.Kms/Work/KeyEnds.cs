@@ -1,3 +1,5 @@
+using Strongroom.Files;
+using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
 
@@ -7,7 +9,7 @@ namespace Strongroom.Kms.Work;
 /// Ensures that the HSMs know the same about deletions as the records. There can be differences for several reasons: a server was
 /// killed before it informed the HSMs, HSMs could not be reached, or a message of another server arrived late.
 /// </summary>
-internal sealed class KeyEnds(KmsParts parts)
+internal sealed class KeyEnds(KmsState state, KeyChange changes, KeyFleet fleet, PassedTime passed, TimeProvider time)
 {
     private static readonly TimeSpan CompareEvery = TimeSpan.FromHours(1);
 
@@ -20,7 +22,7 @@ internal sealed class KeyEnds(KmsParts parts)
     {
         if (IsEnding(key) && !(_told.TryGetValue(key.Name, out var told) && told == key.Decisions))
         {
-            await parts.Fleet.SetEndAsync(Guid.NewGuid().ToString(), key.Id, key.DeletionWait!.Value, key.Decisions, cancel).ConfigureAwait(false);
+            await fleet.SetEndAsync(Guid.NewGuid().ToString(), key.Id, key.DeletionWait!.Value, key.Decisions, cancel).ConfigureAwait(false);
             _told[key.Name] = key.Decisions;
         }
     }
@@ -28,25 +30,22 @@ internal sealed class KeyEnds(KmsParts parts)
     /// <summary>Compares the HSMs' knowledge with the records once an hour, and corrects it.</summary>
     public async Task CompareAsync(CancellationToken cancel)
     {
-        if (
-            (_compared is { } last && parts.Time.GetElapsedTime(last) < CompareEvery)
-            || await parts.Fleet.ListEndsAsync(cancel).ConfigureAwait(false) is not { } known
-        )
+        if ((_compared is { } last && time.GetElapsedTime(last) < CompareEvery) || await fleet.ListEndsAsync(cancel).ConfigureAwait(false) is not { } known)
         {
             return;
         }
 
-        foreach (var key in parts.State.Keys.Select(one => one.Record).Where(key => key.Store is null))
+        foreach (var key in state.Keys.Select(one => one.Record).Where(key => key.Store is null))
         {
             var isKnown = known.TryGetValue(key.Id, out var end);
-            if (IsEnding(key) == (isKnown && end.IsEnding) || KeyDeletion.IsOver(key, parts.Passed))
+            if (IsEnding(key) == (isKnown && end.IsEnding) || KeyDeletion.IsOver(key, passed))
             {
                 continue;
             }
 
             // This counts as a new decision, but changes nothing else here. Its number is higher than that of the wrong decision, so the HSMs
             // accept it as newer.
-            var told = await parts
+            var told = await changes
                 .ChangeAsync(
                     key.Name,
                     KeyNeed.None,
@@ -56,14 +55,14 @@ internal sealed class KeyEnds(KmsParts parts)
                 .ConfigureAwait(false);
             if (IsEnding(told) == IsEnding(key))
             {
-                await parts
-                    .Fleet.SetEndAsync(Guid.NewGuid().ToString(), key.Id, IsEnding(told) ? told.DeletionWait!.Value : 0, told.Decisions, cancel)
+                await fleet
+                    .SetEndAsync(Guid.NewGuid().ToString(), key.Id, IsEnding(told) ? told.DeletionWait!.Value : 0, told.Decisions, cancel)
                     .ConfigureAwait(false);
             }
         }
 
-        _compared = parts.Time.GetTimestamp();
+        _compared = time.GetTimestamp();
     }
 
-    private bool IsEnding(KeyRecord key) => key is { DeletionWait: not null, IsUnmade: false } && KeyDeletion.IsLast(key, parts.State);
+    private bool IsEnding(KeyRecord key) => key is { DeletionWait: not null, IsUnmade: false } && KeyDeletion.IsLast(key, state);
 }

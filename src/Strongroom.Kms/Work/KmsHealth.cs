@@ -1,6 +1,7 @@
 using Strongroom.Aws;
 using Strongroom.Aws.Serving;
 using Strongroom.Files;
+using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Records;
 using Strongroom.Kms.Stores;
 using Strongroom.Kms.Trail;
@@ -8,9 +9,7 @@ using Strongroom.Kms.Trail;
 namespace Strongroom.Kms.Work;
 
 /// <summary>Checks whether calls would succeed now. The check of the KMS itself is not logged, because load balancers repeat it every few seconds.</summary>
-/// <param name="parts">The objects of the KMS.</param>
-/// <param name="trail">The folder of the log of calls.</param>
-internal sealed class KmsHealth(KmsParts parts, string trail)
+internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fleet, KeyStoreConnections connections, string trailFolder)
 {
     private const int Tries = 3;
 
@@ -19,7 +18,7 @@ internal sealed class KmsHealth(KmsParts parts, string trail)
     {
         try
         {
-            await parts.Store.LookAsync().WaitAsync(cancel).ConfigureAwait(false);
+            await records.LookAsync().WaitAsync(cancel).ConfigureAwait(false);
         }
         catch (AwsException away)
         {
@@ -28,31 +27,31 @@ internal sealed class KmsHealth(KmsParts parts, string trail)
 
         return FindTroubleOfTrail() is { } cause
             ? new Trouble("the log of calls can't be written", cause)
-            : await parts.Fleet.FindTroubleAsync(cancel).ConfigureAwait(false);
+            : await fleet.FindTroubleAsync(cancel).ConfigureAwait(false);
     }
 
     /// <summary>Returns the custom key stores whose keys can't be used, and the causes. Stores that somebody has disconnected are not included.</summary>
-    public async Task<IReadOnlyList<(StoreRecord Store, string Cause)>> FindStoreTroublesAsync(CancellationToken cancel)
+    public async Task<IReadOnlyList<(KeyStoreRecord Store, string Cause)>> FindStoreTroublesAsync(CancellationToken cancel)
     {
         var found = await Task.WhenAll(
-                parts.State.Stores.ToArray().Select(async store => (Store: store, Cause: await FindTroubleAsync(store, cancel).ConfigureAwait(false)))
+                state.Stores.ToArray().Select(async store => (Store: store, Cause: await FindTroubleAsync(store, cancel).ConfigureAwait(false)))
             )
             .ConfigureAwait(false);
         return [.. found.Where(one => one.Cause is not null).Select(one => (one.Store, one.Cause!))];
     }
 
-    private async Task<string?> FindTroubleAsync(StoreRecord store, CancellationToken cancel)
+    private async Task<string?> FindTroubleAsync(KeyStoreRecord store, CancellationToken cancel)
     {
-        if (store.State != StoreRecord.Connected)
+        if (store.State != KeyStoreRecord.Connected)
         {
-            return store.State == StoreRecord.Failed ? $"it could not be connected: {store.Error}" : null;
+            return store.State == KeyStoreRecord.Failed ? $"it could not be connected: {store.Error}" : null;
         }
 
         for (var tries = 1; ; tries++)
         {
             try
             {
-                var connected = await parts.Stores.OfAsync(store.Place, store.Id, cancel).ConfigureAwait(false);
+                var connected = await connections.OfAsync(store.Place, store.Id, cancel).ConfigureAwait(false);
                 await connected.CheckHealthAsync(cancel).ConfigureAwait(false);
                 return null;
             }
@@ -64,10 +63,10 @@ internal sealed class KmsHealth(KmsParts parts, string trail)
             {
                 // A proxy has 250 ms to answer, so one late answer does not count as a failure.
             }
-            catch (Exception failed) when (failed is AwsException or StoreFailure or ProxyRefusal)
+            catch (Exception failed) when (failed is AwsException or KeyStoreFailure or ProxyRefusal)
             {
                 // Somebody may have disconnected the store meanwhile.
-                return parts.State.Store(store.Place)?.State == StoreRecord.Connected ? failed.Message : null;
+                return state.Store(store.Place)?.State == KeyStoreRecord.Connected ? failed.Message : null;
             }
         }
     }
@@ -77,12 +76,12 @@ internal sealed class KmsHealth(KmsParts parts, string trail)
     {
         try
         {
-            if (DiskRoom.IsFull(trail))
+            if (DiskRoom.IsFull(trailFolder))
             {
                 return "the disk is full, or the quota used up";
             }
 
-            if (TrailFiles.In(trail) is [.., var newest] && !newest.EndsWith(TrailFiles.Compressed, StringComparison.Ordinal))
+            if (TrailFiles.In(trailFolder) is [.., var newest] && !newest.EndsWith(TrailFiles.Compressed, StringComparison.Ordinal))
             {
                 using var file = File.OpenHandle(newest, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
             }

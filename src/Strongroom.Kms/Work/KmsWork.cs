@@ -1,10 +1,12 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
+using Strongroom.Files;
 using Strongroom.Kms.Imports;
 using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
 using Strongroom.Kms.Rotation;
+using Strongroom.Kms.Stores;
 using Strongroom.Kms.Trail;
 
 namespace Strongroom.Kms.Work;
@@ -13,28 +15,40 @@ namespace Strongroom.Kms.Work;
 /// Does the work that is due by the clock: rotations, the expiry of imported material, deletions, and old files of the log of calls.
 /// If some work fails, the records still show that it is due. It is tried again a minute later.
 /// </summary>
-internal sealed class KmsWork(KmsParts parts, TrailKeeping trail, ILogger log)
+internal sealed class KmsWork(
+    RecordStore records,
+    KmsState state,
+    KeyChange changes,
+    Rotating rotating,
+    KeyStoreConnections connections,
+    LastUses uses,
+    KeyEnds ends,
+    KeyTokenRenewal renewal,
+    OwnEvents events,
+    PassedTime passed,
+    TimeProvider time,
+    TrailKeeping trail,
+    ILogger log
+)
 {
     // The maximum number of grants of a deleted key that are deleted in one commit.
     private const int Together = 100;
     private static readonly TimeSpan Every = TimeSpan.FromMinutes(1);
 
-    private readonly KeyEnds _ends = new(parts);
-    private readonly TokenRenewal _renewal = new(parts, log);
     private readonly Lock _starting = new();
     private Task _newestRun = Task.CompletedTask;
 
-    public int Keys => parts.State.Keys.Count();
+    public int Keys => state.Keys.Count();
 
     public async Task RunAsync(CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
         {
             await DoDueAsync(stop).ConfigureAwait(false);
-            await Task.Delay(Every, parts.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Every, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        await TryAsync("last uses", () => parts.Uses.WriteAsync(parts.Store, CancellationToken.None)).ConfigureAwait(false);
+        await TryAsync("last uses", () => uses.WriteAsync(records, CancellationToken.None)).ConfigureAwait(false);
     }
 
     /// <summary>Runs after all earlier calls have ended. Two runs at once would compress the same file of the log of calls.</summary>
@@ -50,30 +64,27 @@ internal sealed class KmsWork(KmsParts parts, TrailKeeping trail, ILogger log)
     private async Task DoDueAfterAsync(Task earlier, CancellationToken cancel)
     {
         await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        parts.Passed.Look();
-        await TryAsync("deletions that the HSMs know of", () => _ends.CompareAsync(cancel)).ConfigureAwait(false);
-        var now = parts.Time.GetUtcNow();
-        foreach (var key in parts.State.Keys.Select(known => known.Record))
+        passed.Look();
+        await TryAsync("deletions that the HSMs know of", () => ends.CompareAsync(cancel)).ConfigureAwait(false);
+        var now = time.GetUtcNow();
+        foreach (var key in state.Keys.Select(known => known.Record))
         {
             if (key.DeletionWait is not null)
             {
                 await TryAsync(key.Arn, () => EndAsync(key, cancel)).ConfigureAwait(false);
             }
-            else if (
-                key.Materials.FirstOrDefault(material => material.ValidTo is { } end && parts.Passed.IsOver(end, ImportOperations.LongestLife)) is { } expired
-            )
+            else if (key.Materials.FirstOrDefault(material => material.ValidTo is { } end && passed.IsOver(end, ImportOperations.LongestLife)) is { } expired)
             {
-                await TryAsync(key.Arn, () => parts.Events.RunAsync("DeleteExpiredKeyMaterial", key, () => ExpireAsync(key, expired, cancel)))
-                    .ConfigureAwait(false);
+                await TryAsync(key.Arn, () => events.RunAsync("DeleteExpiredKeyMaterial", key, () => ExpireAsync(key, expired, cancel))).ConfigureAwait(false);
             }
             else if (key.NextRotation <= now && KeyStates.Of(key) == KeyState.Enabled && (key.IsPrimary || !key.IsMultiRegion))
             {
-                await TryAsync(key.Arn, () => parts.RotateAsync(key, Guid.NewGuid().ToString(), isOnDemand: false, cancel)).ConfigureAwait(false);
+                await TryAsync(key.Arn, () => rotating.RotateAsync(key, Guid.NewGuid().ToString(), isOnDemand: false, cancel)).ConfigureAwait(false);
             }
         }
 
-        await TryAsync("new epoch of the HSMs", () => _renewal.RunAsync(cancel)).ConfigureAwait(false);
-        await TryAsync("last uses", () => parts.Uses.WriteAsync(parts.Store, cancel)).ConfigureAwait(false);
+        await TryAsync("new epoch of the HSMs", () => renewal.RunAsync(cancel)).ConfigureAwait(false);
+        await TryAsync("last uses", () => uses.WriteAsync(records, cancel)).ConfigureAwait(false);
         await TryAsync("log of calls", () => Task.Run(trail.Run, cancel)).ConfigureAwait(false);
     }
 
@@ -81,7 +92,7 @@ internal sealed class KmsWork(KmsParts parts, TrailKeeping trail, ILogger log)
     private async Task<JsonObject?> ExpireAsync(KeyRecord key, Material expired, CancellationToken cancel)
     {
         var isThere = false;
-        await parts
+        await changes
             .ChangeAsync(
                 key.Name,
                 KeyNeed.None,
@@ -98,20 +109,20 @@ internal sealed class KmsWork(KmsParts parts, TrailKeeping trail, ILogger log)
 
     private async Task EndAsync(KeyRecord key, CancellationToken cancel)
     {
-        await _ends.TellAsync(key, cancel).ConfigureAwait(false);
-        if (KeyDeletion.IsOver(key, parts.Passed))
+        await ends.TellAsync(key, cancel).ConfigureAwait(false);
+        if (KeyDeletion.IsOver(key, passed))
         {
-            if (key.Store is not null && parts.State.IsAvailable(key))
+            if (key.Store is not null && state.IsAvailable(key))
             {
-                await (await parts.Stores.OfAsync(key, cancel).ConfigureAwait(false)).EndKeyAsync(key, cancel).ConfigureAwait(false);
+                await (await connections.OfAsync(key, cancel).ConfigureAwait(false)).EndKeyAsync(key, cancel).ConfigureAwait(false);
             }
-            else if (key.IsUnmade && parts.State.Store(new KeyName(key.Region, key.Store!)) is not null)
+            else if (key.IsUnmade && state.Store(new KeyName(key.Region, key.Store!)) is not null)
             {
                 // The key was never finished, but may be in the cluster. It is deleted when the key store is connected again.
                 return;
             }
 
-            await parts.Events.RunAsync("DeleteKey", key, async () => await DeleteAsync(key, cancel).ConfigureAwait(false) ? [] : null).ConfigureAwait(false);
+            await events.RunAsync("DeleteKey", key, async () => await DeleteAsync(key, cancel).ConfigureAwait(false) ? [] : null).ConfigureAwait(false);
             log.KeyDeleted(key.Arn);
         }
     }
@@ -120,10 +131,10 @@ internal sealed class KmsWork(KmsParts parts, TrailKeeping trail, ILogger log)
     // return to this region. Then it must not find its old grants.
     private async Task<bool> DeleteAsync(KeyRecord key, CancellationToken cancel)
     {
-        foreach (var some in parts.State.GrantsOf(key.Name).ById.Values.Chunk(Together))
+        foreach (var some in state.GrantsOf(key.Name).ById.Values.Chunk(Together))
         {
-            await parts
-                .Store.ChangeAsync(
+            await records
+                .ChangeAsync(
                     set =>
                     {
                         foreach (var grant in set.Key(key.Name) is { DeletionWait: not null } ? some : [])
@@ -138,8 +149,8 @@ internal sealed class KmsWork(KmsParts parts, TrailKeeping trail, ILogger log)
                 .ConfigureAwait(false);
         }
 
-        return await parts
-            .Store.ChangeAsync(
+        return await records
+            .ChangeAsync(
                 set =>
                 {
                     if (set.Key(key.Name) is not { DeletionWait: not null } old || old.Deletion != key.Deletion)
@@ -164,7 +175,7 @@ internal sealed class KmsWork(KmsParts parts, TrailKeeping trail, ILogger log)
                             : []
                     )
                     {
-                        set.Put(WithoutRegion(other, old.Region, parts.Time.GetUtcNow()));
+                        set.Put(WithoutRegion(other, old.Region, time.GetUtcNow()));
                     }
 
                     return true;

@@ -18,7 +18,7 @@ internal sealed class LastUses(TimeProvider time)
 
     public LastUse? Of(KmsState state, KeyName key) => _unwritten.GetValueOrDefault(key) ?? state.LastUseOf(key);
 
-    public async Task WriteAsync(KmsStore store, CancellationToken cancel)
+    public async Task WriteAsync(RecordStore store, CancellationToken cancel)
     {
         foreach (var some in _unwritten.ToArray().Chunk(Together))
         {

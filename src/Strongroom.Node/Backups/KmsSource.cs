@@ -29,7 +29,7 @@ internal sealed record KmsSource(string Location, WireBackupFile[] Files)
 
         try
         {
-            var place = new ClusterStore(Location);
+            var place = new StoreLocation(Location);
             if (!await place.ExistsAsync(cancel).ConfigureAwait(false))
             {
                 return; // The KMS has not started to serve yet.

@@ -25,7 +25,7 @@ internal sealed record KmsTarget(string Location, string Folder)
             }
         }
 
-        var place = new ClusterStore(Location);
+        var place = new StoreLocation(Location);
         if (await place.ExistsAsync(cancel).ConfigureAwait(false))
         {
             throw new StateException(
@@ -41,7 +41,7 @@ internal sealed record KmsTarget(string Location, string Folder)
         Directory.CreateDirectory(Folder, OwnerOnly | UnixFileMode.UserExecute);
         if (await reader.ReadAsync(seal, BackupSeal.KmsPage, cancel).AnyAsync(cancel).ConfigureAwait(false))
         {
-            await using var store = await new ClusterStore(Location).CreateAsync(cancel).ConfigureAwait(false);
+            await using var store = await new StoreLocation(Location).CreateAsync(cancel).ConfigureAwait(false);
             await StoreCopy.WriteAsync(store, reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), cancel).ConfigureAwait(false);
         }
 

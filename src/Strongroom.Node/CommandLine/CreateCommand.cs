@@ -36,9 +36,9 @@ internal static class CreateCommand
         };
 
         // Check this for a new cluster too, so that nothing is created if etcd can't be reached.
-        if (!await new ClusterStore(hsm.Store).ExistsAsync(CancellationToken.None).ConfigureAwait(false) && arguments.Has("--store-exists"))
+        if (!await new StoreLocation(hsm.Store).ExistsAsync(CancellationToken.None).ConfigureAwait(false) && arguments.Has("--store-exists"))
         {
-            throw new StoreException($"There is no cluster at {new ClusterStore(hsm.Store).Name}. Check the cluster's id and the addresses of etcd.");
+            throw new StoreException($"There is no cluster at {new StoreLocation(hsm.Store).Name}. Check the cluster's id and the addresses of etcd.");
         }
 
         var passphrase = choice.Kind.HasPassphrase() ? PassphraseInput.ReadNew(hsm.Hsm, arguments.Has("--passphrase-stdin")) : default;

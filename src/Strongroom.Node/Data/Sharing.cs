@@ -34,7 +34,9 @@ internal static class Sharing
     public static Outcome<GetKeyTimesReply> GetTimes(Exchange exchange, GetKeyTimesRequest request)
     {
         var info = exchange.Module.Keys.GetInfo(exchange.Caller, new ObjectHandle(request.Key));
-        return info.IsOk ? new GetKeyTimesReply((ulong)Math.Max(0, info.Value.Created.ToUnixTimeSeconds()), (ulong?)info.Value.UnusedFor?.TotalSeconds) : info.Cause;
+        return info.IsOk
+            ? new GetKeyTimesReply((ulong)Math.Max(0, info.Value.Created.ToUnixTimeSeconds()), (ulong?)info.Value.UnusedFor?.TotalSeconds)
+            : info.Cause;
     }
 
     /// <summary>Converts the options for sharing and approvals of a new key.</summary>

@@ -24,5 +24,5 @@ internal sealed record ForwardPosition(uint Segment, ulong Sequence)
     }
 
     /// <exception cref="StateException">The file can't be written.</exception>
-    public void Write(string path) => DurableFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(this, HsmJson.Default.ForwardPosition));
+    public void Write(string path) => StateFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(this, HsmJson.Default.ForwardPosition));
 }

@@ -241,7 +241,7 @@ internal sealed partial class HsmLife
                 await open.Module.Audit.RecordAsync(AuditOperation.EraseHsm, hsm).ConfigureAwait(false);
             }
 
-            DurableFile.Write(path, receipt);
+            StateFile.Write(path, receipt);
             return receipt;
         }
         catch (Exception failed) when (failed is StateException or AuditFailedException)

@@ -33,9 +33,9 @@ internal sealed partial class HsmLife : IAsyncDisposable
     private readonly SlowedGuesses _guesses;
     private readonly ListenerCounters _counters = new();
     private readonly long _started;
-    private readonly ClusterStore _store;
+    private readonly StoreLocation _store;
     private readonly Disks _disks;
-    private readonly HsmMetrics _readings;
+    private readonly MetricsCollector _readings;
     private readonly ClusterBackups _backups;
     private readonly LifeSteps _steps;
 
@@ -70,9 +70,9 @@ internal sealed partial class HsmLife : IAsyncDisposable
         _guesses = new SlowedGuesses(clock);
         _started = clock.GetTimestamp();
         _backups = new ClusterBackups(state, () => Trust, clock);
-        _store = new ClusterStore(state);
+        _store = new StoreLocation(state);
         _disks = new Disks(clock, [("state", state.Path), .. _store.Folder is { } folder ? [("store", folder)] : Array.Empty<(string, string)>()]);
-        _readings = new HsmMetrics(state, _counters, _disks, clock);
+        _readings = new MetricsCollector(state, _counters, _disks, clock);
     }
 
     /// <summary>Completes with the reason when the HSM has failed permanently.</summary>

@@ -121,7 +121,7 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
         using var identity = ClusterIdentity.Open(state, root);
         try
         {
-            var store = await new ClusterStore(state).OpenAsync(cancel).ConfigureAwait(false);
+            var store = await new StoreLocation(state).OpenAsync(cancel).ConfigureAwait(false);
             await using (store.ConfigureAwait(false))
             {
                 return (await StoredMembership.ReadAsync(store, identity.Keys, cancel).ConfigureAwait(false)).Epochs.Any(key => !identity.Keys.Has(key.Epoch));

@@ -15,7 +15,7 @@ namespace Strongroom.Node.Membership;
 /// </summary>
 internal sealed class HeadComparison : IAsyncDisposable
 {
-    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
 
     // The maximum number of attempts for HSMs that do not answer. They need no more, because an HSM that was down asks the others itself
@@ -91,7 +91,7 @@ internal sealed class HeadComparison : IAsyncDisposable
     {
         for (var told = written(); ; )
         {
-            await Task.Delay(LookEvery, clock, stopping).ConfigureAwait(false);
+            await Task.Delay(Interval, clock, stopping).ConfigureAwait(false);
             var now = written();
             if (now == told)
             {

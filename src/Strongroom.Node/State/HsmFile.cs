@@ -86,7 +86,7 @@ internal sealed partial record HsmFile(
         };
 
     /// <summary>Writes the file safely to disk.</summary>
-    public void Write(string path) => DurableFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(this, HsmJson.Default.HsmFile));
+    public void Write(string path) => StateFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(this, HsmJson.Default.HsmFile));
 
     [GeneratedRegex("^hsm-[2-7a-zA-Z]{11,16}$", RegexOptions.CultureInvariant)]
     private static partial Regex HsmName();

@@ -82,14 +82,14 @@ internal sealed partial class StateDirectory : IDisposable
     public bool Has(string item) => System.IO.File.Exists(File(item));
 
     /// <summary>Encrypts and writes a secret item.</summary>
-    public void WriteSealed(RootKey root, string item, ReadOnlySpan<byte> plaintext) => DurableFile.Write(File(item), root.Seal(item, plaintext));
+    public void WriteSealed(RootKey root, string item, ReadOnlySpan<byte> plaintext) => StateFile.Write(File(item), root.Seal(item, plaintext));
 
     /// <summary>Reads and decrypts a secret item.</summary>
     /// <exception cref="StateException">The item is missing, was changed, or was encrypted by another HSM.</exception>
     public SecretBuffer ReadSealed(RootKey root, string item) => root.Open(item, Read(item));
 
     /// <summary>Writes a public item.</summary>
-    public void WriteText(string item, string text) => DurableFile.Write(File(item), Encoding.UTF8.GetBytes(text));
+    public void WriteText(string item, string text) => StateFile.Write(File(item), Encoding.UTF8.GetBytes(text));
 
     /// <summary>Reads a public item. Returns the empty string if it does not exist.</summary>
     public string ReadText(string item) => Has(item) ? Encoding.UTF8.GetString(Read(item)) : "";

@@ -68,7 +68,7 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
     {
         var path = Path.Combine(directory, RootFile.Item);
         using var previous = File.Exists(path) ? File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete) : null;
-        DurableFile.Write(path, file.Encode());
+        StateFile.Write(path, file.Encode());
         if (previous is not null)
         {
             Zeroization.Overwrite(previous, path);

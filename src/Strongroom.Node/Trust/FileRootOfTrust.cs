@@ -18,7 +18,7 @@ internal sealed class FileRootOfTrust(string directory, string hsm) : RootOfTrus
     public override string? Banner =>
         "DEVELOPMENT: the root of trust is a file beside the data; anyone who can read the HSM's directory has its keys. Create HSMs with --root-of-trust passphrase for production.";
 
-    public void Store(RootKey root) => DurableFile.Write(_path, root.Bytes);
+    public void Store(RootKey root) => StateFile.Write(_path, root.Bytes);
 
     public override RootKey? OpenUnattended() => Open(_path, hsm);
 

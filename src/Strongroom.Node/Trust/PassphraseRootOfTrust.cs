@@ -34,7 +34,7 @@ internal sealed class PassphraseRootOfTrust(string directory, string hsm) : Root
     {
         var parameters = NewParameters(passphrase);
         using var wrapping = new RootKey(await PasswordHash.DeriveKeyAsync(passphrase, parameters, Aead.KeySize, cancel).ConfigureAwait(false), hsm);
-        DurableFile.Write(_path, [.. parameters.Encoded, .. wrapping.Seal(Item, root.Bytes)]);
+        StateFile.Write(_path, [.. parameters.Encoded, .. wrapping.Seal(Item, root.Bytes)]);
     }
 
     public override RootKey? OpenUnattended()

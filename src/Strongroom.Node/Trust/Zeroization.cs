@@ -111,7 +111,7 @@ internal static class Zeroization
         {
             if (!File.Exists(path))
             {
-                State.DurableFile.Write(path, content);
+                State.StateFile.Write(path, content);
             }
         }
         catch (StateException)

@@ -9,7 +9,7 @@ namespace Strongroom.Server.Apply;
 /// <summary><c>strongroom apply</c> changes a deployment until it matches the description in a file. It shows the changes before it makes them.</summary>
 internal static class ApplyCommand
 {
-    private static readonly Argument<string> Description = new("FILE") { Description = "describes the deployment; docs/clusters.md has an example" };
+    private static readonly Argument<string> Description = new("FILE") { Description = "describes the deployment; docs/operating.md has an example" };
     private static readonly Option<bool> Yes = new("--yes") { Description = "don't ask for confirmation" };
 
     public static Command Create()

@@ -29,12 +29,12 @@ internal sealed record WantedDeployment
         {
             var wanted = SavedJson.Read(path, WantedJson.Default.WantedDeployment) ?? throw new RefusalException($"{path} describes nothing.");
             return NullItems(wanted).FirstOrDefault() is { } place
-                ? throw new RefusalException($"{path}: \"{place}\" can't be null.", "docs/clusters.md has an example.")
+                ? throw new RefusalException($"{path}: \"{place}\" can't be null.", "docs/operating.md has an example.")
                 : wanted;
         }
         catch (JsonException error)
         {
-            throw new RefusalException($"{path}, {error.Message}.", "docs/clusters.md has an example.");
+            throw new RefusalException($"{path}, {error.Message}.", "docs/operating.md has an example.");
         }
     }
 

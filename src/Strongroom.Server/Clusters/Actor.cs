@@ -23,7 +23,7 @@ internal static class Actor
     };
 
     /// <summary>The options for this user, and for the cluster to log in to.</summary>
-    public static Option[] Options { get; } = [CommandLineOptions.Directory, ClusterCommand.Cluster, Name, PasswordFile, SecondFactor.Token];
+    public static Option[] Options { get; } = [CommandLineOptions.Directory, ClusterCommand.Cluster, Name, PasswordFile, SecondFactorLogin.Token];
 
     /// <summary>Logs in as an admin to the cluster that the command line names.</summary>
     public static Task<HsmClient> LoginAdminAsync(ParseResult parsed, CancellationToken cancel) => LoginAsync(parsed, Role.Admin, cancel);
@@ -39,7 +39,7 @@ internal static class Actor
             role,
             name,
             SecretInput.ReadExisting(parsed.GetValue(PasswordFile), $"Password of {name}"),
-            challenge => SecondFactor.SignAsync(parsed, name, challenge, cancel),
+            challenge => SecondFactorLogin.SignAsync(parsed, name, challenge, cancel),
             cancel
         );
     }

@@ -1,6 +1,7 @@
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Endpoint;
 using Strongroom.ControlPlane.Status;
+using Strongroom.Files;
 using Strongroom.Server.Terminal;
 
 namespace Strongroom.Server.Endpoint;
@@ -9,11 +10,10 @@ namespace Strongroom.Server.Endpoint;
 internal static class EndpointStart
 {
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(50);
 
     public static async Task ShowAsync(Layout layout, CancellationToken cancel)
     {
-        for (var until = Environment.TickCount64 + (long)Within.TotalMilliseconds; ; await Task.Delay(LookEvery, cancel).ConfigureAwait(false))
+        for (var patience = new Patience(Within); ; await patience.PauseAsync(cancel).ConfigureAwait(false))
         {
             switch (await new StatusReader(layout).ReadEndpointAsync(cancel).ConfigureAwait(false))
             {
@@ -28,7 +28,7 @@ internal static class EndpointStart
                     Screen.Warning($"AWS's clients can't reach {endpoint.Url}: {endpoint.Cause}");
                     return;
 
-                case { } endpoint when Environment.TickCount64 > until:
+                case { } endpoint when patience.IsOver:
                     Screen.Warning($"{endpoint.Url} is not served yet. `strongroom logs` may say why.");
                     return;
             }

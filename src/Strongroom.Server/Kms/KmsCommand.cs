@@ -9,6 +9,7 @@ using Strongroom.ControlPlane.Endpoint;
 using Strongroom.ControlPlane.Kms;
 using Strongroom.ControlPlane.Supervision;
 using Strongroom.ControlPlane.Users;
+using Strongroom.Files;
 using Strongroom.Kms;
 using Strongroom.Kms.Stores;
 using Strongroom.Server.Clusters;
@@ -25,7 +26,6 @@ namespace Strongroom.Server.Kms;
 internal static class KmsCommand
 {
     private static readonly TimeSpan JoinWithin = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(200);
     private static readonly Option<string> Name = new("--name")
     {
         Description = "the server, as `kms servers` lists it",
@@ -169,15 +169,15 @@ internal static class KmsCommand
     private static async Task AwaitOthersAsync(Layout layout, CancellationToken cancel)
     {
         using var identities = new IdentityStore(new EndpointFiles(layout).Folder);
-        for (var until = Environment.TickCount64 + (long)JoinWithin.TotalMilliseconds; identities.Common is null; )
+        for (var patience = new Patience(JoinWithin); identities.Common is null; )
         {
-            if (Environment.TickCount64 > until)
+            if (patience.IsOver)
             {
                 Screen.Warning("The KMS does not serve yet. Before you use it, wait until `strongroom status` shows that it does.");
                 return;
             }
 
-            await Task.Delay(LookEvery, cancel).ConfigureAwait(false);
+            await patience.PauseAsync(cancel).ConfigureAwait(false);
         }
 
         await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);

@@ -4,6 +4,7 @@ using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Kms;
 using Strongroom.ControlPlane.Supervision;
+using Strongroom.Files;
 using Strongroom.Kms.Records;
 using Strongroom.Server.Clusters;
 using Strongroom.Server.Terminal;
@@ -19,7 +20,6 @@ namespace Strongroom.Server.Kms;
 internal static class KmsRecordCommands
 {
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(200);
     private static readonly Option<string> From = new("--from")
     {
         Description = "folder into which `strongroom restore --dir` has restored a backup with these records",
@@ -64,14 +64,14 @@ internal static class KmsRecordCommands
         Screen.Line("It can't be verified that all other records are up to date.");
         records.Approve((await ApproveAsync(parsed, made, DamagedRecords.StatementOf(damaged), "to go on without them", cancel).ConfigureAwait(false)).Span);
         await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
-        for (var until = Environment.TickCount64 + (long)Within.TotalMilliseconds; records.Found == damaged; )
+        for (var patience = new Patience(Within); records.Found == damaged; )
         {
-            if (Environment.TickCount64 > until)
+            if (patience.IsOver)
             {
                 throw new RefusalException("The admins have approved it, but the KMS does not serve yet.", OwnCommand.In(layout, "status"));
             }
 
-            await Task.Delay(LookEvery, cancel).ConfigureAwait(false);
+            await patience.PauseAsync(cancel).ConfigureAwait(false);
         }
 
         if (records.Found is not null)

@@ -21,7 +21,6 @@ internal static class KmsSeedCommand
         Required = true,
     };
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
 
     public static Command Create() =>
         CommandLineOptions.Command(
@@ -86,13 +85,9 @@ internal static class KmsSeedCommand
         File.Delete(SeedPlan.ResultOf(files.SeedFile));
         PrivateFile.Write(files.SeedFile, text);
         await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
-        for (
-            var until = Environment.TickCount64 + (long)Within.TotalMilliseconds;
-            !File.Exists(SeedPlan.ResultOf(files.SeedFile));
-            await Task.Delay(LookEvery, cancel).ConfigureAwait(false)
-        )
+        for (var patience = new Patience(Within); !File.Exists(SeedPlan.ResultOf(files.SeedFile)); await patience.PauseAsync(cancel).ConfigureAwait(false))
         {
-            if (Environment.TickCount64 > until)
+            if (patience.IsOver)
             {
                 throw new RefusalException("The KMS does not serve, so the keys are not made yet.", OwnCommand.In(layout, "status"));
             }

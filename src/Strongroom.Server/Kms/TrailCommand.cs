@@ -28,14 +28,14 @@ internal static class TrailCommand
                     "Show the newest calls. --json prints them in CloudTrail's format.",
                     "strongroom trail list --user app --key alias/orders --since 24h",
                     ListAsync,
-                    [CommandLineOptions.Directory, .. FilterOptions.All, Lines, CommandLineOptions.JsonLines]
+                    [CommandLineOptions.Directory, .. CallFilterOptions.All, Lines, CommandLineOptions.JsonLines]
                 ),
                 CommandLineOptions.Command(
                     "follow",
                     "Print new calls in CloudTrail's format, until Ctrl-C.",
                     "strongroom trail follow --failures",
                     FollowAsync,
-                    [CommandLineOptions.Directory, .. FilterOptions.WithoutTimes]
+                    [CommandLineOptions.Directory, .. CallFilterOptions.WithoutTimes]
                 ),
                 CommandLineOptions.Command(
                     "verify",
@@ -52,7 +52,7 @@ internal static class TrailCommand
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {
         var (folder, aliases) = (FolderOf(parsed), new KeyAliases(parsed.Layout()));
-        var filter = await FilterOptions.ReadAsync(parsed, aliases, cancel).ConfigureAwait(false);
+        var filter = await CallFilterOptions.ReadAsync(parsed, aliases, cancel).ConfigureAwait(false);
         var newest = TrailFiles.ReadNewest(folder, parsed.GetValue(Lines), Selection(filter), filter.Includes);
         if (parsed.GetValue(CommandLineOptions.JsonLines))
         {
@@ -82,7 +82,7 @@ internal static class TrailCommand
             throw new RefusalException($"There are no calls in {folder} yet.");
         }
 
-        var takes = Selection(await FilterOptions.ReadAsync(parsed, new KeyAliases(parsed.Layout()), cancel).ConfigureAwait(false));
+        var takes = Selection(await CallFilterOptions.ReadAsync(parsed, new KeyAliases(parsed.Layout()), cancel).ConfigureAwait(false));
         await LogTail.FollowAsync(() => TrailFiles.In(folder)[^1], ShowEvent, cancel).ConfigureAwait(false);
         return 0;
 

@@ -20,7 +20,7 @@ namespace Strongroom.Server.Monitoring;
 /// <param name="loggers">For log messages.</param>
 internal sealed class MetricsServer(Func<IPAddress?> address, CallCounters calls, ServersHealth health, ILoggerFactory loggers)
 {
-    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly string Version = typeof(MetricsServer).Assembly.GetName().Version?.ToString(3) ?? "0.0.0";
 
     /// <summary>Serves until it is cancelled. Its own failures do not end it.</summary>
@@ -37,7 +37,7 @@ internal sealed class MetricsServer(Func<IPAddress?> address, CallCounters calls
                 await using var server = LazyWebServer.Start(new IPEndPoint(known, EndpointRecord.MetricsPort), null, AnswerAsync, loggers);
                 while (IsStill(known))
                 {
-                    await Task.Delay(LookEvery, cancel).ConfigureAwait(false);
+                    await Task.Delay(Interval, cancel).ConfigureAwait(false);
                 }
 
                 return true;

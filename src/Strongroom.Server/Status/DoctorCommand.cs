@@ -30,12 +30,12 @@ internal static class DoctorCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        Finding[] findings =
+        DoctorFinding[] findings =
         [
             .. MachineChecks.Run(layout),
             .. File.Exists(layout.DeploymentFile)
                 ? [.. Judge(await new StatusReader(layout).ReadAsync(cancel).ConfigureAwait(false)), .. Backups(layout), .. ServiceFolders.Check(layout)]
-                : Array.Empty<Finding>(),
+                : Array.Empty<DoctorFinding>(),
         ];
         if (parsed.GetValue(CommandLineOptions.Json))
         {
@@ -67,11 +67,14 @@ internal static class DoctorCommand
     }
 
     // The deployment makes a backup every day, and people can make others. So only the newest one counts.
-    private static IEnumerable<Finding> Backups(Layout layout)
+    private static IEnumerable<DoctorFinding> Backups(Layout layout)
     {
         if (ClockStatus.Read(layout) is { } clock)
         {
-            yield return new Finding(clock.Text, "If the clock is wrong, correct it. If not, there is nothing to do: docs/decisions/0027-time-that-passed.md");
+            yield return new DoctorFinding(
+                clock.Text,
+                "If the clock is wrong, correct it. If not, there is nothing to do: docs/decisions/0027-time-that-passed.md"
+            );
         }
 
         var backups = StoredBackup.All(layout).ToLookup(backup => backup.Cluster);
@@ -82,20 +85,20 @@ internal static class DoctorCommand
             var newest = backups[cluster.Cluster].MaxBy(backup => backup.Written);
             if (newest is { LacksKms: true } && cluster.Cluster == kms)
             {
-                yield return new Finding(
+                yield return new DoctorFinding(
                     $"the newest backup of {cluster.Cluster} is without the KMS whose keys it makes",
                     $"{command} makes one with both, or says what is wrong."
                 );
             }
             else if (newest is not null && DateTimeOffset.UtcNow - newest.Written < Fresh)
             {
-                yield return new Finding(
+                yield return new DoctorFinding(
                     string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster} was backed up on {newest.Written.UtcDateTime:yyyy-MM-dd}")
                 );
             }
             else if (DateTimeOffset.UtcNow - cluster.Created > Fresh)
             {
-                yield return new Finding(
+                yield return new DoctorFinding(
                     newest is null
                         ? $"{cluster.Cluster} has no backup here"
                         : string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster} was last backed up on {newest.Written.UtcDateTime:yyyy-MM-dd}"),
@@ -105,20 +108,20 @@ internal static class DoctorCommand
         }
     }
 
-    internal static IEnumerable<Finding> Judge(DeploymentStatus status)
+    internal static IEnumerable<DoctorFinding> Judge(DeploymentStatus status)
     {
         foreach (var hsm in status.Hsms)
         {
             yield return hsm.IsServing
-                ? new Finding($"{hsm.Hsm} serves at {hsm.Address}")
-                : new Finding(
+                ? new DoctorFinding($"{hsm.Hsm} serves at {hsm.Address}")
+                : new DoctorFinding(
                     $"{hsm.Hsm} is {hsm.State}{(hsm.Cause.Length > 0 ? $": {hsm.Cause}" : "")}",
                     NextCommand.For(status.Directory, hsm) is { Length: > 0 } command ? command : "docs/troubleshooting.md explains the message.",
                     IsFault: true
                 );
             if (hsm.NextAddress is { } next)
             {
-                yield return new Finding(
+                yield return new DoctorFinding(
                     $"{hsm.Hsm} serves at {hsm.Address}, but its hsm.json names {next}",
                     OwnCommand.Of("hsm restart", "--dir", status.Directory, "--cluster", hsm.Cluster, "--hsm", hsm.Hsm)
                 );
@@ -126,7 +129,7 @@ internal static class DoctorCommand
 
             foreach (var disk in HsmMetrics.FullDisks(hsm.Counters))
             {
-                yield return new Finding(
+                yield return new DoctorFinding(
                     $"{hsm.Hsm}: the disk of its {disk} is full",
                     "Free some disk space. The HSM then continues by itself.",
                     IsFault: true
@@ -137,8 +140,8 @@ internal static class DoctorCommand
         foreach (var hsm in status.Elsewhere)
         {
             yield return hsm.Cause.Length == 0
-                ? new Finding($"{hsm.Hsm} serves on another machine at {hsm.Address}")
-                : new Finding(
+                ? new DoctorFinding($"{hsm.Hsm} serves on another machine at {hsm.Address}")
+                : new DoctorFinding(
                     $"{hsm.Hsm}, on another machine ({hsm.Address}), does not serve",
                     hsm.Cause == HsmDescription.Sealed
                         ? $"There, run: {OwnCommand.Elsewhere(status.Directory, "unseal")}"
@@ -149,8 +152,8 @@ internal static class DoctorCommand
         foreach (var member in status.Etcd)
         {
             yield return member.State == EtcdStatus.Healthy
-                ? new Finding($"{member.Name} of etcd answers at {member.Address}")
-                : new Finding(
+                ? new DoctorFinding($"{member.Name} of etcd answers at {member.Address}")
+                : new DoctorFinding(
                     $"{member.Name} of etcd is {member.State}{(member.Cause.Length > 0 ? $": {member.Cause}" : "")}. Changes are refused if a majority of the members fails",
                     member.IsOwn ? OwnCommand.Of("logs", "--dir", status.Directory, "--hsm", member.Name) : "Start it, or replace it as docs/etcd.md describes."
                 );
@@ -158,7 +161,7 @@ internal static class DoctorCommand
 
         foreach (var hsm in status.Hsms.Where(hsm => hsm.State != "sealed" && RootsOfTrust.IsTpmUnused(hsm.Counters)))
         {
-            yield return new Finding(
+            yield return new DoctorFinding(
                 $"{hsm.Hsm} runs without its TPM, so its next start may need the recovery shares",
                 Clusters.SetRootOfTrustCommand.ToSealAgain(status.Directory, hsm)
             );
@@ -166,7 +169,7 @@ internal static class DoctorCommand
 
         foreach (var hsm in status.WeakerRoots)
         {
-            yield return new Finding(
+            yield return new DoctorFinding(
                 $"{hsm.Hsm} has its root of trust in a file, and other HSMs of {hsm.Cluster} have a stronger one: anyone who copies the directory of {hsm.Hsm} has the cluster's keys",
                 $"Replace it by an HSM with a passphrase:\n    {OwnCommand.Of("hsm add", "--dir", status.Directory, "--cluster", hsm.Cluster, "--root-of-trust", "passphrase", "--as", "admin")}\n    {OwnCommand.Of("hsm remove", "--dir", status.Directory, "--cluster", hsm.Cluster, "--hsm", hsm.Hsm)}"
             );
@@ -178,7 +181,7 @@ internal static class DoctorCommand
                 .Distinct()
         )
         {
-            yield return new Finding(
+            yield return new DoctorFinding(
                 string.Create(CultureInfo.InvariantCulture, $"{cluster}: the {certificate} certificate ends on {ends.UtcDateTime:yyyy-MM-dd}"),
                 "cloudhsm-cli cluster certificate renews it."
             );
@@ -187,8 +190,8 @@ internal static class DoctorCommand
         if (status.Endpoint is { } endpoint)
         {
             yield return endpoint.IsServing
-                ? new Finding($"AWS's APIs are served at {endpoint.Url}")
-                : new Finding(
+                ? new DoctorFinding($"AWS's APIs are served at {endpoint.Url}")
+                : new DoctorFinding(
                     $"AWS's APIs are not served at {endpoint.Url}{(endpoint.Cause.Length > 0 ? $": {endpoint.Cause}" : "")}",
                     "strongroom logs says more.",
                     IsFault: true
@@ -198,20 +201,20 @@ internal static class DoctorCommand
         if (status.Kms is { } kms)
         {
             yield return kms.IsServing
-                ? new Finding($"the KMS serves: {kms.Text}")
-                : new Finding($"the KMS does not serve: {kms.Text}", "docs/troubleshooting.md explains the message.", IsFault: true);
+                ? new DoctorFinding($"the KMS serves: {kms.Text}")
+                : new DoctorFinding($"the KMS does not serve: {kms.Text}", "docs/troubleshooting.md explains the message.", IsFault: true);
         }
 
         foreach (var server in status.Servers)
         {
             yield return server.IsServing
-                ? new Finding($"served: {server.Text}")
-                : new Finding($"{server.Name}: not serving: {server.Text}", OwnCommand.Of("logs", "--dir", status.Directory), IsFault: true);
+                ? new DoctorFinding($"served: {server.Text}")
+                : new DoctorFinding($"{server.Name}: not serving: {server.Text}", OwnCommand.Of("logs", "--dir", status.Directory), IsFault: true);
         }
 
         if (status.SupervisorPid == 0 && status.Hsms.Any(hsm => hsm.State != "down"))
         {
-            yield return new Finding(
+            yield return new DoctorFinding(
                 "no supervisor runs, which would start the HSMs again when they fail",
                 OwnService.StartCommand(status.Directory),
                 IsFault: true

@@ -21,62 +21,66 @@ internal static unsafe partial class MachineChecks
         ("aws", "awscli", "for the KMS and CloudHSM APIs"),
     ];
 
-    public static IEnumerable<Finding> Run(Layout layout) =>
+    public static IEnumerable<DoctorFinding> Run(Layout layout) =>
         [
-            Environment.IsPrivilegedProcess ? new Finding("root may lock memory") : Memory(File.ReadAllLines("/proc/self/limits")),
+            Environment.IsPrivilegedProcess ? new DoctorFinding("root may lock memory") : Memory(File.ReadAllLines("/proc/self/limits")),
             Addresses(layout),
             Clock(),
             Room(layout),
             Owner(layout),
             .. Programs.Select(program =>
                 Find(program.Program)
-                    ? new Finding($"{program.Program} is installed")
-                    : new Finding($"{program.Program} is not installed; it is needed {program.For}", $"apt-get install {program.Package}")
+                    ? new DoctorFinding($"{program.Program} is installed")
+                    : new DoctorFinding($"{program.Program} is not installed; it is needed {program.For}", $"apt-get install {program.Package}")
             ),
         ];
 
     /// <summary>Checks the limit for locked memory, in the lines of /proc/PID/limits.</summary>
-    internal static Finding Memory(string[] limits)
+    internal static DoctorFinding Memory(string[] limits)
     {
         var soft = limits.First(line => line.StartsWith("Max locked memory", StringComparison.Ordinal))[26..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[
             0
         ];
         return soft == "unlimited" || long.Parse(soft, CultureInfo.InvariantCulture) >= LockedMemory
-            ? new Finding($"an HSM may lock its keys in memory (limit: {soft} bytes)")
-            : new Finding(
+            ? new DoctorFinding($"an HSM may lock its keys in memory (limit: {soft} bytes)")
+            : new DoctorFinding(
                 $"only {soft} bytes of memory may be locked; an HSM needs {LockedMemory}",
                 "ulimit -l unlimited, or LimitMEMLOCK=infinity in the service's unit",
                 IsFault: true
             );
     }
 
-    private static Finding Addresses(Layout layout)
+    private static DoctorFinding Addresses(Layout layout)
     {
         try
         {
             HsmAddress.Choose(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).OfType<string>().ToHashSet());
-            return new Finding($"ports {HsmAddress.Port} and {HsmAddress.MetricsPort} are free for another HSM");
+            return new DoctorFinding($"ports {HsmAddress.Port} and {HsmAddress.MetricsPort} are free for another HSM");
         }
         catch (ControlPlaneException refusal)
         {
-            return new Finding(refusal.Message, "Stop the program that listens on these ports of all addresses (ss -ltnp), or bind it to one.", IsFault: true);
+            return new DoctorFinding(
+                refusal.Message,
+                "Stop the program that listens on these ports of all addresses (ss -ltnp), or bind it to one.",
+                IsFault: true
+            );
         }
     }
 
     // The clock decides when tokens, tickets and signatures of requests expire.
-    private static Finding Clock()
+    private static DoctorFinding Clock()
     {
         var state = stackalloc long[64]; // struct timex has 208 bytes; with zeros, adjtimex only returns the state
         new Span<long>(state, 64).Clear();
         return adjtimex(state) == NotSynchronised
-            ? new Finding(
+            ? new DoctorFinding(
                 "this machine's clock is not synchronized; AWS's clients are refused once it is 5 minutes off",
                 "apt-get install systemd-timesyncd, or another NTP client"
             )
-            : new Finding("the clock is set by NTP");
+            : new DoctorFinding("the clock is set by NTP");
     }
 
-    private static Finding Room(Layout layout)
+    private static DoctorFinding Room(Layout layout)
     {
         var folder = layout.Root;
         while (!Directory.Exists(folder))
@@ -87,29 +91,29 @@ internal static unsafe partial class MachineChecks
         var free = new DriveInfo(folder).AvailableFreeSpace;
         var text = string.Create(CultureInfo.InvariantCulture, $"{free >> 20} MiB are free on the disk of {layout.Root}");
         return free >= LittleRoom
-            ? new Finding(text)
-            : new Finding(
+            ? new DoctorFinding(text)
+            : new DoctorFinding(
                 text,
                 "Free some disk space. Without it no key can be created, and once the audit log is full no key can be used.",
                 IsFault: free < NoRoom
             );
     }
 
-    private static Finding Owner(Layout layout)
+    private static DoctorFinding Owner(Layout layout)
     {
         if (!File.Exists(layout.DeploymentFile))
         {
-            return new Finding($"there is no deployment in {layout.Root} yet");
+            return new DoctorFinding($"there is no deployment in {layout.Root} yet");
         }
 
         try
         {
             using var file = File.OpenHandle(layout.DeploymentFile, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
-            return new Finding($"{layout.Root} can be read and written");
+            return new DoctorFinding($"{layout.Root} can be read and written");
         }
         catch (Exception error) when (error is UnauthorizedAccessException or IOException)
         {
-            return new Finding(
+            return new DoctorFinding(
                 $"this user can't change {layout.Root}: {error.Message}",
                 "Run strongroom as the user who owns it, e.g. runuser -u strongroom -- strongroom …",
                 IsFault: true

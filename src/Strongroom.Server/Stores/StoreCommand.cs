@@ -5,6 +5,7 @@ using Strongroom.Client;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Supervision;
+using Strongroom.Files;
 using Strongroom.Server.Clusters;
 using Strongroom.Server.Terminal;
 using Strongroom.Wire;
@@ -15,7 +16,6 @@ namespace Strongroom.Server.Stores;
 internal static class StoreCommand
 {
     private static readonly TimeSpan FollowsWithin = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(200);
 
     public static Command Create() =>
         ExampleHelp.Add(
@@ -82,10 +82,10 @@ internal static class StoreCommand
     // After the admins have accepted the store, the cluster's other HSMs continue by themselves within seconds. This waits for them.
     private static async Task<DescribeHsmReply> LookAsync(ClusterControl clusters, HsmRecord hsm, bool isDecided, CancellationToken cancel)
     {
-        for (var until = Environment.TickCount64 + (long)FollowsWithin.TotalMilliseconds; ; await Task.Delay(LookEvery, cancel).ConfigureAwait(false))
+        for (var patience = new Patience(FollowsWithin); ; await patience.PauseAsync(cancel).ConfigureAwait(false))
         {
             var described = await clusters.DescribeHsmAsync(hsm, cancel).ConfigureAwait(false);
-            if (!isDecided || (HsmState)described.State != HsmState.Unaccepted || Environment.TickCount64 > until)
+            if (!isDecided || (HsmState)described.State != HsmState.Unaccepted || patience.IsOver)
             {
                 return described;
             }

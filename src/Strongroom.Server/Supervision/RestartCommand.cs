@@ -5,6 +5,7 @@ using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Status;
 using Strongroom.ControlPlane.Supervision;
+using Strongroom.Files;
 using Strongroom.Server.Clusters;
 using Strongroom.Server.Status;
 using Strongroom.Server.Terminal;
@@ -26,7 +27,6 @@ internal static class RestartCommand
 
     // If the service has the passphrase, it unseals the HSM within a second.
     private static readonly TimeSpan ServiceUnsealsWithin = TimeSpan.FromSeconds(4);
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(200);
 
     public static Command Create() =>
         CommandLineOptions.Command(
@@ -89,9 +89,9 @@ internal static class RestartCommand
             await new SupervisorControl(layout).RestartAsync(id.Value, cancel).ConfigureAwait(false);
             var seen = await new Readiness(layout).StartAsync(cancel).ConfigureAwait(false);
             for (
-                var until = Environment.TickCount64 + (long)ServiceUnsealsWithin.TotalMilliseconds;
-                StateOf(seen) == "sealed" && Environment.TickCount64 < until;
-                await Task.Delay(LookEvery, cancel).ConfigureAwait(false)
+                var patience = new Patience(ServiceUnsealsWithin);
+                StateOf(seen) == "sealed" && !patience.IsOver;
+                await patience.PauseAsync(cancel).ConfigureAwait(false)
             )
             {
                 seen = await new StatusReader(layout).ReadAsync(cancel).ConfigureAwait(false);

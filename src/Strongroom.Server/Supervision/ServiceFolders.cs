@@ -21,13 +21,13 @@ internal static class ServiceFolders
     }
 
     /// <summary>Returns what is wrong with the stores of all regions, for <c>strongroom doctor</c>.</summary>
-    public static IEnumerable<Finding> Check(Layout layout)
+    public static IEnumerable<DoctorFinding> Check(Layout layout)
     {
         var regions = new RegionFiles(layout);
-        return regions.Stored.Select(region => Fault(layout, regions.Read(region)!)).OfType<Finding>();
+        return regions.Stored.Select(region => Fault(layout, regions.Read(region)!)).OfType<DoctorFinding>();
     }
 
-    private static Finding? Fault(Layout layout, RegionRecord record)
+    private static DoctorFinding? Fault(Layout layout, RegionRecord record)
     {
         if (ServiceUnit.Running(layout) is not { } service)
         {
@@ -36,11 +36,15 @@ internal static class ServiceFolders
 
         if (record.Bucket is null && !ServiceUnit.CanWrite(layout, record.Store))
         {
-            return new Finding($"the service {service} can't write to {record.Store}", Allow(service, record.Store), IsFault: true);
+            return new DoctorFinding($"the service {service} can't write to {record.Store}", Allow(service, record.Store), IsFault: true);
         }
 
         return record.Credentials is { } file && !ServiceUnit.CanRead(layout, file)
-            ? new Finding($"the service {service} can't read {file}", $"Move the file to {layout.Root}, and let the service's user read it.", IsFault: true)
+            ? new DoctorFinding(
+                $"the service {service} can't read {file}",
+                $"Move the file to {layout.Root}, and let the service's user read it.",
+                IsFault: true
+            )
             : null;
     }
 

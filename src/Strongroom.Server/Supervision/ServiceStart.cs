@@ -15,7 +15,7 @@ namespace Strongroom.Server.Supervision;
 internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogger log)
 {
     public const string Passphrase = "passphrase";
-    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     // The pause after the first refusal, which may have a temporary cause. Later pauses are longer, because a wrong passphrase stays wrong, and because each
     // wrong passphrase also delays a person who types the right one.
@@ -90,7 +90,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
                 LookFailed(log, error.Message);
             }
 
-            await Task.Delay(LookEvery, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Interval, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         bool IsTried(HsmStatus hsm) =>

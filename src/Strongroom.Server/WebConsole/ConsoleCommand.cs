@@ -8,6 +8,7 @@ using Strongroom.Aws.Identities;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Endpoint;
 using Strongroom.ControlPlane.Supervision;
+using Strongroom.Files;
 using Strongroom.Server.Endpoint;
 using Strongroom.Server.Iam;
 using Strongroom.Server.Supervision;
@@ -21,7 +22,7 @@ namespace Strongroom.Server.WebConsole;
 internal static class ConsoleCommand
 {
     private static readonly TimeSpan StartsWithin = TimeSpan.FromSeconds(60),
-        LookEvery = TimeSpan.FromMilliseconds(50);
+        Interval = TimeSpan.FromMilliseconds(50);
 
     private static readonly Option<string> User = new("--user")
     {
@@ -119,11 +120,7 @@ internal static class ConsoleCommand
     private static async Task WaitAsync(Layout layout, ConsoleSettings settings, CancellationToken cancel)
     {
         var files = new ConsoleFiles(layout);
-        for (
-            var until = Environment.TickCount64 + (long)StartsWithin.TotalMilliseconds;
-            Environment.TickCount64 < until;
-            await Task.Delay(LookEvery, cancel).ConfigureAwait(false)
-        )
+        for (var patience = new Patience(StartsWithin); !patience.IsOver; await patience.PauseAsync(cancel).ConfigureAwait(false))
         {
             if (
                 files.WasServed(settings)

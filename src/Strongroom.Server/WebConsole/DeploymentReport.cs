@@ -19,11 +19,11 @@ internal sealed class DeploymentReport(Layout layout, LoadHistory load, TimeProv
         var findings = DoctorCommand
             .Judge(status)
             .Where(finding => finding.Remedy is not null)
-            .Concat(ClockStatus.Read(layout) is { } clock ? [new Finding(clock.Text)] : [])
+            .Concat(ClockStatus.Read(layout) is { } clock ? [new DoctorFinding(clock.Text)] : [])
             .Concat(
                 status
                     .MissedBackups(now)
-                    .Select(one => new Finding(
+                    .Select(one => new DoctorFinding(
                         $"{one.Cluster} has had no backup for {(int)(now - one.Last).TotalHours} hours",
                         "strongroom logs --hsm servers"
                     ))

@@ -1,5 +1,6 @@
 using System.Text;
 using Strongroom.Client;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.WebConsole.Clusters;
@@ -14,7 +15,7 @@ internal static class ClusterKeyChanges
     // Parameters are the attributes of a secret key, or of a pair's public key.
     private static readonly (string Name, string Purpose, ulong Mechanism, WireAttribute[] Parameters)[] Table =
     [
-        ("AES-256", "encrypt and decrypt", AesGeneration, [Number(Cka.ValueLength, 32)]),
+        ("AES-256", "encrypt and decrypt", AesGeneration, [Number(Cka.ValueLen, 32)]),
         ("P-256", "sign", EcGeneration, [new(Cka.EcParams, Convert.FromHexString("06082A8648CE3D030107"))]),
         ("P-384", "sign", EcGeneration, [new(Cka.EcParams, Convert.FromHexString("06052B81040022"))]),
         ("RSA-2048", "sign", RsaGeneration, Rsa(2048)),

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.WebConsole.Clusters;
@@ -54,9 +55,10 @@ internal static class ClusterKeysTab
 
     public static async Task<Html> ShowAsync(Visit visit, ShownCluster cluster, ClusterLogin login)
     {
-        await using var session = await login.Client.OpenSessionAsync(readWrite: false, visit.Cancel);
+        // PKCS#11 gives an admin no read-only session.
+        await using var session = await login.Client.OpenSessionAsync(readWrite: login.Role == Role.Admin, visit.Cancel);
         WireQueryTerm[] query = visit.IsSet("text") ? [new((ulong)QueryOperator.Like, Cka.Label, Encoding.UTF8.GetBytes($"*{visit["text"]}*"))] : [];
-        ulong[] types = [Cka.Label, Cka.Class, Cka.KeyType, Cka.Id, Cka.ValueLength, Cka.ModulusBits, .. Flags.Select(flag => flag.Type)];
+        ulong[] types = [Cka.Label, Cka.Class, Cka.KeyType, Cka.Id, Cka.ValueLen, Cka.ModulusBits, .. Flags.Select(flag => flag.Type)];
         var found = await session.SearchAsync(query, HandleOf(visit["after"]) ?? 0, 0, PageSize + 1, count: false, types, visit.Cancel);
         var keys = found.Keys.Take(PageSize).ToArray();
         var terms = await Task.WhenAll(keys.Select(key => login.Client.GetKeyInfoAsync(key.Handle, visit.Cancel)));
@@ -67,7 +69,11 @@ internal static class ClusterKeysTab
             Join(
                 When(!isUser, Notice("quiet", "Admins can't create or use keys. Log in as a crypto user for that.")),
                 Form.Filter("cluster", Field.Hidden("id", cluster.Id), Field.Hidden("tab", "keys"), Field.Optional("Label", "text", visit["text"])),
-                Table(["Key", "Type", "Attributes", "Owner", "Last used", "Actions"], keys.Select((key, index) => Row(cluster, login, key, terms[index], uses[index])), "No keys were found."),
+                Table(
+                    ["Key", "Type", "Attributes", "Owner", "Last used", "Actions"],
+                    keys.Select((key, index) => Row(cluster, login, key, terms[index], uses[index])),
+                    "No keys were found."
+                ),
                 Pager(visit.IsSet("after") ? Address(null) : null, found.Keys.Length > PageSize ? Address(ReferenceOf(keys[^1].Handle)) : null)
             ),
             When(
@@ -91,7 +97,7 @@ internal static class ClusterKeysTab
         var values = key.Attributes.Where(one => one.Value is not null).ToDictionary(one => one.Type, one => one.Value!.Value.ToArray());
         var (reference, label) = (ReferenceOf(key.Handle), Encoding.UTF8.GetString(values.GetValueOrDefault(Cka.Label, [])));
         var (name, shared) = (label.Trim().OrNull() ?? reference, info.SharedWith.Select(user => user.Name).ToArray());
-        var (type, bits) = (Number(Cka.KeyType), Number(Cka.ModulusBits) + (8 * Number(Cka.ValueLength)));
+        var (type, bits) = (Number(Cka.KeyType), Number(Cka.ModulusBits) + (8 * Number(Cka.ValueLen)));
         var isOwner = login.Role == Role.CryptoUser && info.Owner == login.User;
         var quorum = info.ManageQuorum > 1 || info.UseQuorum > 1 ? $"approvals: {info.ManageQuorum} to manage, {info.UseQuorum} to use" : "";
         return

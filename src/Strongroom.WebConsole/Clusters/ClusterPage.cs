@@ -123,7 +123,10 @@ internal static class ClusterPage
             await using var one = all.At(new IPEndPoint(address, HsmAddress.Port), TimeSpan.FromSeconds(3));
             var info = await one.GetClusterInfoAsync(visit.Cancel);
             var module = info.FipsProvider ? await one.CallAsync<GetFipsModuleRequest, GetFipsModuleReply>(new(), visit.Cancel) : default;
-            return Below(info.Version, info.FipsProvider ? $"{module.Name} {module.Version}{(module.Certificate == 0 ? "" : $", certificate {module.Certificate}")}" : "");
+            return Below(
+                info.Version,
+                info.FipsProvider ? $"{module.Name} {module.Version}{(module.Certificate == 0 ? "" : $", certificate {module.Certificate}")}" : ""
+            );
         }
         catch (Exception failed) when (failed is HsmUnreachableException or HsmRefusedException or HsmNotTrustedException or ControlPlaneException)
         {
@@ -147,7 +150,7 @@ internal static class ClusterPage
             version,
             load?["Sessions"] is null
                 ? null
-                : Below($"{Count(load.Number("Sessions"))} sessions", $"{Count(load.Number("Operations"))} operations since its start"),
+                : Below($"{Count(load.Number("BrowserSessions"))} sessions", $"{Count(load.Number("Operations"))} operations since its start"),
             Form.Danger("Remove", $"Remove {id}?", cluster.Change("change", "DeleteHsm", id), Hint(effect)),
         ];
     }

@@ -18,8 +18,15 @@ internal static class LastKeyUses
         var (now, missing) = (visit.Site.Time.GetUtcNow(), answers.Contains(null) ? "An HSM did not answer" : "");
         return
         [
-            .. keys.Select((_, index) =>
-                Below(answers.Min(answer => answer?[index].Unused) is { } seconds ? Time(now.AddSeconds(-(double)seconds)) : Quiet("Not since the HSMs started"), missing)),
+            .. keys.Select(
+                (_, index) =>
+                    Below(
+                        answers.Min(answer => answer?[index].Unused) is { } seconds
+                            ? Time(now.AddSeconds(-(double)seconds))
+                            : Quiet("Not since the HSMs started"),
+                        missing
+                    )
+            ),
         ];
     }
 

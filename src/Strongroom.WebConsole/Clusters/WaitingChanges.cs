@@ -27,7 +27,7 @@ internal sealed class WaitingChanges(TimeProvider time)
 
     private bool IsAlive(Entry entry) => time.GetUtcNow() < entry.Expires && entry.Session.Clusters.GetValueOrDefault(entry.Cluster) == entry.Login;
 
-    internal sealed record Entry(string Cluster, Session Session, ClusterLogin Login, ClusterChange Change, byte[] ApprovalData, DateTimeOffset Expires)
+    internal sealed record Entry(string Cluster, BrowserSession Session, ClusterLogin Login, ClusterChange Change, byte[] ApprovalData, DateTimeOffset Expires)
     {
         public string Id { get; } = RandomNumberGenerator.GetHexString(16, lowercase: true);
 

@@ -11,7 +11,7 @@ internal static class KeyDetailsTab
         var facts = Facts(
             ("Key id", Id(details.Text("KeyId"))),
             ("Description", details.Text("Description")),
-            ("Purpose and type", KeyKind.NameOf(details.Text("KeySpec"), details.Text("KeyUsage"))),
+            ("Purpose and type", KmsKeyKind.NameOf(details.Text("KeySpec"), details.Text("KeyUsage"))),
             ("Created", Time(details.Moment("CreationDate"))),
             (
                 "Last used",
@@ -63,7 +63,7 @@ internal static class KeyDetailsTab
                 ),
             Form.Dialog("Add tags", "Add or change tags", key.Change("TagResource"), Field.Area("Tags", "tags", hint: "One name=value in each line."))
         );
-        var rotates = details.Text("KeySpec") == KeyKind.Symmetric && details.Text("Origin") is "AWS_KMS" or "EXTERNAL";
+        var rotates = details.Text("KeySpec") == KmsKeyKind.Symmetric && details.Text("Origin") is "AWS_KMS" or "EXTERNAL";
         return Join(
             Card("Configuration", facts, describe),
             Columns(names, tags),

@@ -26,7 +26,7 @@ internal static class KeyGrantsTab
                 Field.Checks("Operations", "operation", OperationsOf(key).Select(name => (name, name))),
                 Field.Optional("Name", "name"),
                 When(
-                    key.Details.Text("KeySpec") == KeyKind.Symmetric,
+                    key.Details.Text("KeySpec") == KmsKeyKind.Symmetric,
                     Field.Area("Required encryption context", "context", rows: 2, hint: "One name=value in each line.")
                 )
             )
@@ -38,7 +38,7 @@ internal static class KeyGrantsTab
         [
             .. key.Details.Text("KeyUsage") switch
             {
-                KeyKind.Encryption when key.Details.Text("KeySpec") == KeyKind.Symmetric =>
+                KmsKeyKind.Encryption when key.Details.Text("KeySpec") == KmsKeyKind.Symmetric =>
                 [
                     "Encrypt",
                     "Decrypt",
@@ -47,7 +47,7 @@ internal static class KeyGrantsTab
                     "GenerateDataKey",
                     "GenerateDataKeyWithoutPlaintext",
                 ],
-                KeyKind.Encryption => ["Encrypt", "Decrypt", "ReEncryptFrom", "ReEncryptTo", "GetPublicKey"],
+                KmsKeyKind.Encryption => ["Encrypt", "Decrypt", "ReEncryptFrom", "ReEncryptTo", "GetPublicKey"],
                 "SIGN_VERIFY" => ["Sign", "Verify", "GetPublicKey"],
                 "GENERATE_VERIFY_MAC" => ["GenerateMac", "VerifyMac"],
                 "KEY_AGREEMENT" => ["DeriveSharedSecret", "GetPublicKey"],

@@ -104,7 +104,7 @@ internal static class KeyListPage
             Below(Link(To("key", id), name), details.Text("Description") is { Length: > 120 } text ? text[..120] + "…" : details.Text("Description")),
             Id(id),
             details is null ? Quiet("Needs kms:DescribeKey") : Badge(details.Text("KeyState")),
-            details is null ? null : KeyKind.NameOf(details.Text("KeySpec"), details.Text("KeyUsage")),
+            details is null ? null : KmsKeyKind.NameOf(details.Text("KeySpec"), details.Text("KeyUsage")),
             use is null ? null : Time(use.Moment("Timestamp")) ?? Quiet("Never"),
         ];
     }

@@ -13,7 +13,7 @@ internal static class KeyPage
             .Select(alias => alias.Text("AliasName"))
             .ToArray();
         var title = aliases.FirstOrDefault()?.ShortName() ?? key.Details.Text("KeyId");
-        var encrypts = key.Details.Text("KeyUsage") == KeyKind.Encryption;
+        var encrypts = key.Details.Text("KeyUsage") == KmsKeyKind.Encryption;
         var (tab, body, command) = visit["tab"] switch
         {
             "policy" => ("Policy", await KeyPolicyTab.ShowAsync(visit, key), "get-key-policy --policy-name default"),

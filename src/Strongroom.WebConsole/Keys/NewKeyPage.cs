@@ -24,7 +24,7 @@ internal static class NewKeyPage
 
     private static readonly Dictionary<string, string[]> Uses = new()
     {
-        [KeyKind.Encryption] = ["kms:Encrypt", "kms:Decrypt", "kms:ReEncrypt*", "kms:GenerateDataKey*"],
+        [KmsKeyKind.Encryption] = ["kms:Encrypt", "kms:Decrypt", "kms:ReEncrypt*", "kms:GenerateDataKey*"],
         ["SIGN_VERIFY"] = ["kms:Sign", "kms:Verify"],
         ["GENERATE_VERIFY_MAC"] = ["kms:GenerateMac", "kms:VerifyMac"],
         ["KEY_AGREEMENT"] = ["kms:DeriveSharedSecret"],
@@ -47,7 +47,7 @@ internal static class NewKeyPage
         var key = Join(
             Field.Optional("Alias", "alias", hint: "The name by which programs find the key, such as payments."),
             Field.Optional("Description", "description"),
-            Field.Choice("Purpose and type", "kind", KeyKind.Choices, hint: "This can't be changed later."),
+            Field.Choice("Purpose and type", "kind", KmsKeyKind.Choices, hint: "This can't be changed later."),
             When(
                 stores.Length > 0,
                 Field.Choice("Key store", "store", [("", "The KMS's own HSMs"), .. stores], hint: "Custom key stores have only symmetric keys.")
@@ -121,7 +121,7 @@ internal static class NewKeyPage
         var (person, (spec, usage)) = (visit.Session.Person, KindOf(visit));
         var more = visit["more"].Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         string[] reading =
-            spec == KeyKind.Symmetric || spec.StartsWith("HMAC", StringComparison.Ordinal) ? ["kms:DescribeKey"] : ["kms:DescribeKey", "kms:GetPublicKey"];
+            spec == KmsKeyKind.Symmetric || spec.StartsWith("HMAC", StringComparison.Ordinal) ? ["kms:DescribeKey"] : ["kms:DescribeKey", "kms:GetPublicKey"];
         (string Sid, string[] Principals, string[] Actions)[] statements =
         [
             ("Enable IAM User Permissions", visit.IsSet("account") ? [$"arn:{person.Arn.Split(':')[1]}:iam::{person.Account}:root"] : [], ["kms:*"]),

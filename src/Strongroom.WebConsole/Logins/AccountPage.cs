@@ -50,7 +50,7 @@ internal static class AccountPage
     }
 
     // A one-time address is also the way to replace a forgotten password.
-    private static bool NeedsCurrent(Visit visit) => visit.Session.Method != Session.ByAddress;
+    private static bool NeedsCurrent(Visit visit) => visit.Session.Method != BrowserSession.ByAddress;
 
     private static Html LoginForm(Visit visit)
     {

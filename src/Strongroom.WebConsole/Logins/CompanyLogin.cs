@@ -43,13 +43,13 @@ internal static class CompanyLogin
         var settings = SettingsOf(visit);
         if (Cookies.CompanyLogin.Read(visit.Site, visit.Http)?.Split(' ', 2) is not [var secret, var next] || visit["state"] != Derive(secret, "state"))
         {
-            throw LoginPages.Refuse(visit, Session.ByProvider, "This login did not begin in this browser, or is already finished. Log in again.");
+            throw LoginPages.Refuse(visit, BrowserSession.ByProvider, "This login did not begin in this browser, or is already finished. Log in again.");
         }
 
         Cookies.CompanyLogin.Delete(visit);
         if (visit.IsSet("error"))
         {
-            throw LoginPages.Refuse(visit, Session.ByProvider, $"The identity provider refused the login: {visit["error"]}");
+            throw LoginPages.Refuse(visit, BrowserSession.ByProvider, $"The identity provider refused the login: {visit["error"]}");
         }
 
         using var provider = new Provider(settings);
@@ -57,17 +57,17 @@ internal static class CompanyLogin
         var claims = ClaimsOf(token);
         if (FindFault(claims, settings, Derive(secret, "nonce"), visit.Site.Time.GetUtcNow()) is { } fault)
         {
-            throw LoginPages.Refuse(visit, Session.ByProvider, $"The identity provider's token is not valid: {fault}.");
+            throw LoginPages.Refuse(visit, BrowserSession.ByProvider, $"The identity provider's token is not valid: {fault}.");
         }
 
         var (groups, roles) = (Values(claims, settings.GroupsClaim), visit.Site.Identities.Read().Record.AllRoles());
         var role = settings.Roles.Where(one => groups.Contains(one.Group)).SelectMany(one => roles.Where(role => role.Id == one.RoleId)).FirstOrDefault()
             ?? throw LoginPages.Refuse(
                 visit,
-                Session.ByProvider,
+                BrowserSession.ByProvider,
                 $"None of your groups has a role here. The claim '{settings.GroupsClaim}' lists: {string.Join(", ", groups.DefaultIfEmpty("nothing"))}."
             );
-        await LoginPages.BeginAsync(visit, Person.Of(role, NameOf(claims)), Session.ByProvider, TimeSpan.FromSeconds(role.LongestSession));
+        await LoginPages.BeginAsync(visit, Person.Of(role, NameOf(claims)), BrowserSession.ByProvider, TimeSpan.FromSeconds(role.LongestSession));
         return new Done(LoginPages.Inside(visit, next));
     }
 

@@ -39,8 +39,8 @@ internal static class LoginPages
     {
         var id = new LoginAddresses(visit.Site.Files, visit.Site.Time).Use(visit["code"]);
         var user = Array.Find(visit.Site.Identities.Read().Record.Users, user => user.Id == id)
-            ?? throw Refuse(visit, Session.ByAddress, "This address was already used, or has expired. To get a new one, run: strongroom console");
-        await BeginAsync(visit, Person.Of(user), Session.ByAddress, UsualLife);
+            ?? throw Refuse(visit, BrowserSession.ByAddress, "This address was already used, or has expired. To get a new one, run: strongroom console");
+        await BeginAsync(visit, Person.Of(user), BrowserSession.ByAddress, UsualLife);
         return Continue("./");
     }
 
@@ -50,7 +50,7 @@ internal static class LoginPages
         var (account, name) = visit["user"].Split('/', 2) is [var first, var second] ? (first, second) : (record.Accounts[0], visit["user"]);
         var user = Array.Find(record.Users, user => user.Account == account && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
         await CheckPasswordAsync(visit, user?.Id, visit.Exact("password"), visit["code"]);
-        await BeginAsync(visit, Person.Of(user!), Session.ByPassword, UsualLife);
+        await BeginAsync(visit, Person.Of(user!), BrowserSession.ByPassword, UsualLife);
         return new Done(Inside(visit, visit["next"]));
     }
 
@@ -76,7 +76,7 @@ internal static class LoginPages
             {
                 throw Refuse(
                     visit,
-                    Session.ByPassword,
+                    BrowserSession.ByPassword,
                     $"The user, the password or the code is wrong. Each code works once. After {PasswordLogins.MostFailures} failures, wait {PasswordLogins.PauseMinutes} minutes."
                 );
             }
@@ -91,7 +91,7 @@ internal static class LoginPages
     /// <summary>Begins a session, which replaces the browser's previous one. A login that can't be written to the log of calls fails.</summary>
     public static async Task BeginAsync(Visit visit, Person person, string method, TimeSpan life)
     {
-        var session = new Session(person, method, visit.Site.Time.GetUtcNow(), life) { Region = visit.Site.Region };
+        var session = new BrowserSession(person, method, visit.Site.Time.GetUtcNow(), life) { Region = visit.Site.Region };
         await new Visit(visit.Site, visit.Http, "", session).CallAsync("signin", "ConsoleLogin", new() { ["Method"] = method });
         await visit.Site.Sessions.EndAsync(previous => visit.IsLoggedIn && previous == visit.Session);
         Cookies.Session.Write(visit, await visit.Site.Sessions.BeginAsync(session));

@@ -34,7 +34,7 @@ internal static class Frame
 
     private static Html NoScript => $"<noscript>{Notice("warn", "The console's forms need JavaScript.")}</noscript>";
 
-    private static Html Inside(Page page, Visit visit, Session session) =>
+    private static Html Inside(Page page, Visit visit, BrowserSession session) =>
         $"""
             <body class="inside" data-idle="{visit.Site.Settings.IdleMinutes * 60}"><a class="skip" href="{visit.Address}#main">Skip to the content</a>
             <header class="side">{Brand}

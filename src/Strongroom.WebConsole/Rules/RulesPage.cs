@@ -28,12 +28,20 @@ internal static class RulesPage
         }
 
         var clusters = rules.Clusters.Count > 0 ? (await visit.TryAsync("cloudhsm", "DescribeClusters", [])).Items("Clusters") : [];
-        foreach (var cluster in clusters.Where(one => one.Text("State") is "ACTIVE" or "DEGRADED").Select(one => one.Text("ClusterId")).Where(id => rules.OfCluster(id) is not null))
+        foreach (
+            var cluster in clusters
+                .Where(one => one.Text("State") is "ACTIVE" or "DEGRADED")
+                .Select(one => one.Text("ClusterId"))
+                .Where(id => rules.OfCluster(id) is not null)
+        )
         {
             cards.Add(await CardAsync("Keys in " + cluster, () => ClusterKeysAsync(visit, rules, cluster)));
         }
 
-        var none = Card("No rules apply", Hint("An operator can demand rotation, non-extractable keys or a second approver in DIR/key-rules.json. This page then lists the violations."));
+        var none = Card(
+            "No rules apply",
+            Hint("An operator can demand rotation, non-extractable keys or a second approver in DIR/key-rules.json. This page then lists the violations.")
+        );
         return new Page(Section, Section, cards.Count == 0 ? none : Join(cards)) { Commands = ["strongroom evidence --out FOLDER --kms"] };
     }
 
@@ -56,7 +64,10 @@ internal static class RulesPage
         {
             var page = await visit.KmsAsync("ListKeyDetails", new() { ["NextToken"] = marker.OrNull(), ["Limit"] = KmsKeysPerCall });
             var keys = page.Items("Keys");
-            KeyFacts[] facts = [.. from key in keys where key["KeyMetadata"] is not null select KmsKeyList.FactsOf(key["KeyMetadata"]!, (double?)key["LastRotationDate"])];
+            KeyFacts[] facts =
+            [
+                .. from key in keys where key["KeyMetadata"] is not null select KmsKeyList.FactsOf(key["KeyMetadata"]!, (double?)key["LastRotationDate"]),
+            ];
             findings.AddRange(RuleCheck.OfAccounts(rules, facts, visit.Site.Time.GetUtcNow()));
             (marker, seen, hidden) = (page.Text("NextToken"), seen + keys.Length, hidden + keys.Length - facts.Length);
         } while (marker.Length > 0 && findings.Count < MostFindings && seen < MostKmsKeys);
@@ -105,12 +116,14 @@ internal static class RulesPage
     private static Html TableOf(IEnumerable<RuleFinding> findings, int keys, Func<KeyFacts, Html> name) =>
         Table(
             ["Key", "Rule", "Finding"],
-            findings.Select(one => new Html?[]
-            {
-                one.Key is { } key ? name(key) : "The cluster",
-                one.Rule,
-                Below(one.IsViolation ? Badge("Violated", "bad") : Badge("Not checked", "warn"), one.Reason),
-            }),
+            findings.Select(one =>
+                new Html?[]
+                {
+                    one.Key is { } key ? name(key) : "The cluster",
+                    one.Rule,
+                    Below(one.IsViolation ? Badge("Violated", "bad") : Badge("Not checked", "warn"), one.Reason),
+                }
+            ),
             $"None of the {Count(keys)} keys violates a rule."
         );
 }

@@ -112,7 +112,7 @@ internal sealed class Gate(Site site)
         return await run(visit);
     }
 
-    private async Task<bool> IsStillKnownAsync(Session session)
+    private async Task<bool> IsStillKnownAsync(BrowserSession session)
     {
         var isKnown = session.Person.IsIn(site.Identities.Read().Record);
         if (!isKnown)

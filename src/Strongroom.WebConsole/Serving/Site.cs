@@ -17,7 +17,7 @@ internal sealed record Site(Layout Layout, ConsoleSettings Settings, IdentitySto
 {
     public ConsoleFiles Files { get; } = new(Layout);
 
-    public Sessions Sessions { get; } = new(TimeSpan.FromMinutes(Settings.IdleMinutes), Time);
+    public BrowserSessions Sessions { get; } = new(TimeSpan.FromMinutes(Settings.IdleMinutes), Time);
 
     public PasswordLogins Passwords { get; } = new(Layout, Time);
 

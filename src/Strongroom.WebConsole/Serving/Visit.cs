@@ -7,7 +7,7 @@ using Strongroom.WebConsole.Logins;
 namespace Strongroom.WebConsole.Serving;
 
 /// <summary>One request of a browser. Pages read its input here, and call the APIs as the person who is logged in.</summary>
-internal sealed class Visit(Site site, HttpContext http, string path, Session? session)
+internal sealed class Visit(Site site, HttpContext http, string path, BrowserSession? session)
 {
     public Site Site => site;
 
@@ -17,7 +17,7 @@ internal sealed class Visit(Site site, HttpContext http, string path, Session? s
 
     public bool IsLoggedIn => session is not null;
 
-    public Session Session => session ?? throw new InvalidOperationException($"The route {path} is open to everybody, so it has no session.");
+    public BrowserSession Session => session ?? throw new InvalidOperationException($"The route {path} is open to everybody, so it has no session.");
 
     /// <summary>The request's address, relative to the console's public address.</summary>
     public string Address => (path.Length == 0 ? "./" : path) + http.Request.QueryString;

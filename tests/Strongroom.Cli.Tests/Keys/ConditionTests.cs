@@ -22,7 +22,7 @@ public sealed class ConditionTests
     [InlineData("end-date<2027-01-01", "Below")]
     [InlineData("label like \"it''s \"\"x\"\"*\"", "Like")]
     public void Filter_text_is_compiled_to_these_steps(string text, string steps) =>
-        Assert.Equal(steps, string.Join(' ', Condition.Parse(text).ToArray().Select(step => ((QueryOperator)step.Operator).ToString())));
+        Assert.Equal(steps, string.Join(' ', SearchCondition.Parse(text).ToArray().Select(step => ((QueryOperator)step.Operator).ToString())));
 
     [Theory]
     [InlineData("", "the name of an attribute")]
@@ -37,12 +37,12 @@ public sealed class ConditionTests
     [InlineData("end-date < tomorrow", "YYYY-MM-DD")]
     [InlineData("unwrap-template = x", "can't be searched")]
     public void Mistakes_are_named(string text, string words) =>
-        Assert.Contains(words, Assert.Throws<CommandRefusedException>(() => Condition.Parse(text)).Message, StringComparison.Ordinal);
+        Assert.Contains(words, Assert.Throws<CommandRefusedException>(() => SearchCondition.Parse(text)).Message, StringComparison.Ordinal);
 
     [Fact]
     public void Depth_is_bounded()
     {
-        Assert.Throws<CommandRefusedException>(() => Condition.Parse(new string('(', 2000) + "sign" + new string(')', 2000)));
-        Assert.Throws<CommandRefusedException>(() => Condition.Parse(string.Concat(Enumerable.Repeat("not ", 1000)) + "sign"));
+        Assert.Throws<CommandRefusedException>(() => SearchCondition.Parse(new string('(', 2000) + "sign" + new string(')', 2000)));
+        Assert.Throws<CommandRefusedException>(() => SearchCondition.Parse(string.Concat(Enumerable.Repeat("not ", 1000)) + "sign"));
     }
 }

@@ -48,12 +48,19 @@ public sealed class KnownAnswerTests(ModuleDeployment deployment) : Suite(deploy
         {
             var key = Secret(Ck.Aes, test["key"], Cka.Wrap, Cka.Unwrap);
             var unwrapped = Token.Unwrap(new Mechanism(number), key, test["ct"], Readable(null));
-            return test.MustPass ? Is(unwrapped, test["pt"]) && Is(Token.Wrap(new Mechanism(number), key, unwrapped.Handle), test["ct"]) : unwrapped.Rv == Ck.Ok;
+            return test.MustPass
+                ? Is(unwrapped, test["pt"]) && Is(Token.Wrap(new Mechanism(number), key, unwrapped.Handle), test["ct"])
+                : unwrapped.Rv == Ck.Ok;
         });
 
     [Fact]
-    public void Aes_cmac_is_right() => AcvpCase.Run("CMAC-AES", test =>
-        Is(Token.Sign(Mechanism.WithLength(Ckm.AesCmacGeneral, test.Number("macLen") / 8), Secret(Ck.Aes, test["key"], Cka.Sign), test["message"]), test["mac"]));
+    public void Aes_cmac_is_right() =>
+        AcvpCase.Run("CMAC-AES", test =>
+            Is(
+                Token.Sign(Mechanism.WithLength(Ckm.AesCmacGeneral, test.Number("macLen") / 8), Secret(Ck.Aes, test["key"], Cka.Sign), test["message"]),
+                test["mac"]
+            )
+        );
 
     [Theory]
     [InlineData("SHA-1")]
@@ -61,7 +68,8 @@ public sealed class KnownAnswerTests(ModuleDeployment deployment) : Suite(deploy
     [InlineData("SHA2-256")]
     [InlineData("SHA2-384")]
     [InlineData("SHA2-512")]
-    public void Digest_is_right(string hash) => AcvpCase.Run(hash, test => Is(Token.Digest(new Mechanism(Ckm.Hash(AcvpCase.HashName(hash))), test["msg"]), test["md"]));
+    public void Digest_is_right(string hash) =>
+        AcvpCase.Run(hash, test => Is(Token.Digest(new Mechanism(Ckm.Hash(AcvpCase.HashName(hash))), test["msg"]), test["md"]));
 
     // The number of an HMAC with a chosen length is that of its hash plus 2.
     [Theory]
@@ -81,7 +89,8 @@ public sealed class KnownAnswerTests(ModuleDeployment deployment) : Suite(deploy
     public void Rsa_verifies() => AcvpCase.Run("RSA-SigVer", test =>
         {
             var hash = AcvpCase.HashName(test.Text("hashAlg"));
-            var mechanism = test.Text("sigType") == "pss" ? Mechanism.Pss(Ckm.RsaPssWith(hash), hash, hash, test.Number("saltLen")) : new Mechanism(Ckm.RsaPkcsWith(hash));
+            var mechanism =
+                test.Text("sigType") == "pss" ? Mechanism.Pss(Ckm.RsaPssWith(hash), hash, hash, test.Number("saltLen")) : new Mechanism(Ckm.RsaPkcsWith(hash));
             var key = Key(Ck.PublicKey, Ck.Rsa, Cka.Verify, new(Cka.Modulus, test["n"]), new(Cka.PublicExponent, test["e"]));
             return Token.Verify(mechanism, key, test["message"], test["signature"]) == Ck.Ok;
         });
@@ -110,15 +119,25 @@ public sealed class KnownAnswerTests(ModuleDeployment deployment) : Suite(deploy
             var (mechanism, curve) = (new Mechanism(Ckm.Eddsa), new CkAttribute(Cka.EcParams, EcTests.Curve("edwards25519")));
             var key = Key(Ck.PublicKey, Ck.EcEdwards, Cka.Verify, curve, new(Cka.EcPoint, EcTests.OctetString(test["q"])));
             return Token.Verify(mechanism, key, test["message"], test["signature"]) == Ck.Ok
-                && (!test.MustPass || Is(Token.Sign(mechanism, Key(Ck.PrivateKey, Ck.EcEdwards, Cka.Sign, curve, new(Cka.Value, test["d"])), test["message"]), test["signature"]));
+                && (
+                    !test.MustPass
+                    || Is(
+                        Token.Sign(mechanism, Key(Ck.PrivateKey, Ck.EcEdwards, Cka.Sign, curve, new(Cka.Value, test["d"])), test["message"]),
+                        test["signature"]
+                    )
+                );
         });
 
     [Fact]
     public void Hkdf_derives() => AcvpCase.Run("KDA-HKDF", test =>
         {
             var (parameter, hash) = (test.Field("kdfParameter"), AcvpCase.HashName(test.Field("kdfConfiguration").GetProperty("hmacAlg").GetString()!));
-            byte[] info = [.. ((string[])["fixedInfoPartyU", "fixedInfoPartyV"]).Select(test.Field).SelectMany(party =>
-                party.Bytes("partyId").Concat(party.TryGetProperty("ephemeralData", out _) ? party.Bytes("ephemeralData") : []))];
+            byte[] info =
+            [
+                .. ((string[])["fixedInfoPartyU", "fixedInfoPartyV"])
+                    .Select(test.Field)
+                    .SelectMany(party => party.Bytes("partyId").Concat(party.TryGetProperty("ephemeralData", out _) ? party.Bytes("ephemeralData") : [])),
+            ];
             var key = Secret(Ck.GenericSecret, parameter.Bytes("z"), Cka.Derive);
             return Is(Token.Derive(Mechanism.Hkdf(hash, parameter.Bytes("salt"), info), key, Readable(test["dkm"].Length)), test["dkm"]);
         });
@@ -144,15 +163,21 @@ public sealed class KnownAnswerTests(ModuleDeployment deployment) : Suite(deploy
     public void Ml_dsa_expands_a_seed() => AcvpCase.Run("ML-DSA-keyGen", test => Expands(Ck.MlDsa, Cka.Sign, test, test["seed"], test["sk"]));
 
     [Fact]
-    public void Ml_kem_expands_a_seed() => AcvpCase.Run("ML-KEM-keyGen", test => Expands(Ck.MlKem, Cka.Decapsulate, test, [.. test["d"], .. test["z"]], test["dk"]));
+    public void Ml_kem_expands_a_seed() =>
+        AcvpCase.Run("ML-KEM-keyGen", test => Expands(Ck.MlKem, Cka.Decapsulate, test, [.. test["d"], .. test["z"]], test["dk"]));
 
     [Fact]
-    public void Ml_dsa_signs() => AcvpCase.Run("ML-DSA-sigGen", test =>
-        Is(Token.Sign(MlDsa(test), Key(Ck.PrivateKey, Ck.MlDsa, Cka.Sign, SetOf(test), new(Cka.Value, test["sk"])), test["message"]), test["signature"]));
+    public void Ml_dsa_signs() =>
+        AcvpCase.Run("ML-DSA-sigGen", test =>
+            Is(Token.Sign(MlDsa(test), Key(Ck.PrivateKey, Ck.MlDsa, Cka.Sign, SetOf(test), new(Cka.Value, test["sk"])), test["message"]), test["signature"])
+        );
 
     [Fact]
-    public void Ml_dsa_verifies() => AcvpCase.Run("ML-DSA-sigVer", test =>
-        Token.Verify(MlDsa(test), Key(Ck.PublicKey, Ck.MlDsa, Cka.Verify, SetOf(test), new(Cka.Value, test["pk"])), test["message"], test["signature"]) == Ck.Ok);
+    public void Ml_dsa_verifies() =>
+        AcvpCase.Run("ML-DSA-sigVer", test =>
+            Token.Verify(MlDsa(test), Key(Ck.PublicKey, Ck.MlDsa, Cka.Verify, SetOf(test), new(Cka.Value, test["pk"])), test["message"], test["signature"])
+            == Ck.Ok
+        );
 
     [Fact]
     public void Ml_kem_decapsulates() => AcvpCase.Run("ML-KEM-encapDecap", test =>
@@ -166,7 +191,15 @@ public sealed class KnownAnswerTests(ModuleDeployment deployment) : Suite(deploy
     private static Mechanism MlDsa(AcvpCase test) => Mechanism.WithContext(Ckm.MlDsa, test["context"], deterministic: true);
 
     private static CkAttribute SetOf(AcvpCase test) =>
-        CkAttribute.Of(Cka.ParameterSet, test.Text("parameterSet") switch { "ML-DSA-44" or "ML-KEM-512" => 1UL, "ML-DSA-65" or "ML-KEM-768" => 2UL, _ => 3UL });
+        CkAttribute.Of(
+            Cka.ParameterSet,
+            test.Text("parameterSet") switch
+            {
+                "ML-DSA-44" or "ML-KEM-512" => 1UL,
+                "ML-DSA-65" or "ML-KEM-768" => 2UL,
+                _ => 3UL,
+            }
+        );
 
     private static CkAttribute CurveOf(string curve) => new(Cka.EcParams, EcTests.Curve($"secp{curve[2..]}r1"));
 

@@ -16,7 +16,7 @@ public sealed class PairPoolTests
         {
             using KeyMaterial pair = pool.Take(spec);
             Assert.Equal(2048, pair.Bits);
-            Assert.True(seen.Add(Convert.ToHexString(TokenMaker.PublicKeyOf(pair).Span)));
+            Assert.True(seen.Add(Convert.ToHexString(KeyTokenMaker.PublicKeyOf(pair).Span)));
             Assert.True(SpinWait.SpinUntil(() => pool.CountOf(spec.Name) == 4, TimeSpan.FromMinutes(1)));
         }
     }

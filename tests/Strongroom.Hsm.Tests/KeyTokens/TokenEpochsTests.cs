@@ -56,7 +56,7 @@ public sealed class TokenEpochsTests
         Open(hsm, server, kept, renewed, ciphertext);
 
         // Even yesterday's store does not help. It still contains the key, but the HSM no longer has the old epoch's key.
-        using var view = new TokenSecrets(await ReadAsync(yesterday, hsm), hsm.Keys, hsm.TokenKeys);
+        using var view = new KeyTokenSecrets(await ReadAsync(yesterday, hsm), hsm.Keys, hsm.TokenKeys);
         Assert.True(view.Follow());
         Assert.Throws<Store.Sealing.UnknownEpochException>(() => view.Epochs.Tokens.OpenSecret(deleted.Key.ToString(), deletedToken));
         using SecretBuffer still = view.Epochs.Tokens.OpenSecret(kept.Key.ToString(), renewed);
@@ -117,7 +117,7 @@ public sealed class TokenEpochsTests
             Cancel
         );
 
-        using var keys = new TokenKeys(hsm.Keys.Cluster, new MemoryKeyFile());
+        using var keys = new KeyTokenKeys(hsm.Keys.Cluster, new MemoryKeyFile());
         using var other = new TokenKeyExchange(TestHsm.ClusterName, "hsm-othertother", parts.State, keys, parts.Committer);
         Assert.True(hsm.Module.KmsServers.IsOnlyHolder(TestHsm.HsmName));
         Assert.True(await other.FollowAsync(Cancel));

@@ -169,7 +169,7 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
         var key = tab.Page.Url.Split("id=")[1].Split('&')[0];
         await console.KmsAsync("operator", "Encrypt", new() { ["KeyId"] = key, ["Plaintext"] = "aGk=" });
         await tab.GoAsync($"cluster?id={cluster}&tab=keys");
-        Assert.Equal(1, await tab.Page.Locator("tr:has-text('kmsuser') time").CountAsync());
+        Assert.True(await tab.Page.Locator("tr:has-text('kmsuser') time").CountAsync() == 1, await tab.TextAsync());
         Assert.Contains("Not since the HSMs started", await tab.TextAsync("tr:has-text('web server')"), StringComparison.Ordinal);
         Assert.DoesNotContain("did not answer", await tab.TextAsync("table"), StringComparison.Ordinal);
     }

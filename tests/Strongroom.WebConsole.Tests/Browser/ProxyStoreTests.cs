@@ -13,13 +13,33 @@ public sealed class ProxyStoreTests(ServedConsole console) : IDisposable
     {
         var (before, port) = (console.Settings, Ports.Free());
         var credential = ServeProxy();
-        console.Deployment.Strongroom("console", "enable", "--listen", $"127.0.0.1:{port}", "--public-url", $"https://localhost:{port}", "--certificate", _files["tls.crt"], "--certificate-key", _files["tls.key"]).MustSucceed();
+        console
+            .Deployment.Strongroom(
+                "console",
+                "enable",
+                "--listen",
+                $"127.0.0.1:{port}",
+                "--public-url",
+                $"https://localhost:{port}",
+                "--certificate",
+                _files["tls.crt"],
+                "--certificate-key",
+                _files["tls.key"]
+            )
+            .MustSucceed();
         try
         {
             await using var tab = await console.LogInAsync();
             Assert.StartsWith($"https://localhost:{port}/", tab.Page.Url, StringComparison.Ordinal);
             await tab.FollowAsync("Key stores");
-            await tab.DoAsync("Create external store", null, ("Name", "outside"), ("Proxy endpoint", "https://xks.example.com"), ("Access key id", (string)credential["AccessKeyId"]!), ("Secret access key", (string)credential["RawSecretAccessKey"]!));
+            await tab.DoAsync(
+                "Create external store",
+                null,
+                ("Name", "outside"),
+                ("Proxy endpoint", "https://xks.example.com"),
+                ("Access key id", (string)credential["AccessKeyId"]!),
+                ("Secret access key", (string)credential["RawSecretAccessKey"]!)
+            );
             await tab.SubmitAsync("Connect");
             await tab.Page.Locator("main[data-watch=''] .badge.good:text-is('CONNECTED')").WaitForAsync();
             await tab.DoAsync("Disconnect");
@@ -44,7 +64,7 @@ public sealed class ProxyStoreTests(ServedConsole console) : IDisposable
             openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN=xks.example.com \
                 -addext subjectAltName=DNS:xks.example.com,DNS:localhost -keyout tls.key -out tls.crt
             cp tls.crt {dir}/xks.crt && cp tls.key {dir}/xks.key
-            strongroom xks serve --listen {address} --certificate {dir}/xks.crt --certificate-key {dir}/xks.key --cluster "$STRONGROOM_TOKEN_LABEL" --user crypto_user --password-file {dir}/customer/crypto_user.password
+            strongroom xks serve --listen {address} --certificate {dir}/xks.crt --certificate-key {dir}/xks.key --cluster {console.Cluster} --user crypto_user --password-file {dir}/customer/crypto_user.password
             cloudhsm-cli key generate-symmetric aes --label outside --key-length-bytes 32 --attributes encrypt=true decrypt=true
             strongroom xks add-store --key outside >store.json
             """;

@@ -22,11 +22,15 @@ public sealed class ServedConsole : IAsyncLifetime
 
     public string Quickstart { get; private set; } = "";
 
+    /// <summary>The id of quickstart's cluster.</summary>
+    public string Cluster { get; private set; } = "";
+
     public string Account => Identities(record => record.Accounts[0]);
 
     public async ValueTask InitializeAsync()
     {
         Quickstart = Deployment.Strongroom("quickstart").MustSucceed().Output;
+        Cluster = Deployment.OnlyHsm().GetProperty("cluster").GetString()!;
         Deployment.Strongroom("console").MustSucceed(); // waits until the console serves
         _playwright = await Playwright.CreateAsync();
         _browser = await _playwright.Chromium.LaunchAsync(

@@ -71,7 +71,7 @@ public sealed class LoginRulesTests : IDisposable
     [Fact]
     public async Task Session_ends_after_the_idle_time_and_after_its_life()
     {
-        var sessions = new Sessions(TimeSpan.FromMinutes(30), _clock);
+        var sessions = new BrowserSessions(TimeSpan.FromMinutes(30), _clock);
         var (watched, used) = (await BeginAsync(), await BeginAsync());
         foreach (var (minutes, expected) in new[] { (29, (true, true)), (1, (false, true)), (29, (false, true)), (1, (false, false)) })
         {
@@ -80,7 +80,7 @@ public sealed class LoginRulesTests : IDisposable
         }
 
         Task<string> BeginAsync() =>
-            sessions.BeginAsync(new Session(new Person("AIDA", "a", "1", "arn"), "test", _clock.Now, TimeSpan.FromHours(1)) { Region = "" });
+            sessions.BeginAsync(new BrowserSession(new Person("AIDA", "a", "1", "arn"), "test", _clock.Now, TimeSpan.FromHours(1)) { Region = "" });
     }
 
     [Theory]

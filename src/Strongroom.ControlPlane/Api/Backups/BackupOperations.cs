@@ -24,9 +24,9 @@ internal sealed class BackupOperations(ApiParts on)
             && filters.Admit("states", BackupDocument.State(backup))
             && filters.Admit("neverExpires", backup.NeverExpires ? "true" : "false")
         );
-        var page = Page.Of(
+        var page = ListPage.Of(
             asked,
-            backup => Page.ByTime(backup.Created, backup.Backup),
+            backup => ListPage.ByTime(backup.Created, backup.Backup),
             call,
             MostListed,
             descending: !call.Input.Flag("SortAscending", otherwise: false)

@@ -15,7 +15,7 @@ namespace Strongroom.ControlPlane.Api.Clusters;
 /// <param name="time">The wall clock.</param>
 internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string account, string region, TimeProvider time)
 {
-    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly string[] UsualZones = ["a", "b", "c"];
 
     // When the HSMs of each cluster were last asked.
@@ -37,7 +37,7 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
     }
 
     /// <summary>Whether it is time to check if people have initialized or activated a cluster.</summary>
-    public bool IsDue(ClusterEntry cluster) => !_looked.TryGetValue(cluster.Cluster, out var last) || time.GetElapsedTime(last) >= LookEvery;
+    public bool IsDue(ClusterEntry cluster) => !_looked.TryGetValue(cluster.Cluster, out var last) || time.GetElapsedTime(last) >= Interval;
 
     /// <summary>Asks a cluster's HSMs for their state, and records how far the cluster's setup has come.</summary>
     /// <returns>The cluster's updated record, and the state of its HSMs.</returns>

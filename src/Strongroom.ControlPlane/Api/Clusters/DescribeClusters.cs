@@ -21,9 +21,9 @@ internal sealed class DescribeClusters(ApiParts on, Troubles troubles)
             && filters.Admit("vpcIds", ClusterDocument.Vpc(cluster))
         );
         var seen = await Task.WhenAll(asked.Select(cluster => on.Watch.LookAsync(cluster, cancel))).ConfigureAwait(false);
-        var page = Page.Of(
+        var page = ListPage.Of(
             seen.Where(one => filters.Admit("states", ClusterDocument.State(one.Cluster, one.Sight).State)),
-            one => Page.ByTime(one.Cluster.Created, one.Cluster.Cluster),
+            one => ListPage.ByTime(one.Cluster.Created, one.Cluster.Cluster),
             call,
             MostListed
         );

@@ -8,6 +8,7 @@ using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Supervision;
+using Strongroom.Files;
 using Strongroom.Wire;
 
 namespace Strongroom.ControlPlane.Api.Hsms;
@@ -17,7 +18,6 @@ internal sealed partial class LocalFleet
 {
     // An HSM with one million keys is ready within 30 s. A busy machine is given twice that time.
     private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(50);
 
     public async Task<string> BearAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
     {
@@ -112,7 +112,7 @@ internal sealed partial class LocalFleet
     private async Task<HsmState> StartAsync(HsmRecord hsm, CancellationToken cancel)
     {
         await new SupervisorControl(layout).ReloadAsync(cancel).ConfigureAwait(false);
-        for (var until = Environment.TickCount64 + (long)StartWithin.TotalMilliseconds; ; await Task.Delay(LookEvery, cancel).ConfigureAwait(false))
+        for (var patience = new Patience(StartWithin); ; await patience.PauseAsync(cancel).ConfigureAwait(false))
         {
             var seen = await LookAsync(hsm, cancel).ConfigureAwait(false);
             if (seen.State is { } state and not (HsmState.Sealed or HsmState.Failed))
@@ -120,7 +120,7 @@ internal sealed partial class LocalFleet
                 return state;
             }
 
-            if (seen.State == HsmState.Failed || Environment.TickCount64 > until)
+            if (seen.State == HsmState.Failed || patience.IsOver)
             {
                 throw new ControlPlaneException($"{hsm.Hsm} does not start: {seen.Cause}");
             }

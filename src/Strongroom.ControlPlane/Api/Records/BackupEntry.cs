@@ -51,7 +51,7 @@ internal sealed record BackupEntry(
     /// <summary>The source of a copy; null if this backup is not a copy.</summary>
     public BackupOrigin? Origin { get; init; }
 
-    public Tag[] Tags { get; init; } = [];
+    public ResourceTag[] Tags { get; init; } = [];
 
     /// <summary>The resource policy that shares it with other accounts, as its owner wrote it.</summary>
     public string? Policy { get; init; }

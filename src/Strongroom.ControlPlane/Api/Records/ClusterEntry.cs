@@ -26,7 +26,7 @@ internal sealed record ClusterEntry(string Cluster, string Account, string Regio
     /// <summary>The backup that the cluster was created from.</summary>
     public string? SourceBackup { get; init; }
 
-    public Tag[] Tags { get; init; } = [];
+    public ResourceTag[] Tags { get; init; } = [];
 
     public ClusterStage Stage { get; init; }
 

@@ -35,7 +35,7 @@ internal static class TagConditions
     /// <param name="tags">The tags in the request.</param>
     /// <param name="kind">cluster or backup.</param>
     /// <exception cref="AwsException">The caller does not have the permission (AccessDeniedException).</exception>
-    public static void Require(AwsCall call, Tag[]? tags, string kind)
+    public static void Require(AwsCall call, ResourceTag[]? tags, string kind)
     {
         if (tags is { Length: > 0 })
         {

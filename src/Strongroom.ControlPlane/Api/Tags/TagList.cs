@@ -11,9 +11,9 @@ internal static class TagList
 
     /// <summary>Reads the tags of a request.</summary>
     /// <exception cref="AwsException">The tags break a rule.</exception>
-    public static Tag[] Read(JsonObject input, string name = "TagList")
+    public static ResourceTag[] Read(JsonObject input, string name = "TagList")
     {
-        Tag[] tags = [.. (input[name]?.AsArray() ?? []).Select(tag => new Tag(tag!.AsObject().Text("Key"), tag.AsObject().Text("Value")))];
+        ResourceTag[] tags = [.. (input[name]?.AsArray() ?? []).Select(tag => new ResourceTag(tag!.AsObject().Text("Key"), tag.AsObject().Text("Value")))];
         return tags.Length > Most ? throw Refusal.Tag($"A resource has at most {Most} tags.")
             : tags.FirstOrDefault(tag => tag.Key.StartsWith("aws:", StringComparison.OrdinalIgnoreCase)) is { } reserved
                 ? throw Refusal.Tag($"The tag key {reserved.Key} begins with aws:, which is reserved.")
@@ -23,11 +23,12 @@ internal static class TagList
 
     /// <summary>Adds new tags to a resource's tags. They replace tags with the same key.</summary>
     /// <exception cref="AwsException">The resource would have too many tags.</exception>
-    public static Tag[] Merge(Tag[] old, Tag[] added)
+    public static ResourceTag[] Merge(ResourceTag[] old, ResourceTag[] added)
     {
-        Tag[] merged = [.. old.Where(tag => added.All(other => other.Key != tag.Key)), .. added];
+        ResourceTag[] merged = [.. old.Where(tag => added.All(other => other.Key != tag.Key)), .. added];
         return merged.Length <= Most ? merged : throw Refusal.Limit($"A resource has at most {Most} tags.");
     }
 
-    public static JsonArray Write(IEnumerable<Tag> tags) => Members.Array(tags.Select(tag => new JsonObject { ["Key"] = tag.Key, ["Value"] = tag.Value }));
+    public static JsonArray Write(IEnumerable<ResourceTag> tags) =>
+        Members.Array(tags.Select(tag => new JsonObject { ["Key"] = tag.Key, ["Value"] = tag.Value }));
 }

@@ -10,7 +10,7 @@ namespace Strongroom.ControlPlane.Api.Work;
 /// </summary>
 internal sealed class BackgroundWork(Troubles troubles, TimeProvider time, ILogger log) : IDisposable
 {
-    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private readonly SemaphoreSlim _wake = new(0);
     private readonly ConcurrentDictionary<string, Task> _running = new(StringComparer.Ordinal);
@@ -97,7 +97,7 @@ internal sealed class BackgroundWork(Troubles troubles, TimeProvider time, ILogg
     private async Task WaitAsync(CancellationToken stop)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        await Task.WhenAny(_wake.WaitAsync(either.Token), Task.Delay(LookEvery, time, either.Token)).ConfigureAwait(false);
+        await Task.WhenAny(_wake.WaitAsync(either.Token), Task.Delay(Interval, time, either.Token)).ConfigureAwait(false);
         await either.CancelAsync().ConfigureAwait(false);
     }
 }

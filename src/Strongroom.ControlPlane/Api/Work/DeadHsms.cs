@@ -13,7 +13,7 @@ namespace Strongroom.ControlPlane.Api.Work;
 /// </summary>
 internal sealed class DeadHsms(ApiFile records, IHsmFleet fleet, TimeProvider time, ILogger log)
 {
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
     private readonly ConcurrentDictionary<string, long> _looked = new(StringComparer.Ordinal);
@@ -24,7 +24,7 @@ internal sealed class DeadHsms(ApiFile records, IHsmFleet fleet, TimeProvider ti
     /// <summary>The next step of a cluster that has nothing else to do; null if there is none.</summary>
     public Func<CancellationToken, Task>? Next(ClusterEntry cluster) =>
         cluster is { IsDeployed: true, Stage: ClusterStage.Active, Tasks: [] }
-        && (!_looked.TryGetValue(cluster.Cluster, out var last) || time.GetElapsedTime(last) >= LookEvery)
+        && (!_looked.TryGetValue(cluster.Cluster, out var last) || time.GetElapsedTime(last) >= Interval)
         && fleet.Read().Hsms.Count(hsm => hsm.Cluster == cluster.Cluster) > 1
             ? cancel => LookAsync(cluster, cancel)
             : null;

@@ -13,13 +13,13 @@ namespace Strongroom.ControlPlane.Api.Work;
 /// <param name="log">Receives why a backup can't be used.</param>
 internal sealed class RegionSteps(ApiFile records, IHsmFleet fleet, string account, TimeProvider time, ILogger log)
 {
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<string, long> _looked = new(StringComparer.Ordinal);
 
     /// <summary>The next step of a region; null if there is none.</summary>
     public Func<CancellationToken, Task>? Next(string region) =>
-        _looked.TryGetValue(region, out var when) && time.GetElapsedTime(when) < LookEvery ? null : cancel => StoreAsync(region, cancel);
+        _looked.TryGetValue(region, out var when) && time.GetElapsedTime(when) < Interval ? null : cancel => StoreAsync(region, cancel);
 
     /// <summary>Makes the region's next step due now, for example because the region has a new backup.</summary>
     public void Hurry(string region) => _looked.TryRemove(region, out _);

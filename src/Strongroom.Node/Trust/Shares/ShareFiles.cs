@@ -38,7 +38,7 @@ internal sealed class ShareFiles(string folder, ShareSet set, DateTimeOffset now
         using var content = SecretBuffer.Allocate(head.Length + line.Length);
         head.CopyTo(content.Span);
         line.Span.CopyTo(content.Span[head.Length..]);
-        DurableFile.Write(Path.Combine(folder, name), protection is null ? content.Span : Encrypt(content, holder, protection));
+        StateFile.Write(Path.Combine(folder, name), protection is null ? content.Span : Encrypt(content, holder, protection));
         _rows.Add($"Share {share.Number}: {holder}\n  File: {name}\n  Protection: {protection ?? "none, to be printed"}\n  Signature: {new string('_', 40)}\n");
     }
 
@@ -46,7 +46,7 @@ internal sealed class ShareFiles(string folder, ShareSet set, DateTimeOffset now
     public void Finish()
     {
         var description = Encoding.UTF8.GetBytes(set.ToJson());
-        DurableFile.Write(Path.Combine(folder, ShareSet.FileName), description);
+        StateFile.Write(Path.Combine(folder, ShareSet.FileName), description);
         var blank = new string('_', 24);
         var transcript = $"""
             Strongroom share ceremony
@@ -69,7 +69,7 @@ internal sealed class ShareFiles(string folder, ShareSet set, DateTimeOffset now
             Witness: {blank}  Signature: {blank}
 
             """;
-        DurableFile.Write(Path.Combine(folder, "transcript.txt"), Encoding.UTF8.GetBytes(transcript));
+        StateFile.Write(Path.Combine(folder, "transcript.txt"), Encoding.UTF8.GetBytes(transcript));
     }
 
     private static byte[] Encrypt(SecretBuffer content, string holder, string protection)

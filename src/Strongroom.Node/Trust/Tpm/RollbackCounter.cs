@@ -30,7 +30,7 @@ internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey ro
         BinaryPrimitives.WriteUInt64BigEndian(content[8..], head.Position.Epoch);
         BinaryPrimitives.WriteUInt64BigEndian(content[16..], head.Position.Sequence);
         head.Hash.Write(content[HashAt..]);
-        DurableFile.Write(FilePath, root.Seal(Item, content));
+        StateFile.Write(FilePath, root.Seal(Item, content));
     }
 
     /// <exception cref="TpmException">The state directory was rolled back, or the TPM can't be used.</exception>

@@ -22,7 +22,8 @@ internal static unsafe class TpmIdentity
     public static byte[] PublicKey(TpmSlot slot, string hsm) => slot.Use(tpm => Derive(tpm, hsm).PublicKey);
 
     /// <summary>Signs the nonce, the firmware's PCRs, and the PCRs to which the root key is bound.</summary>
-    public static TpmQuote Quote(TpmSlot slot, string hsm, ReadOnlyMemory<byte> nonce) => slot.Use(tpm =>
+    public static TpmQuote Quote(TpmSlot slot, string hsm, ReadOnlyMemory<byte> nonce) =>
+        slot.Use(tpm =>
         {
             var (key, publicKey) = Derive(tpm, hsm);
             int[] pcrs = [.. FirmwarePcrs.Union(slot.Pcrs.Keys).Order()];
@@ -46,7 +47,13 @@ internal static unsafe class TpmIdentity
         byte* publicPart;
         tpm.Must(Esys_CreatePrimary(tpm.Context, Owner, Password, None, None, empty, template, empty, empty, out var handle, &publicPart, 0, 0, 0));
         var (x, y) = TpmStructures.TakePoint(publicPart);
-        using var key = ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, Q = new ECPoint { X = x, Y = y } });
+        using var key = ECDsa.Create(
+            new ECParameters
+            {
+                Curve = ECCurve.NamedCurves.nistP256,
+                Q = new ECPoint { X = x, Y = y },
+            }
+        );
         return (tpm.Loaded(handle), key.ExportSubjectPublicKeyInfo());
     }
 }

@@ -138,7 +138,18 @@ internal static unsafe partial class Tss
     );
 
     [LibraryImport(Esys)]
-    public static partial uint Esys_Quote(nint context, uint key, uint s1, uint s2, uint s3, ReadOnlySpan<byte> nonce, ReadOnlySpan<ushort> scheme, ReadOnlySpan<byte> selection, out byte* quote, out byte* signature);
+    public static partial uint Esys_Quote(
+        nint context,
+        uint key,
+        uint s1,
+        uint s2,
+        uint s3,
+        ReadOnlySpan<byte> nonce,
+        ReadOnlySpan<ushort> scheme,
+        ReadOnlySpan<byte> selection,
+        out byte* quote,
+        out byte* signature
+    );
 
     [LibraryImport(Esys)]
     public static partial uint Esys_PolicyPCR(nint context, uint session, uint s1, uint s2, uint s3, ReadOnlySpan<byte> digest, ReadOnlySpan<byte> selection);

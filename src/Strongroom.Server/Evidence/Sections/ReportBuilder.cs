@@ -10,7 +10,7 @@ internal static class ReportBuilder
     /// <summary>Builds the report. The sections add their own gaps to <paramref name="gaps"/>.</summary>
     public static EvidenceReport Build(Layout layout, PresentState state, LogHistory history, KeyRuleFile rules, List<string> gaps)
     {
-        var keys = new KeyStatements(state, history, rules);
+        var keys = new PresentKeyStatements(state, history, rules);
         EvidenceSection[] sections =
         [
             new("violations", "Rules for keys and their violations", [.. keys.Violations(gaps)]),
@@ -19,7 +19,7 @@ internal static class ReportBuilder
             new("user_changes", "Changes of users", Events(Topic.Users)),
             new("failed_logins", "Failed logins", [.. UserStatements.FailedLogins(history)]),
             new("quorum", "Quorum and settings", [.. ClusterStatements.Rules(state, history), .. Events(Topic.Rules)]),
-            new("key_creations", "Creation and import of keys", [.. Events(Topic.KeyCreation), .. KeyStatements.SessionKeys(history)]),
+            new("key_creations", "Creation and import of keys", [.. Events(Topic.KeyCreation), .. PresentKeyStatements.SessionKeys(history)]),
             new("key_exports", "Export of keys", Events(Topic.KeyExport)),
             new("key_destructions", "Destruction of keys", Events(Topic.KeyDestruction)),
             new("key_changes", "Sharing and attributes of keys", Events(Topic.KeyChange)),

@@ -14,7 +14,8 @@ internal sealed class FileContents(string? passphraseFile, MigrationReport repor
 {
     private const int Largest = 16 << 20;
     private const string FriendlyName = "1.2.840.113549.1.9.20";
-    private const string OtherKey = "the passphrase is wrong, or the key is not of the types RSA, EC, Ed25519 and X25519; `cloudhsm-cli key import pkcs8` reads more types";
+    private const string OtherKey =
+        "the passphrase is wrong, or the key is not of the types RSA, EC, Ed25519 and X25519; `cloudhsm-cli key import pkcs8` reads more types";
 
     // The passphrase of the file that is being read.
     private char[]? _passphrase;
@@ -93,11 +94,8 @@ internal sealed class FileContents(string? passphraseFile, MigrationReport repor
                 isEmpty = false;
                 var isEncrypted = kind.StartsWith("ENCRYPTED", StringComparison.Ordinal);
                 var der = Convert.FromBase64String(rest[fields.Base64Data].ToString());
-                AddKey(
-                    path,
-                    null,
-                    isEncrypted ? key => key.ImportFromEncryptedPem(block, Passphrase(path)) : key => key.ImportFromPem(block),
-                    () => isEncrypted ? Pkcs8PrivateKeyInfo.DecryptAndDecode(Passphrase(path), der, out _) : Pkcs8PrivateKeyInfo.Decode(der, out _, skipCopy: true)
+                AddKey(path, null, isEncrypted ? key => key.ImportFromEncryptedPem(block, Passphrase(path)) : key => key.ImportFromPem(block), () =>
+                    isEncrypted ? Pkcs8PrivateKeyInfo.DecryptAndDecode(Passphrase(path), der, out _) : Pkcs8PrivateKeyInfo.Decode(der, out _, skipCopy: true)
                 );
                 CryptographicOperations.ZeroMemory(der);
             }
@@ -107,7 +105,9 @@ internal sealed class FileContents(string? passphraseFile, MigrationReport repor
         {
             Refuse(
                 path,
-                text.Contains("BEGIN PGP", StringComparison.Ordinal) ? "it contains no secret key; run: gpg --export-secret-keys" : "it contains no private key or certificate in PEM"
+                text.Contains("BEGIN PGP", StringComparison.Ordinal)
+                    ? "it contains no secret key; run: gpg --export-secret-keys"
+                    : "it contains no private key or certificate in PEM"
             );
         }
     }
@@ -160,7 +160,12 @@ internal sealed class FileContents(string? passphraseFile, MigrationReport repor
                 );
                 break;
             case Pkcs12KeyBag plain:
-                AddKey(path, name, key => key.ImportPkcs8PrivateKey(plain.Pkcs8PrivateKey.Span, out _), () => Pkcs8PrivateKeyInfo.Decode(plain.Pkcs8PrivateKey, out _, skipCopy: true));
+                AddKey(
+                    path,
+                    name,
+                    key => key.ImportPkcs8PrivateKey(plain.Pkcs8PrivateKey.Span, out _),
+                    () => Pkcs8PrivateKeyInfo.Decode(plain.Pkcs8PrivateKey, out _, skipCopy: true)
+                );
                 break;
             default:
                 report.Add("entry", name ?? path, MoveResult.Stays("it is neither a private key nor a certificate"));

@@ -46,12 +46,19 @@ internal sealed record FileKey(string Label, Ck.KeyType Type, byte[] Pkcs8, byte
         }
 
         byte[] algorithm = [0x30, 5, 6, 3, 0x2B, 0x65, (byte)(isEdwards ? 0x70 : 0x6E)];
-        return new(label, isEdwards ? Ck.KeyType.Edwards : Ck.KeyType.Montgomery, [0x30, 46, 2, 1, 0, .. algorithm, 4, 34, 4, 32, .. secret], [0x30, 42, .. algorithm, 3, 33, 0, .. point]);
+        return new(
+            label,
+            isEdwards ? Ck.KeyType.Edwards : Ck.KeyType.Montgomery,
+            [0x30, 46, 2, 1, 0, .. algorithm, 4, 34, 4, 32, .. secret],
+            [0x30, 42, .. algorithm, 3, 33, 0, .. point]
+        );
     }
 
     /// <summary>Reads an Ed25519 or X25519 key. Returns null for other keys.</summary>
     public static FileKey? Find25519(string label, Pkcs8PrivateKeyInfo info) =>
-        info is { AlgorithmId.Value: ("1.3.101.112" or "1.3.101.110") and var oid, PrivateKeyBytes.Span: [4, Size25519, .. var secret] } ? Of25519(label, oid == "1.3.101.112", secret) : null;
+        info is { AlgorithmId.Value: ("1.3.101.112" or "1.3.101.110") and var oid, PrivateKeyBytes.Span: [4, Size25519, .. var secret] }
+            ? Of25519(label, oid == "1.3.101.112", secret)
+            : null;
 
     public void Dispose() => CryptographicOperations.ZeroMemory(Pkcs8);
 

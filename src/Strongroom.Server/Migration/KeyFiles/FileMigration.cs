@@ -70,7 +70,10 @@ internal sealed class FileMigration(Pkcs11Token token, MigrationReport report)
             PublicHalf.Ensure(token, handle);
         }
 
-        return new(same is [] ? MoveOutcome.Moved : MoveOutcome.Present, $"verified by {(key.Type is Ck.KeyType.Rsa or Ck.KeyType.Ec ? "a signature" : "its public key")}; id {Convert.ToHexStringLower(id)}");
+        return new(
+            same is [] ? MoveOutcome.Moved : MoveOutcome.Present,
+            $"verified by {(key.Type is Ck.KeyType.Rsa or Ck.KeyType.Ec ? "a signature" : "its public key")}; id {Convert.ToHexStringLower(id)}"
+        );
     }
 
     private bool IsSame(ulong handle, FileKey key)

@@ -39,7 +39,8 @@ internal static class OpenPgpFile
 
             return keys;
         }
-        catch (Exception damaged) when (damaged is IOException or ArgumentException or UnsupportedPacketVersionException or InvalidOperationException or IndexOutOfRangeException)
+        catch (Exception damaged)
+            when (damaged is IOException or ArgumentException or UnsupportedPacketVersionException or InvalidOperationException or IndexOutOfRangeException)
         {
             throw new CryptographicException(damaged.Message, damaged);
         }
@@ -49,7 +50,9 @@ internal static class OpenPgpFile
     public static string IdOf(SecretKeyPacket key)
     {
         var content = key.PublicKeyPacket.GetEncodedContents();
-        return Convert.ToHexString(CryptographicOperations.HashData(HashAlgorithmName.SHA1, [0x99, (byte)(content.Length >> 8), (byte)content.Length, .. content])[^8..]);
+        return Convert.ToHexString(
+            CryptographicOperations.HashData(HashAlgorithmName.SHA1, [0x99, (byte)(content.Length >> 8), (byte)content.Length, .. content])[^8..]
+        );
     }
 
     /// <summary>Returns why a key can't move, or null.</summary>
@@ -57,7 +60,11 @@ internal static class OpenPgpFile
         key.PublicKeyPacket.Version != 4 ? $"it has version {key.PublicKeyPacket.Version}, and only version 4 can be read"
         : key.S2k?.Type == S2k.GnuDummyS2K ? "its secret is on a smart card, or was not exported"
         : key.PublicKeyPacket.Key is not (RsaPublicBcpgKey or ECPublicBcpgKey) ? "the HSM does not have its algorithm"
-        : IsEncrypted(key) && (key.S2kUsage != SecretKeyPacket.UsageSha1 || key.EncAlgorithm is not (SymmetricKeyAlgorithmTag.Aes128 or SymmetricKeyAlgorithmTag.Aes192 or SymmetricKeyAlgorithmTag.Aes256))
+        : IsEncrypted(key)
+        && (
+            key.S2kUsage != SecretKeyPacket.UsageSha1
+            || key.EncAlgorithm is not (SymmetricKeyAlgorithmTag.Aes128 or SymmetricKeyAlgorithmTag.Aes192 or SymmetricKeyAlgorithmTag.Aes256)
+        )
             ? "it is not encrypted with AES-CFB; import it into GnuPG 2.2 or 2.4, and export it again"
         : null;
 
@@ -73,7 +80,12 @@ internal static class OpenPgpFile
             using var numbers = plain is null ? null : new BcpgInputStream(new MemoryStream(plain));
             return numbers is null ? null
                 : key.PublicKeyPacket.Key is RsaPublicBcpgKey rsa ? Rsa(label, rsa, new RsaSecretBcpgKey(numbers))
-                : Ec(label, ((ECPublicBcpgKey)key.PublicKeyPacket.Key).CurveOid.Id, new MPInteger(numbers).Value, ((ECPublicBcpgKey)key.PublicKeyPacket.Key).EncodedPoint);
+                : Ec(
+                    label,
+                    ((ECPublicBcpgKey)key.PublicKeyPacket.Key).CurveOid.Id,
+                    new MPInteger(numbers).Value,
+                    ((ECPublicBcpgKey)key.PublicKeyPacket.Key).EncodedPoint
+                );
         }
         catch (Exception damaged) when (damaged is IOException or ArgumentException or ArithmeticException or PlatformNotSupportedException)
         {
@@ -95,7 +107,9 @@ internal static class OpenPgpFile
         byte[] wholeBlocks = [.. data, .. new byte[Block - (data.Length % Block)]];
         var plain = aes.DecryptCfb(wholeBlocks, key.GetIV(), PaddingMode.None, 8 * Block);
         var end = data.Length - SHA1.HashSizeInBytes;
-        return end > 0 && CryptographicOperations.HashData(HashAlgorithmName.SHA1, plain.AsSpan(0, end)).AsSpan().SequenceEqual(plain.AsSpan(end..data.Length)) ? plain : null;
+        return end > 0 && CryptographicOperations.HashData(HashAlgorithmName.SHA1, plain.AsSpan(0, end)).AsSpan().SequenceEqual(plain.AsSpan(end..data.Length))
+            ? plain
+            : null;
     }
 
     private static FileKey Rsa(string label, RsaPublicBcpgKey known, RsaSecretBcpgKey secret)
@@ -125,11 +139,20 @@ internal static class OpenPgpFile
         {
             // OpenPGP stores an X25519 key with its bytes in reverse order.
             var made = FileKey.Of25519(label, curve == Ed25519, curve == Ed25519 ? Bytes(secret, 32) : [.. Enumerable.Reverse(Bytes(secret, 32))]);
-            return point.Length == 33 && made.PublicKey.AsSpan().EndsWith(point.AsSpan(1)) ? made : throw new CryptographicException("its secret does not match its public key");
+            return point.Length == 33 && made.PublicKey.AsSpan().EndsWith(point.AsSpan(1))
+                ? made
+                : throw new CryptographicException("its secret does not match its public key");
         }
 
         var size = point.Length / 2;
-        using var key = ECDsa.Create(new ECParameters { Curve = ECCurve.CreateFromValue(curve), D = Bytes(secret, size), Q = new ECPoint { X = point[1..(1 + size)], Y = point[(1 + size)..] } });
+        using var key = ECDsa.Create(
+            new ECParameters
+            {
+                Curve = ECCurve.CreateFromValue(curve),
+                D = Bytes(secret, size),
+                Q = new ECPoint { X = point[1..(1 + size)], Y = point[(1 + size)..] },
+            }
+        );
         return FileKey.Of(label, key);
     }
 

@@ -20,7 +20,10 @@ internal sealed class ImportedMaterial(KmsCalls source, KmsCalls target, JsonObj
     /// <param name="isDryRun">Whether to change nothing.</param>
     public async Task<MoveResult> MoveAsync(JsonObject? copy, bool isDryRun)
     {
-        var where = copy is null ? "" : copy.Field("Arn") == key.Field("Arn") ? "same ARN; " : $"now {copy.Field("Arn")}; ";
+        var where =
+            copy is null ? ""
+            : copy.Field("Arn") == key.Field("Arn") ? "same ARN; "
+            : $"now {copy.Field("Arn")}; ";
         if (key.Field("Origin") != Imported)
         {
             var duty = key.Field("KeyUsage") switch

@@ -53,7 +53,9 @@ internal sealed class KmsCalls(KmsAccess access, CancellationToken cancel) : IDi
                 return (await CallAsync("CreateKeyWithId", withId).ConfigureAwait(false))["KeyMetadata"] as JsonObject ?? [];
             }
         }
-        catch (KmsClientException refused) when (refused.Message.Contains("AlreadyExistsException", StringComparison.Ordinal) || refused.Message.Contains("NewKeyId", StringComparison.Ordinal))
+        catch (KmsClientException refused)
+            when (refused.Message.Contains("AlreadyExistsException", StringComparison.Ordinal) || refused.Message.Contains("NewKeyId", StringComparison.Ordinal)
+            )
         {
             // The report names the new ARN.
         }
@@ -83,7 +85,13 @@ internal sealed class KmsCalls(KmsAccess access, CancellationToken cancel) : IDi
         await CallAsync("ImportKeyMaterial", key, expiry).ConfigureAwait(false);
     }
 
-    public async Task<JsonObject> DescribeAsync(string key) => (await CallAsync("DescribeKey", key).ConfigureAwait(false))["KeyMetadata"] as JsonObject ?? [];
+    /// <summary>Returns a key's metadata. moto leaves out the usage if the key was created without one.</summary>
+    public async Task<JsonObject> DescribeAsync(string key)
+    {
+        var metadata = (await CallAsync("DescribeKey", key).ConfigureAwait(false))["KeyMetadata"] as JsonObject ?? [];
+        metadata["KeyUsage"] ??= "ENCRYPT_DECRYPT";
+        return metadata;
+    }
 
     /// <summary>Calls List<paramref name="member"/>, or <paramref name="operation"/>, until the last page.</summary>
     public async Task<List<JsonObject>> ListAsync(string member, string? key = null, string? operation = null)

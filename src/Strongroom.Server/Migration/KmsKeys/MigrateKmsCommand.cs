@@ -40,7 +40,9 @@ internal static class MigrateKmsCommand
         using var alone = MigrateCommand.Lock($"{to.Endpoint} {to.Region}");
         using var source = new KmsCalls(from, cancel);
         using var target = new KmsCalls(to, cancel);
-        await new KmsMigration(source, target, report, parsed.GetValue(Material), keepsIds: !parsed.GetValue(MigrateCommand.Out)).RunAsync().ConfigureAwait(false);
+        await new KmsMigration(source, target, report, parsed.GetValue(Material), keepsIds: !parsed.GetValue(MigrateCommand.Out))
+            .RunAsync()
+            .ConfigureAwait(false);
     }
 
     private static KmsAccess OtherAccess()

@@ -20,7 +20,9 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
         if (entry["BackingKeys"] is JsonArray and [.., JsonValue newest])
         {
             var secret = Convert.FromHexString(newest.ToString());
-            return kind == "Hmac" ? new($"HMAC_{8 * secret.Length}", "GENERATE_VERIFY_MAC", secret, null) : new(ImportedMaterial.Symmetric, "ENCRYPT_DECRYPT", secret, null);
+            return kind == "Hmac"
+                ? new($"HMAC_{8 * secret.Length}", "GENERATE_VERIFY_MAC", secret, null)
+                : new(ImportedMaterial.Symmetric, "ENCRYPT_DECRYPT", secret, null);
         }
 
         if (entry.Field("PrivateKeyPem") is not { Length: > 0 } pem)

@@ -15,7 +15,12 @@ internal static class MigrateLocalKmsCommand
 
     public static Command Create()
     {
-        var command = MigrateCommand.Source("local-kms", "Create the keys and aliases of a seed file of local-kms in the KMS, with their ids.", "strongroom migrate local-kms seed.yaml", RunAsync);
+        var command = MigrateCommand.Source(
+            "local-kms",
+            "Create the keys and aliases of a seed file of local-kms in the KMS, with their ids.",
+            "strongroom migrate local-kms seed.yaml",
+            RunAsync
+        );
         command.Add(Seed);
         return command;
     }

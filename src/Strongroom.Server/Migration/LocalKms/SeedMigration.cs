@@ -12,7 +12,9 @@ internal sealed class SeedMigration(KmsCalls kms, MigrationReport report)
     public async Task RunAsync(JsonObject seed)
     {
         // In the older format, Keys is a list of AES keys.
-        var lists = seed["Keys"] is JsonObject groups ? groups.Select(group => group.Value).OfType<JsonObject>().SelectMany(kinds => kinds) : [new("Aes", seed["Keys"])];
+        var lists = seed["Keys"] is JsonObject groups
+            ? groups.Select(group => group.Value).OfType<JsonObject>().SelectMany(kinds => kinds)
+            : [new("Aes", seed["Keys"])];
         var entries = lists.SelectMany(list => (list.Value as JsonArray ?? []).OfType<JsonObject>(), (list, entry) => (Kind: list.Key, Entry: entry)).ToArray();
         HashSet<string> usable = [];
         foreach (var (kind, entry) in entries is [] ? throw new FormatException("it has no keys") : entries)

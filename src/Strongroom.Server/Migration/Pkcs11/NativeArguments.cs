@@ -29,7 +29,7 @@ internal sealed unsafe class NativeArguments : IDisposable
     public ulong Template(ObjectAttributes template) =>
         Words([.. template.Values.SelectMany(pair => new[] { (ulong)pair.Key, Bytes(pair.Value), (ulong)pair.Value.Length })]);
 
-    public ulong Mechanism(MechanismCall call) =>
+    public ulong Mechanism(Pkcs11Mechanism call) =>
         Words(
             (ulong)call.Type,
             call.Fields.Length == 0 ? 0 : Words([.. call.Fields.Select(field => field is byte[] bytes ? Bytes(bytes) : (ulong)field)]),

@@ -67,13 +67,13 @@ internal sealed partial class Pkcs11Token
 
     public void Destroy(ulong handle) => Call(Ck.Function.C_DestroyObject, _session, handle);
 
-    public ulong Generate(MechanismCall mechanism, ObjectAttributes template)
+    public ulong Generate(Pkcs11Mechanism mechanism, ObjectAttributes template)
     {
         using var memory = new NativeArguments();
         return NewObject(Ck.Function.C_GenerateKey, memory, template, memory.Mechanism(mechanism));
     }
 
-    public (ulong Public, ulong Private) GeneratePair(MechanismCall mechanism, ObjectAttributes publicKey, ObjectAttributes privateKey)
+    public (ulong Public, ulong Private) GeneratePair(Pkcs11Mechanism mechanism, ObjectAttributes publicKey, ObjectAttributes privateKey)
     {
         using var memory = new NativeArguments();
         var handles = memory.Words(0, 0);
@@ -91,13 +91,13 @@ internal sealed partial class Pkcs11Token
         return (NativeArguments.Word(handles), NativeArguments.Word(handles, 1));
     }
 
-    public ulong Unwrap(MechanismCall mechanism, ulong key, ReadOnlySpan<byte> wrapped, ObjectAttributes template)
+    public ulong Unwrap(Pkcs11Mechanism mechanism, ulong key, ReadOnlySpan<byte> wrapped, ObjectAttributes template)
     {
         using var memory = new NativeArguments();
         return NewObject(Ck.Function.C_UnwrapKey, memory, template, memory.Mechanism(mechanism), key, memory.Bytes(wrapped), (ulong)wrapped.Length);
     }
 
-    public ulong Derive(MechanismCall mechanism, ulong key, ObjectAttributes template)
+    public ulong Derive(Pkcs11Mechanism mechanism, ulong key, ObjectAttributes template)
     {
         using var memory = new NativeArguments();
         return NewObject(Ck.Function.C_DeriveKey, memory, template, memory.Mechanism(mechanism), key);

@@ -5,19 +5,21 @@ internal sealed partial class Pkcs11Token
     // More than any wrapped key or signature.
     private const int LongestOutput = 32 << 10;
 
-    public byte[] Wrap(MechanismCall mechanism, ulong wrappingKey, ulong key)
+    public byte[] Wrap(Pkcs11Mechanism mechanism, ulong wrappingKey, ulong key)
     {
         using var memory = new NativeArguments();
         return Output(Ck.Function.C_WrapKey, memory, memory.Mechanism(mechanism), wrappingKey, key);
     }
 
-    public byte[] Encrypt(MechanismCall mechanism, ulong key, byte[] data) => Transform(Ck.Function.C_EncryptInit, Ck.Function.C_Encrypt, mechanism, key, data);
+    public byte[] Encrypt(Pkcs11Mechanism mechanism, ulong key, byte[] data) =>
+        Transform(Ck.Function.C_EncryptInit, Ck.Function.C_Encrypt, mechanism, key, data);
 
-    public byte[] Decrypt(MechanismCall mechanism, ulong key, byte[] data) => Transform(Ck.Function.C_DecryptInit, Ck.Function.C_Decrypt, mechanism, key, data);
+    public byte[] Decrypt(Pkcs11Mechanism mechanism, ulong key, byte[] data) =>
+        Transform(Ck.Function.C_DecryptInit, Ck.Function.C_Decrypt, mechanism, key, data);
 
-    public byte[] Sign(MechanismCall mechanism, ulong key, byte[] data) => Transform(Ck.Function.C_SignInit, Ck.Function.C_Sign, mechanism, key, data);
+    public byte[] Sign(Pkcs11Mechanism mechanism, ulong key, byte[] data) => Transform(Ck.Function.C_SignInit, Ck.Function.C_Sign, mechanism, key, data);
 
-    public bool Verify(MechanismCall mechanism, ulong key, byte[] data, byte[] signature)
+    public bool Verify(Pkcs11Mechanism mechanism, ulong key, byte[] data, byte[] signature)
     {
         using var memory = new NativeArguments();
         Call(Ck.Function.C_VerifyInit, _session, memory.Mechanism(mechanism), key);
@@ -25,7 +27,7 @@ internal sealed partial class Pkcs11Token
             == Ck.Result.CKR_OK;
     }
 
-    private byte[] Transform(Ck.Function begin, Ck.Function finish, MechanismCall mechanism, ulong key, byte[] data)
+    private byte[] Transform(Ck.Function begin, Ck.Function finish, Pkcs11Mechanism mechanism, ulong key, byte[] data)
     {
         using var memory = new NativeArguments();
         Call(begin, _session, memory.Mechanism(mechanism), key);

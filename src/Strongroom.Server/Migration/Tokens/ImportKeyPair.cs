@@ -30,15 +30,15 @@ internal sealed class ImportKeyPair
 
     public static RSA ToRsa(ObjectAttributes key) => RSA.Create(new RSAParameters { Modulus = key[Modulus], Exponent = key[PublicExponent] });
 
-    public ulong UnwrapSecret(MechanismCall oaep, ReadOnlySpan<byte> wrapped, ObjectAttributes template) => _token.Unwrap(oaep, _private, wrapped, template);
+    public ulong UnwrapSecret(Pkcs11Mechanism oaep, ReadOnlySpan<byte> wrapped, ObjectAttributes template) => _token.Unwrap(oaep, _private, wrapped, template);
 
-    public ulong UnwrapTransportKey(MechanismCall oaep, ReadOnlySpan<byte> wrapped) => UnwrapSecret(oaep, wrapped, TransportTemplate.Set(Extractable, false));
+    public ulong UnwrapTransportKey(Pkcs11Mechanism oaep, ReadOnlySpan<byte> wrapped) => UnwrapSecret(oaep, wrapped, TransportTemplate.Set(Extractable, false));
 
     /// <summary>Unwraps a key in the format of <see cref="RsaAesWrapping"/>.</summary>
     public ulong Import(ReadOnlySpan<byte> wrapped, ObjectAttributes template)
     {
         var split = Math.Min(Bits / 8, wrapped.Length);
-        var transport = UnwrapTransportKey(MechanismCall.OaepSha256, wrapped[..split]);
+        var transport = UnwrapTransportKey(Pkcs11Mechanism.OaepSha256, wrapped[..split]);
         var key = _token.Unwrap(Ck.Mechanism.AesKeyWrapKwp, transport, wrapped[split..], template);
         _token.Destroy(transport);
         return key;

@@ -77,7 +77,7 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
     {
         using var rsa = ImportKeyPair.ToRsa(original.Attributes);
         var ciphertext = rsa.Encrypt(_challenge, RSAEncryptionPadding.OaepSHA1);
-        return Same(key => key.Owner.Decrypt(MechanismCall.OaepSha1, key.Handle, ciphertext));
+        return Same(key => key.Owner.Decrypt(Pkcs11Mechanism.OaepSha1, key.Handle, ciphertext));
     }
 
     // Strongroom's private keys show their public point. Those of other tokens usually don't.
@@ -102,7 +102,7 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
         return Same(key =>
         {
             var template = ObjectAttributes.Of(Ck.Class.SecretKey, Ck.KeyType.Generic).Set(ValueLength, (ulong)(point.Length / 2));
-            var agreed = key.Owner.Derive(MechanismCall.Ecdh(point), key.Handle, template.Set(Token, false).Set(Sensitive, false).Allow(Extractable));
+            var agreed = key.Owner.Derive(Pkcs11Mechanism.Ecdh(point), key.Handle, template.Set(Token, false).Set(Sensitive, false).Allow(Extractable));
             var value = key.Owner.Read(agreed, Value)[Value];
             key.Owner.Destroy(agreed);
             return value is [] ? throw new Pkcs11Exception(Ck.Result.CKR_ATTRIBUTE_SENSITIVE, "The agreed secret is not readable") : value;

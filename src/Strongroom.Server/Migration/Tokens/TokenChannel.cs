@@ -10,7 +10,7 @@ internal sealed class TokenChannel
     private static readonly Ck.Mechanism[] Wrappings = [Ck.Mechanism.AesKeyWrapKwp, Ck.Mechanism.CloudHsmAesKeyWrapZeroPad, Ck.Mechanism.AesKeyWrapPad];
     private readonly ImportKeyPair _pair;
     private readonly ulong _recipient; // the public half of _pair, in the source
-    private readonly MechanismCall _oaep;
+    private readonly Pkcs11Mechanism _oaep;
     private readonly Side _source;
     private readonly Side _target;
 
@@ -23,7 +23,7 @@ internal sealed class TokenChannel
         var sent = source.Generate(Ck.Mechanism.AesKeyGen, ImportKeyPair.TransportTemplate.Set(ValueLength, 32).Allow(Extractable));
 
         // SoftHSM 2.6 has OAEP only with SHA-1.
-        (_oaep, var received) = FirstAccepted([MechanismCall.OaepSha256, MechanismCall.OaepSha1], oaep =>
+        (_oaep, var received) = FirstAccepted([Pkcs11Mechanism.OaepSha256, Pkcs11Mechanism.OaepSha1], oaep =>
             (oaep, _pair.UnwrapTransportKey(oaep, source.Wrap(oaep, _recipient, sent)))
         );
 

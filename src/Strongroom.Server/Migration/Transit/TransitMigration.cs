@@ -128,7 +128,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
         string Marked(byte[] value) => $"vault:v{version}:{(type == Ck.KeyType.Ec ? Base64Url.EncodeToString(value) : Convert.ToBase64String(value))}";
         if (type == Ck.KeyType.Aes)
         {
-            var item = new JsonObject { ["ciphertext"] = Marked(token.Encrypt(MechanismCall.GcmWithIvFirst, key, challenge)) };
+            var item = new JsonObject { ["ciphertext"] = Marked(token.Encrypt(Pkcs11Mechanism.GcmWithIvFirst, key, challenge)) };
             var opened = await vault.CallAsync(HttpMethod.Post, $"decrypt/{name}", new() { ["batch_input"] = new JsonArray(item) }).ConfigureAwait(false);
             return opened["batch_results"] is JsonArray and [JsonObject result] && $"{result["plaintext"]}" == Convert.ToBase64String(challenge);
         }

@@ -1,0 +1,66 @@
+using System.Buffers;
+using Strongroom.Aws;
+using Strongroom.Kms.Records;
+
+namespace Strongroom.Kms.Access;
+
+/// <summary>How a request names a key: by id, by alias, or by the ARN of either.</summary>
+/// <param name="Account">The account in which to look for the key.</param>
+/// <param name="Id">The key's id; null if <paramref name="Alias"/> names the key.</param>
+/// <param name="Alias">The alias: alias/…</param>
+internal sealed record KmsKeyReference(string Account, string? Id, string? Alias)
+{
+    private const string KeyPrefix = "key/",
+        AliasPrefix = "alias/",
+        MultiRegionPrefix = "mrk-";
+
+    private static readonly SearchValues<char> Digits = SearchValues.Create("0123456789abcdef"),
+        DigitsAndDash = SearchValues.Create("0123456789abcdef-");
+
+    /// <exception cref="AwsException">The text names a key of another region, is not the name of a key, or is an alias that the operation
+    /// does not accept.</exception>
+    public static KmsKeyReference Parse(string text, AwsCall call, bool takesAlias)
+    {
+        var (account, resource) = (call.Caller.AccountId, text);
+        if (text.StartsWith("arn:", StringComparison.Ordinal))
+        {
+            if (
+                text.Split(':', 6) is not [_, _, "kms", var region, var named, var rest]
+                || !(rest.StartsWith(KeyPrefix, StringComparison.Ordinal) || rest.StartsWith(AliasPrefix, StringComparison.Ordinal))
+            )
+            {
+                throw new AwsException("InvalidArnException", $"Invalid arn {text}");
+            }
+
+            if (region != call.Region)
+            {
+                throw KmsErrors.NotFound($"Invalid arn {region}");
+            }
+
+            (account, resource) = (named, rest.StartsWith(KeyPrefix, StringComparison.Ordinal) ? rest[KeyPrefix.Length..] : rest);
+        }
+
+        if (resource.StartsWith(AliasPrefix, StringComparison.Ordinal) && !takesAlias)
+        {
+            throw call.Operation is "CreateAlias" or "UpdateAlias"
+                ? KmsErrors.Invalid("Aliases must refer to keys. Not aliases")
+                : new AwsException("InvalidArnException", "Key Aliases are not supported for this operation.");
+        }
+
+        return resource.StartsWith(AliasPrefix, StringComparison.Ordinal) ? new KmsKeyReference(account, null, resource)
+            : IsId(resource) ? new KmsKeyReference(account, resource, null)
+            : throw KmsErrors.NotFound($"Invalid keyId '{resource}'");
+    }
+
+    public static string NewId(bool isMultiRegion) => isMultiRegion ? $"{MultiRegionPrefix}{Guid.NewGuid():N}" : Guid.NewGuid().ToString();
+
+    /// <summary>Whether a text has the form of the ids that <see cref="NewId"/> returns.</summary>
+    public static bool IsId(string text, bool isMultiRegion) => IsId(text) && text.StartsWith(MultiRegionPrefix, StringComparison.Ordinal) == isMultiRegion;
+
+    public string Arn(string region) => Alias is null ? KeyRecord.ArnOf(region, Account, Id!) : AliasRecord.ArnOf(region, Account, Alias);
+
+    private static bool IsId(string text) =>
+        text.StartsWith(MultiRegionPrefix, StringComparison.Ordinal)
+            ? text.Length == 36 && !text.AsSpan(MultiRegionPrefix.Length).ContainsAnyExcept(Digits)
+            : !text.AsSpan().ContainsAnyExcept(DigitsAndDash) && Guid.TryParseExact(text, "D", out _);
+}

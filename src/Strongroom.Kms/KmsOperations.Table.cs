@@ -1,0 +1,125 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.Files;
+using Strongroom.Kms.Access;
+using Strongroom.Kms.Aliases;
+using Strongroom.Kms.Fleet;
+using Strongroom.Kms.Grants;
+using Strongroom.Kms.Imports;
+using Strongroom.Kms.Keys;
+using Strongroom.Kms.Records;
+using Strongroom.Kms.Regions;
+using Strongroom.Kms.Rotation;
+using Strongroom.Kms.Stores;
+using Strongroom.Kms.Tags;
+using Strongroom.Kms.Use;
+using Strongroom.Kms.Work;
+
+namespace Strongroom.Kms;
+
+/// <summary>Creates the classes of all operations of the KMS API, and lists the operations by name.</summary>
+internal static class KmsOperations
+{
+    public static Dictionary<string, Func<AwsCall, CancellationToken, Task<JsonObject>>> Create(
+        RecordStore records,
+        KeyAccess access,
+        KeyChange changes,
+        Rotating rotating,
+        KeyFleet fleet,
+        KeyStoreConnections connections,
+        KeyStoreConnector connector,
+        LastUses uses,
+        PassedTime passed,
+        TimeProvider time
+    )
+    {
+        var state = records.State;
+        var symmetric = new SymmetricEncryption(fleet, connections);
+        var inStores = new KeyStoreKeyCreation(records, state, changes, connections, time);
+        var creation = new KeyCreation(records, state, inStores, fleet, time);
+        var reading = new KeyReading(state, access, uses, creation);
+        var switches = new KeySwitches(changes);
+        var deletion = new KeyDeletion(state, access, changes, fleet, passed, time);
+        var encryption = new EncryptionOperations(state, access, fleet, symmetric, uses);
+        var dataKeys = new DataKeyOperations(state, access, fleet, symmetric, connections, uses);
+        var signing = new SigningOperations(access, fleet, uses);
+        var agreement = new AgreementOperations(access, fleet, uses);
+        var rotation = new RotationOperations(state, access, changes, rotating, time);
+        var imports = new ImportOperations(access, changes, fleet, passed, time);
+        var aliases = new AliasOperations(records, state, access, time);
+        var policies = new PolicyOperations(records, access, changes);
+        var tags = new TagOperations(access, changes);
+        var grants = new GrantOperations(records, state, access, time);
+        var regions = new RegionOperations(records, state, access, changes, time);
+        var partners = new PartnerOperations(records, state, access, fleet, time);
+        var (storeSetup, stores) = (
+            new KeyStoreSetup(records, state, connections, time),
+            new KeyStoreOperations(records, state, connections, connector, passed)
+        );
+        return new(StringComparer.Ordinal)
+        {
+            ["CreateKey"] = creation.CreateAsync,
+            ["CreateKeyWithId"] = creation.CreateAsync,
+            ["DescribeKey"] = reading.DescribeAsync,
+            ["ListKeys"] = reading.ListAsync,
+            ["ListKeyDetails"] = new KeyDetailsList(state, access, uses).ListAsync,
+            ["GetPublicKey"] = reading.GetPublicKeyAsync,
+            ["GetKeyLastUsage"] = reading.GetLastUsageAsync,
+            ["EnableKey"] = switches.EnableAsync,
+            ["DisableKey"] = switches.DisableAsync,
+            ["UpdateKeyDescription"] = switches.DescribeAsync,
+            ["ScheduleKeyDeletion"] = deletion.ScheduleAsync,
+            ["CancelKeyDeletion"] = deletion.CancelAsync,
+            ["Encrypt"] = encryption.EncryptAsync,
+            ["Decrypt"] = encryption.DecryptAsync,
+            ["ReEncrypt"] = encryption.ReEncryptAsync,
+            ["GenerateDataKey"] = dataKeys.GenerateAsync,
+            ["GenerateDataKeyWithoutPlaintext"] = dataKeys.GenerateWithoutPlaintextAsync,
+            ["GenerateDataKeyPair"] = dataKeys.GeneratePairAsync,
+            ["GenerateDataKeyPairWithoutPlaintext"] = dataKeys.GeneratePairWithoutPlaintextAsync,
+            ["GenerateRandom"] = dataKeys.GenerateRandomAsync,
+            ["Sign"] = signing.SignAsync,
+            ["Verify"] = signing.VerifyAsync,
+            ["GenerateMac"] = signing.GenerateMacAsync,
+            ["VerifyMac"] = signing.VerifyMacAsync,
+            ["DeriveSharedSecret"] = agreement.DeriveAsync,
+            ["Encapsulate"] = agreement.EncapsulateAsync,
+            ["Decapsulate"] = agreement.DecapsulateAsync,
+            ["EnableKeyRotation"] = rotation.EnableAsync,
+            ["DisableKeyRotation"] = rotation.DisableAsync,
+            ["GetKeyRotationStatus"] = rotation.GetStatusAsync,
+            ["RotateKeyOnDemand"] = rotation.RotateAsync,
+            ["ListKeyRotations"] = rotation.ListAsync,
+            ["GetParametersForImport"] = imports.BeginAsync,
+            ["ImportKeyMaterial"] = imports.ImportAsync,
+            ["DeleteImportedKeyMaterial"] = imports.DeleteAsync,
+            ["CreateAlias"] = aliases.CreateAsync,
+            ["UpdateAlias"] = aliases.UpdateAsync,
+            ["DeleteAlias"] = aliases.DeleteAsync,
+            ["ListAliases"] = aliases.ListAsync,
+            ["GetKeyPolicy"] = policies.GetAsync,
+            ["PutKeyPolicy"] = policies.PutAsync,
+            ["ReplaceKeyPolicy"] = policies.ReplaceAsync,
+            ["ListKeyPolicies"] = policies.ListAsync,
+            ["TagResource"] = tags.TagAsync,
+            ["UntagResource"] = tags.UntagAsync,
+            ["ListResourceTags"] = tags.ListAsync,
+            ["CreateGrant"] = grants.CreateAsync,
+            ["ListGrants"] = grants.ListAsync,
+            ["ListRetirableGrants"] = grants.ListRetirableAsync,
+            ["RetireGrant"] = grants.RetireAsync,
+            ["RevokeGrant"] = grants.RevokeAsync,
+            ["CreateCustomKeyStore"] = storeSetup.CreateAsync,
+            ["UpdateCustomKeyStore"] = storeSetup.UpdateAsync,
+            ["DescribeCustomKeyStores"] = stores.DescribeAsync,
+            ["ConnectCustomKeyStore"] = stores.ConnectAsync,
+            ["DisconnectCustomKeyStore"] = stores.DisconnectAsync,
+            ["DeleteCustomKeyStore"] = stores.DeleteAsync,
+            ["ReplicateKey"] = regions.ReplicateAsync,
+            ["UpdatePrimaryRegion"] = regions.UpdatePrimaryAsync,
+            ["SendKey"] = partners.SendAsync,
+            ["ReceiveKey"] = partners.ReceiveAsync,
+            ["RestoreRecords"] = new RestoreOperations(records, fleet).RestoreAsync,
+        };
+    }
+}

@@ -1,0 +1,334 @@
+using Strongroom.Aws;
+using Strongroom.Crypto;
+using Strongroom.Store;
+using Strongroom.Store.Anchors;
+using Strongroom.Store.Commits;
+using Strongroom.Store.Sealing;
+using Strongroom.Store.Sqlite;
+
+namespace Strongroom.Kms.Records;
+
+/// <summary>
+/// The KMS's own records. They are stored like those of a cluster, but are sealed with the metadata key, which the HSMs give to enrolled servers.
+/// Outside the records, each server stores their newest head in a file, the anchor. So it detects and refuses an older copy of the records.
+/// Several servers can share the records. Then a server answers calls only if it has applied a reading of the records that began less
+/// than a second ago. So when one server withdraws access, all servers refuse it within a second.
+/// </summary>
+internal sealed class RecordStore : IAsyncDisposable
+{
+    private const ulong OnlyEpoch = 1;
+    private const long Fresh = 1000;
+
+    private readonly ClusterKeys _keys;
+    private readonly SealedStore _store;
+
+    // There are enough turns that changes of different subjects seldom wait for each other.
+    private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, 64).Select(_ => new SemaphoreSlim(1, 1))];
+
+    // The time when the newest applied reading began, from Environment.TickCount64.
+    private long _readAt = Environment.TickCount64;
+    private int _isReading;
+
+    private RecordStore(ClusterKeys keys, SealedStore store, KmsState state, bool isShared) =>
+        (_keys, _store, State, IsShared) = (keys, store, state, isShared);
+
+    public KmsState State { get; }
+
+    /// <summary>
+    /// The oldest epoch of which key material is still written. Material that was sealed in an earlier epoch is refused, because the HSMs
+    /// may destroy earlier epoch keys. 0 means that there is no limit.
+    /// </summary>
+    public ulong OldestEpoch
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>Whether other servers change the records too.</summary>
+    public bool IsShared { get; }
+
+    /// <summary>Completes with the cause when the store stops permanently.</summary>
+    public Task<StoreException> Stopped => _store.Stopped;
+
+    /// <summary>Opens the records in a folder, or creates them.</summary>
+    /// <param name="folder">The absolute path of the folder. Nothing else may use its files.</param>
+    /// <param name="shared">Where the records are, if they are not in the folder.</param>
+    /// <param name="cluster">The cluster to which the metadata key belongs.</param>
+    /// <param name="metadataKey">The key that seals the records. This method becomes its owner.</param>
+    /// <param name="anchorKey">The key of the anchor, which only this server has. It is copied.</param>
+    /// <param name="time">The wall clock.</param>
+    /// <param name="cancel">Cancels the opening.</param>
+    /// <exception cref="StoreException">The records are damaged, belong to another cluster, or were replaced by an older copy.</exception>
+    public static async Task<RecordStore> OpenAsync(
+        string folder,
+        SharedRecords? shared,
+        string cluster,
+        SecretBuffer metadataKey,
+        SecretBuffer anchorKey,
+        TimeProvider time,
+        CancellationToken cancel
+    )
+    {
+        var keys = new ClusterKeys(new StoreClusterId(cluster));
+        keys.Add(OnlyEpoch, metadataKey);
+        var server = new StoreHsmId("kms");
+        var damage = new DamagedRecords(Path.GetDirectoryName(folder)!);
+        try
+        {
+            if (shared is not null)
+            {
+                return await OpenAsync(folder, shared, keys, anchorKey, server, damage, time, cancel).ConfigureAwait(false);
+            }
+
+            if (!Directory.Exists(folder))
+            {
+                await CreateAsync(folder, keys, anchorKey, server, cancel).ConfigureAwait(false);
+            }
+
+            var anchor = Anchor.Open(AnchorIn(folder), anchorKey, keys.Cluster, server);
+            return await OpenAsync(
+                    async () => await SqliteStore.OpenAsync(DatabaseIn(folder), new SqliteStoreOptions(), cancel).ConfigureAwait(false),
+                    keys,
+                    anchor,
+                    damage,
+                    new KmsState(time),
+                    isShared: false,
+                    cancel
+                )
+                .ConfigureAwait(false);
+        }
+        catch
+        {
+            keys.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Whether admins of the cluster have approved a repair; see <see cref="RepairApproval"/>.</summary>
+    public bool IsApproved(string statement, ReadOnlySpan<byte> approval) => RepairApproval.IsRight(_keys, statement, approval);
+
+    /// <summary>Opens a sealed record from another copy of these records.</summary>
+    /// <exception cref="StoreException">The content is not such a record, or was changed.</exception>
+    public ReadOnlyMemory<byte> Open(string path, ReadOnlyMemory<byte> sealedRecord) => SealedStore.Open(_keys, path, sealedRecord);
+
+    /// <summary>Ensures that the state is new enough to answer calls.</summary>
+    /// <exception cref="AwsException">The records can't be read now.</exception>
+    public async ValueTask FollowAsync()
+    {
+        var age = Environment.TickCount64 - Volatile.Read(ref _readAt);
+        if (!IsShared || age < Fresh / 2)
+        {
+            return;
+        }
+
+        if (age < Fresh)
+        {
+            if (Interlocked.Exchange(ref _isReading, 1) == 0)
+            {
+                _ = ReadBesideAsync();
+            }
+
+            return;
+        }
+
+        await LookAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Applies everything that any server has written before this call.</summary>
+    /// <exception cref="AwsException">The records can't be read now.</exception>
+    public async Task LookAsync()
+    {
+        try
+        {
+            var began = Environment.TickCount64;
+            await _store.LookAsync().ConfigureAwait(false);
+            Volatile.Write(ref _readAt, Math.Max(began, Volatile.Read(ref _readAt)));
+        }
+        catch (StoreException away)
+        {
+            throw KmsErrors.Unavailable(away.Message);
+        }
+    }
+
+    /// <summary>Writes the records that a change puts into its set. They are durable when this method completes.</summary>
+    /// <param name="change">The change. It can read, but must have no other effects than on its set. It can run several times, each time
+    /// with a newer state.</param>
+    /// <param name="cancel">Cancels the change if it is not written yet.</param>
+    /// <exception cref="AwsException">The change was refused, or it could not be written.</exception>
+    public async Task<T> ChangeAsync<T>(Func<ChangeSet, T> change, CancellationToken cancel)
+    {
+        try
+        {
+            var result = await _store.Committer.CommitAsync(view => Propose(change, new ChangeSet(State, view, OldestEpoch)), cancel).ConfigureAwait(false);
+            return result switch
+            {
+                { Value.Refusal: { } refusal } => throw refusal,
+                { Status: ChangeStatus.Unknown } => throw KmsErrors.Internal("the store did not tell whether the change was made"),
+                _ => result.Value.Value,
+            };
+        }
+        catch (StoreException failed)
+        {
+            throw KmsErrors.Internal(failed.Message);
+        }
+    }
+
+    /// <summary>
+    /// Writes a change that depends on other records than those that it writes, for example on records with the same name. Changes in the
+    /// same commit do not see each other. So this method makes the changes of one subject one after the other.
+    /// </summary>
+    /// <param name="subject">The subject that these changes have in common.</param>
+    /// <param name="change">The change. It can read, but must have no other effects than on its set. It can run several times, each time
+    /// with a newer state.</param>
+    /// <param name="cancel">Cancels the change if it is not written yet.</param>
+    /// <exception cref="AwsException">The change was refused, or it could not be written.</exception>
+    public async Task<T> ChangeInTurnAsync<T>(string subject, Func<ChangeSet, T> change, CancellationToken cancel)
+    {
+        var turn = _turns[(uint)subject.GetHashCode(StringComparison.Ordinal) % _turns.Length];
+        await turn.WaitAsync(cancel).ConfigureAwait(false);
+        try
+        {
+            return await ChangeAsync(change, cancel).ConfigureAwait(false);
+        }
+        finally
+        {
+            turn.Release();
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _store.DisposeAsync().ConfigureAwait(false);
+        _keys.Dispose();
+    }
+
+    // Returns a refusal as a value, because an exception would end the committer's thread.
+    private static Proposal<(T Value, AwsException? Refusal)> Propose<T>(Func<ChangeSet, T> change, ChangeSet set)
+    {
+        try
+        {
+            var value = change(set);
+            return set.Changes.Count > 0 ? Proposal.Write<(T, AwsException?)>((value, null), set.Changes) : Proposal.Refuse<(T, AwsException?)>((value, null));
+        }
+        catch (AwsException refusal)
+        {
+            return Proposal.Refuse<(T, AwsException?)>((default!, refusal));
+        }
+    }
+
+    // Failures are ignored here. When the state is too old, each call reads the records itself and gets the error.
+    private async Task ReadBesideAsync()
+    {
+        try
+        {
+            await LookAsync().ConfigureAwait(false);
+        }
+        catch (AwsException) { }
+        finally
+        {
+            Volatile.Write(ref _isReading, 0);
+        }
+    }
+
+    private static async Task<RecordStore> OpenAsync(
+        string folder,
+        SharedRecords shared,
+        ClusterKeys keys,
+        SecretBuffer anchorKey,
+        StoreHsmId server,
+        DamagedRecords damage,
+        TimeProvider time,
+        CancellationToken cancel
+    )
+    {
+        if (!await shared.Kind.ExistsAsync(shared.Location, cancel).ConfigureAwait(false))
+        {
+            await shared.Kind.CreateAsync(shared.Location, cancel).ConfigureAwait(false);
+            await using var empty = await shared.Kind.OpenAsync(shared.Location, cancel).ConfigureAwait(false);
+            try
+            {
+                await SealedStore.CreateAsync(empty, keys, cancel).ConfigureAwait(false);
+            }
+            catch (StoreException) when (!cancel.IsCancellationRequested)
+            {
+                // Another server was faster. If the cause is a different one, the next step reports it.
+            }
+        }
+
+        Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        var anchor = File.Exists(AnchorIn(folder))
+            ? Anchor.Open(AnchorIn(folder), anchorKey, keys.Cluster, server)
+            : Anchor.Create(AnchorIn(folder), anchorKey, keys.Cluster, server);
+        return await OpenAsync(() => shared.Kind.OpenAsync(shared.Location, cancel), keys, anchor, damage, new KmsState(time), isShared: true, cancel)
+            .ConfigureAwait(false);
+    }
+
+    // The anchor is opened before the store. If opening the anchor failed after the store was opened, the store would have to be closed.
+    // Otherwise the garbage collector would close its database while it is in use.
+    private static async Task<RecordStore> OpenAsync(
+        Func<ValueTask<IStore>> open,
+        ClusterKeys keys,
+        Anchor anchor,
+        DamagedRecords damage,
+        KmsState state,
+        bool isShared,
+        CancellationToken cancel
+    )
+    {
+        IStore store;
+        try
+        {
+            store = await open().ConfigureAwait(false);
+        }
+        catch
+        {
+            anchor.Dispose();
+            throw;
+        }
+
+        SealedStore opened;
+        try
+        {
+            opened = await SealedStore.OpenAsync(store, keys, anchor, state, cancel, damage.Accepted(keys)).ConfigureAwait(false);
+        }
+        catch (DamagedRecordsException found)
+        {
+            damage.Note(found.Acceptable!.Damaged);
+            throw;
+        }
+
+        if (opened.Damaged is { Count: > 0 } damaged)
+        {
+            await opened.Committer.CommitAsync(_ => Proposal.Write(true, [.. damaged.Select(Change.Delete)]), cancel).ConfigureAwait(false);
+        }
+
+        damage.End(opened.Damaged);
+        return new RecordStore(keys, opened, state, isShared);
+    }
+
+    // The folder gets its final name only when everything in it is durable.
+    private static async Task CreateAsync(string folder, ClusterKeys keys, SecretBuffer anchorKey, StoreHsmId server, CancellationToken cancel)
+    {
+        var draft = folder + ".new";
+        if (Directory.Exists(draft))
+        {
+            Directory.Delete(draft, recursive: true);
+        }
+
+        Directory.CreateDirectory(draft, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        SqliteStore.Create(DatabaseIn(draft));
+        await using (var store = await SqliteStore.OpenAsync(DatabaseIn(draft), new SqliteStoreOptions(), cancel).ConfigureAwait(false))
+        {
+            await SealedStore.CreateAsync(store, keys, cancel).ConfigureAwait(false);
+        }
+
+        Anchor.Create(AnchorIn(draft), anchorKey, keys.Cluster, server).Dispose();
+        Files.DiskSync.Directory(draft);
+        Directory.Move(draft, folder);
+        Files.DiskSync.DirectoryOf(folder);
+    }
+
+    private static string DatabaseIn(string folder) => Path.Combine(folder, "kms.db");
+
+    private static string AnchorIn(string folder) => Path.Combine(folder, "anchor");
+}

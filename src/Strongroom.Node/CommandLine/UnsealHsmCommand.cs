@@ -1,0 +1,105 @@
+using System.Security.Cryptography;
+using Strongroom.Node.Control;
+using Strongroom.Node.Start;
+using Strongroom.Node.State;
+using Strongroom.Node.Trust;
+using Strongroom.Node.Trust.Shares;
+using Strongroom.Wire;
+
+namespace Strongroom.Node.CommandLine;
+
+/// <summary>strongroom-hsm unseal: sends a passphrase or shares from the terminal directly to the running HSM. No other program sees them.</summary>
+internal static class UnsealHsmCommand
+{
+    public static async Task<int> RunAsync(Arguments arguments)
+    {
+        Restart.WithCleanEnvironment();
+        ClosedStart.Require();
+        var (state, fromPipe) = (Path.TrimEndingDirectorySeparator(Path.GetFullPath(arguments["--state"])), arguments.Has("--passphrase-stdin"));
+        if (RootFile.Find(state) is { Shares.Set: var set } file && (arguments.Has("--shares") || !file.Kind.HasPassphrase()))
+        {
+            return await GiveSharesAsync([state, .. arguments.Has("--siblings") ? Siblings(state, set) : []], set, fromPipe).ConfigureAwait(false);
+        }
+
+        var refused = arguments.Has("--shares")
+            ? "this HSM has no shares. Leave out --shares"
+            : await PassphraseInput
+                .SendExistingAsync(fromPipe, "Passphrase: ", passphrase =>
+                    OwnRequests.SendAsync<UnsealRequest, UnsealReply>(state, new UnsealRequest(passphrase))
+                )
+                .ConfigureAwait(false);
+        await Console.Error.WriteLineAsync(refused is null ? "unsealed" : $"strongroom-hsm: {refused}").ConfigureAwait(false);
+        return refused is null ? 0 : 1;
+    }
+
+    // Succeeds if the input ends after an accepted share, because each holder may run the command separately.
+    private static async Task<int> GiveSharesAsync(string[] states, ShareSet set, bool fromPipe)
+    {
+        var waiting = new List<string>();
+        foreach (var state in states)
+        {
+            if (state == states[0] || await IsSealedAsync(state).ConfigureAwait(false))
+            {
+                waiting.Add(state);
+            }
+        }
+
+        var (isAnyAccepted, isLastRefused) = (false, false);
+        while (waiting.Count > 0 && !(fromPipe && isLastRefused))
+        {
+            using var text = ShareInput.Read(fromPipe, $"Share of {set.Summary}, or Enter to stop: ");
+            if (text is null)
+            {
+                break;
+            }
+
+            var share = PassphraseInput.Pinned(text.Span);
+            isLastRefused = false;
+            foreach (var state in waiting.ToArray())
+            {
+                var (reply, refused) = await OwnRequests.CallAsync<GiveShareRequest, GiveShareReply>(state, new(share)).ConfigureAwait(false);
+                (isAnyAccepted, isLastRefused) = (isAnyAccepted || refused is null, isLastRefused || refused is not null);
+                var isUnsealed = refused is null && reply.Given >= reply.Needed && waiting.Remove(state);
+                var result = refused ?? $"took the share of {reply.Holder}, {reply.Given} of {reply.Needed}{(isUnsealed ? "; unsealed" : "")}";
+                await Console.Error.WriteLineAsync($"{Path.GetFileName(state)}: {result}").ConfigureAwait(false);
+            }
+
+            CryptographicOperations.ZeroMemory(share.Span);
+        }
+
+        if (!isAnyAccepted && !isLastRefused)
+        {
+            await Console.Error.WriteLineAsync("strongroom-hsm: no share was given").ConfigureAwait(false);
+        }
+
+        return isAnyAccepted && !isLastRefused ? 0 : 1;
+    }
+
+    private static IEnumerable<string> Siblings(string state, ShareSet set) =>
+        Directory.GetDirectories(Path.GetDirectoryName(state)!).Order(StringComparer.Ordinal).Where(other => other != state && HasSet(other, set));
+
+    private static bool HasSet(string state, ShareSet set)
+    {
+        try
+        {
+            return RootFile.Find(state)?.Shares?.Set.Id == set.Id;
+        }
+        catch (StateException)
+        {
+            return false; // That HSM reports its damage itself.
+        }
+    }
+
+    private static async Task<bool> IsSealedAsync(string state)
+    {
+        try
+        {
+            return (await OwnRequests.CallAsync<DescribeHsmRequest, DescribeHsmReply>(state, new()).ConfigureAwait(false)).Reply.State
+                == (ulong)HsmState.Sealed;
+        }
+        catch (StateException)
+        {
+            return false; // It does not run.
+        }
+    }
+}

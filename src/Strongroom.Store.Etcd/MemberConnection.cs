@@ -1,0 +1,115 @@
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Grpc.Net.Client;
+using Strongroom.Store.Etcd.Protocol;
+
+namespace Strongroom.Store.Etcd;
+
+/// <summary>The connection to one member of etcd. It is opened when it is first used.</summary>
+internal sealed class MemberConnection(string address, EtcdLocation location) : IDisposable
+{
+    /// <summary>
+    /// The maximum length of an answer, in bytes. A longer page is requested again in smaller pieces. The fragments of a
+    /// watch are never longer than two transactions.
+    /// </summary>
+    public const int LongestAnswer = 8 << 20;
+
+    private readonly Lock _lock = new();
+
+    // Protected by _lock.
+    private GrpcChannel? _channel;
+
+    public string Address => address;
+
+    public KV.KVClient Records => new(Channel());
+
+    public Watch.WatchClient Changes => new(Channel());
+
+    public Cluster.ClusterClient Cluster => new(Channel());
+
+    /// <summary>Call this after certificates were refused. The next use reads the certificate files again, so a renewed certificate needs no restart.</summary>
+    public void Forget()
+    {
+        lock (_lock)
+        {
+            _channel = null; // Not disposed, because another thread may be about to use it. It has no connection.
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            _channel?.Dispose();
+            _channel = null;
+        }
+    }
+
+    private GrpcChannel Channel()
+    {
+        lock (_lock)
+        {
+            return _channel ??= GrpcChannel.ForAddress(
+                $"https://{address}",
+                new()
+                {
+                    // The channel gets a client and not only a handler. With a handler, it would poll idle connections, and
+                    // refuse calls for up to two minutes after failures.
+                    HttpClient = new(Handler()) { Timeout = Timeout.InfiniteTimeSpan },
+                    DisposeHttpClient = true,
+                    MaxReceiveMessageSize = LongestAnswer,
+                    ThrowOperationCanceledOnCancellation = true,
+                }
+            );
+        }
+    }
+
+    private SocketsHttpHandler Handler() =>
+        new()
+        {
+            SslOptions = Tls(),
+            UseProxy = false,
+            ConnectTimeout = TimeSpan.FromSeconds(1),
+
+            // A watch may receive nothing for hours. These pings detect that its connection is dead.
+            KeepAlivePingDelay = TimeSpan.FromSeconds(20),
+            KeepAlivePingTimeout = TimeSpan.FromSeconds(20),
+            KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
+        };
+
+    private SslClientAuthenticationOptions Tls()
+    {
+        var authorities = Read(location.Ca, path =>
+        {
+            var found = new X509Certificate2Collection();
+            found.ImportFromPemFile(path);
+            return found.Count > 0 ? found : throw new CryptographicException("there is no certificate in it");
+        });
+        var chain = Read(location.Certificate, path =>
+        {
+            var found = new X509Certificate2Collection();
+            found.ImportFromPemFile(path);
+            return found;
+        });
+        var own = Read(location.Key, path => X509Certificate2.CreateFromPemFile(location.Certificate, path));
+        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        policy.CustomTrustStore.AddRange(authorities);
+        return new() { CertificateChainPolicy = policy, ClientCertificateContext = SslStreamCertificateContext.Create(own, chain, offline: true) };
+    }
+
+    private static T Read<T>(string path, Func<string, T> read)
+    {
+        try
+        {
+            return read(path);
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or CryptographicException)
+        {
+            throw new StoreAwayException(
+                $"etcd can't be asked: {path} can't be read ({failed.Message}). Put the right file there; the HSM tries again by itself.",
+                failed
+            );
+        }
+    }
+}

@@ -1,0 +1,47 @@
+using System.Text.RegularExpressions;
+
+namespace Strongroom.Vault;
+
+/// <summary>The name of a key in a request of a Vault client.</summary>
+/// <param name="Text">the name as the client has sent it</param>
+/// <param name="Candidates">possible ids and aliases in the KMS, in the order in which they are tried; not empty</param>
+internal sealed partial record TransitKeyName(string Text, string[] Candidates)
+{
+    private const string Alias = "alias/",
+        Arn = "arn:",
+        MultiRegion = "mrk-";
+
+    // Aliases can't contain dots, and Vault's own names can't contain slashes. So app.example becomes alias/dotted/app/example.
+    private const string Dotted = "alias/dotted/";
+
+    /// <summary>The alias for a new key with this name; null if no alias can have it.</summary>
+    public string? NewAlias => ValidAlias().IsMatch(Candidates[^1]) ? Candidates[^1] : null;
+
+    /// <summary>Whether the name has a form that only the KMS knows. Such a name refers to an existing key.</summary>
+    public bool IsOfKms => HasFormOfKms(Text);
+
+    /// <param name="parts">parts of the path; a name can contain slashes</param>
+    public static TransitKeyName Of(string[] parts)
+    {
+        // Clients of S3 use every form of name that AWS accepts. A name that looks like an id can also be an alias.
+        var text = string.Join('/', parts);
+        return new TransitKeyName(
+            text,
+            HasFormOfKms(text) ? [text]
+                : text.Contains('.', StringComparison.Ordinal) && !text.Contains('/', StringComparison.Ordinal) ? [Dotted + text.Replace('.', '/')]
+                : Guid.TryParseExact(text, "D", out _) || text.StartsWith(MultiRegion, StringComparison.Ordinal) ? [text, Alias + text]
+                : [Alias + text]
+        );
+    }
+
+    /// <summary>Returns the name under which Vault's clients see an alias.</summary>
+    public static string OfAlias(string alias) =>
+        alias.StartsWith(Dotted, StringComparison.Ordinal) && alias[Dotted.Length..] is var rest && rest.Contains('/', StringComparison.Ordinal)
+            ? rest.Replace('/', '.')
+            : alias[Alias.Length..];
+
+    private static bool HasFormOfKms(string text) => text.StartsWith(Alias, StringComparison.Ordinal) || text.StartsWith(Arn, StringComparison.Ordinal);
+
+    [GeneratedRegex(@"^alias/[A-Za-z0-9/_-]{1,250}\z")]
+    private static partial Regex ValidAlias();
+}

@@ -1,0 +1,47 @@
+using System.Collections.Concurrent;
+using Strongroom.WebConsole.Clusters;
+
+namespace Strongroom.WebConsole.Logins;
+
+/// <summary>A browser's login. Requests of several tabs use it at the same time, so each field is replaced as a whole.</summary>
+/// <param name="person">The user or role.</param>
+/// <param name="method">How the person logged in, for the log of calls.</param>
+/// <param name="began">When the person logged in.</param>
+/// <param name="life">The session ends after this time, even if it is used.</param>
+internal sealed class BrowserSession(Person person, string method, DateTimeOffset began, TimeSpan life)
+{
+    public const string ByAddress = "one-time address",
+        ByPassword = "password and TOTP",
+        ByProvider = "OpenID Connect";
+
+    private Html? _message;
+
+    public Person Person => person;
+
+    public string Method => method;
+
+    public DateTimeOffset Began => began;
+
+    public TimeSpan Life => life;
+
+    public required string Region { get; set; }
+
+    /// <summary>The TOTP key that the account page offers.</summary>
+    public byte[] NewTotpKey { get; set; } = Totp.NewKey();
+
+    /// <summary>The logins to clusters, by cluster id.</summary>
+    public ConcurrentDictionary<string, ClusterLogin> Clusters { get; } = new();
+
+    /// <summary>Keeps a message for the next page.</summary>
+    public void Tell(Html message) => _message = message;
+
+    public Html? TakeMessage() => Interlocked.Exchange(ref _message, null);
+
+    public async Task LeaveAsync(string cluster)
+    {
+        if (Clusters.TryRemove(cluster, out var login))
+        {
+            await login.DisposeAsync();
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using System.Collections.Concurrent;
+
+namespace Strongroom.WebConsole.Logins;
+
+/// <summary>All sessions, by the hash of their cookie. Their age is measured with a clock that can't be set.</summary>
+internal sealed class BrowserSessions(TimeSpan idle, TimeProvider time)
+{
+    private const int MostOfOnePerson = 20;
+
+    private readonly ConcurrentDictionary<string, Entry> _all = new();
+
+    /// <summary>Adds a session. If the person has too many, the oldest ones end.</summary>
+    /// <returns>The value of the cookie.</returns>
+    public async Task<string> BeginAsync(BrowserSession session)
+    {
+        var oldest = _all.Values.Where(entry => entry.Session.Person == session.Person).OrderBy(entry => entry.Began).SkipLast(MostOfOnePerson - 1).ToArray();
+        await EndAsync(other => oldest.Any(entry => entry.Session == other));
+        var cookie = Secrets.New();
+        _all[Secrets.Hash(cookie)] = new Entry(session, time.GetTimestamp()) { Used = time.GetTimestamp() };
+        return cookie;
+    }
+
+    /// <param name="cookie">The value of the cookie. Null if the browser sent none.</param>
+    /// <param name="isActivity">Whether the idle time begins again.</param>
+    public BrowserSession? Find(string? cookie, bool isActivity)
+    {
+        if (cookie is null || !_all.TryGetValue(Secrets.Hash(cookie), out var entry) || HasExpired(entry))
+        {
+            return null;
+        }
+
+        if (isActivity)
+        {
+            entry.Used = time.GetTimestamp();
+        }
+
+        return entry.Session;
+    }
+
+    public Task EndExpiredAsync() => RemoveAsync(HasExpired);
+
+    /// <summary>Ends sessions together with their logins to clusters.</summary>
+    public Task EndAsync(Func<BrowserSession, bool> isMeant) => RemoveAsync(entry => isMeant(entry.Session));
+
+    private bool HasExpired(Entry entry) => time.GetElapsedTime(entry.Used) >= idle || time.GetElapsedTime(entry.Began) >= entry.Session.Life;
+
+    private async Task RemoveAsync(Func<Entry, bool> isMeant)
+    {
+        var removed = _all.Where(one => isMeant(one.Value) && _all.TryRemove(one)).Select(one => one.Value.Session).ToArray();
+        await Task.WhenAll(removed.SelectMany(session => session.Clusters.Keys.Select(session.LeaveAsync)));
+    }
+
+    private sealed record Entry(BrowserSession Session, long Began)
+    {
+        // Written by each request. If two write at once, either time is right.
+        public long Used { get; set; }
+    }
+}

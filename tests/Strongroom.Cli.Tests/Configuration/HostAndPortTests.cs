@@ -1,0 +1,18 @@
+using System.Net;
+using Strongroom.Cli.Configuration;
+using Strongroom.Cli.Shell;
+
+namespace Strongroom.Cli.Tests.Configuration;
+
+public sealed class HostAndPortTests
+{
+    // No resolver asks a server for a name with an empty label.
+    private static readonly HostAndPort Gone = new("gone..example", HostAndPort.UsualPort);
+
+    [Fact]
+    public void An_HSM_whose_name_does_not_resolve_is_left_out_if_there_is_another_one()
+    {
+        Assert.Equal([new IPEndPoint(IPAddress.Loopback, 2223)], HostAndPort.ResolveAny([Gone, new HostAndPort("127.0.0.1", 2223)]));
+        Assert.Contains("gone..example", Assert.Throws<CommandRefusedException>(() => HostAndPort.ResolveAny([Gone])).Message, StringComparison.Ordinal);
+    }
+}
