@@ -5,8 +5,9 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SKIP_FIRST_TIME_EXPE
 programs=$root/artifacts/strongroom
 build_log=$root/artifacts/build.log
 
-# Runs dotnet without the profiles by which the runtime optimises long-running programs. Compilers end before that pays: they take a quarter less time.
-sdk() { DOTNET_TieredPGO=0 dotnet "$@"; }
+# Runs dotnet with settings for short-lived programs. The runtime then collects no profiles, and compiles only very hot methods again. The
+# compilers need about a third less time.
+sdk() { DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x1000 DOTNET_gcConcurrent=0 dotnet "$@"; }
 
 say() { printf '%s\n' "strongroom: $*" >&2; }
 fail() { say "$@"; exit 1; }
@@ -102,7 +103,7 @@ step() { # step TITLE COMMAND…: one progress line; the output goes to the log,
 # The compiler that compiles ahead of time is an optional download.
 # Each of MSBuild's processes keeps the projects it began with: with more of them than cores, none sits idle while another has two programs to compile.
 publish() {
-    local command=(sdk msbuild "$root/tools/Programs.proj" "-p:WithSolution=${with_solution:-false}" "-p:Ahead=${Ahead:-false}" -restore -m:4 -nodeReuse:false -nologo -verbosity:quiet)
+    local command=(sdk msbuild "$root/tools/Programs.proj" "-p:WithSolution=${with_solution:-false}" "-p:Ahead=${Ahead:-false}" -restore "-m:$([ "$compiled" = ahead ] && echo 4 || nproc)" -nodeReuse:false -nologo -verbosity:quiet)
     "${command[@]}" && return
     grep -qE 'error (NU1|NETSDK1094)' "$build_log" || return 1
     "${command[@]}" -p:Ahead=false
@@ -119,8 +120,11 @@ build_programs() {
     touch "$root/artifacts/unfinished"
     rm -rf "$next" "$published" && mkdir -p "$next" && echo "$compiled" >"$next/.built"
     say "building; the first time this takes $([ "$compiled" = ahead ] && echo "a few minutes" || echo "about a minute")"
-    step "built the PKCS#11 library, the OpenSSL engine and provider" make -j2 -C "$root/pkcs11"
-    step "built the programs" publish
+    # The two builds run at the same time, because MSBuild leaves a core idle while it restores the packages.
+    build_log=$root/artifacts/build-c.log step "built the PKCS#11 library, the OpenSSL engine and provider" make -j2 -C "$root/pkcs11" &
+    local library=$!
+    (step "built the programs" publish) || { wait "$library"; exit 1; }
+    wait "$library" || exit 1
     rm "$root/artifacts/unfinished"
     cp -r "$published"/*/*/. "$next"
     cp "$root/pkcs11/build/libstrongroom_pkcs11.so" "$next/"

@@ -99,7 +99,7 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
             )
             {
                 NextKeySha256 = (string?)cluster[ConfiguredKeys.Next],
-                Client = ClientCertificateFiles.Of(cluster),
+                Client = MtlsFiles.Of(cluster),
                 Zone = (string?)cluster["zone"],
                 TriesAgain = (string?)cluster["options"]?["retry_mode"] != "off",
             }

@@ -25,12 +25,12 @@ internal sealed record ClusterConfiguration(string? ClusterId, string CaFile, st
     public bool TriesAgain { get; init; } = true;
 
     /// <summary>The files with the certificate that this client presents and its key. Null if none are configured.</summary>
-    public ClientCertificateFiles? Client { get; init; }
+    public MtlsFiles? Client { get; init; }
 
     /// <summary>Reads the certificate that this client presents, with its chain. Returns null if none is configured.</summary>
     public SslStreamCertificateContext? ClientCertificate() => Client is null ? null : ReadClientCertificate(Client);
 
-    public static SslStreamCertificateContext ReadClientCertificate(ClientCertificateFiles files)
+    public static SslStreamCertificateContext ReadClientCertificate(MtlsFiles files)
     {
         try
         {

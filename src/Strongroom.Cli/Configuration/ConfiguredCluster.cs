@@ -177,9 +177,9 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
     {
         var files =
             parsed.GetValue(ConfigureOptions.ClientCertificate) is { } certificate
-                ? new ClientCertificateFiles(certificate, parsed.GetValue(ConfigureOptions.ClientKey))
+                ? new MtlsFiles(certificate, parsed.GetValue(ConfigureOptions.ClientKey))
             : cluster is null ? null
-            : ClientCertificateFiles.Of(cluster);
+            : MtlsFiles.Of(cluster);
         return files is null ? null : ClusterConfiguration.ReadClientCertificate(files);
     }
 

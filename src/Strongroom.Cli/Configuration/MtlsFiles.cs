@@ -5,7 +5,7 @@ namespace Strongroom.Cli.Configuration;
 /// <summary>The certificate that a client presents to a cluster that requires mTLS, and its private key. Both are PEM files.</summary>
 /// <param name="Certificate">The file with the certificate and the rest of its chain.</param>
 /// <param name="Key">The file with the private key. Null if the key is in the certificate's file.</param>
-internal sealed record ClientCertificateFiles(string Certificate, string? Key)
+internal sealed record MtlsFiles(string Certificate, string? Key)
 {
     /// <summary>
     /// The names of the settings for these files. The first pair are CloudHSM's names for them. In CloudHSM, the second pair are for a
@@ -16,9 +16,9 @@ internal sealed record ClientCertificateFiles(string Certificate, string? Key)
     [("client_cert_hsm_tls_path", "client_key_hsm_tls_path"), ("client_cert_path", "client_key_path")];
 
     /// <summary>Returns the files that a cluster's configuration names, or null if there are none.</summary>
-    public static ClientCertificateFiles? Of(JsonNode cluster) =>
+    public static MtlsFiles? Of(JsonNode cluster) =>
         Settings
             .Where(names => (string?)cluster[names.Certificate] is { Length: > 0 })
-            .Select(names => new ClientCertificateFiles((string)cluster[names.Certificate]!, (string?)cluster[names.Key]))
+            .Select(names => new MtlsFiles((string)cluster[names.Certificate]!, (string?)cluster[names.Key]))
             .FirstOrDefault();
 }
