@@ -67,7 +67,8 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
         bare.WaitForExit();
         var populations = Populations(kms, symmetric.Length);
         Directory.Delete(_folder, recursive: true);
-        return Page(works.Select(work => work.Name), measured, populations);
+        return Page(works.Select(work => work.Name), measured, populations)
+            + $"\n| page of the console, with 100,000 keys in the region | median |\n|---|---|\n{ConsolePages.Measure(symmetric[0])}\n";
     }
 
     private static void Keep(int round, List<KmsMeasurement> into, KmsMeasurement one)
@@ -90,7 +91,7 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
     {
         var rows = new List<(int, double, KmsMeasurement)>();
         var keys = new List<string>();
-        foreach (var size in withMillion ? [10_000, 1_000_000] : (int[])[10_000])
+        foreach (var size in withMillion ? [100_000, 1_000_000] : (int[])[100_000])
         {
             Progress.Say($"{size} keys");
             var clock = Stopwatch.StartNew();
