@@ -5,6 +5,7 @@ using Strongroom.EndToEnd.Tests.Wycheproof;
 namespace Strongroom.EndToEnd.Tests.Acvp;
 
 /// <summary>NIST's known answers, through the PKCS#11 library and an HSM in FIPS mode. tests/debian/fips.sh runs them with OpenSSL's FIPS provider.</summary>
+[Collection(nameof(ModuleDeployment))] // instead of the base class's shared deployment
 public sealed class KnownAnswerTests(ModuleDeployment deployment) : Suite(deployment), IClassFixture<ModuleDeployment>
 {
     [Theory]

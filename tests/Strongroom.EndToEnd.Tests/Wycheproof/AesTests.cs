@@ -3,7 +3,6 @@ using Strongroom.EndToEnd.Tests.Pkcs11Binding;
 
 namespace Strongroom.EndToEnd.Tests.Wycheproof;
 
-[Collection(typeof(SharedDeployment))]
 public sealed class AesTests(QuickstartDeployment deployment) : Suite(deployment)
 {
     // The longest IV that libcrypto takes. The HSM refuses a longer one.

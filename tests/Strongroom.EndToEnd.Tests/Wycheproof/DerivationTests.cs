@@ -3,7 +3,6 @@ using Strongroom.EndToEnd.Tests.Pkcs11Binding;
 
 namespace Strongroom.EndToEnd.Tests.Wycheproof;
 
-[Collection(typeof(SharedDeployment))]
 public sealed class DerivationTests(QuickstartDeployment deployment) : Suite(deployment)
 {
     // The longest generic secret, the same as CloudHSM's.

@@ -3,7 +3,6 @@ using Strongroom.EndToEnd.Tests.Pkcs11Binding;
 
 namespace Strongroom.EndToEnd.Tests.Wycheproof;
 
-[Collection(typeof(SharedDeployment))]
 public sealed class MacTests(QuickstartDeployment deployment) : Suite(deployment)
 {
     [Theory]

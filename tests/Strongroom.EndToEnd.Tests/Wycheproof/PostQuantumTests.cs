@@ -4,7 +4,6 @@ using Strongroom.EndToEnd.Tests.Pkcs11Binding;
 
 namespace Strongroom.EndToEnd.Tests.Wycheproof;
 
-[Collection(typeof(SharedDeployment))]
 public sealed class PostQuantumTests(QuickstartDeployment deployment) : Suite(deployment)
 {
     [Theory]

@@ -5,7 +5,6 @@ using Strongroom.EndToEnd.Tests.Pkcs11Binding;
 
 namespace Strongroom.EndToEnd.Tests.Wycheproof;
 
-[Collection(typeof(SharedDeployment))]
 public sealed class RsaTests(QuickstartDeployment deployment) : Suite(deployment)
 {
     [Theory]

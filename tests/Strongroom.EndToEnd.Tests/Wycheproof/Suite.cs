@@ -4,6 +4,7 @@ using Strongroom.EndToEnd.Tests.Pkcs11Binding;
 namespace Strongroom.EndToEnd.Tests.Wycheproof;
 
 /// <summary>The base of the suites: one token for all, and keys that are deleted after each test.</summary>
+[Collection(typeof(SharedDeployment))]
 public abstract class Suite(QuickstartDeployment deployment) : IDisposable
 {
     private readonly List<ulong> _objects = [];
