@@ -145,12 +145,21 @@ internal static class Report
     // The targets in the design that a single HSM can show.
     private static IEnumerable<(string Name, string Target, string Measured, bool Met)> Promises(Results results)
     {
-        foreach (var (name, threads, least) in new[] { ("rsa2048-sign", 16, 0.85), ("p256-sign", 16, 0.50), ("p256-sign", 64, 0.60) })
+        foreach (var (name, threads, least) in new[] { ("rsa2048-sign", 16, 0.85), ("p256-sign", 16, 0.60), ("p256-sign", 64, 0.75) })
         {
             if (results.Of("Strongroom", new Work(name, threads)) is { } m)
             {
                 var ratio = m.PerSecond / ReferenceOf(results, name);
                 yield return ($"{name}, {threads} threads", $"{Ratio(least)} of openssl speed", Ratio(ratio), ratio >= least);
+            }
+        }
+
+        foreach (var threads in (int[])[16, 64])
+        {
+            if (results.Of("Strongroom", new Work("p256-sign", threads)) is { } m)
+            {
+                var ratio = m.HsmCpu / (2e6 / results.P256Reference);
+                yield return ($"p256-sign, {threads} threads: the HSM's CPU", "under 1.25 of libcrypto's own", Ratio(ratio), ratio <= 1.25);
             }
         }
 
