@@ -1,4 +1,5 @@
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.Server.Supervision;
 using Strongroom.Server.Terminal;
 
 namespace Strongroom.Server.Init;
@@ -63,7 +64,7 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         if (answers.RootOfTrust is not ("file" or "tpm2"))
         {
             Screen.Line("After each start of this machine:");
-            Screen.Command(OwnCommand.In(layout, "up"));
+            Screen.Command(OwnService.StartCommand(layout.Root));
             Screen.Command(OwnCommand.In(layout, "unseal"));
         }
 
