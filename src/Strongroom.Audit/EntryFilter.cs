@@ -2,7 +2,7 @@ namespace Strongroom.Audit;
 
 /// <summary>Selects entries. An entry must match every condition that is not null.</summary>
 /// <param name="User">The user who acted, or whom the operation changed.</param>
-/// <param name="Key">The handle of a key that was used or created, in the first or second place.</param>
+/// <param name="Key">The handle of a key that was used or created, as the event's first or second key.</param>
 /// <param name="Result">CK_RV.</param>
 /// <param name="Failures">Whether to select only refused operations.</param>
 /// <param name="Until">The end of the time range, which is not included.</param>
@@ -16,7 +16,7 @@ public sealed record EntryFilter(
     DateTimeOffset? Until = null
 )
 {
-    /// <summary>Handles of keys. The entry must have used or created at least one of them, in the first or second place.</summary>
+    /// <summary>Handles of keys. The entry must have used or created at least one of them, as its first or second key.</summary>
     public IReadOnlySet<ulong>? Keys { get; init; }
 
     public bool Takes(AuditEntry entry)

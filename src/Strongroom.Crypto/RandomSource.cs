@@ -4,10 +4,9 @@ using Strongroom.Crypto.Binding;
 namespace Strongroom.Crypto;
 
 /// <summary>
-/// Generates random bytes with libcrypto's CTR-DRBG (SP 800-90A) in our own library context. Each request adds 32 new bytes from the
-/// kernel's generator.
-/// This prevents that a virtual machine repeats an IV or a key after it was resumed from a snapshot. The snapshot contains the state of the
-/// DRBG, but the hypervisor's generation id makes the kernel reseed its generator.
+/// Generates random bytes with libcrypto's CTR-DRBG (SP 800-90A) in our own library context. Each request adds 32 new bytes from the kernel's generator. This
+/// prevents a virtual machine from repeating an IV or a key after it was resumed from a snapshot. The snapshot contains the state of the DRBG, but the
+/// hypervisor's generation id makes the kernel reseed its generator.
 /// </summary>
 public static unsafe partial class RandomSource
 {

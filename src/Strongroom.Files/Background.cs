@@ -3,7 +3,7 @@ namespace Strongroom.Files;
 /// <summary>Runs work that a process repeats for as long as it lives.</summary>
 public static class Background
 {
-    /// <summary>Runs a step at once, and again an interval after each end, until it is stopped. Being stopped is not an error.</summary>
+    /// <summary>Runs a step at once, and repeats it after each pause, until it is stopped. Being stopped is not an error.</summary>
     /// <param name="interval">The pause between two steps.</param>
     /// <param name="time">The clock for the pauses.</param>
     /// <param name="step">The work.</param>

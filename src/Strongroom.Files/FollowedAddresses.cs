@@ -4,18 +4,18 @@ using System.Text.Json.Serialization;
 namespace Strongroom.Files;
 
 /// <summary>
-/// Addresses of a service that lists its own members, such as etcd. They begin as those of a configuration file, and then follow the service's list. A file
-/// keeps them for the next start, so that a restart needs no member that was replaced.
+/// Addresses of a service that lists its own members, such as etcd. They start as the addresses in a configuration file, and then follow the service's list. A
+/// file keeps them for the next start, so that a restart needs no member that was replaced.
 /// </summary>
-/// <param name="Configured">the addresses in the configuration file; after an edit there, the kept addresses no longer count</param>
+/// <param name="Configured">the addresses in the configuration file; if these are edited, the stored addresses are ignored</param>
 /// <param name="Current">the addresses to use, in the order in which they are tried</param>
-/// <param name="Listed">the service's own list at the last look</param>
+/// <param name="Listed">the service's own list when it was last read</param>
 public sealed record FollowedAddresses(string[] Configured, string[] Current, string[] Listed)
 {
     /// <summary>Name of the file, beside the configuration file that names the members of etcd.</summary>
     public const string EtcdFileName = "etcd-members.json";
 
-    /// <param name="file">where they are kept; null: nowhere</param>
+    /// <param name="file">the file that stores the addresses; null: none</param>
     /// <param name="configured">the addresses in the configuration file now</param>
     public static FollowedAddresses Read(string? file, IReadOnlyList<string> configured)
     {
@@ -32,7 +32,7 @@ public sealed record FollowedAddresses(string[] Configured, string[] Current, st
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or JsonException)
         {
-            // The configured addresses are a beginning, too.
+            // The configured addresses are sufficient to start with.
         }
 
         return new([.. configured], [.. configured], []);
@@ -47,7 +47,7 @@ public sealed record FollowedAddresses(string[] Configured, string[] Current, st
         return this with { Current = [.. kept, .. listed.Except(kept)], Listed = [.. listed] };
     }
 
-    /// <summary>Keeps them for the next start.</summary>
+    /// <summary>Stores the addresses for the next start.</summary>
     /// <exception cref="IOException">They could not be written.</exception>
     public void Write(string file) =>
         DurableFile.Replace(

@@ -4,12 +4,12 @@ using System.Text.Json.Serialization;
 namespace Strongroom.Files;
 
 /// <summary>
-/// Where an HSM of a cluster serves. Each HSM keeps the list in its state directory, so that programs of its machine find the cluster's other HSMs while it is
-/// sealed or stopped itself.
+/// The address at which an HSM of a cluster serves. Each HSM keeps the list in its state directory, so that programs on its machine can find the cluster's
+/// other HSMs while it is sealed or stopped.
 /// </summary>
 /// <param name="Hsm">hsm-…</param>
 /// <param name="Address">IP address</param>
-/// <param name="Port">of applications</param>
+/// <param name="Port">the port for applications</param>
 /// <param name="Zone">availability zone</param>
 public sealed record HsmPlace(string Hsm, string Address, int Port, string Zone)
 {
@@ -30,7 +30,7 @@ public sealed record HsmPlace(string Hsm, string Address, int Port, string Zone)
         }
     }
 
-    /// <summary>Writes the list if it is another one than before.</summary>
+    /// <summary>Writes the list if it has changed.</summary>
     /// <exception cref="IOException">It could not be written.</exception>
     public static void Keep(string state, HsmPlace[] places)
     {

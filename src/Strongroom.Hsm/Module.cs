@@ -278,7 +278,7 @@ public sealed partial class Module : IAsyncDisposable
             )),
         ];
 
-    // The store chose the text. A counter's whole name has at most 128 characters.
+    // The text comes from the store. A counter's whole name has at most 128 characters.
     private static string Label(string text, int longest) =>
         new([.. text.Where(letter => char.IsAsciiLetterOrDigit(letter) || "-_.:/[]".Contains(letter, StringComparison.Ordinal)).Take(longest)]);
 

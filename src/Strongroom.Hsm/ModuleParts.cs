@@ -132,7 +132,7 @@ internal sealed class ModuleParts : IDisposable
 
     public KeyOperations Operations { get; }
 
-    /// <summary>For data that is destroyed after some time.</summary>
+    /// <summary>Measures elapsed time, for data that is destroyed after some time.</summary>
     public PassedTime Passed { get; }
 
     public KeyTokenSecrets KeyTokenSecrets { get; }

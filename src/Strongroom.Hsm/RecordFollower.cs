@@ -35,7 +35,7 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
         : path.StartsWith(KmsRecords.Prefix, StringComparison.Ordinal) ? KmsRecords.Read(path, content)
         : MembershipView.Prepare(path, content) ?? throw new FormatException($"{path} is a record that this version does not know.");
 
-    // What decides about rights, or about what was deleted, is not among them: a cluster without its quorum settings would ask for no approvals.
+    // Records that control permissions or record deletions are not included. For example, a cluster without its quorum settings would require no approvals.
     public bool CanLose(string path) =>
         Array.Exists(
             (string[])

@@ -89,7 +89,7 @@ internal sealed class EtcdTurn(EtcdStore store) : IStoreTurn
         }
         catch (StoreException passing) when (!passing.Fatal)
         {
-            // The other writers skip the place, and a later turn compacts.
+            // The other writers skip this writer's place in the queue, and a later turn compacts the history.
         }
         finally
         {

@@ -20,7 +20,7 @@ internal sealed class EtcdWatch : IStoreWatch
     }
 
     /// <summary>
-    /// A commit of this process often arrives here before its writer has received the answer. Such a commit is not news: the writer skips it
+    /// A commit of this process often arrives here before its writer has received the answer. Such a commit need not be reported: the writer skips it
     /// (<see cref="Advance"/>) before its turn ends. So changes that arrive during a turn count only if they are still here after the turn.
     /// </summary>
     public async ValueTask WaitAsync(CancellationToken cancel)

@@ -37,7 +37,7 @@ public sealed class SealedStore : IAsyncDisposable
     /// <inheritdoc cref="IStore.Members"/>
     public IReadOnlyList<StoreMember> Members => _store.Members;
 
-    /// <summary>Records that were damaged when the store was opened, without which admins have accepted it. The first commit must delete them.</summary>
+    /// <summary>Records that were damaged when the store was opened. Admins have accepted the store without them. The first commit must delete them.</summary>
     public IReadOnlyList<string> Damaged => _state.Damaged;
 
     /// <summary>How often this HSM has written to the store since it opened it.</summary>
@@ -151,8 +151,8 @@ public sealed class SealedStore : IAsyncDisposable
         }
     }
 
-    /// <summary>Opens one record of a copy of the store. It is genuine, but may be older than that in the store.</summary>
-    /// <exception cref="StoreDamagedException">It was changed, or is of another store.</exception>
+    /// <summary>Opens one record of a copy of the store. The record is authentic, but may be older than the one in the store.</summary>
+    /// <exception cref="StoreDamagedException">The record was changed, or belongs to another store.</exception>
     public static ReadOnlyMemory<byte> Open(ClusterKeys keys, string path, ReadOnlyMemory<byte> sealedRecord)
     {
         using var vault = new RecordVault(keys);

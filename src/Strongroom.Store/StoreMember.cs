@@ -1,7 +1,7 @@
 namespace Strongroom.Store;
 
 /// <summary>One server of a store that runs on several.</summary>
-/// <param name="Name">what its administrator calls it</param>
+/// <param name="Name">the name that its administrator gave it</param>
 /// <param name="Address">HOST:PORT; empty if it was added but has not started yet</param>
 /// <param name="Trouble">why it can't be used; null if it can</param>
 public sealed record StoreMember(string Name, string Address, string? Trouble);

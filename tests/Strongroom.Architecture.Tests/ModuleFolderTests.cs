@@ -7,8 +7,7 @@ public sealed partial class ModuleFolderTests
 {
     private static readonly string Module = Path.Combine(Repository.Folder, "src", "Strongroom.Hsm");
 
-    // Each folder uses only those before it. A new folder gets its place here. What stands in none of them puts the module together, and only Requests uses
-    // that.
+    // Each folder uses only those before it. Add a new folder to this list. The files outside these folders assemble the module, and only Requests uses them.
     private static readonly string[] Order =
     [
         "Identifiers",
@@ -71,7 +70,7 @@ public sealed partial class ModuleFolderTests
         );
     }
 
-    // Without comments and texts, whose words are no types.
+    // Removes comments and strings, because their words are not type names.
     private static string Code(string path) => Comment().Replace(Text().Replace(File.ReadAllText(Path.Combine(Module, path)), "\"\""), "");
 
     [GeneratedRegex(
@@ -80,7 +79,7 @@ public sealed partial class ModuleFolderTests
     )]
     private static partial Regex Declared();
 
-    // A type's name where a type can stand. A member of the same name stands behind a dot, or before "=", "," or a brace.
+    // Matches a name where a type is allowed. A member of the same name comes after a dot, or before "=", "," or a brace.
     [GeneratedRegex(@"(?<![.\w])[A-Z]\w+(?=[.<>?)\[(]| \w)")]
     private static partial Regex Used();
 

@@ -130,7 +130,7 @@ public sealed class ReferenceTests
             )
         );
 
-    // Type.Method of every method of another assembly that is called; Flush(bool) is told from Flush().
+    // Type.Method of every method of another assembly that is called; Flush(bool) is distinguished from Flush().
     private static List<string> Calls(string assembly)
     {
         using var reader = new PEReader(File.OpenRead(Path.Combine(AppContext.BaseDirectory, assembly + ".dll")));

@@ -1,6 +1,6 @@
 namespace Strongroom.Architecture.Tests;
 
-/// <summary>What neither the compiler's analysers nor the formatter look at.</summary>
+/// <summary>Style rules that neither the compiler's analysers nor the formatter check.</summary>
 public sealed class SourceStyleTests
 {
     /// <summary>System first, then by name.</summary>
@@ -22,7 +22,7 @@ public sealed class SourceStyleTests
     [InlineData("using Xunit.Sdk;\nusing Xunit;", false)]
     public void Order_is_told(string source, bool isInOrder) => Assert.Equal(isInOrder, IsInOrder(source.Split('\n')));
 
-    /// <summary>The code that is made for several classes has no fixed order, and two builds are to be equal.</summary>
+    /// <summary>Code that is generated for several classes has no fixed order, but two builds must be identical.</summary>
     [Fact]
     public void A_project_has_one_class_of_log_messages() =>
         Assert.Empty(

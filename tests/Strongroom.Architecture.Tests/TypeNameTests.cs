@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Strongroom.Architecture.Tests;
 
-/// <summary>A name means one thing in all projects.</summary>
+/// <summary>Each type name is unique across all projects.</summary>
 public sealed partial class TypeNameTests
 {
     // Each project has its own Log. The others are public types of the first release.

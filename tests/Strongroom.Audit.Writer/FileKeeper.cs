@@ -3,7 +3,7 @@ using Strongroom.Hsm.Audit;
 
 namespace Strongroom.Audit.Writer;
 
-/// <summary>Keeps heads in a file beside the log, where a cluster's store would: on a disk of its own, always fsynced.</summary>
+/// <summary>Stores heads in a file beside the log, in place of a cluster's store. The file is on a separate disk and always fsynced.</summary>
 public sealed class FileKeeper(string path) : IAuditHeadKeeper
 {
     public AuditHead? Newest => File.Exists(path) ? AuditHead.FromJson(File.ReadAllText(path)) : null;

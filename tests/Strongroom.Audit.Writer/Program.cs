@@ -7,8 +7,8 @@ using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Mechanisms;
 
 // usage: writer DIR kernel|durable THREADS. Keeps DIR/log, DIR/identity.pem, DIR/kept.json. Each thread logs uses of key THREAD with session numbers 1, 2, 3, …
-// and prints "THREAD NUMBER" when the reply would leave: each line one write, so that a kill can't hold acknowledged lines back.
-// AUDIT_PLAIN=1: finished segments stay as they are; compressing one writes and fsyncs it again.
+// and prints "THREAD NUMBER" when the reply would be sent. Each line is one write, so that a kill can't hold acknowledged lines back. AUDIT_PLAIN=1: finished
+// segments stay uncompressed, because compressing one writes and fsyncs it again.
 var (directory, mode, threads) = (args[0], args[1] == "durable" ? AuditMode.Durable : AuditMode.Kernel, int.Parse(args[2], CultureInfo.InvariantCulture));
 using var signer = KeySigner.InFile(Path.Combine(directory, "identity.pem"));
 var options = new AuditOptions(Path.Combine(directory, "log"), "cluster-test", "hsm-test")

@@ -43,7 +43,7 @@ public sealed partial class AccessTableTests(KmsWorld world)
         return await world.CallAsync(caller.Key, KeyRequests.NameOf(operation), request);
     }
 
-    // The same requests as elsewhere, with the context. The key is named by its ARN, so that another account finds it.
+    // The same requests as in the other tests, with the context. The key is named by its ARN, so that another account finds it.
     private async Task<JsonObject> RequestAsync(string operation, string key, string? grant, string context, string other)
     {
         var entries = context switch
@@ -93,7 +93,7 @@ public sealed partial class AccessTableTests(KmsWorld world)
         return request;
     }
 
-    // Everybody may use it, and it has what the conditions of the table ask for.
+    // Everybody may use this key, and it meets the conditions in the table.
     private async Task<string> OtherKeyAsync()
     {
         var key = (
@@ -111,7 +111,7 @@ public sealed partial class AccessTableTests(KmsWorld world)
         return $"arn:aws:kms:{KmsWorld.Region}:{world.Account}:{alias}";
     }
 
-    // OPERATION,…=red or +red, to the caller unless it says to whom.
+    // OPERATION,…=red or +red, granted to the caller unless the text names a grantee.
     private async Task<string> GrantAsync(string key, Who caller, string grant)
     {
         var (to, what) = grant.Split(':') is [var named, var rest] ? (named, rest) : ("", grant);
@@ -195,6 +195,6 @@ public sealed partial class AccessTableTests(KmsWorld world)
     }
 
     /// <param name="Key">signs the requests</param>
-    /// <param name="Arn">what policies and grants call it</param>
+    /// <param name="Arn">the caller's name in policies and grants</param>
     private sealed record Who(AccessKey Key, string Arn);
 }

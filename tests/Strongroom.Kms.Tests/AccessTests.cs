@@ -4,7 +4,7 @@ using Strongroom.Kms.Trail;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>Who may use a key: key policy, the caller's own policies, and grants, by hand from AWS's rules.</summary>
+/// <summary>Who may use a key: key policy, the caller's own policies, and grants, written by hand from AWS's rules.</summary>
 public sealed class AccessTests : IClassFixture<AccessTests.Callers>
 {
     private readonly KmsWorld _world;
@@ -81,7 +81,7 @@ public sealed class AccessTests : IClassFixture<AccessTests.Callers>
         Assert.Equal(isAllowed ? "OK" : "AccessDeniedException", (await EncryptAsync(_callers["nothing"], key, team)).Result);
     }
 
-    // A parameter that a request leaves out has its usual value for conditions too.
+    // If a request omits a parameter, conditions also see its default value.
     [Theory]
     [InlineData("ScheduleKeyDeletion", "kms:ScheduleKeyDeletionPendingWindowInDays", "30", "{}")]
     [InlineData("EnableKeyRotation", "kms:RotationPeriodInDays", "365", "{}")]
@@ -181,7 +181,7 @@ public sealed class AccessTests : IClassFixture<AccessTests.Callers>
         };
         if (constraint is not null)
         {
-            // As with AWS, a constraint's names are the same in upper and lower case.
+            // As with AWS, a constraint's names are case-insensitive.
             request["Constraints"] = new JsonObject { [constraint] = new JsonObject { ["Team"] = "red" } };
         }
 
@@ -243,7 +243,7 @@ public sealed class AccessTests : IClassFixture<AccessTests.Callers>
         Assert.Equal("OK", (await GrantAsync(delegating, key, "nothing", "Encrypt")).Result);
         Assert.Equal("AccessDeniedException", (await GrantAsync(delegating, key, "delegating", "Decrypt")).Result);
 
-        // A denial holds for a grant of one's own too.
+        // A denial also applies to a caller who has a grant.
         await GrantAsync(_world.Admin, key, "denied", "CreateGrant", "Encrypt", "Decrypt");
         Assert.Equal("OK", (await GrantAsync(_callers["denied"], key, "nothing", "Decrypt")).Result);
         Assert.Equal("AccessDeniedException", (await GrantAsync(_callers["denied"], key, "nothing", "Encrypt")).Result);
@@ -409,7 +409,7 @@ public sealed class AccessTests : IClassFixture<AccessTests.Callers>
         Assert.Equal("OK", (await _world.CallAsync("ScheduleKeyDeletion", new JsonObject { ["KeyId"] = key })).Result);
         Assert.Equal(before.Body.ToJsonString(), (await EncryptAsync(_callers["nothing"], key)).Body.ToJsonString());
 
-        // Nor whether a key of another account exists.
+        // The caller also does not learn whether a key of another account exists.
         Assert.Equal(
             (await EncryptAsync(_callers["stranger"], key)).Code,
             (await EncryptAsync(_callers["stranger"], _world.Arn(Guid.NewGuid().ToString()))).Code

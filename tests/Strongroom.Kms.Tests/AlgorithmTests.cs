@@ -4,7 +4,7 @@ using Strongroom.Aws;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>Every asymmetric and HMAC key does what it is for, and .NET's own cryptography agrees where it has the algorithm.</summary>
+/// <summary>Every asymmetric and HMAC key performs its operations. .NET's own cryptography confirms the results where it has the algorithm.</summary>
 public sealed class AlgorithmTests(KmsWorld world)
 {
     private static readonly byte[] Message = "a message"u8.ToArray();

@@ -3,7 +3,9 @@ using Strongroom.Aws.Services;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>Values of the wrong type for every member of every operation, made from the model: always an error of AWS's, never a failure of ours.</summary>
+/// <summary>
+/// Values of the wrong type for every member of every operation, generated from the model. The result must be one of AWS's errors, never an internal failure.
+/// </summary>
 public sealed class BadInputTests(KmsWorld world)
 {
     public static TheoryData<string> Operations => [.. ServiceModel.Kms.Operations.Keys.Order(StringComparer.Ordinal)];

@@ -5,7 +5,7 @@ using Strongroom.Kms.Stores;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>What happens by the clock: rotation, the end of imported material, deletion.</summary>
+/// <summary>Time-driven changes: rotation, expiry of imported material, and deletion.</summary>
 public sealed class ClockTests : IAsyncLifetime
 {
     // Each test has its own KMS, because a KMS remembers how its clock has jumped, and is more careful afterwards.
@@ -30,7 +30,7 @@ public sealed class ClockTests : IAsyncLifetime
         Assert.Equal("OK", (await _world.CallAsync("ScheduleKeyDeletion", new JsonObject { ["KeyId"] = kept, ["PendingWindowInDays"] = 30 })).Result);
         Assert.Equal("OK", (await ImportTests.ImportAsync(_world, imported, new byte[32], validTo: DateTimeOffset.UtcNow.AddDays(3))).Result);
 
-        // Imported material ends at its time, whether or not the background work has been there.
+        // Imported material expires on time, even if the background work has not run yet.
         var decrypt = new JsonObject
         {
             ["CiphertextBlob"] = (await _world.CallAsync("Encrypt", new JsonObject { ["KeyId"] = imported, ["Plaintext"] = "aGk=" })).Ok[
@@ -99,7 +99,7 @@ public sealed class ClockTests : IAsyncLifetime
             await _world.Kms.DoDueAsync(TestContext.Current.CancellationToken);
             Assert.Equal("PendingDeletion", await StateAsync(ending));
 
-            // Other changes write the key without its expired material no more than the background work does.
+            // While the wall clock is wrong, other changes must not drop the key's material as expired, just as the background work must not.
             Assert.Equal("OK", (await _world.CallAsync("UpdateKeyDescription", new JsonObject { ["KeyId"] = imported, ["Description"] = $"{days}" })).Result);
             await _world.RestartAsync();
         }
@@ -136,7 +136,7 @@ public sealed class ClockTests : IAsyncLifetime
         Assert.Equal("OK", (await _world.CallAsync("ScheduleKeyDeletion", new JsonObject { ["KeyId"] = key, ["PendingWindowInDays"] = 7 }, There)).Result);
         await PassAsync(6);
 
-        // Once its day has come, nobody can keep it.
+        // After the deletion date, nobody can cancel the deletion.
         _world.Clock.Ahead = TimeSpan.FromDays(8);
         Assert.Equal("NotFoundException", (await _world.CallAsync("CancelKeyDeletion", named, There)).Result);
         await PassAsync(8);
@@ -184,7 +184,7 @@ public sealed class ClockTests : IAsyncLifetime
         var create = new JsonObject { ["Origin"] = "AWS_CLOUDHSM", ["CustomKeyStoreId"] = store };
         var kept = (await _world.CallAsync("CreateKey", create)).Ok["KeyMetadata"]!["KeyId"]!.GetValue<string>();
 
-        // The cluster makes a key, and the KMS ends before it is told.
+        // The cluster creates a key, and the KMS stops before it gets the reply.
         path.LoseAnswers(alsoOnNewConnections: true);
         var creation = _world.CallAsync("CreateKey", create);
         await path.Lost.WaitAsync(TimeSpan.FromMinutes(1), cancel);
@@ -193,7 +193,7 @@ public sealed class ClockTests : IAsyncLifetime
         Assert.NotEqual("OK", (await creation).Result);
         Assert.Equal((before + 2, 2), (await KeysAsync(), await _world.Hsm.MetricAsync("strongroom_keys")));
 
-        // It waits until the key store is connected.
+        // The deletion waits until the key store is connected.
         Assert.Equal("OK", (await _world.CallAsync("DisconnectCustomKeyStore", new JsonObject { ["CustomKeyStoreId"] = store })).Result);
         await PassAsync(1);
         Assert.Equal(before + 2, await KeysAsync());

@@ -76,7 +76,7 @@ public sealed class ClusterStoreTests(KmsWorld world, TestHsm customer) : IClass
 
         Assert.Equal("encryption sdk ok\n", ClientScripts.Run(world.Admin, world.Url, "encryption-sdk.mjs", world.Arn(key)));
 
-        // Into a key of the KMS's own, and back.
+        // Re-encrypts to a key outside the custom key store, and back.
         var own = (
             await world.CallAsync(
                 "ReEncrypt",
@@ -131,7 +131,7 @@ public sealed class ClusterStoreTests(KmsWorld world, TestHsm customer) : IClass
             );
         }
 
-        // An HSM that ends and comes back needs nobody's help.
+        // The store recovers automatically when an HSM stops and restarts.
         await customer.RestartAsync();
         Assert.Equal("aGk=", await PlaintextAsync(ciphertexts[0]));
 
@@ -148,7 +148,7 @@ public sealed class ClusterStoreTests(KmsWorld world, TestHsm customer) : IClass
             await session.DestroyObjectAsync(handle, TestContext.Current.CancellationToken);
         }
 
-        // However often it is asked, the KMS sends a wrong password once: the fifth would lock the user.
+        // However often it is asked, the KMS sends a wrong password only once, because the fifth would lock the user.
         foreach (var refused in await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => world.CallAsync("Decrypt", ciphertexts[1].DeepClone().AsObject()))))
         {
             Assert.Equal("KMSInvalidStateException", refused.Result);
@@ -221,7 +221,7 @@ public sealed class ClusterStoreTests(KmsWorld world, TestHsm customer) : IClass
         Assert.All(await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => login.FindOneAsync("together", cancel))), key => Assert.NotNull(key));
     }
 
-    /// <summary>Its key for TLS tells it from others, and can be exchanged.</summary>
+    /// <summary>The cluster is identified by its TLS key, which can be replaced.</summary>
     [Fact]
     public async Task A_cluster_with_another_key_is_the_same()
     {
@@ -345,7 +345,7 @@ public sealed class ClusterStoreTests(KmsWorld world, TestHsm customer) : IClass
             .SingleOrDefault(one => one.Store.Contains(store, StringComparison.Ordinal))
             .Cause;
 
-    /// <summary>Its log tells administrators before programs fail, which may ask for their keys at their next start only.</summary>
+    /// <summary>The KMS's log warns administrators before programs fail. Programs may not ask for their keys until their next start.</summary>
     [Fact]
     public async Task The_KMS_notices_that_kmsuser_has_got_another_password()
     {
@@ -366,11 +366,11 @@ public sealed class ClusterStoreTests(KmsWorld world, TestHsm customer) : IClass
         await SetPasswordAsync();
         var begun = new ClusterStoreSettings(Cluster(), "", "", Password);
 
-        // It ends before kmsuser has the new password …
+        // The KMS stops before kmsuser has the new password …
         await Assert.ThrowsAsync<IOException>(() => KmsUserLogin.TakeOverAsync(world.Clusters, begun, Interrupt, cancel));
         await (await LogInAsync(Password)).DisposeAsync();
 
-        // … or after that, and before anybody knows it.
+        // … or after that, and before anybody knows the password.
         var pending = begun;
         await KmsUserLogin.TakeOverAsync(world.Clusters, pending, Keep, cancel);
         var finished = await KmsUserLogin.TakeOverAsync(world.Clusters, pending, Interrupt, cancel);
@@ -441,7 +441,7 @@ public sealed class ClusterStoreTests(KmsWorld world, TestHsm customer) : IClass
     private async Task<JsonNode> DescribeAsync(string store) =>
         Assert.Single((await world.CallAsync("DescribeCustomKeyStores", Named(store))).Ok["CustomKeyStores"]!.AsArray())!;
 
-    // Each test takes the same HSM for another cluster.
+    // Each test uses the same HSM as a different cluster.
     private string Cluster(string[]? zones = null)
     {
         var id = $"cluster-test{Interlocked.Increment(ref _clusters) + 'a':x}aaaaaa".Replace('0', 'z').Replace('1', 'y').Replace('8', 'x').Replace('9', 'w');
@@ -494,7 +494,7 @@ public sealed class ClusterStoreTests(KmsWorld world, TestHsm customer) : IClass
         }
     }
 
-    // With the keys of the other tests, since a user who owns keys stays.
+    // Also deletes the other tests' keys, because a user who owns keys can't be deleted.
     private async Task RemoveUserAsync()
     {
         var cancel = TestContext.Current.CancellationToken;

@@ -6,7 +6,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>The KMS goes on without a damaged record once admins have agreed, and gets it back from a copy.</summary>
+/// <summary>The KMS continues without a damaged record once admins have agreed, and restores the record from a copy.</summary>
 public sealed class DamagedRecordTests : IAsyncLifetime
 {
     private readonly KmsWorld _world = new();

@@ -3,7 +3,7 @@ using Strongroom.Aws.Services;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>Requests that only ask whether they would succeed: every other error comes first, and nothing is done.</summary>
+/// <summary>Requests that only ask whether they would succeed: every other error comes first, and nothing is changed.</summary>
 public sealed class DryRunTests(KmsWorld world)
 {
     private const string WouldSucceed = "DryRunOperationException";

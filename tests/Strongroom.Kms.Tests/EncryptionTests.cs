@@ -38,7 +38,7 @@ public sealed class EncryptionTests(KmsWorld world)
         ).Ok;
         Assert.Equal((Plaintext, world.Arn(key)), (opened["Plaintext"]!.GetValue<string>(), opened["KeyId"]!.GetValue<string>()));
 
-        // Entries are told apart from each other, and names from values.
+        // Different entries must not be confused with each other, nor names with values.
         foreach (
             var other in (JsonObject?[])
                 [

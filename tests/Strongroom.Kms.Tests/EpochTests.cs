@@ -7,7 +7,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>The end of a deleted key: months later, not even a copy of everything that the KMS had then opens it.</summary>
+/// <summary>Months after a key is deleted, not even a copy of all the KMS's data from that time can decrypt it.</summary>
 public sealed class EpochTests : IAsyncLifetime
 {
     private readonly KmsWorld _world = new();
@@ -41,7 +41,7 @@ public sealed class EpochTests : IAsyncLifetime
         await _world.RestartAsync(() => Copy(records, _folder.File("copy")));
         Assert.Equal("OK", (await _world.CallAsync("ScheduleKeyDeletion", new JsonObject { ["KeyId"] = deleted, ["PendingWindowInDays"] = 7 })).Result);
 
-        // The key's end begins a new epoch; the KMS has its other keys sealed anew.
+        // Deleting the key starts a new epoch, and the KMS has its other keys sealed again.
         await PassAsync(9);
         await WaitForAsync(epochs => epochs is [{ Epoch: 1 }, { Epoch: 2, Begun: > 0 }]);
         await _world.Kms.DoDueAsync(TestContext.Current.CancellationToken);
@@ -65,7 +65,7 @@ public sealed class EpochTests : IAsyncLifetime
             ).Result
         );
 
-        // The records of that time, put back with their anchor, still have the key, and nothing opens it.
+        // The old records, restored with their anchor, still contain the key, but nothing can decrypt it.
         await _world.RestartAsync(() =>
         {
             Directory.Delete(records, recursive: true);
@@ -89,7 +89,7 @@ public sealed class EpochTests : IAsyncLifetime
 
     private async Task PassAsync(int days)
     {
-        // Replaced as a whole: the HSM reads it whenever it looks at its clock.
+        // The file is replaced atomically, because the HSM reads it whenever it reads its clock.
         await File.WriteAllTextAsync(_folder.File("next"), (days * 86400).ToString(CultureInfo.InvariantCulture));
         File.Move(_folder.File("next"), _folder.File("ahead"), overwrite: true);
         _world.Clock.Ahead = TimeSpan.FromDays(days);

@@ -11,7 +11,7 @@ using Strongroom.Node;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>
-/// Somebody else's external key store proxy: it answers as a test says, or hands back as ciphertext what it was given. Its IVs and metadata are as long as the
+/// A third party's external key store proxy: it answers as a test says, or returns its input as the ciphertext. Its IVs and metadata are as long as the
 /// specification allows.
 /// </summary>
 internal sealed class FakeProxy : IAsyncDisposable
@@ -34,7 +34,7 @@ internal sealed class FakeProxy : IAsyncDisposable
 
     public IPEndPoint EndPoint { get; }
 
-    /// <summary>Answers instead of it; null: it does.</summary>
+    /// <summary>Replaces the proxy's answers. If null, the proxy answers normally.</summary>
     public RequestDelegate? Instead { get; set; }
 
     /// <summary>For each request: its path, the operation of KMS that it is for, and the access key that signed it.</summary>

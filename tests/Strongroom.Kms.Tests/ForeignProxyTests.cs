@@ -18,8 +18,8 @@ public sealed class ForeignProxyTests(KmsWorld world) : IAsyncLifetime
         BadKey = "XksKeyInvalidConfigurationException",
         KeyState = "KMSInvalidStateException";
 
-    // The table of the proxy API specification: what Create- and UpdateCustomKeyStore, CreateKey and ConnectCustomKeyStore make of an error. Null: the proxy
-    // does not answer so there.
+    // The table of the proxy API specification: how Create- and UpdateCustomKeyStore, CreateKey and ConnectCustomKeyStore report an error. Null: the proxy does
+    // not return this error for that operation.
     private static readonly (int Status, string Name, string? Setup, string Creation, string? Connection)[] Errors =
     [
         (400, "ValidationException", NotUnderstood, State, "XKS_PROXY_INVALID_RESPONSE"),
@@ -68,7 +68,7 @@ public sealed class ForeignProxyTests(KmsWorld world) : IAsyncLifetime
             }
         }
 
-        // No JSON; no answer; no proxy; a certificate of somebody else's.
+        // The cases: invalid JSON, no answer, no proxy, and another server's certificate.
         _proxy.Instead = http => http.Response.WriteAsync("<html>");
         Assert.Equal(NotUnderstood, (await CreateAsync("new", "/new/kms/xks/v1")).Result);
         _proxy.Instead = http => Task.Delay(Timeout.Infinite, http.RequestAborted).ContinueWith(_ => { }, TaskScheduler.Default);
@@ -111,8 +111,8 @@ public sealed class ForeignProxyTests(KmsWorld world) : IAsyncLifetime
             (await CallAsync("UpdateCustomKeyStore", new() { ["CustomKeyStoreId"] = store, ["XksProxyUriEndpoint"] = "https://elsewhere.example" })).Result
         );
 
-        // KMS asks whether the proxy is well when the store is connected, and then every two minutes. On a busy machine it may give up before the proxy has
-        // read the first question.
+        // KMS checks the proxy's health when the store is connected, and then every two minutes. On a busy machine it may give up before the proxy has read the
+        // first request.
         var connected = Stopwatch.GetTimestamp();
         await KmsWorld.WaitAsync(async () =>
         {

@@ -160,7 +160,7 @@ public sealed class ImportTests(KmsWorld world)
         Assert.Equal("OK", (await ImportAsync(world, key, material, region: Other)).Result);
         Assert.Equal("OK", await OpenThereAsync());
 
-        // New material comes to the primary first, and is used once every region has it.
+        // New material is imported into the primary first, and is used once every region has it.
         Assert.Equal("UnsupportedOperationException", (await ImportAsync(world, key, next, isNew: true, region: Other)).Result);
         Assert.Equal("OK", (await ImportAsync(world, key, next, isNew: true)).Result);
         Assert.Equal("PENDING_MULTI_REGION_IMPORT_AND_ROTATION", (await MaterialsAsync(key))[1].State);

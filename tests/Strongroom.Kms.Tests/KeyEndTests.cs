@@ -8,7 +8,7 @@ using Strongroom.Store.Sealing;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>What the KMS's records and its HSMs know about a key's end stays equal.</summary>
+/// <summary>The KMS's records and its HSMs stay consistent about a key's deletion.</summary>
 public sealed class KeyEndTests(KmsWorld world)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -21,7 +21,7 @@ public sealed class KeyEndTests(KmsWorld world)
         Assert.Equal("OK", (await world.CallAsync("ScheduleKeyDeletion", new JsonObject { ["KeyId"] = ending, ["PendingWindowInDays"] = 7 })).Result);
         await using (var fleet = new KeyFleet(new HsmClient(world.ServerOptions)))
         {
-            // As if one message of each had come late, from a server that knew better.
+            // Simulates one late message for each key, from a server that had newer information.
             await fleet.SetEndAsync(Guid.NewGuid().ToString(), kept, 7, 9, Cancel);
             await fleet.SetEndAsync(Guid.NewGuid().ToString(), ending, 0, 9, Cancel);
             Assert.NotEqual("OK", (await world.CallAsync("Encrypt", encrypt)).Result);
@@ -62,7 +62,7 @@ public sealed class KeyEndTests(KmsWorld world)
             store.OldestEpoch = 2;
             Assert.Contains("try", (await Assert.ThrowsAsync<Aws.AwsException>(() => WriteAsync(Key()))).Message, StringComparison.OrdinalIgnoreCase);
 
-            // Keys that are there wait for their renewal, and can be changed until then.
+            // Existing keys wait for their renewal, and can be changed until then.
             await WriteAsync(before with { Description = "changed" });
             epochs.Add(2, SecretBuffer.Random(ClusterKeys.KeyLength));
             await WriteAsync(Key());

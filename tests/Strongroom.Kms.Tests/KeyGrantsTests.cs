@@ -2,7 +2,7 @@ using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>How the grants of a key are found that may be for a request.</summary>
+/// <summary>Finding the grants of a key that may apply to a request.</summary>
 public sealed class KeyGrantsTests
 {
     private static readonly Dictionary<string, string> Red = new() { ["team"] = "red" },

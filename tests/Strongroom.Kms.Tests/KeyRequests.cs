@@ -7,7 +7,7 @@ internal static class KeyRequests
 {
     public const string OtherRegion = "yy-north-1";
 
-    // Stands for what a key without material can't have made.
+    // A placeholder for output that a key without material can't have produced.
     private static readonly string Nothing = Convert.ToBase64String(new byte[200]);
 
     /// <summary>Makes a key that the operation is for.</summary>
@@ -22,8 +22,9 @@ internal static class KeyRequests
         };
 
     /// <param name="world">the KMS</param>
-    /// <param name="operation">of a key. Of those that name two keys, "ReEncrypt to" and "UpdateAlias from" have this one in the other place</param>
-    /// <param name="key">its id</param>
+    /// <param name="operation">an operation on a key. Some operations name two keys: "ReEncrypt to" and "UpdateAlias from" use this key in the other
+    /// position</param>
+    /// <param name="key">the key's id</param>
     public static async Task<JsonObject> MakeAsync(KmsWorld world, string operation, string key)
     {
         async Task<JsonNode> MadeAsync(string by, string member, JsonObject input, string? otherwise = null) =>

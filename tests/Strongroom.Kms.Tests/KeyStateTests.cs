@@ -7,8 +7,8 @@ using Strongroom.Kms.Records;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>
-/// Each operation on a key in each state, by hand from AWS's table of key states. Here a new replica is ready at once, so that Creating is only for keys in a
-/// customer's cluster, and there is no state Updating.
+/// Each operation on a key in each state, written by hand from AWS's table of key states. Here a new replica is ready at once. So Creating is only for keys in
+/// a customer's cluster, and there is no state Updating.
 /// </summary>
 public sealed class KeyStateTests(KmsWorld world)
 {
@@ -17,8 +17,8 @@ public sealed class KeyStateTests(KmsWorld world)
         State = "KMSInvalidStateException",
         No = "UnsupportedOperationException";
 
-    // operation, and what comes of it with a key that is enabled, disabled, to be deleted, without its material, in a key store that is not connected (null:
-    // there it has no such keys).
+    // The operation, and its result for a key that is enabled, disabled, pending deletion, without material, or in a disconnected key store (null: key stores
+    // have no such keys).
     private static readonly (string Operation, string Enabled, string Disabled, string Ending, string Empty, string? Unavailable)[] Rows =
     [
         ("Encrypt", Ok, Disabled, State, State, State),
@@ -149,7 +149,7 @@ public sealed class KeyStateTests(KmsWorld world)
             Assert.Equal("PendingImport", await StateAsync(key));
         }
 
-        // While the key waits for its end, material can go and none can come.
+        // While the key is pending deletion, material can be deleted but not imported.
         Assert.Equal(Ok, (await ImportTests.ImportAsync(world, key, material)).Result);
         Assert.Equal(Ok, (await world.CallAsync("ScheduleKeyDeletion", named.DeepClone().AsObject())).Result);
         Assert.Equal(State, (await world.CallAsync("GetParametersForImport", await KeyRequests.MakeAsync(world, "GetParametersForImport", key))).Result);

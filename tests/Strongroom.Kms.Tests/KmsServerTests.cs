@@ -3,7 +3,7 @@ using Strongroom.Client;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>What a KMS says that does not serve.</summary>
+/// <summary>The answers of a KMS that is not serving.</summary>
 public sealed class KmsServerTests
 {
     [Fact]

@@ -44,7 +44,7 @@ public sealed class KmsWorld : IAsyncLifetime
     /// <summary>Where the external key store proxies of tests are, by host name.</summary>
     internal ConcurrentDictionary<string, IPEndPoint> ProxyAddresses { get; } = new();
 
-    /// <summary>Certifies them.</summary>
+    /// <summary>The CA that certifies the proxies.</summary>
     internal TestAuthority ProxyAuthority { get; } = new("proxies");
 
     /// <summary>Read when the KMS starts.</summary>
@@ -59,14 +59,14 @@ public sealed class KmsWorld : IAsyncLifetime
 
     internal TestHsm Hsm => _hsm;
 
-    /// <summary>By which the HSM takes somebody for the KMS server.</summary>
+    /// <summary>The credentials by which the HSM recognises the KMS server.</summary>
     internal HsmClientOptions ServerOptions =>
         (PathToHsm is { } path ? _hsm.Options with { Hsms = [path], FollowCluster = false } : _hsm.Options) with
         {
             InstanceKey = InstanceKey,
         };
 
-    /// <summary>Where the deployment says that the HSM is; null: where it is.</summary>
+    /// <summary>The HSM's address as the deployment reports it. Null: its real address.</summary>
     internal IPEndPoint? PathToHsm { get; set; }
 
     internal string Folder => _folder;
@@ -173,7 +173,7 @@ public sealed class KmsWorld : IAsyncLifetime
         return keys;
     }
 
-    /// <summary>Makes a role and takes it on.</summary>
+    /// <summary>Creates a role and assumes it.</summary>
     /// <returns>the session's credentials</returns>
     internal async Task<AccessKey> AddRoleAsync(string name, string? policy)
     {
@@ -214,7 +214,7 @@ public sealed class KmsWorld : IAsyncLifetime
         return answer;
     }
 
-    /// <summary>Connects a custom key store, and returns what it is then.</summary>
+    /// <summary>Connects a custom key store, and returns its state afterwards.</summary>
     internal async Task<JsonNode> ConnectAsync(AccessKey who, string store)
     {
         var named = new JsonObject { ["CustomKeyStoreId"] = store };
@@ -321,7 +321,7 @@ public sealed class KmsWorld : IAsyncLifetime
         Kms.Dispose();
     }
 
-    // The server stays while the KMS behind it is exchanged.
+    // The HTTP server keeps running while the KMS behind it is replaced.
     private sealed class Current(KmsWorld world) : IAwsApi
     {
         public Aws.Services.ServiceModel Model => Aws.Services.ServiceModel.Kms;

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>GetKeyLastUsage: the last successful use of a key, in each of its regions by itself.</summary>
+/// <summary>GetKeyLastUsage: the last successful use of a key, separately for each of its regions.</summary>
 public sealed class LastUsageTests(KmsWorld world)
 {
     [Fact]

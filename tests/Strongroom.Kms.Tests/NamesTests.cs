@@ -65,7 +65,7 @@ public sealed class NamesTests(KmsWorld world)
         var listed = (await world.CallAsync("ListAliases", new JsonObject { ["Limit"] = 100 }, Quiet)).Ok["Aliases"]!.AsArray();
         Assert.Contains(listed, alias => alias!["AliasName"]!.GetValue<string>() == "alias/aws/s3");
 
-        // However many ask at once, there is never another key than the one with the alias: nobody could delete it.
+        // Parallel requests must create only the key that has the alias, because nobody could delete an extra key.
         var asking = Task.WhenAll(
             Enumerable.Range(0, 8).Select(_ => world.CallAsync("DescribeKey", new JsonObject { ["KeyId"] = "alias/aws/dynamodb" }, Quiet))
         );
@@ -105,7 +105,7 @@ public sealed class NamesTests(KmsWorld world)
         var opened = (await world.CallAsync("Decrypt", new JsonObject { ["CiphertextBlob"] = blob.DeepClone() }, "yy-north-1")).Ok;
         Assert.Equal(("aGk=", world.Arn(key, "yy-north-1")), (opened["Plaintext"]!.GetValue<string>(), opened["KeyId"]!.GetValue<string>()));
 
-        // What is each region's own: whether it is enabled.
+        // Each region has its own state for whether the key is enabled.
         Assert.Equal("OK", (await world.CallAsync("DisableKey", new JsonObject { ["KeyId"] = key })).Result);
         Assert.Equal("OK", (await world.CallAsync("Decrypt", new JsonObject { ["CiphertextBlob"] = blob.DeepClone() }, "yy-north-1")).Result);
 
@@ -116,7 +116,7 @@ public sealed class NamesTests(KmsWorld world)
             StringComparison.Ordinal
         );
 
-        // A replica where no client can sign requests for could never be deleted.
+        // A replica in a region for which no client can sign requests could never be deleted.
         Assert.Equal(
             "ValidationException",
             (await world.CallAsync("ReplicateKey", new JsonObject { ["KeyId"] = key, ["ReplicaRegion"] = "us-nowhere-9" })).Result

@@ -34,7 +34,7 @@ public sealed class NamesakeTests(KmsWorld world)
         var second = world.AddUser("namesake", null);
         Assert.Equal((400, 400), (await EncryptAsync(second, named), await EncryptAsync(second, granted)));
 
-        // Nor may the second one retire the grant of the first, but can have one by the same request.
+        // The second user also can't retire the first user's grant, but can get a new grant by the same request.
         Assert.Equal(
             "AccessDeniedException",
             (await world.CallAsync(second, "RetireGrant", new JsonObject { ["GrantToken"] = grant["GrantToken"]!.DeepClone() })).Result
@@ -45,7 +45,7 @@ public sealed class NamesakeTests(KmsWorld world)
         );
         Assert.Equal(200, await EncryptAsync(second, granted));
 
-        // As with AWS, the policy now shows the unique id of the one who is gone.
+        // As with AWS, the policy now shows the unique id of the deleted user.
         Assert.Contains(
             "\"AIDA",
             (await world.CallAsync("GetKeyPolicy", new JsonObject { ["KeyId"] = named })).Ok["Policy"]!.GetValue<string>(),

@@ -7,7 +7,7 @@ using Strongroom.Aws;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>What AWS itself answered to wrong requests (observed-errors.json) is answered here too, word for word.</summary>
+/// <summary>The KMS returns the same errors for wrong requests as AWS did (observed-errors.json), word for word.</summary>
 public sealed partial class ObservedErrorsTests(KmsWorld world)
 {
     private static readonly string Hello = Convert.ToBase64String("hello"u8);
@@ -30,7 +30,7 @@ public sealed partial class ObservedErrorsTests(KmsWorld world)
         Assert.Matches($@"\A{Placeholder().Replace(Regex.Escape(wanted), ".+")}{(wanted == message ? @"\z" : "")}", answer.Message);
     }
 
-    // Each row's request. What stands between quotes or in the algorithm's name is taken from the message.
+    // Each row's request. Quoted values and the algorithm's name are taken from the message.
     private async Task<Answer> ProvokeAsync(string code, string message) =>
         (code, message) switch
         {
@@ -266,7 +266,7 @@ public sealed partial class ObservedErrorsTests(KmsWorld world)
         return JsonSerializer.Deserialize<JsonArray>(file)!;
     }
 
-    // <key-arn> and its like, an account's number, and regions, as Regex.Escape writes them.
+    // <key-arn> and similar placeholders, an account's number, and regions, as Regex.Escape writes them.
     [GeneratedRegex(@"<[^>]+>|1{12}")]
     private static partial Regex Placeholder();
 

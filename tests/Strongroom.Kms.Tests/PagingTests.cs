@@ -55,7 +55,7 @@ public sealed class PagingTests(KmsWorld world)
         }
     }
 
-    // Of another operation, or of the same one in another account. An account has several aliases from the beginning.
+    // A marker from another operation, or from the same operation in another account. An account has several aliases from the beginning.
     private async Task<string> OtherMarkerAsync(string operation) =>
         (await world.CallAsync(operation == "ListAliases" ? world.Admin : world.Stranger, "ListAliases", new JsonObject { ["Limit"] = 1 })).Ok[
             "NextMarker"
@@ -104,7 +104,7 @@ public sealed class PagingTests(KmsWorld world)
         };
     }
 
-    // Its proxy is asked for when it is connected, which it never is.
+    // The KMS contacts the proxy only when the store is connected, and this store never is.
     private static JsonObject Store(int number) =>
         new()
         {

@@ -28,7 +28,7 @@ public sealed class PartnerTests(KmsWorld here, PartnerTests.Partner partner) : 
         Assert.Equal("OK", await DecryptAsync(_there, before, There));
         Assert.Equal("OK", await DecryptAsync(here, await EncryptAsync(_there, key, There), KmsWorld.Region));
 
-        // It rotates where its primary is, and is sent again then.
+        // The key is rotated in its primary's region, and is then sent again.
         Assert.Equal("UnsupportedOperationException", (await _there.CallAsync("RotateKeyOnDemand", Named(key), There)).Result);
         Assert.Equal("OK", (await here.CallAsync("RotateKeyOnDemand", Named(key))).Result);
         var after = await EncryptAsync(here, key, KmsWorld.Region);
@@ -133,7 +133,7 @@ public sealed class PartnerTests(KmsWorld here, PartnerTests.Partner partner) : 
         Assert.Contains("key address", (await here.CallAsync("SendKey", Addressed(key, "AAAA"))).Message, StringComparison.Ordinal);
         Assert.Equal("ValidationException", (await ReceiveAsync("AAAA")).Result);
 
-        // Not into the region that has its primary.
+        // The key can't be received in the region of its primary.
         Assert.Equal("UnsupportedOperationException", (await ReceiveAsync(await SendAsync(key), region: KmsWorld.Region)).Result);
     }
 

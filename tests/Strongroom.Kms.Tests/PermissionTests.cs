@@ -2,14 +2,12 @@ using System.Text.Json.Nodes;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>
-/// Each operation needs its own permissions, which AWS's documentation names for it: without any one of them it is refused, and with them alone it works.
-/// </summary>
+/// <summary>Each operation needs the permissions that AWS's documentation lists for it. It is refused if one is missing, and needs no others.</summary>
 public sealed class PermissionTests(KmsWorld world)
 {
     private static readonly JsonArray Tags = [new JsonObject { ["TagKey"] = "a", ["TagValue"] = "b" }];
 
-    // An operation's name is that of its permission, unless it stands here.
+    // An operation's name is that of its permission, unless it is listed here.
     private static readonly Dictionary<string, string[]> Others = new()
     {
         ["CreateKey"] = ["CreateKey", "TagResource"], // with tags

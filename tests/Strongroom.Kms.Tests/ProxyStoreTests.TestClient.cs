@@ -19,7 +19,7 @@ public sealed partial class ProxyStoreTests
         await CheckRoundTripsAsync();
         await CheckKeyUsagesAsync();
 
-        // The specification allows only AES-256, also if a smaller key has taken the place of a checked one.
+        // The specification allows only AES-256, even if a smaller key has replaced a checked one.
         await RefusesAsync(400, "InvalidKeyUsageException", "keys/short/metadata", Metadata());
         await RefusesAsync(400, "InvalidKeyUsageException", "keys/short/encrypt", Encryption());
 

@@ -39,7 +39,7 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
         IssueCertificate();
         File.WriteAllText(_folder.File("ca.crt"), _owner.Customer.Pem);
 
-        // As AWS's, the client certificate comes with that of the authority between it and the root, which the proxy does not know.
+        // Like AWS's, the client certificate is sent with its intermediate CA's certificate, which the proxy does not know.
         using (var root = new TestAuthority("client root"))
         using (var between = new TestAuthority("client authority", issuer: root))
         using (var client = between.IssueServer(_address))
@@ -112,7 +112,7 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
         var decrypt = new JsonObject { ["CiphertextBlob"] = encrypted.DeepClone(), ["EncryptionContext"] = context };
         Assert.Equal(largest, (await _world.CallAsync("Decrypt", decrypt)).Ok["Plaintext"]!.GetValue<string>());
 
-        // Its owner takes the key away, and gives it back.
+        // The key's owner withdraws the key, and then makes it available again.
         _file.Change(record => record! with { Stores = [record.Stores[0] with { Keys = [] }] });
         await KmsWorld.WaitAsync(async () =>
             await _world.CallAsync("Decrypt", decrypt) is { Result: "KMSInvalidStateException" } refused
@@ -121,7 +121,7 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
         _file.Change(record => record! with { Stores = [record.Stores[0] with { Keys = ["ext-1"] }] });
         await KmsWorld.WaitAsync(async () => (await _world.CallAsync("Decrypt", decrypt)).Body["Plaintext"]?.GetValue<string>() == largest);
 
-        // The owner asks for client certificates: the KMS has the right one, another client has none; then its name is wrong.
+        // The owner requires client certificates. The KMS has the right one, and another client has none. Then the certificate's name is wrong.
         _file.Change(record => record! with { ClientAuthority = _folder.File("client-root.crt"), ClientName = "server" });
         await KmsWorld.WaitAsync(async () => (await AskAsync("health", Metadata())).Status == 0);
         await KmsWorld.WaitAsync(async () => (await _world.CallAsync("Decrypt", decrypt)).Result == "OK");
@@ -168,7 +168,7 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
         await RefusesAsync(404, "InvalidUriPathException", "keys/ext-2/rotate", Metadata());
         await RefusesAsync(401, "AuthenticationFailedException", "health", Metadata(), Second);
 
-        // Another credential beside the old one, without a restart; and only this caller's.
+        // A second credential is added without a restart, and the store is restricted to this caller.
         _file.Change(record =>
             record! with
             {
@@ -192,7 +192,7 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
         var message = $"{User} can't log in to the cluster any more: the user name or the password is wrong. Run `strongroom xks serve` with the new password.";
         await KmsWorld.WaitAsync(async () => (await AskAsync("keys/ext-2/metadata", Metadata())).Answer["errorMessage"]?.GetValue<string>() == message);
 
-        // The KMS connects anew to a proxy that is not healthy, with its own certificate read again: its end may be the cause.
+        // The KMS reconnects to an unhealthy proxy and reads its own certificate again, because that certificate may have expired.
         await using var store = new ProxyKeyStore(
             new XksProxy(new ProxySettings($"https://{_address}", KeyPath, First.AccessKeyId, First.Secret, "PUBLIC_ENDPOINT"), "us-east-1", _world.Proxies!),
             null!

@@ -9,7 +9,7 @@ using Strongroom.Node;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>Answers that only an attested program can read. The hardware's manufacturer is this test.</summary>
+/// <summary>Answers that only an attested program can read. This test acts as the hardware's manufacturer.</summary>
 public sealed class RecipientTests : IAsyncLifetime
 {
     private readonly KmsWorld _world = new();
@@ -151,7 +151,7 @@ public sealed class RecipientTests : IAsyncLifetime
             Assert.Equal("ValidationException", (await _world.CallAsync(operation, input)).Result);
         }
 
-        // A certificate may say where its issuer's certificate can be had (authority information access).
+        // A certificate may say where its issuer's certificate can be downloaded (authority information access).
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         using var authority = ECDsa.Create(ECCurve.NamedCurves.nistP384);

@@ -39,7 +39,7 @@ public sealed class ReplacedPolicyTests(KmsWorld world)
         Assert.Equal("OK", (await world.CallAsync("ReplaceKeyPolicy", approved)).Result);
         Assert.Equal("OK", (await world.CallAsync("Encrypt", new JsonObject { ["KeyId"] = key, ["Plaintext"] = "aGk=" })).Result);
 
-        // Nor is it good again once the policy has changed.
+        // The approval also can't be reused after the policy has changed.
         await world.CallAsync("PutKeyPolicy", Locking(key));
         Assert.Equal("OK", (await world.CallAsync("ReplaceKeyPolicy", approved)).Result);
     }

@@ -5,7 +5,7 @@ using Strongroom.Kms.Trail;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>A KMS that ends and comes back, and one that finds other records than it left.</summary>
+/// <summary>A KMS that stops and restarts, and one whose records have changed in between.</summary>
 public sealed class RestartTests : IAsyncLifetime
 {
     private readonly KmsWorld _world = new();
@@ -19,7 +19,7 @@ public sealed class RestartTests : IAsyncLifetime
     [Fact]
     public async Task While_calls_cant_be_logged_they_fail_and_the_status_says_why()
     {
-        // Links to nowhere stand where tomorrow's file would be made, also if midnight comes meanwhile.
+        // Dangling links block the creation of tomorrow's file, even if midnight passes during the test.
         _world.Clock.Ahead = TimeSpan.FromDays(1);
         var today = DateOnly.FromDateTime(_world.Clock.GetUtcNow().UtcDateTime);
         string[] links = [.. Enumerable.Range(0, 2).Select(day => Path.Combine(_world.Folder, "kms", "trail", $"{today.AddDays(day):yyyy-MM-dd}.0001.jsonl"))];
@@ -84,7 +84,7 @@ public sealed class RestartTests : IAsyncLifetime
             serves: false
         );
 
-        // While it tries again it says that it is reading them.
+        // While the KMS retries, it reports that it is reading the records.
         Answer refused = null!;
         await KmsWorld.WaitAsync(async () => (refused = await DecryptAsync()).Message.Contains("older", StringComparison.Ordinal));
         Assert.Equal("KeyUnavailableException", refused.Result);

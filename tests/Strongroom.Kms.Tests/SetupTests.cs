@@ -93,7 +93,7 @@ public sealed class SetupTests : IAsyncLifetime
             (await _world.CallAsync(_world.Stranger, "Encrypt", new JsonObject { ["KeyId"] = elsewhere, ["Plaintext"] = "aGk=" }, "eu-west-1")).Result
         );
 
-        // Keys that are there stay; an error names the key.
+        // Existing keys are kept. An error names the key.
         seed["keys"]!.AsArray().Add(new JsonObject { ["id"] = "41111111-2222-4333-8444-555555555555", ["material"] = "abcd" });
         Assert.NotEqual("ok", await SeedAsync(seed.ToJsonString()));
         Assert.Equal(
@@ -154,7 +154,7 @@ public sealed class SetupTests : IAsyncLifetime
         var result = SeedPlan.ResultOf(_world.SeedFile);
         File.Delete(result);
 
-        // The KMS may look at any time, and must not find half of it.
+        // The KMS may read the file at any time, and must not find it half written.
         File.WriteAllText(_world.SeedFile + ".new", json);
         File.Move(_world.SeedFile + ".new", _world.SeedFile, overwrite: true);
         await KmsWorld.WaitAsync(() => Task.FromResult(File.Exists(result)));

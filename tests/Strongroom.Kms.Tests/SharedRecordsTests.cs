@@ -47,14 +47,14 @@ public sealed class SharedRecordsTests(KmsWorld world) : IAsyncLifetime
             (await second.CallAsync(first.Admin, "ListKeys", [])).Status == 200 && (await first.CallAsync(second.Admin, "ListKeys", [])).Status == 200
         );
 
-        // A key that was made here a moment ago is there.
+        // A key that was just created on one server exists on the other.
         var key = (await first.CallAsync(first.Admin, "CreateKey", [])).Ok["KeyMetadata"]!["KeyId"]!.GetValue<string>();
         var secret = (await second.CallAsync(first.Admin, "Encrypt", new() { ["KeyId"] = key, ["Plaintext"] = "aGVsbG8=" })).Ok[
             "CiphertextBlob"
         ]!.GetValue<string>();
         Assert.Equal("aGVsbG8=", (await first.CallAsync(first.Admin, "Decrypt", new() { ["CiphertextBlob"] = secret })).Ok["Plaintext"]!.GetValue<string>());
 
-        // What is withdrawn here is refused there within a second.
+        // When one server withdraws access, the other refuses it within a second.
         Assert.Equal(200, (await second.CallAsync(first.Admin, "DisableKey", new() { ["KeyId"] = key })).Status);
         await Task.Delay(RevocationWithin, TestContext.Current.CancellationToken);
         Assert.Equal("DisabledException", (await first.CallAsync(first.Admin, "Decrypt", new() { ["CiphertextBlob"] = secret })).Code);
@@ -110,7 +110,7 @@ public sealed class SharedRecordsTests(KmsWorld world) : IAsyncLifetime
         };
         Assert.Equal("OK", (await second.CallAsync(first.Admin, "Decrypt", decrypt)).Result);
 
-        // One server disconnects it, and another one connects it with a new password for kmsuser.
+        // One server disconnects the store, and another one connects it with a new password for kmsuser.
         Assert.Equal("OK", (await second.CallAsync(first.Admin, "DisconnectCustomKeyStore", store)).Result);
         await Task.Delay(RevocationWithin, TestContext.Current.CancellationToken);
         Assert.Equal("KMSInvalidStateException", (await first.CallAsync(first.Admin, "Decrypt", decrypt)).Result);

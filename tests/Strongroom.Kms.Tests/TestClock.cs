@@ -10,7 +10,7 @@ internal sealed class TestClock : TimeProvider
 
     public TestClock() => Boot = new BootOf(this);
 
-    /// <summary>Time passes when this grows.</summary>
+    /// <summary>Increasing this value simulates that time passes.</summary>
     public TimeSpan Ahead
     {
         get;

@@ -4,7 +4,7 @@ using Strongroom.Kms.Trail;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>The files of the log of calls: their parts, their chain, and what becomes of old ones.</summary>
+/// <summary>The files of the log of calls: their parts, their chain, and what happens to old ones.</summary>
 public sealed class TrailTests : IDisposable
 {
     private const int LongestPart = 1000;
@@ -56,7 +56,7 @@ public sealed class TrailTests : IDisposable
             Append(log, Event(1));
         }
 
-        // The disk was full when this part was made, and the process ended.
+        // The disk was full when this part was created, and the process ended.
         File.WriteAllText(Path.Combine(_folder, "2026-03-02.0002.jsonl"), "");
         Write(2, 1);
         Assert.Equal((3L, null), TrailFiles.Verify(_folder));
@@ -116,7 +116,7 @@ public sealed class TrailTests : IDisposable
     {
         Write(0, 40);
 
-        // A link to nowhere is listed, and is gone when it is opened.
+        // A dangling link simulates a file that is listed but is deleted before it is opened.
         var second = Path.Combine(_folder, Names()[1]);
         File.Delete(second);
         Assert.NotNull(TrailFiles.Verify(_folder).Break);
@@ -234,7 +234,7 @@ public sealed class TrailTests : IDisposable
         Assert.Equal((Threads * Each, null), TrailFiles.Verify(_folder));
     }
 
-    // Opens the log anew each time, as a server that is started again does.
+    // Reopens the log each time, as a restarted server does.
     private void Write(int first, int count)
     {
         using var log = new TrailLog(_folder, LongestPart, _time);

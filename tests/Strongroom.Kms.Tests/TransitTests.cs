@@ -6,7 +6,7 @@ namespace Strongroom.Kms.Tests;
 /// <summary>Vault's transit engine: each parameter and header has an effect, or is refused by name.</summary>
 public sealed partial class TransitTests(VaultWorld vault) : IClassFixture<VaultWorld>
 {
-    // Contexts and associated data, under which something is encrypted, and others that must not open it.
+    // Contexts and associated data to encrypt with, and others with which decryption must fail.
     [Theory]
     [InlineData("alice", null, """{"context":"YWxpY2U="}""", null)]
     [InlineData(null, "alice", """{"associated_data":"YWxpY2U="}""", null)]
@@ -23,7 +23,7 @@ public sealed partial class TransitTests(VaultWorld vault) : IClassFixture<Vault
         Assert.Equal(400, (await AskAsync("decrypt/store", Bound("ciphertext", ciphertext, otherContext, otherData))).Status);
     }
 
-    // Each with the encryption context that an earlier release made of it.
+    // Each with the encryption context that an earlier release derived from it.
     [Theory]
     [InlineData("alice", null, """{"context":"YWxpY2U="}""")]
     [InlineData("alice", "x", """{"context":"YWxpY2U=","associated_data":"eA=="}""")]
@@ -79,7 +79,7 @@ public sealed partial class TransitTests(VaultWorld vault) : IClassFixture<Vault
             (await vault.Kms.CallAsync("Encrypt", new JsonObject { ["KeyId"] = "alias/derived", ["Plaintext"] = "c2VjcmV0" })).Result
         );
 
-        // Vault answers so, too, for a key that was there with other settings.
+        // Vault gives the same answer for an existing key with other settings.
         var there = await vault.SendAsync("owner", "POST", "transit/keys/store", """{"derived":true}""");
         Assert.Equal((200, false), (there.Status, there.Answer["data"]!["derived"]!.GetValue<bool>()));
         Assert.Contains("already existed", there.Answer["warnings"]!.ToJsonString(), StringComparison.Ordinal);
@@ -148,7 +148,7 @@ public sealed partial class TransitTests(VaultWorld vault) : IClassFixture<Vault
         Assert.Equal(400, status);
         Assert.Contains(expected, answer.ToJsonString(), StringComparison.Ordinal);
 
-        // The same beside a batch, and in one of its parts.
+        // The same parameter next to a batch, and in one of the batch's items.
         if (path.EndsWith("/store", StringComparison.Ordinal) && !path.StartsWith("datakey", StringComparison.Ordinal))
         {
             var beside = new JsonObject { ["batch_input"] = parts, [name] = JsonNode.Parse(value) };

@@ -3,7 +3,7 @@ using Strongroom.Aws.Serving;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>The side door for Vault's clients: tokens stand for users, and the KMS decides.</summary>
+/// <summary>The Vault-compatible API: each token represents a user, and the KMS decides on access.</summary>
 public sealed class VaultTests(VaultWorld vault) : IClassFixture<VaultWorld>
 {
     [Fact]
@@ -21,7 +21,7 @@ public sealed class VaultTests(VaultWorld vault) : IClassFixture<VaultWorld>
         );
         Assert.Equal(400, (await vault.AskAsync("POST", "transit/decrypt/store", new JsonObject { ["ciphertext"] = ciphertext })).Status);
 
-        // The KMS itself opens it too, under the encryption context that S3 would have given.
+        // The KMS itself also decrypts it, under the encryption context that S3 would have given.
         var opened = await vault.Kms.CallAsync(
             "Decrypt",
             new JsonObject

@@ -15,8 +15,8 @@ using Strongroom.Vault;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>
-/// A KMS with the side door for Vault's clients, and a key with the alias store. Tokens: "store" may use keys, "owner" may do everything, and the user of
-/// "gone" was deleted.
+/// A KMS with the Vault-compatible API, and a key with the alias store. Tokens: "store" may use keys, "owner" may do everything, and the user of "gone" was
+/// deleted.
 /// </summary>
 public sealed class VaultWorld : IAsyncLifetime
 {
@@ -33,7 +33,7 @@ public sealed class VaultWorld : IAsyncLifetime
 
     internal VaultFile File { get; private set; } = null!;
 
-    /// <summary>The KMS reports this instead of a look at its state; null: it looks.</summary>
+    /// <summary>If set, the KMS reports this instead of checking its state.</summary>
     internal Trouble? Trouble { get; set; }
 
     /// <summary>Id of the KMS key.</summary>

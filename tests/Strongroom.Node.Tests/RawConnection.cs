@@ -95,8 +95,8 @@ internal sealed class RawConnection : IDisposable
     }
 
     /// <summary>
-    /// Asks again while the HSM says that it is behind, as a client does: it has done nothing then. Of several HSMs on a busy machine one may say so at any
-    /// time.
+    /// Repeats the request while the HSM answers that it is behind, as a client does. The HSM has not carried out the request then. On a busy machine, any HSM
+    /// of a cluster may give this answer at any time.
     /// </summary>
     /// <param name="ask">sends the request and returns the CKR_ value of its answer</param>
     public static async Task<ulong> WhileBehindAsync(Func<Task<ulong>> ask)

@@ -71,7 +71,7 @@ public sealed class TestHsm : IAsyncLifetime
         );
     }
 
-    /// <summary>Waits until so many connections are open.</summary>
+    /// <summary>Waits until the given number of connections are open.</summary>
     internal async Task WaitForConnectionsAsync(long count)
     {
         for (var i = 0; i < 1500 && await MetricAsync("strongroom_connections") != count; i++)
@@ -91,7 +91,7 @@ public sealed class TestHsm : IAsyncLifetime
         await _process.WaitForAsync(State, description => description.State == (ulong)Wire.HsmState.Active);
     }
 
-    /// <summary>Gives the cluster another key for TLS. Whoever expects the old one is not connected any more.</summary>
+    /// <summary>Gives the cluster another key for TLS. Clients that expect the old key can no longer connect.</summary>
     internal async Task ExchangeKeyAsync()
     {
         await using var admin = new HsmClient(Options);

@@ -51,7 +51,7 @@ internal static class ClientScripts
         return output;
     }
 
-    // Once for all test runs: they need the network.
+    // Installed once for all test runs, because installing needs the network.
     private static string InstallPackages()
     {
         var folder = Path.GetFullPath(Path.Combine(Sources(), "../../artifacts/npm"));
@@ -59,7 +59,7 @@ internal static class ClientScripts
         using var alone = TakeTurn(folder + ".lock");
         foreach (var source in Directory.EnumerateFiles(Sources()))
         {
-            // Replaced as a whole: another test program may run it now.
+            // Replaced atomically, because another test program may be running it.
             var script = Path.Combine(folder, Path.GetFileName(source));
             File.Copy(source, script + ".new", overwrite: true);
             File.Move(script + ".new", script, overwrite: true);

@@ -18,14 +18,14 @@ internal sealed class Firewall : IDisposable
 
     public Firewall() => Nft($"add table inet {_table}; add chain inet {_table} lost {{ type filter hook output priority 0; }}");
 
-    /// <summary>The words before a command that run it in a group of its own.</summary>
+    /// <summary>The prefix that runs a command in a group of its own.</summary>
     public static string[] InGroup(int group) => ["/usr/bin/setpriv", "--regid", group.ToString(CultureInfo.InvariantCulture), "--clear-groups", "--"];
 
-    /// <summary>Loses what a group sends to some places, its confirmations of what arrives included.</summary>
+    /// <summary>Drops the packets that a group sends to some addresses, including its acknowledgements of received packets.</summary>
     public void Cut(int group, params IEnumerable<IPEndPoint> places) =>
         Nft(string.Join("; ", places.Select(place => $"add rule inet {_table} lost meta skgid {group} ip daddr {place.Address} tcp dport {place.Port} drop")));
 
-    /// <summary>Loses nothing any more.</summary>
+    /// <summary>Stops dropping packets.</summary>
     public void Mend() => Nft($"flush chain inet {_table} lost");
 
     public void Dispose() => Nft($"delete table inet {_table}");

@@ -4,9 +4,8 @@ using System.Runtime.InteropServices;
 namespace Strongroom.Faults;
 
 /// <summary>
-/// Builds host.c with faults linked in: a program that runs strongroom-hsm.dll and intercepts its calls to libc. That is the build of the tests, since the
-/// installed HSM is compiled ahead of time
-/// and has no assembly to run.
+/// Builds host.c with faults linked in: a program that runs strongroom-hsm.dll and intercepts its calls to libc. That assembly is the tests' build, since the
+/// installed HSM is compiled ahead of time and has no assembly to run.
 /// </summary>
 internal static class HostProgram
 {
@@ -31,7 +30,7 @@ internal static class HostProgram
     /// <param name="output">the program's path</param>
     /// <param name="fault">the fault's file, beside host.c</param>
     /// <param name="settings">what the fault is given as macros</param>
-    /// <returns>the words before the HSM's own arguments</returns>
+    /// <returns>the command that precedes the HSM's own arguments</returns>
     public static string[] Build(string output, string fault, params (string Name, string Value)[] settings) => Build(output, [fault], settings);
 
     /// <summary>The same with several faults.</summary>

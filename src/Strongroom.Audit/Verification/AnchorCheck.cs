@@ -68,7 +68,7 @@ internal sealed class AnchorCheck(IReadOnlyList<X509Certificate2> certificates, 
         : WasLost(anchor, state) ? Invariant($"the anchor (event {anchor.Sequence}) is for one of the events that the HSM has lost")
         : Invariant($"the anchor (event {anchor.Sequence}, signed at {anchor.Time:yyyy-MM-ddTHH:mm:ss.ffffffZ}) matches this log");
 
-    // The anchor is for an event before the first one of the log. A cut record must explain this, which is checked at another place.
+    // The anchor is for an event before the first one of the log. A cut record must explain this, which is checked elsewhere.
     private static bool WasRemoved(AuditHead anchor, VerifierState state) => state.Missing is not null && anchor.Sequence < state.Missing.Through;
 
     private static bool WasLost(AuditHead anchor, VerifierState state) => state.Lost.Any(range => anchor.Sequence >= range.From && anchor.Sequence <= range.To);

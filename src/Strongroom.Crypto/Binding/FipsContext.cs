@@ -52,7 +52,7 @@ internal static unsafe partial class FipsContext
         _context = context;
     }
 
-    // libcrypto 3.0 takes a provider's settings only from a file. This one exists only in memory.
+    // libcrypto 3.0 takes a provider's settings only from a file. This file exists only in memory.
     private static bool Configure(nint context, string module, string configuration)
     {
         const uint CloseOnExec = 1;

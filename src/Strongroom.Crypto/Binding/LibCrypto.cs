@@ -23,7 +23,7 @@ internal static unsafe partial class LibCrypto
     // With a static constructor, the runtime creates the context at the first use and never earlier. A FIPS module is loaded before that.
     static LibCrypto() { }
 
-    /// <summary>A context with all algorithms of libcrypto, also if a FIPS provider is loaded.</summary>
+    /// <summary>A context with all algorithms of libcrypto, even if a FIPS provider is loaded.</summary>
     public static nint UnrestrictedContext => Unrestricted.Value;
 
     /// <summary>Whether a FIPS provider is loaded. If so, all algorithms come from it.</summary>

@@ -12,7 +12,7 @@ public static unsafe class Ccm
     public const int MinNonceSize = 7,
         MaxNonceSize = 13;
 
-    /// <summary>Encrypts. The tag is as long as the output exceeds the plaintext.</summary>
+    /// <summary>Encrypts. The tag's length is the output's length minus the plaintext's.</summary>
     /// <param name="key">16, 24 or 32 bytes.</param>
     /// <param name="nonce">7 to 13 bytes. Never use a nonce twice with the same key.</param>
     /// <param name="associated">Authenticated but not encrypted.</param>
@@ -45,7 +45,7 @@ public static unsafe class Ccm
     /// <param name="key">16, 24 or 32 bytes.</param>
     /// <param name="nonce">The nonce with which the data was encrypted.</param>
     /// <param name="associated">The associated data with which the data was encrypted.</param>
-    /// <param name="ciphertext">Ciphertext and tag. The tag is as long as this exceeds the output.</param>
+    /// <param name="ciphertext">Ciphertext and tag. The tag's length is this length minus the output's.</param>
     /// <param name="output">Receives the plaintext.</param>
     /// <returns>Whether the tag is correct.</returns>
     public static bool TryOpen(

@@ -48,7 +48,7 @@ public sealed unsafe class CipherStream : SafeHandle
     /// <summary>Ends the operation. After this, the stream can only be disposed.</summary>
     /// <param name="output">At least one block.</param>
     /// <param name="written">Number of bytes written.</param>
-    /// <returns>False if the length of the whole input is wrong, or the padding of the decrypted data.</returns>
+    /// <returns>False if the length of the whole input or the padding of the decrypted data is wrong.</returns>
     public bool TryFinish(Span<byte> output, out int written)
     {
         ObjectDisposedException.ThrowIf(IsClosed, this);

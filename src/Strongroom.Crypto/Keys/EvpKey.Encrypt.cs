@@ -47,7 +47,7 @@ public sealed unsafe partial class EvpKey
         ArgumentOutOfRangeException.ThrowIfNotEqual(isAllowed.Length, size + 1);
         ArgumentOutOfRangeException.ThrowIfNotEqual(substitute.Length, size);
         using var message = SecretBuffer.Allocate(size);
-        // False if the ciphertext is not a number below the modulus; this is no secret, because everybody can check it.
+        // False if the ciphertext is not a number below the modulus. This is not secret, because everybody can check it.
         var isRead = ReadPkcs1(input, message, out var length);
 
         // All bits are 1 if everything is correct, else 0. There must be no branch that depends on the plaintext.

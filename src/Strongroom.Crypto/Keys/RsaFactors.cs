@@ -88,7 +88,7 @@ public sealed unsafe class RsaFactors : IDisposable
         }
     }
 
-    // Newton's method, rounded down. It begins less than twice too high, so the number of correct bits doubles in each step.
+    // Newton's method, rounded down. The first estimate is less than twice the result, so the number of correct bits doubles in each step.
     private nint SquareRoot(nint square)
     {
         var root = New();

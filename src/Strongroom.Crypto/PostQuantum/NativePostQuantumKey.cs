@@ -22,7 +22,7 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
     /// <summary>Whether libcrypto has both algorithms. With a FIPS module: whether the module has them.</summary>
     public static bool IsAvailable { get; } = Has("ML-DSA-44") && Has("ML-KEM-512");
 
-    /// <summary>Whether BouncyCastle may take a key that does not open here. It must not replace a FIPS module that has the algorithm.</summary>
+    /// <summary>Whether BouncyCastle may be used for a key that does not open here. It must not replace a FIPS module that has the algorithm.</summary>
     public static bool MayFallBack => !(IsAvailable && FipsProvider);
 
     public override bool IsInvalid => handle == 0;

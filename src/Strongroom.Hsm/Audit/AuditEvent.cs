@@ -4,7 +4,7 @@ using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Audit;
 
-/// <summary>An operation to be logged. It is only on the stack.</summary>
+/// <summary>An operation to be logged. It exists only on the stack.</summary>
 public ref struct AuditEvent
 {
     public required AuditOperation Operation { get; init; }

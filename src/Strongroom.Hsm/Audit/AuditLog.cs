@@ -15,7 +15,7 @@ namespace Strongroom.Hsm.Audit;
 /// </summary>
 public sealed class AuditLog : IAsyncDisposable
 {
-    // Less than the first alarm in RoomAlarms and in the rules of monitoring/.
+    // Lower than the threshold of the first alarm in RoomAlarms and in the rules of monitoring/.
     private const double MostTaken = 0.75;
 
     private readonly AuditOptions _options;
@@ -175,7 +175,7 @@ public sealed class AuditLog : IAsyncDisposable
     }
 
     /// <summary>Signs everything that was logged so far.</summary>
-    /// <returns>The newest head. If no event was logged since the previous one, that one.</returns>
+    /// <returns>The newest head. This is the previous head if no event was logged since.</returns>
     public Task<AuditHead?> SignHeadAsync(CancellationToken cancel) => _heads.SignAsync(cancel);
 
     /// <summary>Signs a head that covers all events until now, and lists the segments.</summary>

@@ -68,9 +68,7 @@ public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
     /// <summary>Whether finished segments are compressed.</summary>
     public bool Compress { get; init; } = true;
 
-    /// <summary>
-    /// How often a head is signed if there are new events. This also limits what a power loss can delete in <see cref="AuditMode.Kernel"/>.
-    /// </summary>
+    /// <summary>How often a head is signed if there are new events. This also limits what a power loss can lose in <see cref="AuditMode.Kernel"/>.</summary>
     public TimeSpan HeadInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Version of the software, which is logged at each start. Empty: no version is logged, as in earlier releases.</summary>

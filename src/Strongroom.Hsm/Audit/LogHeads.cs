@@ -17,7 +17,7 @@ internal sealed class LogHeads(AuditOptions options, IAuditSigner signer, IAudit
     public AuditHead? Kept => _kept;
 
     /// <summary>Signs everything that was logged so far.</summary>
-    /// <returns>The newest head. If no event was logged since the previous one, that one.</returns>
+    /// <returns>The newest head. This is the previous head if no event was logged since.</returns>
     public async Task<AuditHead?> SignAsync(CancellationToken cancel)
     {
         await _signing.WaitAsync(cancel).ConfigureAwait(false);

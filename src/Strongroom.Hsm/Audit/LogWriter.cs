@@ -222,7 +222,7 @@ internal sealed class LogWriter : IDisposable
     /// <summary>Reserves the space of the next segment. If there is no space and the open segment is at its end, the log is full.</summary>
     public void PrepareNext()
     {
-        // Before taking the lock, so that other threads can still write to the open segment while the disk is slow.
+        // Do this before taking the lock, so that other threads can still write to the open segment while the disk is slow.
         _lacksNext = !_files.PrepareNext();
         lock (_writing)
         {

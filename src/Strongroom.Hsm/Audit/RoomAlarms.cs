@@ -19,7 +19,7 @@ internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
     public void Raise()
     {
         var usage = writer.ReadUsage();
-        // With a margin, so that small changes around a threshold do not raise it again and again.
+        // The margin prevents small changes around a threshold from raising the alarm repeatedly.
         _raised = Math.Min(_raised, Alarms.Count(a => usage.Fraction >= a.Fraction - 0.02));
         while (_raised < Alarms.Length && usage.Fraction >= Alarms[_raised].Fraction)
         {

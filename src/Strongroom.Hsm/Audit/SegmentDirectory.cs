@@ -119,8 +119,8 @@ internal sealed class SegmentDirectory : IDisposable
 
     /// <summary>Creates the file of a segment and reserves its space on the disk.</summary>
     /// <param name="bytesInUse">Number of bytes that the open segment may still use.</param>
-    /// <param name="isFirst">Whether the HSM starts with this segment. Then it has at least the reserve. With it, admins can log in and
-    /// make space, but no key can be used.</param>
+    /// <param name="isFirst">Whether the HSM starts with this segment. Then the segment has at least the reserve. With the reserve, admins can log in and make
+    /// space, but no key can be used.</param>
     /// <returns>Null if there is no space, in the log or on the disk.</returns>
     public LogSegment? Make(uint number, long bytesInUse, bool isFirst = false)
     {
@@ -224,7 +224,7 @@ internal sealed class SegmentDirectory : IDisposable
     }
 
     /// <summary>
-    /// Returns the last of the oldest finished segments that together have this many bytes, with the value of the hash chain after it. Null
+    /// Selects the oldest finished segments until they have this many bytes together. Returns the last of them, with the value of the hash chain after it. Null
     /// if there is none to delete.
     /// </summary>
     /// <param name="bytes">Number of bytes that are needed.</param>

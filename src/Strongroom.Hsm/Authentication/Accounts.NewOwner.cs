@@ -11,13 +11,13 @@ namespace Strongroom.Hsm.Authentication;
 // Deleting a user whose keys get another owner.
 internal sealed partial class Accounts
 {
-    // With the user's own record, and some room for their seals.
+    // One change of the transaction is left for the user's own record, and some bytes for the overhead of encrypting the records.
     private const int MostObjectsAtOnce = Committer.ChangesPerProposal - 1;
     private const int MostBytesAtOnce = StoreLimits.TransactionBytes / 2;
 
     /// <summary>
-    /// Deletes a crypto-user and gives its objects to another one, in one transaction. More objects than fit into it change owner in transactions before. The
-    /// user's logins end first, so that it can't create more.
+    /// Deletes a crypto-user and gives its objects to another one, in one transaction. If there are too many objects for one transaction, the others change
+    /// owner in earlier transactions. The user's logins end first, so that the user can't create more.
     /// </summary>
     /// <returns>How many objects the new owner got.</returns>
     public async ValueTask<Outcome<int>> DeleteAsync(Mandate mandate, string name, string newOwner, CancellationToken cancel)
@@ -33,7 +33,7 @@ internal sealed partial class Accounts
             return Refusals.NewOwnerUnknown;
         }
 
-        // Refused before anything has changed, if one of the keys can't be handed over.
+        // If one of the keys can't be handed over, refuse before anything has changed.
         foreach (ObjectHandle handle in _objects.HandlesOf(user.Id))
         {
             if (_objects.TryGet(handle, out HsmObject? item) && HandOver(item, heir) is { IsOk: false } refusal)
@@ -130,7 +130,7 @@ internal sealed partial class Accounts
         return changes.Count > 0 ? Proposal.Write<Outcome<(int, bool)>>((count, isLast), changes) : Proposal.Refuse<Outcome<(int, bool)>>((0, false)); // something was created since: look again
     }
 
-    // The object with its new owner, who no longer needs it to be shared. As many users as before must be able to approve its use.
+    // Returns the object with its new owner, whose share is no longer needed. As many users as before must be able to approve its use.
     private Outcome<HsmObject> HandOver(HsmObject item, UserRecord heir)
     {
         HsmObject given = item with { Owner = heir.Id, SharedWith = [.. item.SharedWith.Where(other => other != heir.Id && _users.Find(other) is not null)] };

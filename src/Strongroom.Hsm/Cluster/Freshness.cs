@@ -6,11 +6,10 @@ using Strongroom.Store.Heads;
 namespace Strongroom.Hsm.Cluster;
 
 /// <summary>
-/// Prevents that this HSM answers from outdated data. It may answer only if it has applied a reading of the store that began less than
-/// <see cref="ClusterSettings.RevocationWithin"/> ago. The clock for this also counts time in which the process was stopped. So an HSM that was
-/// stopped or disconnected notices this when it continues, and a revocation takes effect everywhere within that time.
-/// An idle HSM does not read the store. A busy one reads it again after half of the time, so that no request has to wait. If the cluster
-/// has only one HSM, reading is not necessary.
+/// Prevents this HSM from answering from outdated data. It may answer only if it has applied a reading of the store that began less than
+/// <see cref="ClusterSettings.RevocationWithin"/> ago. The clock for this also counts time in which the process was stopped. So an HSM that was stopped or
+/// disconnected notices this when it continues, and a revocation takes effect everywhere within that time. An idle HSM does not read the store. A busy one
+/// reads it again after half of the time, so that no request has to wait. If the cluster has only one HSM, reading is not necessary.
 /// </summary>
 internal sealed class Freshness(SealedStore store, ClusterView state, BootClock clock)
 {

@@ -20,7 +20,7 @@ internal sealed class ClusterSignature(KeyTokenSecrets secrets)
         return key;
     }
 
-    /// <param name="kind">The type of the content. It prevents that a message is used for another purpose.</param>
+    /// <param name="kind">The type of the content. It prevents a message from being used for another purpose.</param>
     /// <param name="content">Not secret.</param>
     public byte[] Sign(string kind, byte[] content)
     {

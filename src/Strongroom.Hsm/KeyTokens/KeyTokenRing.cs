@@ -94,10 +94,10 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
         return opened;
     }
 
-    /// <summary>Returns when a key is deleted that is scheduled for deletion; else null.</summary>
+    /// <summary>Returns the deletion time of a key that is scheduled for deletion. Returns null for other keys.</summary>
     public DateTimeOffset? EndOf(KmsKeyId id) => state.Kms.Ends.TryGetValue(id.ToString(), out DateTimeOffset end) ? end : null;
 
-    /// <summary>Returns when a waiting period ends that starts now, in whole seconds.</summary>
+    /// <summary>Returns the end of a waiting period that starts now, in whole seconds.</summary>
     public DateTimeOffset EndIn(TimeSpan wait) => DateTimeOffset.FromUnixTimeSeconds((passed.Look().Wall + wait).ToUnixTimeSeconds());
 
     /// <summary>Whether a key is permanently deleted.</summary>

@@ -13,7 +13,7 @@ namespace Strongroom.Hsm.KeyTokens;
 /// </summary>
 internal static class KmsCiphertext
 {
-    /// <summary>How many bytes a ciphertext is longer than its data.</summary>
+    /// <summary>The number of bytes by which a ciphertext is longer than its data.</summary>
     public const int Overhead = DataAt + Aead.TagSize;
 
     private const byte Format = 1;

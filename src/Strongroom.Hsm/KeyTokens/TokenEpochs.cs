@@ -121,7 +121,7 @@ internal sealed class TokenEpochs : IDisposable
     /// <summary>Returns when the key of an epoch can be destroyed, or null for the newest epoch.</summary>
     public DateTimeOffset? DueOf(TokenEpoch epoch) => Next(epoch) is { Begun: { } over } ? Max(over, epoch.Used) + _state.Settings.KmsRetention : null;
 
-    /// <summary>Returns the KMS servers or HSMs because of which an epoch can't end although it is due, or a new epoch can't start.</summary>
+    /// <summary>Returns the KMS servers or HSMs that prevent a due epoch from ending, or a new epoch from starting.</summary>
     public IReadOnlyList<string> WaitsFor(TokenEpoch epoch) =>
         epoch.Begun is null ? [.. _exchange.Lacking(epoch.Number)]
         : Next(epoch) is null ? []
@@ -147,7 +147,7 @@ internal sealed class TokenEpochs : IDisposable
         }
         catch (SemaphoreFullException)
         {
-            // It is already awake.
+            // The loop is already awake.
         }
     }
 

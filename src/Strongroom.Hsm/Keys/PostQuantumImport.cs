@@ -5,8 +5,8 @@ using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Keys;
 
-// Imports ML-DSA and ML-KEM keys from templates (PKCS#11 3.2, 6.67 and 6.68). The template of a private key contains the seed, the expanded
-// key, or both. Both must belong together.
+// Imports ML-DSA and ML-KEM keys from templates (PKCS#11 3.2, 6.67 and 6.68). The template of a private key contains the seed, the expanded key, or both. If it
+// contains both, they must match.
 internal static class PostQuantumImport
 {
     /// <summary>Returns the parameter set in CKA_PARAMETER_SET.</summary>

@@ -143,7 +143,7 @@ internal static class RsaImport
         return new RsaKey(objectClass, key);
     }
 
-    // Adds the missing numbers. Those that the template contains must be equal to the computed ones.
+    // Adds the missing numbers. Numbers in the template must be equal to the computed ones.
     private static bool TryComplete(SecretBuffer?[] numbers, bool isLargerFirst)
     {
         if (RsaFactors.Recover(numbers[0]!.Span, numbers[1]!.Span, numbers[2]!.Span, isLargerFirst) is not { } computed)

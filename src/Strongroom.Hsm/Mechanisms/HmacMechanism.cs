@@ -30,7 +30,7 @@ public sealed class HmacMechanism(ulong number, string name, DigestAlgorithm has
     protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
         objectClass == ObjectClass.SecretKey && (type == KeyType.GenericSecret || type == ownKeyType || type == EarlierKeyType);
 
-    // The number that earlier releases had for its own key type.
+    // The number that earlier releases used for this mechanism's own key type.
     private KeyType? EarlierKeyType =>
         ownKeyType switch
         {

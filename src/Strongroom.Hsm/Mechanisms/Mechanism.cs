@@ -14,7 +14,7 @@ namespace Strongroom.Hsm.Mechanisms;
 /// </summary>
 public abstract class Mechanism : MechanismDescription
 {
-    /// <summary>The minimum number of bits of a secret from which something new is made in FIPS mode (SP 800-131A).</summary>
+    /// <summary>The minimum number of bits of a secret that is used to produce new output in FIPS mode (SP 800-131A).</summary>
     protected const int FewestApprovedBits = 112;
 
     /// <summary>Checks an operation before it starts, and returns how long its output will be.</summary>

@@ -135,7 +135,7 @@ public abstract class MechanismDescription
     /// <summary>Whether keys of this class and type can be used for this operation.</summary>
     protected virtual bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) => false;
 
-    /// <summary>The allowed key sizes for this use. They can be more than <see cref="KeySizes"/>.</summary>
+    /// <summary>The allowed key sizes for this use. The range can be wider than <see cref="KeySizes"/>.</summary>
     protected virtual KeySizes SizesFor(Use use) => KeySizes;
 
     /// <summary>Whether a parameter has the correct shape. If an optional parameter is absent, its shape is None.</summary>

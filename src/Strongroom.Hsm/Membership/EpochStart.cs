@@ -10,13 +10,13 @@ namespace Strongroom.Hsm.Membership;
 /// </summary>
 internal static class EpochStart
 {
-    /// <param name="committer">Of a store that no module serves yet.</param>
-    /// <param name="membership">What is in the store.</param>
-    /// <param name="key">The new epoch's; this HSM already seals under it.</param>
-    /// <param name="only">The cluster's only HSM from now on; null: its HSMs stay.</param>
-    /// <param name="damaged">Records without which the admins have accepted the store; they are deleted.</param>
-    /// <param name="cancel">Gives up.</param>
-    /// <exception cref="StoreException">The store did not tell whether it kept the commit, or another HSM has begun the epoch.</exception>
+    /// <param name="committer">The committer of a store that no module serves yet.</param>
+    /// <param name="membership">The membership records in the store.</param>
+    /// <param name="key">The new epoch's key. This HSM already encrypts under it.</param>
+    /// <param name="only">The cluster's only HSM from now on; null: the cluster keeps its HSMs.</param>
+    /// <param name="damaged">Damaged records that the admins agreed to give up. They are deleted.</param>
+    /// <param name="cancel">Cancels the commit.</param>
+    /// <exception cref="StoreException">The store did not report whether the commit succeeded, or another HSM has begun the epoch.</exception>
     public static async Task CommitAsync(
         Committer committer,
         MembershipView membership,

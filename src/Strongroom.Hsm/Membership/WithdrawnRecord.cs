@@ -4,8 +4,8 @@ using System.Security.Cryptography;
 namespace Strongroom.Hsm.Membership;
 
 /// <summary>
-/// The record of an HSM that was removed from the cluster. It prevents that the HSM joins again: <c>[1, HSM, removed (Unix ms), whether it
-/// proved that it was erased]</c> under <c>withdrawn/</c> and the SHA-256 of its identity's public key.
+/// The record of an HSM that was removed from the cluster. It prevents the HSM from joining again: <c>[1, HSM, removed (Unix ms), whether it proved that it was
+/// erased]</c> under <c>withdrawn/</c> and the SHA-256 of its identity's public key.
 /// </summary>
 internal sealed record WithdrawnRecord(string Path, string Hsm, DateTimeOffset At, bool IsErased)
 {

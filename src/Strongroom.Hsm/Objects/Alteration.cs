@@ -31,8 +31,8 @@ internal static class Alteration
             : Apply(item with { Flags = item.Flags & ~ObjectFlags.Trusted, SharedWith = [] }, template, change => change != Mutability.Never);
     }
 
-    // A trusted certificate can't be modified (PKCS#11 3.2, 4.6.2). A trusted key keeps the templates that the admin has seen, because they
-    // protect the keys that it wraps. To change either, the owner gives up the trust.
+    // A trusted certificate can't be modified (PKCS#11 3.2, 4.6.2). A trusted key keeps the templates that the admin has seen, because they protect the keys
+    // that it wraps. To change either, the owner must first clear CKA_TRUSTED.
     private static Cause? RefuseChangeOfTrusted(HsmObject item, Template template)
     {
         if ((template.Given & ~template.Set & ObjectFlags.Trusted) != 0)

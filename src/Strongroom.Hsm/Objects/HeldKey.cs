@@ -2,7 +2,7 @@ using Strongroom.Hsm.Identifiers;
 
 namespace Strongroom.Hsm.Objects;
 
-/// <summary>States that an operation uses a key, until it is disposed. See <see cref="KeysInUse"/>.</summary>
+/// <summary>Marks a key as used by an operation, until this object is disposed. See <see cref="KeysInUse"/>.</summary>
 internal sealed class HeldKey(KeysInUse keys, KeysInUse.Entry entry) : IDisposable
 {
     private bool _disposed;

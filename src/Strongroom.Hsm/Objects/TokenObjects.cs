@@ -27,10 +27,10 @@ internal sealed class TokenObjects
     /// <summary>Returns the number of objects that a user owns.</summary>
     public int OwnedBy(UserId user) => _owned.GetValueOrDefault(user);
 
-    /// <summary>Those objects. Looks at all objects of the cluster.</summary>
+    /// <summary>Returns the handles of the objects that a user owns. It scans all objects of the cluster.</summary>
     public IEnumerable<ObjectHandle> HandlesOf(UserId user) => _byHandle.Values.Where(item => item.Owner == user).Select(item => item.Handle);
 
-    /// <summary>What a viewer sees, or null if that is nothing.</summary>
+    /// <summary>Returns the index of the objects that a viewer can see, or null if there are none.</summary>
     public ObjectIndex? IndexOf(Viewer viewer) => _indexes.GetValueOrDefault(viewer);
 
     /// <summary>Returns indexes that together contain every object once. Admins may list these objects.</summary>

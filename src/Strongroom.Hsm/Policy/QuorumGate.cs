@@ -18,10 +18,10 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, ApprovalToken
 {
     private const int MaxSignatures = 16;
 
-    /// <summary>Checks the caller's role and, if the operation takes approvals, takes an approved token.</summary>
-    /// <param name="caller">Who asks.</param>
-    /// <param name="permission">What is done.</param>
-    /// <param name="operation">The same with its target, for tokens that name one; null: only tokens that name none are good for it.</param>
+    /// <summary>Checks the caller's role and, if the operation needs approvals, takes an approved token.</summary>
+    /// <param name="caller">The caller of the request.</param>
+    /// <param name="permission">The requested operation.</param>
+    /// <param name="operation">The operation with its target, for tokens that name an operation. Null: only tokens that name no operation are accepted.</param>
     public Outcome<Mandate> Admit(CallingInstance caller, Permission permission, NamedOperation? operation = null)
     {
         Login? login = logins.Current(caller);
@@ -51,7 +51,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, ApprovalToken
     /// <summary>Returns the permission for an operation without approvals, for a user who has proved the password.</summary>
     public Mandate Admit(Login proven) => new(view => Refuse(view, proven, QuorumService.None, ObjectHandle.None, null));
 
-    /// <summary>Makes a change if the caller may, and reports its end to the approval that it took.</summary>
+    /// <summary>Makes a change if the caller is permitted to, and reports the result to the approval that was taken for it.</summary>
     public async ValueTask<Outcome> RunAsync(
         CallingInstance caller,
         Permission permission,
@@ -91,11 +91,11 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, ApprovalToken
     /// <summary>Takes an approved token for an operation on a key, if the key needs approvals.</summary>
     /// <param name="caller">The caller of the request.</param>
     /// <param name="login">The caller's login.</param>
-    /// <param name="service">What the operation counts as.</param>
+    /// <param name="service">The quorum service to which the operation belongs.</param>
     /// <param name="key">Null for the admins' services.</param>
     /// <param name="judgeOnly">Only check: the operation does not start yet, so the token is not taken.</param>
     /// <param name="approval">The token that was taken; report the operation's end to it. Null if none was needed.</param>
-    /// <param name="operation">What is done, for tokens that name it.</param>
+    /// <param name="operation">The operation, for tokens that name one.</param>
     public Outcome Pass(
         CallingInstance caller,
         Login? login,
@@ -111,7 +111,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, ApprovalToken
         return required < 2 ? Outcome.Ok : TakeToken(caller, login, service, key, operation, required, judgeOnly, out approval);
     }
 
-    // A method of its own, because its closure would otherwise be allocated at every use of a key.
+    // This is a separate method, because its closure would otherwise be allocated at every use of a key.
     private Outcome TakeToken(
         CallingInstance caller,
         Login? login,
@@ -130,7 +130,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, ApprovalToken
     }
 
     /// <summary>Generates a token for a service, or for one operation of it.</summary>
-    /// <returns>What its approvers sign the SHA-256 of.</returns>
+    /// <returns>The approval data. Approvers sign its SHA-256.</returns>
     public Outcome<ReadOnlyMemory<byte>> Generate(CallingInstance caller, QuorumService service, HsmObject? key, NamedOperation? operation = null)
     {
         Login? login = logins.Current(caller);

@@ -28,10 +28,10 @@ internal sealed class ApprovalToken(
     /// <summary>None for the services of the admins.</summary>
     public ObjectHandle Key { get; } = key;
 
-    /// <summary>The only operation that may take it; null: any of its service.</summary>
+    /// <summary>The only operation that may use the token. Null: any operation of its service.</summary>
     public NamedOperation? Operation { get; } = operation;
 
-    /// <summary>What its approvers sign the SHA-256 of.</summary>
+    /// <summary>The data whose SHA-256 the approvers sign.</summary>
     public byte[] ApprovalData { get; } = approvalData;
 
     /// <summary>When it expires, by the boot clock.</summary>

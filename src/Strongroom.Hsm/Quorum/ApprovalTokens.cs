@@ -10,8 +10,8 @@ using Strongroom.Hsm.Sessions;
 namespace Strongroom.Hsm.Quorum;
 
 /// <summary>
-/// The quorum tokens of this HSM. They are only in memory. A token ends when it is used, when it expires (by the boot clock, which nobody
-/// can change), when the login ends that requested it, and when the process ends.
+/// The quorum tokens of this HSM. They are only in memory. A token ends when it is used, when it expires (by the boot clock, which nobody can change), when the
+/// login that requested it ends, and when the process ends.
 /// </summary>
 internal sealed class ApprovalTokens(string cluster, string hsm, Logins logins, BootClock clock)
 {
@@ -24,7 +24,7 @@ internal sealed class ApprovalTokens(string cluster, string hsm, Logins logins, 
     /// </summary>
     public const int MostTries = 5;
 
-    // The second one also names the operation.
+    // The second format also names the operation.
     private const int Format = 1;
     private const int FormatWithOperation = 2;
     private const int NonceSize = 16;
@@ -34,13 +34,13 @@ internal sealed class ApprovalTokens(string cluster, string hsm, Logins logins, 
     private readonly Dictionary<TokenName, ApprovalToken> _tokens = [];
     private int _deletions; // guarded by _lock
 
-    /// <summary>A new token.</summary>
-    /// <param name="caller">Who asks.</param>
+    /// <summary>Creates a token.</summary>
+    /// <param name="caller">The caller of the request.</param>
     /// <param name="login">The caller's login. No other login may use the token.</param>
-    /// <param name="service">What is approved.</param>
+    /// <param name="service">The service to approve.</param>
     /// <param name="key">None for the admins' services.</param>
-    /// <param name="lifetime">How long it may wait for its approvals.</param>
-    /// <param name="operation">The only operation that may take it; null: any of the service.</param>
+    /// <param name="lifetime">How long the token may wait for its approvals.</param>
+    /// <param name="operation">The only operation that may use the token. Null: any operation of the service.</param>
     public Outcome<ApprovalToken> Issue(
         CallingInstance caller,
         Login login,
@@ -195,8 +195,8 @@ internal sealed class ApprovalTokens(string cluster, string hsm, Logins logins, 
         }
     }
 
-    // [format, cluster, HSM, service, role, user, key, nonce], and with an operation also [… operation, target, role of the target]: so an approver can read
-    // what it approves.
+    // [format, cluster, HSM, service, role, user, key, nonce], and with an operation also [… operation, target, role of the target]. So approvers can read what
+    // they approve.
     private byte[] Describe(Login login, QuorumService service, ObjectHandle key, NamedOperation? operation)
     {
         Span<byte> nonce = stackalloc byte[NonceSize];

@@ -1,6 +1,6 @@
 namespace Strongroom.Hsm.Quorum;
 
-/// <summary>An operation that its approvers see before they sign; the numbers are the wire's.</summary>
+/// <summary>An operation that its approvers see before they sign. The numbers are those of the protocol.</summary>
 public enum ApprovedOperation
 {
     CreateUser = 1,

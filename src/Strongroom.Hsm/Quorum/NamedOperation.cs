@@ -2,10 +2,10 @@ using Strongroom.Hsm.Identifiers;
 
 namespace Strongroom.Hsm.Quorum;
 
-/// <summary>One operation and what it changes. A token that names one is good for no other.</summary>
-/// <param name="Operation">What is done.</param>
+/// <summary>One operation and what it changes. A token that names an operation is valid only for that operation.</summary>
+/// <param name="Operation">The operation.</param>
 /// <param name="Target">Name of the user, KMS server or cluster that it changes.</param>
-/// <param name="Role">Of a user; else None.</param>
+/// <param name="Role">The role, if the target is a user. Otherwise None.</param>
 public readonly record struct NamedOperation(ApprovedOperation Operation, string Target, Role Role)
 {
     /// <summary>An operation on a user, whose name may be given in upper case too.</summary>
@@ -15,7 +15,7 @@ public readonly record struct NamedOperation(ApprovedOperation Operation, string
         return new(operation, name.ToLowerInvariant(), role);
     }
 
-    /// <summary>The deletion of a crypto-user whose keys another one gets.</summary>
+    /// <summary>The deletion of a crypto-user whose keys are given to another one.</summary>
     public static NamedOperation OnKeyOwner(string name, string newOwner) =>
         OnUser(ApprovedOperation.DeleteKeyOwner, $"{name} {newOwner}", Identifiers.Role.CryptoUser);
 }

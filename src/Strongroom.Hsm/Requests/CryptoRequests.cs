@@ -92,7 +92,7 @@ public sealed class CryptoRequests
         return known.IsOk ? _operations.Finish(caller, known.Value, use, signature, output) : known.Cause;
     }
 
-    /// <summary>Drops an operation in several parts. It succeeds also if no such operation is open.</summary>
+    /// <summary>Drops an operation in several parts. It succeeds even if no such operation is open.</summary>
     public Outcome Cancel(CallingInstance caller, SessionId session, Use use)
     {
         Outcome<Session> known = Known(caller, session, use);

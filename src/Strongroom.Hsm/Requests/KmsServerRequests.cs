@@ -111,12 +111,12 @@ public sealed class KmsServerRequests
         );
 
     /// <summary>
-    /// Approves a repair of the KMS that no caller of its API may make, by as many admins as approve changes of the cluster. The audit log has the whole
-    /// statement.
+    /// Approves a repair of the KMS that no caller of its API may make. This needs as many admins as changes of the cluster do. The audit log contains the
+    /// whole statement.
     /// </summary>
     /// <param name="statement">What is approved, in one line.</param>
-    /// <param name="words">The admins'.</param>
-    /// <returns>What proves it to the KMS.</returns>
+    /// <param name="words">The admins' credentials.</param>
+    /// <returns>The proof of the approval for the KMS.</returns>
     public async ValueTask<Outcome<ReadOnlyMemory<byte>>> ApproveRepairAsync(string statement, IReadOnlyList<AdminWord> words, CancellationToken cancel)
     {
         using ClusterKeys? keys = _tokens.OwnRecordKeys();
@@ -127,14 +127,14 @@ public sealed class KmsServerRequests
 
         Outcome<Mandate> permitted = await _words.ProveAsync(words, statement, cancel).ConfigureAwait(false);
 
-        // Nothing is written, but the permission must hold in the newest state.
+        // Nothing is written, but the permission must be valid in the newest state.
         Outcome done = permitted.IsOk
             ? await _committer.TryAsync(permitted.Value, _ => Proposal.Refuse(Outcome.Ok), cancel).ConfigureAwait(false)
             : permitted.Cause;
         string admins = string.Join(", ", words.Select(word => _state.Users.NameForAudit(word.Name, Role.Admin) ?? "?").Distinct());
         foreach (string part in $"{statement}, by {admins}".Chunk(RecordLayout.LongestText).Select(part => new string(part)))
         {
-            // Several events where it is long, since a text's length is bounded.
+            // A long statement is split into several events, because the text of an event has a maximum length.
             await _journal.RecordAsync(AuditOperation.ApproveRepair, part, done.Rv).ConfigureAwait(false);
         }
 

@@ -227,7 +227,7 @@ public sealed class QuorumRequests
     }
 
     /// <summary>Starts the registration of a key for approvals.</summary>
-    /// <returns>32 bytes. The user signs the SHA-256 of them.</returns>
+    /// <returns>32 bytes. The user signs their SHA-256.</returns>
     public Outcome<ReadOnlyMemory<byte>> BeginKeyRegistration(CallingInstance caller)
     {
         Login? login = _logins.Current(caller);

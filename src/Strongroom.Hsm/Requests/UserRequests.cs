@@ -99,7 +99,7 @@ public sealed class UserRequests
         return done;
     }
 
-    /// <summary>By the user itself or an admin. Ends every login of that user, this one too, and unlocks.</summary>
+    /// <summary>Changes a password. For the user and for admins. Ends all logins of that user, including the caller's own, and unlocks the user.</summary>
     public ValueTask<Outcome> ChangePasswordAsync(CallingInstance caller, string name, Role role, ReadOnlyMemory<byte> password, CancellationToken cancel) =>
         ChangePasswordAsync(caller, name, role, password, KeyServices.None, cancel);
 

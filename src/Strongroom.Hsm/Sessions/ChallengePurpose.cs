@@ -5,10 +5,10 @@ internal enum ChallengePurpose
 {
     None,
 
-    /// <summary>The user has the private key of the key that is being registered for approvals.</summary>
+    /// <summary>The user has the private half of the key pair that is being registered for approvals.</summary>
     QuorumKey,
 
-    /// <summary>The user has the private key of the key that is being registered for multi-factor logins.</summary>
+    /// <summary>The user has the private half of the key pair that is being registered for multi-factor logins.</summary>
     MfaKey,
 
     /// <summary>The user who logs in has the registered key.</summary>

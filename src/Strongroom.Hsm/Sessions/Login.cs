@@ -12,7 +12,7 @@ namespace Strongroom.Hsm.Sessions;
 /// <param name="PasswordGiven">When the password itself was given. The age of the login is counted from then.</param>
 internal sealed record Login(UserId User, string Name, Role Role, ulong Generation, Moment PasswordGiven)
 {
-    // Written by the one request that changes the user's credentials from this login (Caller.LoginGate). Read by every thread.
+    // Written by the one request that changes the user's credentials from this login (CallingInstance.LoginGate). Read by every thread.
     private ulong _next = Generation;
 
     /// <summary>Call this before the user's credentials are changed from this login. The change will then not end the login.</summary>

@@ -1,8 +1,7 @@
 namespace Strongroom.Hsm.Users;
 
 /// <summary>
-/// All limits for logins, with their reasons. They protect passwords from being guessed, and prevent that an attacker locks out other
-/// users.
+/// All limits for logins, with their reasons. They protect passwords from being guessed, and prevent an attacker from locking out other users.
 /// </summary>
 internal static class LoginLimits
 {

@@ -151,7 +151,7 @@ internal sealed record UserRecord(UserId Id, string Name, Role Role, ReadOnlyMem
         }
     }
 
-    // The time belongs to no boot, so only the wall clock is used for it.
+    // The time has no boot id, so only the wall clock is used for it.
     private static Moment? ReadWall(long milliseconds) =>
         milliseconds == 0 ? null : new Moment(Guid.Empty, TimeSpan.Zero, DateTimeOffset.FromUnixTimeMilliseconds(milliseconds));
 }

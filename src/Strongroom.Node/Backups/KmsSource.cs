@@ -18,8 +18,8 @@ internal sealed record KmsSource(string Location, WireBackupFile[] Files)
     /// <exception cref="StateException">A file or the records can't be read.</exception>
     public async Task WriteAsync(BackupWriter writer, CancellationToken cancel)
     {
-        // Copy the files before the records. An anchor that is older than the records is accepted, because a crash can also cause this. An
-        // anchor that is newer than the records would refuse them.
+        // Copy the files before the records. An anchor that is older than the records is accepted, because a crash can also cause this. An anchor that is newer
+        // than the records would cause them to be refused.
         foreach (var file in Files)
         {
             var content = await File.ReadAllBytesAsync(file.Path, cancel).ConfigureAwait(false);

@@ -23,7 +23,7 @@ internal sealed record ConnectionLimits
     /// </summary>
     public int RequestsInFlight { get; init; } = 128;
 
-    /// <summary>A frame counts as one more request for each of these blocks of bytes. So 128 requests have at most 4 MiB.</summary>
+    /// <summary>A frame counts as one more request for each block of this many bytes. So 128 requests have at most 4 MiB.</summary>
     public int BytesPerRequest { get; init; } = 32 << 10;
 
     // ---- Times ----

@@ -7,7 +7,7 @@ namespace Strongroom.Node.Data;
 /// <summary>The function that returns a quote of the HSM's TPM.</summary>
 internal static class Quotes
 {
-    // Quotes need no login. One at a time leaves the TPM to the rollback counter and to zeroizing.
+    // Quotes need no login. Only one runs at a time, so that the TPM stays available for the rollback counter and for zeroizing.
     private static readonly SemaphoreSlim Turn = new(1);
     private static readonly TimeSpan WaitForTurn = TimeSpan.FromSeconds(5);
 

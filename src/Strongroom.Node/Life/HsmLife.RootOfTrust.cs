@@ -18,7 +18,7 @@ internal sealed partial class HsmLife
 
     private readonly TaskCompletionSource _zeroized = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // Only steps use these fields.
+    // Only life cycle steps (LifeSteps) use these fields.
     private HeadPosition? _counted;
     private bool _isCounting;
 
@@ -48,7 +48,7 @@ internal sealed partial class HsmLife
                     _guesses.Forgive();
                     RequireWorkingShares(choice.Set, request.NewShares.Span);
 
-                    // The event comes first, so that no change is missing from the log.
+                    // Log the event first, so that no change is missing from the log.
                     await RecordAsync(AuditOperation.ChangeSetting, $"root of trust of {_state.Hsm.Hsm}: from {previous.Name} to {choice}")
                         .ConfigureAwait(false);
                     next = await DescribedRootOfTrust
@@ -82,7 +82,7 @@ internal sealed partial class HsmLife
         _ = _service?.StopListeningAsync();
         Log.Zeroized(_logger, reason);
 
-        // The next start completes what takes longer, and reports what fails.
+        // The next start completes the slower parts, and reports any failure.
         var all = Task.WhenAll(destruction, Task.Run(() => RecordAsync(AuditOperation.EraseHsm, $"{hsm} zeroized {reason}")));
         await Task.WhenAny(all, Task.Delay(ZeroizeWithin, _clock)).ConfigureAwait(false);
         _zeroized.TrySetResult();
@@ -104,7 +104,7 @@ internal sealed partial class HsmLife
 
     private async Task<bool> IsProvenAsync(SetRootOfTrustRequest request, RootChoice choice, CancellationToken cancel)
     {
-        // The holders have just approved this state of the machine, so they need not come again to seal the key to it.
+        // The share holders have just approved this state of the machine, so they need not meet again to seal the key to it.
         if (
             _isRecovered
             && Trust.Described is { Kind: RootOfTrustKind.Tpm2 } present

@@ -15,7 +15,7 @@ internal sealed partial class HsmLife
     private static readonly TimeSpan AskTpmEvery = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan SharesLast = TimeSpan.FromHours(1);
 
-    // Only steps change these fields.
+    // Only life cycle steps (LifeSteps) change these fields.
     private GivenShares? _given;
     private volatile string? _tpmTrouble;
 
@@ -211,7 +211,7 @@ internal sealed partial class HsmLife
         _given = null;
     }
 
-    // `strongroom status` tells a sealed HSM from a starting one by the words "recovery shares".
+    // `strongroom status` distinguishes a sealed HSM from a starting one by the words "recovery shares".
     private string SealedCause()
     {
         if (Trust.Described?.Shares?.Set is not { } set || (Trust.Kind.HasPassphrase() && _tpmTrouble is null && _given is null))

@@ -25,7 +25,7 @@ namespace Strongroom.Node.Life;
 /// <summary>The module of a cluster and its store, which is open and verified. The HSM's life cycle owns this object.</summary>
 internal sealed partial class OpenCluster : IAsyncDisposable
 {
-    /// <summary>The reason: the other mode offers algorithms that the module does not have.</summary>
+    /// <summary>The refusal's text. A FIPS module needs FIPS mode, because the other mode offers algorithms that the module does not have.</summary>
     public const string OnlyForFipsMode = "this HSM has a FIPS module, which is only for clusters in FIPS mode";
 
     private const string AnchorItem = "anchor";

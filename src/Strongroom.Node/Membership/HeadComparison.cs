@@ -18,8 +18,7 @@ internal sealed class HeadComparison : IAsyncDisposable
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
 
-    // The maximum number of attempts for HSMs that do not answer. They need no more, because an HSM that was down asks the others itself
-    // when it starts.
+    // The maximum number of attempts for HSMs that do not answer. More are not needed, because an HSM that was down asks the others itself when it starts.
     private const int MostTries = 3;
 
     private readonly string _hsm;
@@ -137,7 +136,7 @@ internal sealed class HeadComparison : IAsyncDisposable
             return false;
         }
 
-        // Until this HSM has read the store, it may only be behind.
+        // This HSM may just be behind, so it must read the store before it decides.
         var isRead = await _module.FindStoreTroubleAsync(_stopping.Token).ConfigureAwait(false) is null;
         if (
             (

@@ -18,7 +18,7 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
 
     /// <summary>
     /// Prepares a root of trust for a root key: it stores the TPM's part, and checks that the TPM returns it. Nothing uses the result until
-    /// <see cref="Install"/> is called. If it is not, call <see cref="Retire"/>.
+    /// <see cref="Install"/> is called. If the result is not installed, call <see cref="Retire"/>.
     /// </summary>
     /// <param name="directory">The state directory.</param>
     /// <param name="hsm">The HSM's id.</param>

@@ -8,7 +8,7 @@ internal sealed class FailedUnseals(StateDirectory state)
 {
     private const string Item = "failed-unseals";
 
-    // Also kept in memory, so that a full disk gives no free guesses.
+    // Also kept in memory, so that guesses still count while the disk is full.
     private int _count;
 
     /// <summary>Counts a wrong passphrase, if the setting is on.</summary>

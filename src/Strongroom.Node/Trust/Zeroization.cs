@@ -17,7 +17,7 @@ internal static class Zeroization
     private const string MarkItem = "zeroized";
     private const string LeftInTpmItem = "left-in-tpm.json";
 
-    // A TPM that hangs must not save the files.
+    // A TPM that hangs must not prevent the destruction of the files.
     private static readonly TimeSpan TpmGoesFirstFor = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Whether a zeroization has begun.</summary>

@@ -5,9 +5,9 @@ using Strongroom.Store.Heads;
 namespace Strongroom.Store.Anchors;
 
 /// <summary>
-/// An admins' decision to serve a store whose head is older than the anchor, or different from it. This is needed after data was lost, or
-/// after a backup was restored. It names both heads, so it can't be used for another old store later.
-/// CBOR: [format version = 1, anchor's epoch, sequence, hash, head's epoch, sequence, hash].
+/// The admins' decision to serve a store whose head is older than the anchor, or different from it. This is needed after data was lost, or after a backup was
+/// restored. It names both heads, so it can't be used for another old store later. CBOR: [format version = 1, anchor's epoch, sequence, hash, head's epoch,
+/// sequence, hash].
 /// </summary>
 public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPosition Head, HeadHash HeadHash)
 {
@@ -18,17 +18,17 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
     public bool IsOfBackup => Anchor.Sequence == ulong.MaxValue;
 
     /// <summary>
-    /// The damaged records without which the store may be served: a line for each, with its path, a space and the SHA-256 of its damaged bytes. Empty: none.
+    /// The damaged records that the admins agreed to give up. Each has a line with its path, a space and the SHA-256 of its damaged bytes. Empty: none.
     /// </summary>
     public string Damaged { get; init; } = "";
 
     /// <summary>The paths of these records.</summary>
     public IReadOnlyList<string> DamagedPaths => [.. Damaged.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line[..line.LastIndexOf(' ')])];
 
-    /// <summary>The decision about the store's age alone.</summary>
+    /// <summary>The part of the decision that concerns only the store's age.</summary>
     internal Acceptance OfAge => this with { Damaged = "" };
 
-    /// <summary>The decision to go on without damaged records of a store that is as new as it was left.</summary>
+    /// <summary>The decision to continue without the damaged records of a store that was not rolled back.</summary>
     public static Acceptance OfDamage(string damaged) => new(default, default, default, default) { Damaged = damaged };
 
     /// <exception cref="FormatException">It has another form.</exception>

@@ -1,8 +1,8 @@
 namespace Strongroom.Store.Anchors;
 
 /// <summary>
-/// Some records can't be opened, because their bytes were changed. Everything else could be served without them. But the head's sum then says nothing of the
-/// others: an attacker who damaged one record may have put back older forms of others. So admins decide.
+/// Some records can't be opened, because their bytes were changed. Everything else could be served without them. But the head's sum then can't verify the other
+/// records: an attacker who damaged one record may have restored older versions of others. So admins must decide.
 /// </summary>
 public sealed class DamagedRecordsException(Acceptance acceptable) : UnacceptedStoreException(Describe(acceptable.DamagedPaths), acceptable)
 {

@@ -13,18 +13,18 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
     private const int Attempts = 5;
     private const int RecordsPerChunk = 256;
 
-    // They are removed in one transaction, beside other changes.
+    // Damaged records are removed in one transaction, together with other changes.
     private const int MostDamaged = 100;
 
-    // Records that don't open, if the scan goes on without them; null: it ends at the first one. Used by the thread that scans.
+    // The records that can't be decrypted, if the scan continues without them. Null: the scan ends at the first such record. Used by the scanning thread.
     private List<StoredRecord>? _damaged;
 
     /// <summary>What a scan found.</summary>
-    /// <param name="Damaged">As <see cref="Anchors.Acceptance.Damaged"/>. The index has these records with the rest of the head's sum, so that they can be
-    /// deleted like others.</param>
+    /// <param name="Damaged">As <see cref="Anchors.Acceptance.Damaged"/>. The index contains these records, with the remainder of the head's sum as their
+    /// share, so that they can be deleted like others.</param>
     internal sealed record Result(RecordIndex Index, VerifiedHead Head, Revision At, Revision Compacted, string Damaged);
 
-    /// <summary>Has the scan go on where it finds records that are damaged and can be lost.</summary>
+    /// <summary>Makes the scan continue when it finds damaged records whose loss is acceptable.</summary>
     public FullScan PassingDamage()
     {
         _damaged = [];
@@ -157,7 +157,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         return (record, new(record.Path, opened.Version, opened.Content, Preparation.Run(consumer, record.Path, opened.Content)), tag);
     }
 
-    // No record is of a later epoch than the head. One of an earlier epoch whose key is missing may be as it was written.
+    // No record belongs to a later epoch than the head. A record of an earlier epoch whose key is missing may be undamaged.
     private static bool IsDamage(Exception? cause, HeadPosition head) =>
         cause is FormatException || (cause is UnknownEpochException unknown && unknown.Epoch > head.Epoch);
 

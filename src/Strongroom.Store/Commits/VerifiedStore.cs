@@ -30,7 +30,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
     /// <summary>Number of commits that this HSM has made. Other threads may see an older value.</summary>
     public ulong OwnCommits { get; private set; }
 
-    /// <summary>Records that were damaged when the store was opened, without which admins have accepted it. The first commit must delete them.</summary>
+    /// <summary>Records that were damaged when the store was opened. Admins have accepted the store without them. The first commit must delete them.</summary>
     public IReadOnlyList<string> Damaged { get; private set; } = [];
 
     public RecordIndex Index => _index;

@@ -3,7 +3,7 @@ namespace Strongroom.Store.Heads;
 /// <summary>The newest heads that this HSM has applied. With them it can check whether another HSM has seen the same ones.</summary>
 internal sealed class RecentHeads
 {
-    // More than all HSMs together commit between two comparisons.
+    // More than the number of commits that all HSMs together make between two comparisons.
     private const int Kept = 65_536;
 
     // The index of a head is its sequence modulo the length. Written by the committer's thread, read by every thread. Guarded by _lock.

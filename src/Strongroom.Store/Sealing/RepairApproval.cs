@@ -5,12 +5,12 @@ using Strongroom.Crypto;
 namespace Strongroom.Store.Sealing;
 
 /// <summary>
-/// How a cluster's HSMs tell its KMS that admins have approved a repair: HMAC-SHA-256 over the statement that was approved, under a key derived from that of the
-/// KMS's records. Each statement names the state that is to be repaired, so an approval is of no use for anything later.
+/// The proof from a cluster's HSMs to its KMS that admins have approved a repair. It is an HMAC-SHA-256 over the approved statement, under a key derived from
+/// the key of the KMS's records. Each statement names the state to repair, so an approval can't be used for a later state.
 /// </summary>
 public static class RepairApproval
 {
-    /// <param name="keys">of the KMS's records</param>
+    /// <param name="keys">the keys of the KMS's records</param>
     /// <param name="statement">what the admins have approved, in one line</param>
     public static byte[] Make(ClusterKeys keys, string statement)
     {

@@ -84,9 +84,8 @@ public sealed class SqliteStore : IStore
         }
     }
 
-    // Writes a WAL again that a killed process left. If an fsync had failed before, the kernel shows commits that are not on the disk.
-    // SQLite would consider them durable and append new commits. After a power loss, the WAL would then end before the missing part, and
-    // the new commits would be lost.
+    // Rewrites a WAL that a killed process left. If an fsync had failed before, the kernel shows commits that are not on the disk. SQLite would consider them
+    // durable and append new commits. After a power loss, the WAL would then end before the missing part, and the new commits would be lost.
     private static void WriteWalAgain(string wal)
     {
         try

@@ -21,7 +21,7 @@ public sealed class WatchedServerTests : IAsyncLifetime
         using var healthy = await http.GetAsync(new Uri("/healthz", UriKind.Relative), cancel);
         Assert.Equal((200, "ok\n"), ((int)healthy.StatusCode, await healthy.Content.ReadAsStringAsync(cancel)));
 
-        // As the AWS CLI asks for the bucket "healthz" when its shell names this server as the endpoint of all services.
+        // The AWS CLI sends this request for the bucket "healthz" when its shell sets this server as the endpoint of all services.
         using var request = new HttpRequestMessage(HttpMethod.Get, "/healthz");
         request.Headers.TryAddWithoutValidation("Authorization", "AWS4-HMAC-SHA256 Credential=AKIA/20261221/xx-central-1/s3/aws4_request");
         using var bucket = await http.SendAsync(request, cancel);

@@ -8,8 +8,8 @@ internal static class Events
 {
     private static readonly DateTimeOffset Start = new(2026, 11, 24, 9, 0, 0, TimeSpan.Zero);
 
-    /// <param name="hsm">whose log it is in</param>
-    /// <param name="sequence">its number there</param>
+    /// <param name="hsm">the HSM that logged the event</param>
+    /// <param name="sequence">its number in that log</param>
     /// <param name="second">when it happened</param>
     public static AuditEntry Of(string hsm, ulong sequence, int second) =>
         new(
@@ -18,6 +18,6 @@ internal static class Events
             new OpeningRecord(1, 1, 1, 1, Start, default, default, default, "cluster-test", hsm)
         );
 
-    /// <summary>As a test compares them: hsm-a 1, hsm-b 1 …</summary>
+    /// <summary>Returns the names that tests compare: hsm-a 1, hsm-b 1 …</summary>
     public static string Name(AuditEntry entry) => $"{entry.Log.Hsm} {entry.Event.Sequence}";
 }

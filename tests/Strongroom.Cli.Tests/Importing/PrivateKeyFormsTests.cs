@@ -6,7 +6,7 @@ using Strongroom.Cli.Shell;
 
 namespace Strongroom.Cli.Tests.Importing;
 
-/// <summary>What `openssl pkey -in FILE` reads, key import pkcs8 reads too, saved by whatever editor.</summary>
+/// <summary>key import pkcs8 reads every file that `openssl pkey -in FILE` reads, whichever editor saved it.</summary>
 public sealed class PrivateKeyFormsTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("sr-forms-");
@@ -54,7 +54,7 @@ public sealed class PrivateKeyFormsTests : IDisposable
         Assert.Equal(isEc ? 3UL : 0UL, key.Type);
     }
 
-    /// <summary>What this password decrypts has padding and begins like a key, by chance.</summary>
+    /// <summary>With this password, the decrypted data has valid padding and begins like a key, by chance.</summary>
     [Fact]
     public void A_wrong_password_is_wrong_also_if_it_decrypts_something_like_a_key()
     {

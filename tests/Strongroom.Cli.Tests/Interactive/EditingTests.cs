@@ -3,7 +3,7 @@ using Strongroom.Cli.Shell;
 
 namespace Strongroom.Cli.Tests.Interactive;
 
-/// <summary>The line being typed, its history, and how it falls into words.</summary>
+/// <summary>The line being typed, its history, and how it is split into words.</summary>
 public sealed class EditingTests
 {
     [Fact]

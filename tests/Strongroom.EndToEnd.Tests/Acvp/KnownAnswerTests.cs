@@ -72,7 +72,7 @@ public sealed class KnownAnswerTests(ModuleDeployment deployment) : Suite(deploy
     public void Digest_is_right(string hash) =>
         AcvpCase.Run(hash, test => Is(Token.Digest(new Mechanism(Ckm.Hash(AcvpCase.HashName(hash))), test["msg"]), test["md"]));
 
-    // The number of an HMAC with a chosen length is that of its hash plus 2.
+    // The mechanism number of a general-length HMAC is that of its hash plus 2.
     [Theory]
     [InlineData("SHA-1")]
     [InlineData("SHA2-224")]

@@ -5,7 +5,7 @@ namespace Strongroom.EndToEnd.Tests.AwsClients;
 /// <summary>The AWS CLI makes a cluster from nothing, with the commands of docs/cloudhsm-api.md.</summary>
 public sealed class CloudHsmApiTests : IDisposable
 {
-    // Whatever a client would send elsewhere goes to a closed port of this machine.
+    // Requests for any other host go to a closed port of this machine.
     private const string Loopback = """
         . /srv/strongroom/env
         no_proxy=${AWS_ENDPOINT_URL#https://}
@@ -13,7 +13,7 @@ public sealed class CloudHsmApiTests : IDisposable
 
         """;
 
-    // What the manual's example goes on with: HSMs go, and the cluster comes back from the backup that was made before the last one went.
+    // The rest of the manual's example: the HSMs are deleted, and the cluster is restored from the backup made before the last deletion.
     private const string Rest = """
         signature=$(cloudhsm-cli crypto sign ecdsa --key-filter attr.label=demo attr.class=private-key --hash-function sha256 --data aGVsbG8= | sed -n 's/.*"signature": "\(.*\)".*/\1/p')
         verify() { cloudhsm-cli crypto verify ecdsa --key-filter attr.label=demo attr.class=public-key --hash-function sha256 --data aGVsbG8= --signature "$signature"; }

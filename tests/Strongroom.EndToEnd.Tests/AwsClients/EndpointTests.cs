@@ -37,7 +37,7 @@ public sealed class EndpointTests(QuickstartDeployment deployment)
         deployment.Strongroom("iam", "policy", "put", "--user", "app", "--name", "p", "--file", "/dev/null").MustFail("the file is empty");
         Assert.Contains(credentials["AWS_ACCESS_KEY_ID"], deployment.Strongroom("iam", "key", "list").MustSucceed().Output, StringComparison.Ordinal);
 
-        // As it stands in the manual, with somebody else's account.
+        // The manual's example, with another account.
         var trust = Path.Combine(deployment.Dir, "trust.json");
         File.WriteAllText(
             trust,
@@ -56,7 +56,7 @@ public sealed class EndpointTests(QuickstartDeployment deployment)
         Aws(credentials, "sts", "get-caller-identity").MustFail("InvalidClientTokenId");
     }
 
-    // Whatever a client would send elsewhere goes to a closed port of this machine.
+    // Requests for any other host go to a closed port of this machine.
     private Finished Aws(Dictionary<string, string> credentials, params string[] arguments) =>
         Programs.Run(
             "sh",

@@ -8,7 +8,7 @@ public sealed class KeyStoreTests(QuickstartDeployment deployment) : IDisposable
 {
     private readonly Scratch _scratch = new();
 
-    // The S3 server takes most of its time.
+    // Most of this test's time is spent on the S3 server.
     [Fact(Explicit = true)]
     public void The_example_encrypts_an_object_too() => Assert.Contains("an object in the bucket", RunExample(withoutS3: "").Output, StringComparison.Ordinal);
 
@@ -30,7 +30,7 @@ public sealed class KeyStoreTests(QuickstartDeployment deployment) : IDisposable
         var manual = string.Concat(ManualPage.Examples("key-stores.md", "Use your keys in AWS KMS").Select(example => example.Text))
             .Replace("127.0.0.1:8443", address, StringComparison.Ordinal);
 
-        // The supervisor looks once a second whether there is something to serve.
+        // The supervisor checks once a second whether there is something to serve.
         var wait = $"for try in $(seq 500); do curl --silent --insecure https://{address} >/dev/null && break; sleep 0.2; done\n";
         var at = manual.IndexOf("value()", StringComparison.Ordinal);
         var run = Programs

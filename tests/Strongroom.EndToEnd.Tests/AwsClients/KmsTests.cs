@@ -2,11 +2,11 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.AwsClients;
 
-/// <summary>The examples of docs/kms.md, and the same with boto3, both as Debian has them.</summary>
+/// <summary>The examples of docs/kms.md, and the same with boto3, both from Debian's packages.</summary>
 [Collection(typeof(SharedDeployment))]
 public sealed class KmsTests(QuickstartDeployment deployment) : IDisposable
 {
-    // Whatever a client would send elsewhere goes to a closed port of this machine.
+    // Requests for any other host go to a closed port of this machine.
     private const string Loopback = """
         . "$DIR/env"
         no_proxy=${AWS_ENDPOINT_URL#https://}

@@ -3,11 +3,11 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.AwsClients;
 
-/// <summary>A cluster comes back on another machine, by the commands of docs/cloudhsm-api.md, from nothing but a shared folder and the region's key.</summary>
+/// <summary>A cluster is restored on another machine by the commands of docs/cloudhsm-api.md, using only a shared folder and the region's key.</summary>
 [Collection(typeof(SharedDeployment))]
 public sealed class RegionTests(QuickstartDeployment lost) : IDisposable
 {
-    // What was made after the backup follows: first the user, then the key.
+    // What was created after the backup arrives later: first the user, then the key.
     private const string Replicate = """
         clone=$STRONGROOM_CLI_CONFIG
         . "$LOST/env"

@@ -55,7 +55,7 @@ public sealed class DrillTests : IDisposable
             _new.Strongroom(accept).MustSucceed();
             Assert.Equal("active", _new.OnlyHsm().GetProperty("state").GetString());
 
-            // The new host has the lost one's address, so that AWS's clients go on as they are.
+            // The new host has the lost one's address, so that AWS's clients need no change.
             FirstMessage.MustOpen(_old.Dir, _old.Dir);
             PointApplicationsAt(_new.Address());
         }

@@ -35,7 +35,7 @@ public sealed class AuditTests(QuickstartDeployment deployment) : IDisposable
         var second = _cli.AsAdmin("audit", "list", "--max-items", "2", "--starting-token", first.GetProperty("next_token").GetString()!);
         Assert.Equal([1UL, 2, 3, 4], new[] { first, second }.SelectMany(page => page.GetProperty("events").EnumerateArray()).Select(Sequence));
 
-        // Each reading is an event of the listing that it makes. Other events may be newer, such as those of the KMS.
+        // Each read of the log is itself an event in the resulting listing. Other events may be newer, such as those of the KMS.
         JsonElement NewestReading() => Assert.Single(Events("--last", "--max-items", "1", "--operation", "AuditRead"));
         var newest = NewestReading();
         Assert.Equal("admin", newest.GetProperty("user").GetString());

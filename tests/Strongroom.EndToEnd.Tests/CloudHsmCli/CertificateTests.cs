@@ -54,13 +54,13 @@ public sealed class CertificateTests : IDisposable
         Configure(old, "--hsm-ca-cert", OldCa).MustFail("customer CA");
         Assert.Equal(0, Run(old, "user", "list").ExitCode);
 
-        // A restart keeps the certificate, users and keys; the cluster is not created anew.
+        // A restart keeps the certificate, users and keys; the cluster is not created again.
         var before = Run(old, "key", "list").Output;
         _deployment.Strongroom("stop").MustSucceed();
         _deployment.Strongroom("up").MustSucceed();
         Assert.Equal(before, Run(old, "key", "list").Output);
 
-        // The deployment's own commands and servers follow by themselves.
+        // The deployment's own commands and servers pick up the change automatically.
         _deployment.Strongroom("cluster", "list-users").MustSucceed();
     }
 
@@ -87,7 +87,7 @@ public sealed class CertificateTests : IDisposable
             StringComparison.Ordinal
         );
 
-        // Configured again, the former key is accepted no longer.
+        // After the client is configured again, it no longer accepts the former key.
         Configure(told, "-a", _deployment.Address()).MustSucceed();
         var file = File.ReadAllText(_scratch["told.cfg"]);
         Assert.Contains($"\"cluster_key_sha256\": \"{next}\"", file, StringComparison.Ordinal);

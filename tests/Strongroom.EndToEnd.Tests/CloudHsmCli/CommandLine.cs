@@ -3,7 +3,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.CloudHsmCli;
 
-/// <summary>cloudhsm-cli as a script runs it: one command a process, the login in the environment.</summary>
+/// <summary>cloudhsm-cli as a script runs it: one command per process, with the login in the environment.</summary>
 internal sealed class CommandLine(QuickstartDeployment deployment)
 {
     public static readonly string Executable = Path.Combine(Programs.Repository, "artifacts", "strongroom", "cloudhsm-cli");
@@ -42,7 +42,7 @@ internal sealed class CommandLine(QuickstartDeployment deployment)
     /// <summary>The data of an answer that must report success.</summary>
     public static JsonElement Data(Finished finished) => Data(finished, 0);
 
-    /// <summary>The data of an answer that lacks what an HSM had to contribute.</summary>
+    /// <summary>The data of an answer that is incomplete because an HSM's part is missing.</summary>
     public static JsonElement Incomplete(Finished finished) => Data(finished, 2);
 
     private static JsonElement Data(Finished finished, int code)

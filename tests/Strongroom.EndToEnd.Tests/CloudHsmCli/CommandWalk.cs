@@ -13,8 +13,7 @@ namespace Strongroom.EndToEnd.Tests.CloudHsmCli;
 /// </summary>
 internal sealed class CommandWalk(IReadOnlyDictionary<string, string> samples)
 {
-    // Trees are used again: the commands share their options, and each option keeps a list of all its commands, so that every further tree takes longer to
-    // make.
+    // Trees are reused: the commands share their options, and each option keeps a list of all its commands. So every further tree takes longer to make.
     private static readonly ConcurrentBag<Tree> Idle = [];
 
     /// <summary>All commands as they are typed: "key wrap aes-gcm".</summary>
@@ -24,7 +23,7 @@ internal sealed class CommandWalk(IReadOnlyDictionary<string, string> samples)
     /// <param name="name">the command</param>
     /// <param name="command">its options</param>
     /// <param name="without">an option to leave out</param>
-    /// <param name="with">options and values that stand in place of the usual ones</param>
+    /// <param name="with">options and values that replace the usual ones</param>
     public string[] Words(string name, Command command, Option? without = null, params (string Option, string Value)[] with) =>
         [
             .. name.Split(' '),

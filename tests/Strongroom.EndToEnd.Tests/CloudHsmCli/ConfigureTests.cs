@@ -48,7 +48,7 @@ public sealed class ConfigureTests(QuickstartDeployment deployment) : IDisposabl
         Configure("configure-pkcs11", "-a", deployment.Address(), "--hsm-ca-cert", Ca).MustFail("another key");
     }
 
-    /// <summary>Programs of every kind read that file.</summary>
+    /// <summary>All kinds of client programs read that file.</summary>
     [Fact]
     public void The_deployments_own_file_keeps_its_form()
     {
@@ -244,7 +244,7 @@ public sealed class ConfigureTests(QuickstartDeployment deployment) : IDisposabl
         Run("configure-cli", ["--region", "eu-test-1", "--config-file", _scratch["api.cfg"]]).MustFail("name the cluster");
         foreach (var token in (string[])["", "a/session+token=="])
         {
-            // Without --endpoint, the environment's.
+            // Without --endpoint, the endpoint comes from the environment.
             arguments = token.Length > 0 ? [.. arguments.Where(word => word != "--endpoint" && !word.StartsWith("http", StringComparison.Ordinal))] : arguments;
             File.Delete(_scratch["api.cfg"]);
             var asked = AnswerAsync(api, id, deployment.Address());

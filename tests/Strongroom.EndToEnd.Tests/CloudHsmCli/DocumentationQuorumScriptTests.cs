@@ -4,9 +4,8 @@ using Strongroom.EndToEnd.Tests.Machine;
 namespace Strongroom.EndToEnd.Tests.CloudHsmCli;
 
 /// <summary>
-/// The user guide's "Quorum authentication" and "MFA" as a shell script: three admins register keys, two of them approve what one of them does; a crypto user
-/// logs in with a signature. Tokens are bound to a login, so it drives interactive mode, as the guide
-/// does; sed and openssl fill in the files.
+/// The user guide's "Quorum authentication" and "MFA" as a shell script: three admins register keys, and two of them approve one admin's operation. A crypto
+/// user logs in with a signature. Tokens are bound to a login, so the script uses interactive mode, as the guide does. sed and openssl fill in the files.
 /// </summary>
 public sealed class DocumentationQuorumScriptTests : IDisposable
 {

@@ -4,9 +4,8 @@ using Strongroom.EndToEnd.Tests.Machine;
 namespace Strongroom.EndToEnd.Tests.CloudHsmCli;
 
 /// <summary>
-/// A shell script written from the AWS CloudHSM user guide alone ("CloudHSM CLI" reference, "Using trusted keys"). It uses only names, options and values from
-/// the guide. It runs unchanged, and
-/// what it prints has the documented keys and types.
+/// A shell script written only from the AWS CloudHSM user guide ("CloudHSM CLI" reference, "Using trusted keys"). It uses only names, options and values from
+/// the guide. It runs unchanged, and what it prints has the documented keys and types.
 /// </summary>
 [Collection(typeof(SharedDeployment))]
 public sealed class DocumentationScriptTests(QuickstartDeployment deployment) : IDisposable

@@ -4,7 +4,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.CloudHsmCli;
 
-/// <summary>An administrator sees the whole cluster, whichever of its HSMs is asked, and which one does not answer.</summary>
+/// <summary>An administrator sees the whole cluster through any of its HSMs, and also sees which HSM does not answer.</summary>
 public sealed class EveryHsmTests(Members deployment) : IClassFixture<Members>, IDisposable
 {
     private readonly CommandLine _cli = new(deployment);
@@ -65,7 +65,7 @@ public sealed class EveryHsmTests(Members deployment) : IClassFixture<Members>, 
             token = ["--starting-token", next.GetString()!];
         }
 
-        // The pages may have more: what an HSM logged while the logs of the others were read for the list.
+        // The pages may have more events: those that an HSM logged while the other HSMs' logs were read for the list.
         Assert.Equal(names, paged.Where(names.Contains));
         var own = Events(_cli.AsAdmin("audit", "list", "--hsm", ids[2], "--starting-token", "2", "--max-items", "2"));
         Assert.Equal([$"{ids[2]} 2", $"{ids[2]} 3"], own.Select(Name));

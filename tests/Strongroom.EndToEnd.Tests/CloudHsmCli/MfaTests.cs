@@ -2,7 +2,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.CloudHsmCli;
 
-/// <summary>Multi-factor login as AWS's guide has it, with openssl's signatures.</summary>
+/// <summary>Multi-factor login as AWS's guide describes it, with openssl's signatures.</summary>
 [Collection(typeof(SharedDeployment))]
 public sealed class MfaTests : IDisposable
 {
@@ -70,7 +70,7 @@ public sealed class MfaTests : IDisposable
         CommandLine.Data(_cli.Run(["key", "list", "--filter", "attr.label=nothing"], role, pin));
     }
 
-    // Without a signature, each command of strongroom prints the one that takes it.
+    // Without a signature, each strongroom command prints the command that accepts one.
     private void UseStrongroom(string admin, string password, OpenSslSigner signer)
     {
         string[] login = ["--as", admin, "--as-password-file", _scratch.Write("admin-password", password)];

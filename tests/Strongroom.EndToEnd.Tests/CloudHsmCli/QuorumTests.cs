@@ -5,7 +5,7 @@ using Strongroom.EndToEnd.Tests.Pkcs11Binding;
 namespace Strongroom.EndToEnd.Tests.CloudHsmCli;
 
 /// <summary>
-/// Quorum as in AWS's guide: openssl signs the token files, and the user hands them back. Covers three admins and a key that takes approvals.
+/// Quorum as in AWS's guide: openssl signs the token files, and the user hands them back. Covers three admins and a key that needs approvals.
 /// </summary>
 [Collection(typeof(SharedDeployment))]
 public sealed class QuorumTests : IDisposable

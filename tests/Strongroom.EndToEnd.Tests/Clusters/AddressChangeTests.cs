@@ -2,10 +2,10 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Clusters;
 
-/// <summary>A running cluster's HSM gets another address, from a command and from an administrator who edits hsm.json.</summary>
+/// <summary>A running cluster's HSM gets another address, through a command and through an administrator who edits hsm.json.</summary>
 public sealed class AddressChangeTests(AddressChangeTests.Own own) : IClassFixture<AddressChangeTests.Own>
 {
-    /// <summary>Its HSM moves.</summary>
+    /// <summary>A deployment whose HSM changes its address.</summary>
     public sealed class Own : QuickstartDeployment;
 
     [Fact]

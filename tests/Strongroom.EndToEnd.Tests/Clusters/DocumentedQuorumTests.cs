@@ -8,7 +8,7 @@ public sealed class DocumentedQuorumTests : IDisposable
 {
     private const string Password = "the-password-1";
 
-    // Of another cluster. To enrol it, an old one is good enough.
+    // The key address of another cluster. An old address is sufficient to enrol that cluster.
     private const string KeyAddress = """
         -----BEGIN STRONGROOM KEY ADDRESS-----
         3UBs2VlHkCdWZ7k/e8/uaeSZMmOvzBd968tn63QdSNUakz/baF7IsLUZjEOZQRJv
@@ -75,7 +75,7 @@ public sealed class DocumentedQuorumTests : IDisposable
             )
         );
 
-        // Who gets the KMS's keys is a matter of the service cluster.
+        // The quorum service "cluster" controls who gets the KMS's keys.
         Do("text", "cloudhsm-cli interactive\nlogin --username admin --role admin\nquorum token-sign generate --service quorum --token quorum.token");
         Sh("strongroom approve quorum.token --as admin --key admin.key\nstrongroom approve quorum.token --as alice --key alice.key");
         Do("text", "quorum token-sign set-quorum-value --service cluster --value 2 --approval quorum.token\nquit");
@@ -85,7 +85,7 @@ public sealed class DocumentedQuorumTests : IDisposable
             "multi-Region keys may be sent to paris"
         );
 
-        // Without approvals a command prints the one that takes them.
+        // Without approvals, a command prints the command that accepts them.
         void Approve(string[] command, string shown, string done)
         {
             var next = _deployment.Strongroom(command).MustFail("2 admins must approve this").Errors.TrimEnd().Split('\n')[^1];

@@ -152,7 +152,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
         other.Strongroom([.. restore, .. own.Options()]).MustFail($"etcdctl del --prefix {own.Cluster}/");
         own.Pkcs11LoggedIn("--list-objects").MustSucceed();
 
-        // The KMS, which shared its records, has them for itself there.
+        // The KMS had shared its records. After the move, only this KMS uses them.
         var address = LoopbackAddress.Draw();
         restored.Strongroom([.. restore, "--address", address]).MustSucceed();
         Assert.Contains(address, restored.Status().GetProperty("endpoint").GetProperty("url").GetString(), StringComparison.Ordinal);
@@ -186,7 +186,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
             .MustFail("does not fit");
         var applied = other.Strongroom([.. enroll, "--address", address]).MustSucceed();
 
-        // The sum that the other machine printed tells an exchanged file.
+        // The checksum that the other machine printed reveals a replaced file.
         string[] admit = ["host", "admit", "--out", admission, .. byAdmin];
         own.Strongroom([.. admit, "--application", application, "--sha256", new string('0', 64)]).MustFail("another SHA-256");
         var toAnother = File.ReadAllText(application).Replace(own.Cluster, "cluster-aaaaaaaaaaa", StringComparison.Ordinal);
@@ -208,7 +208,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
         Assert.Contains(address, own.Strongroom("hsm", "list").MustSucceed().Output, StringComparison.Ordinal);
         own.Strongroom("cluster", "delete", "--yes").MustFail("on another machine");
 
-        // Its KMS has the keys and the users of the other machine's.
+        // This machine's KMS has the same keys and users as the other machine's.
         other.Strongroom("backup").MustFail($"machine that has the address {own.Address()}");
         other.Strongroom("endpoint", "create", "--name", Balancer).MustSucceed();
         other.Strongroom(["kms", "create", .. byAdmin]).MustSucceed();

@@ -4,7 +4,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Clusters;
 
-/// <summary><c>strongroom init</c>, and the cluster that it made in the hands of its admins and applications.</summary>
+/// <summary><c>strongroom init</c>, and how admins and applications use the cluster that it created.</summary>
 public sealed class InitTests : IDisposable
 {
     private readonly Deployment _deployment = new();
@@ -16,7 +16,7 @@ public sealed class InitTests : IDisposable
         _scratch.Dispose();
     }
 
-    /// <summary>The CA is on another machine, so the command stops once and goes on.</summary>
+    /// <summary>The CA is on another machine, so the command stops once and is then continued.</summary>
     [Fact]
     public void Init_sets_up_a_cluster_from_the_answers_of_the_manual()
     {
@@ -175,7 +175,7 @@ public sealed class InitTests : IDisposable
         Answer(terminal, "again", secret);
     }
 
-    // In the place of a customer's CA on another machine.
+    // Simulates a customer's CA on another machine.
     private static void Sign(string folder) =>
         Programs
             .Run(

@@ -4,7 +4,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 namespace Strongroom.EndToEnd.Tests.Clusters;
 
 /// <summary>
-/// A program of several threads that makes data keys and opens them through the KMS, with boto3 as Debian has it. It ends with the first call that fails after
+/// A program of several threads that makes data keys and decrypts them through the KMS, with Debian's boto3. It ends with the first call that fails after
 /// boto3's own retries.
 /// </summary>
 internal sealed class KmsCallers : IDisposable
@@ -49,7 +49,7 @@ internal sealed class KmsCallers : IDisposable
         _running = Task.Run(() => Programs.Run("/usr/bin/python3", ["-c", Program], environment, folder: _scratch.Folder));
     }
 
-    /// <summary>Waits until each thread has had more answers than could have been under way before.</summary>
+    /// <summary>Waits until each thread has received more answers than it could have had requests in flight.</summary>
     public void WaitForMore()
     {
         var before = Counts();

@@ -29,7 +29,7 @@ public sealed class ManyHsmsTests(Members own) : IClassFixture<Members>
         signers.WaitForMore();
         Waiting.Until(() => killed.Pid is var pid && pid != 0 && pid != before && killed.IsServing, "the supervisor has started the killed HSM again");
 
-        // One of the two that run is the program's now, maybe the one that was killed.
+        // The program now uses one of the two running HSMs, maybe the one that was killed.
         Assert.NotEqual(stopped, Members.FindHome([.. members.Except([stopped])], signers.WaitForMore));
         stopped.Continue();
         signers.Stop();
@@ -162,7 +162,7 @@ public sealed class ManyHsmsTests(Members own) : IClassFixture<Members>
             Assert.Equal(Ck.Ok, token.Sign(Ecdsa, key, [1]).Rv);
         }
 
-        // As a removal leaves it that was killed in its last step.
+        // This is the state after a removal was killed in its last step.
         var gone = members.Except(left).First().Hsm;
         var leftover = Directory.CreateDirectory(Path.Combine(own.Dir, "hsms", gone));
         Assert.Contains("removed from", own.Strongroom(["hsm", "remove", "--hsm", gone, .. admin]).MustSucceed().Output, StringComparison.Ordinal);

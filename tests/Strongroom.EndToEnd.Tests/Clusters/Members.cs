@@ -44,15 +44,15 @@ public sealed class Members() : QuickstartDeployment("--hsms", "3")
         public void Continue() => Signal(Pid, "-CONT");
     }
 
-    /// <summary>The file in which the HSM that has the turn to write the cluster's store is noted.</summary>
+    /// <summary>The file that records which HSM has the turn to write the cluster's store.</summary>
     public string Turns => Assert.Single(Directory.GetFiles(Path.Combine(Dir, "clusters"), "*-lock", SearchOption.AllDirectories));
 
     /// <summary>The ids of the HSMs, in their order.</summary>
     public string[] Ids() => [.. List().Select(member => member.Hsm).Order(StringComparer.Ordinal)];
 
     /// <summary>
-    /// SIGSTOP: the process stands still, and its connections stay open. But not in its turn to write, which each HSM has once a second: the supervisor would
-    /// end it.
+    /// Sends SIGSTOP: the process is suspended, and its connections stay open. Each HSM has a turn to write once a second. This method avoids that turn,
+    /// because the supervisor would end an HSM that is suspended in it.
     /// </summary>
     public void Stop(Member member) =>
         Waiting.Until(
@@ -71,7 +71,7 @@ public sealed class Members() : QuickstartDeployment("--hsms", "3")
             $"{member.Hsm} stands still outside its turn"
         );
 
-    /// <summary>Does something while an HSM stands still.</summary>
+    /// <summary>Runs an action while an HSM is suspended.</summary>
     public void WhileStopped(string hsm, Action act)
     {
         var stopped = List().Single(member => member.Hsm == hsm);
@@ -93,7 +93,9 @@ public sealed class Members() : QuickstartDeployment("--hsms", "3")
         Programs.Run("kill", [signal, pid.ToString(CultureInfo.InvariantCulture)]).MustSucceed();
     }
 
-    /// <summary>The cluster's HSMs as `strongroom hsm list` shows them. All of them serve then, also those that a test before has killed.</summary>
+    /// <summary>
+    /// The cluster's HSMs as `strongroom hsm list` shows them. When this returns, all of them serve, including those that an earlier test killed.
+    /// </summary>
     public Member[] List()
     {
         using var listed = JsonDocument.Parse(Strongroom("hsm", "list", "--json").MustSucceed().Output);
@@ -108,7 +110,7 @@ public sealed class Members() : QuickstartDeployment("--hsms", "3")
     }
 
     /// <summary>The HSM that makes a program's signatures now. Nobody else may sign.</summary>
-    /// <param name="members">Those that run.</param>
+    /// <param name="members">The running HSMs.</param>
     /// <param name="sign">Waits until the program has signed some more.</param>
     public static Member FindHome(IReadOnlyCollection<Member> members, Action sign)
     {

@@ -32,7 +32,7 @@ public sealed class OtherHostTests(OtherHostTests.Own own) : IClassFixture<Other
 
     private readonly Scratch _scratch = new();
 
-    /// <summary>It gets a second HSM.</summary>
+    /// <summary>A deployment to which the tests add a second HSM.</summary>
     public sealed class Own : QuickstartDeployment;
 
     [Fact]

@@ -60,7 +60,7 @@ public sealed class SealedHsmTests : IDisposable
         UnsealsItselfAsAService();
     }
 
-    // From a pipe, `hsm add` can't unseal what it has made. `hsm remove` takes that out again.
+    // From a pipe, `hsm add` can't unseal the HSM that it created. `hsm remove` removes that HSM.
     private void AnotherHsmHasAPassphraseToo(string adminPassword)
     {
         _deployment.StrongroomWith(Passphrase + "\n", "hsm", "add", "--zone", "b", "--as-password-file", adminPassword).MustFail("strongroom unseal --dir");
@@ -81,7 +81,7 @@ public sealed class SealedHsmTests : IDisposable
         Assert.Equal("active", State());
     }
 
-    // Seed files are for tests: whoever reads one has its keys.
+    // Seed files are only for tests: anyone who can read one has its keys.
     private void GetsNoSeededKeys(string adminPassword)
     {
         _deployment.Strongroom("endpoint", "create").MustSucceed();

@@ -91,7 +91,7 @@ public sealed class SeveralMachinesTests : IDisposable
         _second.Run($"{environmentOfKms} && AWS_MAX_ATTEMPTS=1 {createKey}").MustFail("KMS");
     }
 
-    // Returns the command that lets a shell find it.
+    // Returns the command that lets a shell find the deployment.
     private string CreateCluster()
     {
         _first.Run("strongroom ceremony create --no-passphrase --out /srv/roots").MustSucceed();

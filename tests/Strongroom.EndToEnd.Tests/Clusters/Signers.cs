@@ -5,12 +5,12 @@ using Strongroom.EndToEnd.Tests.Pkcs11Binding;
 
 namespace Strongroom.EndToEnd.Tests.Clusters;
 
-/// <summary>A program of several threads that sign through the PKCS#11 library, with a token key. Any answer but CKR_OK is its failure.</summary>
+/// <summary>A program of several threads that sign through the PKCS#11 library, with a token key. Any answer but CKR_OK counts as a failure.</summary>
 internal sealed class Signers
 {
     private const int Threads = 4;
 
-    // Between two signatures of a thread, so that the machine has time for the HSMs that start.
+    // The pause between two signatures of a thread. It leaves CPU time for HSMs that are starting.
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(2);
     private static readonly byte[] Data = new byte[32];
     private static readonly Mechanism Ecdsa = new(Ckm.EcdsaWith("SHA-256"));
@@ -36,7 +36,7 @@ internal sealed class Signers
         }
     }
 
-    /// <summary>Waits for more signatures than can have been under way before.</summary>
+    /// <summary>Waits for more signatures than could have been in flight before the call.</summary>
     public void WaitForMore()
     {
         var enough = Interlocked.Read(ref _count) + (10 * Threads);

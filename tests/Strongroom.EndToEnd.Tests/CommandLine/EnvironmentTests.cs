@@ -26,7 +26,7 @@ public sealed class EnvironmentTests(QuickstartDeployment deployment)
         Assert.DoesNotContain("CLOUDHSM_", variables, StringComparison.Ordinal);
         Assert.DoesNotContain("AWS_", variables, StringComparison.Ordinal);
 
-        // The same deployment again keeps the user that somebody has chosen since.
+        // Sourcing the same deployment's env again keeps a user that was chosen in between.
         Assert.Contains("CLOUDHSM_PIN=other:pin", Sh(shell, $". {env}; export CLOUDHSM_PIN=other:pin; . {env}; env"), StringComparison.Ordinal);
     }
 

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Strongroom.EndToEnd.Tests.Durability;
 
-/// <summary>Draws random moments. The test prints the seed. STRONGROOM_SEED repeats the draws, though not the machine's timing.</summary>
+/// <summary>Generates random times. The test prints the seed. STRONGROOM_SEED repeats the random values, though not the machine's timing.</summary>
 internal sealed class Chance
 {
     private uint _state;

@@ -4,8 +4,8 @@ using Strongroom.Faults;
 namespace Strongroom.EndToEnd.Tests.Durability;
 
 /// <summary>
-/// A disk under a deployment's store and state directories that keeps only what was fsynced (tests/faults/unsynced.c). What it kept lies in a second tree,
-/// which takes the place of the first when power is lost.
+/// A disk under a deployment's store and state directories that keeps only what was fsynced (tests/faults/unsynced.c). The kept data is stored in a second
+/// tree, which replaces the first when power is lost.
 /// </summary>
 internal sealed class ForgetfulDisk : IDisposable
 {

@@ -7,8 +7,7 @@ namespace Strongroom.EndToEnd.Tests.Durability;
 
 /// <summary>
 /// A PKCS#11 application under load: several threads, each making token keys and key pairs and using each at once. It never logs in again, and any answer but
-/// CKR_OK is its failure.
-/// It remembers every key that was acknowledged, with something that only this key can have made.
+/// CKR_OK counts as a failure. It remembers every key that was acknowledged, with a value that only this key can have produced.
 /// </summary>
 internal sealed class KeyMakers
 {
@@ -49,7 +48,7 @@ internal sealed class KeyMakers
 
     public bool HasFailed => !_failures.IsEmpty;
 
-    /// <summary>Waits until so many more keys were acknowledged.</summary>
+    /// <summary>Waits until the given number of additional keys were acknowledged.</summary>
     public void WaitForMore(int keys)
     {
         var enough = Count + keys;
@@ -70,7 +69,8 @@ internal sealed class KeyMakers
     }
 
     /// <summary>
-    /// Every acknowledged key is there once, and is the key that it was; and there is nothing else, such as a second key of a retried call or half of a pair.
+    /// Asserts that every acknowledged key exists exactly once and is unchanged. Nothing else may exist, such as a second key from a retried call or half of a
+    /// pair.
     /// </summary>
     public void AssertAllThereOnce()
     {

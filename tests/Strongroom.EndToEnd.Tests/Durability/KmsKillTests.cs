@@ -2,7 +2,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Durability;
 
-/// <summary>kill -9 of the KMS's process while a client makes keys and aliases: everything that it was told is there, whole.</summary>
+/// <summary>kill -9 of the KMS's process while a client makes keys and aliases: everything that was acknowledged exists and is complete.</summary>
 public sealed class KmsKillTests : IDisposable
 {
     private const string Maker = """

@@ -3,7 +3,9 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Durability;
 
-/// <summary>A stopped deployment with a copy of its first store and state directory. Tests restore both, or one of them, which is then yesterday's.</summary>
+/// <summary>
+/// A stopped deployment with a copy of its first store and state directory. Tests restore both, or only one, which is then older than the other.
+/// </summary>
 public sealed class SavedDeployment : QuickstartDeployment
 {
     // These tests kill the HSM every second or two, so on a busy machine it may die as soon as it is back. One call may then need more retries than fit into

@@ -2,7 +2,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Evidence;
 
-/// <summary>A cluster of two HSMs in which a little of everything has happened, and its evidence in the folder <c>evidence</c>.</summary>
+/// <summary>A cluster of two HSMs in which operations of many kinds were performed, and its evidence in the folder <c>evidence</c>.</summary>
 public sealed class AuditedDeployment : QuickstartDeployment
 {
     public const string HostileLabel = "<script>alert(1)</script>";

@@ -38,7 +38,7 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
         Assert.Equal(2, Where(evidence, "time", "seconds_ahead", "0").Length);
         Assert.Equal(1, (int)Single(evidence, "quorum", "service", "user")["facts"]!["approvals"]!);
 
-        // The age of a KMS key counts from its rotation, and the call names the HSM's signed part of it.
+        // The age of a KMS key counts from its rotation. The call refers to the HSM's signed event for that rotation.
         var rotation = Single(evidence, "kms_calls", "eventName", "RotateKeyOnDemand");
         Assert.Equal(["MakeKeyToken"], Operations(evidence, rotation));
         var made = evidence["entries"]![(string)rotation["entries"]![0]!]!["time"]!.GetValue<DateTimeOffset>();

@@ -6,8 +6,8 @@ using Strongroom.EndToEnd.Tests.Pkcs11Binding;
 namespace Strongroom.EndToEnd.Tests.Library;
 
 /// <summary>
-/// Programs that pass 12 zero bytes as the IV of AES-GCM: those written for CloudHSM, which read the generated IV back, and those that mean the zeros, with and
-/// without <c>configure-pkcs11 --enable-zero-gcm-iv</c>.
+/// Programs that pass 12 zero bytes as the IV of AES-GCM: those written for CloudHSM, which read the generated IV back, and those that intend the zeros as the
+/// IV. Tested with and without <c>configure-pkcs11 --enable-zero-gcm-iv</c>.
 /// </summary>
 [Collection(typeof(SharedDeployment))]
 public sealed class ZeroIvTests(QuickstartDeployment deployment) : IDisposable
@@ -87,7 +87,7 @@ public sealed class ZeroIvTests(QuickstartDeployment deployment) : IDisposable
 
     private static byte[] Zeros() => GC.AllocateArray<byte>(12, pinned: true);
 
-    // The IV stays where it is, so that the library can write into it.
+    // The IV is pinned, so that the library can write into it.
     private static Mechanism Gcm(byte[] iv) =>
         new(Ckm.AesGcm, m => m.Words(Marshal.UnsafeAddrOfPinnedArrayElement(iv, 0), iv.Length, iv.Length * 8, 0, 0, 128));
 }

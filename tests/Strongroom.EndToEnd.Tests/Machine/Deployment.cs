@@ -28,7 +28,7 @@ public class Deployment : IDisposable
     /// <summary>The sum of a metric over those of its samples that have all <paramref name="labels"/>, from /metrics.</summary>
     public long Metric(string name, params string[] labels) => MetricOf(Address(), name, labels);
 
-    /// <summary>The same of one HSM among several.</summary>
+    /// <summary>Returns the sum of a metric for one of several HSMs, chosen by its address.</summary>
     public static long MetricOf(string address, string name, params string[] labels)
     {
         return (long)

@@ -7,14 +7,14 @@ namespace Strongroom.EndToEnd.Tests.Machine;
 /// <param name="Errors">standard error</param>
 public sealed record Finished(string Command, int ExitCode, string Output, string Errors)
 {
-    /// <summary>Fails the test, with everything the program said, unless it ended well.</summary>
+    /// <summary>Fails the test, with the program's whole output, unless the program succeeded.</summary>
     public Finished MustSucceed()
     {
         Assert.True(ExitCode == 0, $"exit code {ExitCode}: {Command}\n{Output}\n{Errors}");
         return this;
     }
 
-    /// <summary>Fails the test if the program ended well, or did not say <paramref name="why"/>.</summary>
+    /// <summary>Fails the test if the program succeeded, or did not print <paramref name="why"/>.</summary>
     public Finished MustFail(string why)
     {
         Assert.True(ExitCode != 0, $"succeeded: {Command}\n{Output}\n{Errors}");

@@ -9,9 +9,9 @@ internal static class FirstMessage
         aws kms decrypt --ciphertext-blob "fileb://$MADE/message.encrypted" --query Plaintext --output text | base64 -d | cmp - "$MADE/message.txt"
         """;
 
-    /// <summary>Requires that a deployment's KMS opens it.</summary>
-    /// <param name="dir">whose env a shell sources</param>
-    /// <param name="madeIn">whose quickstart it was</param>
+    /// <summary>Requires that a deployment's KMS decrypts the message.</summary>
+    /// <param name="dir">the deployment whose env the shell sources</param>
+    /// <param name="madeIn">the deployment whose quickstart encrypted the message</param>
     public static void MustOpen(string dir, string madeIn) =>
         Programs
             .Run(

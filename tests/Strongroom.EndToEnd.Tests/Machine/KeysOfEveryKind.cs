@@ -3,7 +3,7 @@ using Strongroom.EndToEnd.Tests.Pkcs11Binding;
 
 namespace Strongroom.EndToEnd.Tests.Machine;
 
-/// <summary>One key of each kind on the token of a deployment that one user owns, beside those that a test makes.</summary>
+/// <summary>One key of each kind on a deployment's token, in addition to those that a test creates. One user owns them.</summary>
 internal static class KeysOfEveryKind
 {
     private static readonly byte[] Ed25519 = Convert.FromHexString("06032B6570");

@@ -7,8 +7,8 @@ internal static partial class ManualPage
 {
     /// <summary>The code blocks below a heading, up to the next heading of the same level.</summary>
     /// <param name="page">e.g. backups.md</param>
-    /// <param name="heading">how it begins</param>
-    /// <returns>of each block its language (sh: for a shell; text: typed into interactive mode) and its lines</returns>
+    /// <param name="heading">the beginning of the heading</param>
+    /// <returns>for each block, its language (sh: for a shell; text: typed into interactive mode) and its lines</returns>
     public static IReadOnlyList<(string Language, string Text)> Examples(string page, string heading)
     {
         return Blocks(Text(page).Split("\n## ").Single(part => part.StartsWith(heading, StringComparison.Ordinal)));

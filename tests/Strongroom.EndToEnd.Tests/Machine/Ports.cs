@@ -11,7 +11,7 @@ internal static class Ports
     private const int First = 61_000;
     private const int Count = 4_000;
 
-    // Whoever listens here at a port's number has been given the port, until its process ends. No server uses this address.
+    // A process reserves a port by listening on the same port number at this address, until the process ends. No server uses this address.
     private static readonly IPAddress Claims = IPAddress.Parse("127.0.0.61");
     private static readonly ConcurrentBag<TcpListener> Held = [];
 

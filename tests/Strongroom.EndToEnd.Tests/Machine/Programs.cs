@@ -6,7 +6,7 @@ namespace Strongroom.EndToEnd.Tests.Machine;
 /// <summary>Runs programs as a user would.</summary>
 public static class Programs
 {
-    // Ends only what hangs: beside the other suites, what takes a minute may take five.
+    // This limit is only for programs that hang. While the other suites run, a step of one minute may take five.
     private static readonly TimeSpan Usual = TimeSpan.FromMinutes(8);
 
     /// <summary>The repository: where ./strongroom is.</summary>
@@ -46,7 +46,7 @@ public static class Programs
         }
         catch (IOException)
         {
-            // It has ended without reading all of it. Its exit code and what it said tell why.
+            // The program ended without reading all its input. Its exit code and output show why.
         }
 
         if (!process.WaitForExit(within ?? Usual))

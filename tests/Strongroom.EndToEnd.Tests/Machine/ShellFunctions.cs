@@ -3,15 +3,15 @@ namespace Strongroom.EndToEnd.Tests.Machine;
 /// <summary>What the shell scripts of tests share.</summary>
 internal static class ShellFunctions
 {
-    /// <summary><c>fails COMMAND…</c> ends the script if the command succeeds. <c>! COMMAND</c> does not: bash -e overlooks it.</summary>
+    /// <summary><c>fails COMMAND…</c> ends the script if the command succeeds. <c>! COMMAND</c> does not: bash -e ignores its status.</summary>
     public const string Fails = """
         fails() { if "$@"; then echo "this should have failed: $*" >&2; exit 1; fi; }
 
         """;
 
     /// <summary>
-    /// <c>await QUERY VALUE</c> asks describe-clusters about the cluster <c>$cluster</c> until the query has this value. All in one process: each start of the
-    /// AWS CLI takes a second of a processor.
+    /// <c>await QUERY VALUE</c> asks describe-clusters about the cluster <c>$cluster</c> until the query has this value. It uses one process, because each
+    /// start of the AWS CLI takes a second of CPU time.
     /// </summary>
     public const string Await = """
         await() {

@@ -5,7 +5,7 @@ namespace Strongroom.EndToEnd.Tests.Machine;
 /// <summary>Waits for what other processes do.</summary>
 public static class Waiting
 {
-    /// <summary>Asks until the answer is yes; fails the test after <paramref name="within"/>.</summary>
+    /// <summary>Polls until the condition is true. Fails the test after <paramref name="within"/>.</summary>
     public static void Until(Func<bool> condition, string what, TimeSpan? within = null)
     {
         var limit = within ?? TimeSpan.FromMinutes(2);

@@ -102,7 +102,7 @@ public sealed class OpenSshTests : IDisposable
         Assert.Contains("no identities", Programs.Run("ssh-add", ["-L"], asking).Output, StringComparison.Ordinal);
     }
 
-    // OpenSSH 9.2 passes its agent keys on curves that the SSH protocol has no name for, and the agent then fails. It looks only at public keys and
+    // OpenSSH 9.2 gives its agent even keys on curves that the SSH protocol has no name for, and the agent then fails. It looks only at public keys and
     // certificates.
     [Theory]
     [InlineData("EC:secp256k1", "55b1")]

@@ -33,7 +33,7 @@ internal sealed class SshAgent : IDisposable
         File.Delete(Socket);
     }
 
-    // Its socket is there a moment before.
+    // The socket file appears a moment before the agent listens.
     private bool IsListening()
     {
         using var probe = new System.Net.Sockets.Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);

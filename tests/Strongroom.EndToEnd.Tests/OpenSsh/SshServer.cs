@@ -15,7 +15,7 @@ internal sealed class SshServer : IDisposable
 
     /// <param name="scratch">for its files</param>
     /// <param name="authorized">a public key that may log in, or null</param>
-    /// <param name="authorities">a file with keys whose certificates may, or null</param>
+    /// <param name="authorities">a file with keys whose certificates may log in, or null</param>
     /// <param name="agent">the socket of the client's agent, or null</param>
     public SshServer(Scratch scratch, string? authorized, string? authorities, string? agent = null)
     {

@@ -10,7 +10,7 @@ public sealed unsafe partial class Token
     internal ulong Begin(string function, Mechanism mechanism, ulong key) =>
         function == "C_Digest" ? InitDigest(mechanism) : Init(function + "Init", mechanism, key);
 
-    /// <summary>Whether an operation of the function is open; one that is, is ended.</summary>
+    /// <summary>Returns whether an operation of the function is active, and ends it if so.</summary>
     internal bool IsOpen(string function)
     {
         const ulong NotInitialized = 0x91;

@@ -100,7 +100,8 @@ public sealed unsafe partial class Token : IDisposable
     internal Token AnotherSession() => new(this);
 
     /// <summary>
-    /// Lets the library, when it is initialised in this process, find a deployment. It reads the C environment, which .NET's own setter does not change.
+    /// Lets the library, when it is initialised in this process, find a deployment. The library reads the C environment, which .NET's own setter does not
+    /// change.
     /// </summary>
     internal static void UseConfigurationOf(QuickstartDeployment deployment) =>
         _ = SetEnvironment("STRONGROOM_PKCS11_CONFIG", deployment.Variables["STRONGROOM_PKCS11_CONFIG"], 1);

@@ -2,7 +2,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Pkcs11Tool;
 
-/// <summary>pkcs11-tool makes keys and signs with them; openssl verifies the signatures with the public key alone.</summary>
+/// <summary>pkcs11-tool makes keys and signs with them; openssl verifies the signatures using only the public key.</summary>
 [Collection(typeof(SharedDeployment))]
 public sealed class SignatureTests(QuickstartDeployment deployment) : IDisposable
 {

@@ -3,7 +3,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Releases;
 
-/// <summary>The KMS of an earlier release goes on with its keys, and the keys that seal them leave the cluster's store.</summary>
+/// <summary>The KMS of an earlier release keeps its keys, and the keys that seal them are removed from the cluster's store.</summary>
 public sealed class KmsReleaseTests
 {
     private const string Script = """
@@ -44,8 +44,8 @@ public sealed class KmsReleaseTests
         );
         Assert.Equal("Enabled Enabled Enabled\nVerified OK\n", done.MustSucceed().Output);
 
-        // The first epoch of the older one was sealed in the store, whose copies have it, so another one has begun. In the other one, that happens when its key
-        // is deleted.
+        // The older deployment's first epoch key was sealed in the store, so copies of the store contain it and a new epoch has begun. In the other deployment,
+        // a new epoch begins when its key is deleted.
         if (format == 3)
         {
             string[] epochs = ["kms", "epochs", "--as-password-file", Path.Combine(deployment.Dir, "customer", "admin.password")];

@@ -11,7 +11,7 @@ public sealed class ReleasedDeployment : QuickstartDeployment
     private ReleasedDeployment(int format)
         : base(dir => Unpack(dir, format)) { }
 
-    /// <summary>One with records of another format.</summary>
+    /// <summary>A deployment with records of another format.</summary>
     /// <param name="format">the number in the archive's name</param>
     public static ReleasedDeployment Of(int format) => new(format);
 

@@ -41,7 +41,7 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
 
         """;
 
-    // Somebody who may do nothing but attach one volume.
+    // A user whose only permission is to attach one volume.
     private const string Granted = """
         strongroom iam user create --user host
         arn=$(aws sts get-caller-identity --query Arn --output text | sed 's,user/.*,user/host,')
@@ -68,7 +68,7 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
 
         """;
 
-    // The command is killed as soon as the new volume is mounted. What is written then must not be lost at the next start, by formatting it again.
+    // The command is killed as soon as the new volume is mounted. The next start must not format the volume again, which would lose the data written since.
     private const string Killed = """
         cp "$(command -v mount)" real-mount
         printf '#!/bin/sh\n"%s/real-mount" "$@" || exit\ncase $1 in --bind | /dev/mapper/*) kill -KILL $PPID ;; esac\n' "$PWD" >killing-mount

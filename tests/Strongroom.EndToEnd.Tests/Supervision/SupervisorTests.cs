@@ -3,7 +3,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Supervision;
 
-/// <summary>The supervisor restarts what died. When it dies itself, the HSMs go on.</summary>
+/// <summary>The supervisor restarts processes that died. When it dies itself, the HSMs keep running.</summary>
 public sealed class SupervisorTests(SupervisorTests.Own own) : IClassFixture<SupervisorTests.Own>
 {
     /// <summary>These tests kill processes, so they have their own deployment.</summary>
@@ -79,7 +79,7 @@ public sealed class SupervisorTests(SupervisorTests.Own own) : IClassFixture<Sup
         Assert.Equal(1, own.Strongroom("status").ExitCode);
         Assert.Equal("down", own.OnlyHsm().GetProperty("state").GetString());
 
-        // Stopping a stopped deployment is no error.
+        // Stopping a stopped deployment is not an error.
         own.Strongroom("stop").MustSucceed();
 
         own.Strongroom("up").MustSucceed();
@@ -184,7 +184,7 @@ public sealed class SupervisorTests(SupervisorTests.Own own) : IClassFixture<Sup
     [Fact]
     public void A_password_is_in_no_log()
     {
-        // Not by their list: the HSM compresses a finished part of its audit log and deletes it, perhaps just now.
+        // Does not rely on a list of the files, because the HSM may compress and delete a finished part of its audit log at any moment.
         Assert.Empty(Programs.Run("grep", ["-rsF", "--include=*.log", own.Pin.Split(':')[1], own.Dir]).Output);
     }
 }

@@ -9,7 +9,7 @@ internal static class LoadTools
     public const int Requests = 24;
 
     /// <summary>
-    /// Runs ab once, one request after the other (told to make several at once, it makes a few more connections than it reports); fails the test unless all
+    /// Runs ab once, one request after the other. With parallel requests, ab makes a few more connections than it reports. Fails the test unless all
     /// <paramref name="requests"/> succeeded.
     /// </summary>
     public static void Ab(int port, string version, int requests = Requests)

@@ -76,13 +76,13 @@ public sealed class ReloadTests(QuickstartDeployment deployment)
         var reloads = 0;
         for (var began = Stopwatch.GetTimestamp(); !loads.IsCompleted && (reloads < 2 || Stopwatch.GetElapsedTime(began) < Soak); reloads++)
         {
-            // The server is at work when it is reloaded.
+            // The server is under load when it is reloaded.
             var signed = Signed();
             Waiting.Until(() => loads.IsCompleted || Signed() >= signed + LoadTools.Requests, "the load goes on");
             server.Reload();
 
             // Each new process of Apache logs in at its first signature and serves the same port first. On a busy machine, a reload that did not wait for both
-            // ports could always end it before it serves the other.
+            // ports could always end the process before it serves the second port.
             LoadTools.Ab(server.EcPort, "TLS1.3", requests: 1);
             LoadTools.Ab(server.RsaPort, "TLS1.3", requests: 1);
         }

@@ -29,7 +29,7 @@ internal abstract class ServerKeys(QuickstartDeployment deployment) : IDisposabl
 
     public string Certificate(string label) => Scratch[$"{label}.pem"];
 
-    /// <summary>DER of the certificate that a server presents, to know it again.</summary>
+    /// <summary>DER of the certificate that a server presents, to recognise it.</summary>
     public byte[] CertificateOf(string label) => X509Certificate2.CreateFromPem(File.ReadAllText(Certificate(label))).RawData;
 
     public void Dispose() => Scratch.Dispose();

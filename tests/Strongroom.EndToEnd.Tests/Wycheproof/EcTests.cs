@@ -30,7 +30,7 @@ public sealed class EcTests(QuickstartDeployment deployment) : Suite(deployment)
             );
             var rv = Token.Verify(mechanism, key, vector.Bytes("msg"), vector.Bytes("sig"));
 
-            // The vectors are for IEEE P1363, which refuses short halves. PKCS#11 takes them (Hsm: WycheproofTests).
+            // The vectors are for IEEE P1363, which refuses short halves. PKCS#11 accepts them (Hsm: WycheproofTests).
             var isShort = vector.Json.GetProperty("flags").EnumerateArray().Any(flag => flag.GetString() == "SignatureSize");
             tally.Expect(vector, isShort ? vector.IsValid : rv == Ck.Ok, $"verifying gave 0x{rv:X}");
         }

@@ -153,7 +153,7 @@ internal sealed class TestHsm : IAsyncDisposable
 
     public static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
 
-    /// <summary>Simulates that another HSM of the cluster commits these records.</summary>
+    /// <summary>Simulates another HSM of the cluster committing these records.</summary>
     public async Task WriteElsewhereAsync(params Change[] changes)
     {
         string path = Path.Combine(_folder, Path.GetRandomFileName());

@@ -39,7 +39,7 @@ public sealed class QuorumTests
         (string first, string second, string foreigner) = isAdmins ? ("admin", "admin2", "alice") : ("alice", "bob", "erin");
         ObjectHandle key = isAdmins ? ObjectHandle.None : world.Key;
 
-        // Without an approval. The wait makes the approvals expire that the previous operation's test has left.
+        // Without an approval. The wait expires the approvals left by the previous operation's test.
         world.Hsm.BootClock.Uptime += TenMinutes;
         await RefusedAsync();
 

@@ -4,9 +4,8 @@ using System.Text;
 namespace Strongroom.Node.Attacks;
 
 /// <summary>
-/// Looks for planted secrets in any bytes: a process's memory, its files, its log. Any eight consecutive bytes of a secret count as a find, also in reverse
-/// order (libcrypto keeps numbers little-endian).
-/// So do any sixteen consecutive bytes of the secret as text in UTF-16, hexadecimal or base64.
+/// Looks for planted secrets in any bytes: a process's memory, its files, its log. Any eight consecutive bytes of a secret count as a match, also in reverse
+/// order (libcrypto keeps numbers little-endian). So do any sixteen consecutive bytes of the secret as text in UTF-16, hexadecimal or base64.
 /// </summary>
 internal sealed class SecretScan
 {
@@ -14,7 +13,7 @@ internal sealed class SecretScan
     private const int TextWindow = 16;
     private const int FilterBits = 20;
 
-    // The possible finds by their first eight bytes. The filter rejects almost every position without a look-up.
+    // The possible matches by their first eight bytes. The filter rejects almost every position without a look-up.
     private readonly Dictionary<ulong, List<(string Name, byte[] Bytes)>> _starts = [];
     private readonly bool[] _filter = new bool[1 << FilterBits];
 
@@ -44,7 +43,7 @@ internal sealed class SecretScan
 
     /// <summary>Looks through bytes.</summary>
     /// <param name="content">what is looked through</param>
-    /// <param name="found">called for each find with the secret's name and its offset in the content</param>
+    /// <param name="found">called for each match with the secret's name and its offset in the content</param>
     public void Look(ReadOnlySpan<byte> content, Action<string, int> found)
     {
         for (var at = 0; at <= content.Length - Window; at++)

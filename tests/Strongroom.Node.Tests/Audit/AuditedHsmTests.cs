@@ -12,7 +12,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.Node.Audit;
 
-/// <summary>The log that the real HSM writes, read from its state directory as somebody with a copy of it would.</summary>
+/// <summary>The log that the real HSM writes, read from its state directory as a reader with a copy of it would.</summary>
 public sealed class AuditedHsmTests(TestHsm hsm) : IClassFixture<TestHsm>
 {
     private const string Planted = "plantedpass-7Qx2";
@@ -97,7 +97,7 @@ public sealed class AuditedHsmTests(TestHsm hsm) : IClassFixture<TestHsm>
     [Fact(Explicit = true)]
     public Task After_a_hundred_kills_too() => KillUnderLoadAsync(rounds: 100, signers: 16);
 
-    // Kills the HSM while clients sign. Each client goes on with its login ticket.
+    // Kills the HSM while clients sign. Each client continues with its login ticket.
     private async Task KillUnderLoadAsync(int rounds, int signers)
     {
         await using var client = await UserAsync("killed");

@@ -56,7 +56,7 @@ public sealed class LogSettingsTests(TestHsm hsm) : IClassFixture<TestHsm>
         await admin.EnrolKmsServerAsync("kms-test", HsmClient.PublicKeyOf(new byte[32]), Cancel);
         try
         {
-            // Compressed segments make room too, so that the log has to be filled until something must go.
+            // Compressing segments also frees space, so the test fills the log until a segment must be deleted.
             await Forwarding.ForwardingHsm.UntilAsync(
                 async () =>
                 {

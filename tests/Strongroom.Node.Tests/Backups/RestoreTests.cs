@@ -57,7 +57,7 @@ public sealed class RestoreTests(BackedUpHsm lost) : IClassFixture<BackedUpHsm>,
         Assert.Equal((lost.Made.Epoch, lost.Made.Sequence, lost.Made.Epoch + 1), (accepted.Epoch, accepted.Sequence, accepted.NewEpoch));
         await AssertServesAsync();
 
-        // The acceptance holds after a restart, and it can't be repeated.
+        // The acceptance is still valid after a restart, and it can't be repeated.
         await RestartAsync();
         var serving = await Hsm.WaitForAsync(State, at => at.State is (ulong)HsmState.Active or (ulong)HsmState.Unaccepted);
         Assert.Equal(((ulong)HsmState.Active, accepted.NewEpoch), (serving.State, serving.Epoch));

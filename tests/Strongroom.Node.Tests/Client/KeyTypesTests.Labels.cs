@@ -140,7 +140,7 @@ public sealed partial class KeyTypesTests
             (await login.PerformAsync(null, Use.Encrypt, new WireMechanism(AesGcm, GcmShape, Bits: 128), "served", Message, Cancel))!.Value.Data.ToArray();
     }
 
-    // With the protocol, which permits what the key store refuses.
+    // Uses the protocol directly, because it permits what the key store refuses.
     private Task GenerateAsync(string user, string label) =>
         AsUserAsync(user, session =>
             session.GenerateKeyAsync(

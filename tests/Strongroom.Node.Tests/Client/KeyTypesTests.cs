@@ -141,7 +141,7 @@ public sealed partial class KeyTypesTests(TestHsm hsm) : IClassFixture<TestHsm>,
         }
     }
 
-    // As docs/dotnet.md has it.
+    // As described in docs/dotnet.md.
     private sealed class HsmXml(HsmAesGcm key) : IXmlEncryptor, IXmlDecryptor
     {
         public HsmXml(IServiceProvider services)
@@ -164,7 +164,7 @@ public sealed partial class KeyTypesTests(TestHsm hsm) : IClassFixture<TestHsm>,
             Assert.True(key.VerifyData(Message, signature, HashAlgorithmName.SHA256));
             Assert.False(key.VerifyData((byte[])[.. Message, 0], signature, HashAlgorithmName.SHA256));
 
-            // Anybody with the public key can tell.
+            // Anybody with the public key can verify this.
             using var anybody = ECDsa.Create();
             anybody.ImportSubjectPublicKeyInfo(key.ExportSubjectPublicKeyInfo(), out _);
             Assert.True(

@@ -41,7 +41,7 @@ internal enum Ending
 /// <param name="Value">The attribute's value that was written or read. Every writing call has a value of its own.</param>
 /// <param name="Ending">How it ended.</param>
 /// <param name="Began">When the call was made.</param>
-/// <param name="Ended">When its answer was there.</param>
+/// <param name="Ended">When its answer arrived.</param>
 internal sealed record Call(int Client, string Hsm, int Key, Deed Deed, int Value, Ending Ending, TimeSpan Began, TimeSpan Ended)
 {
     /// <summary>Whether it changes the key, if it takes effect.</summary>

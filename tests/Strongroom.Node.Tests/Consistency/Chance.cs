@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Strongroom.Node.Consistency;
 
-/// <summary>Draws what a test does at random: the same for the same seed.</summary>
+/// <summary>Generates a test's random choices. The same seed gives the same choices.</summary>
 internal sealed class Chance(int seed)
 {
     private uint _state = ((uint)seed * 2654435761) | 1;

@@ -3,7 +3,7 @@ using Strongroom.Node.Membership;
 
 namespace Strongroom.Node.Consistency;
 
-/// <summary>Faults that strike a cluster one after the other, drawn at random. When one is over, all HSMs serve.</summary>
+/// <summary>Faults that hit a cluster one after the other, chosen at random. When one is over, all HSMs serve.</summary>
 internal sealed class ClusterFaults
 {
     private const int LongestFault = 2500;
@@ -24,7 +24,7 @@ internal sealed class ClusterFaults
     /// <summary>How often each kind of fault has struck.</summary>
     public string Summary => string.Join(", ", _struck.Select(kind => $"{kind.Key} {kind.Value}"));
 
-    /// <summary>Adds a kind of fault. It strikes, and everything works again, within the given function.</summary>
+    /// <summary>Adds a kind of fault. The given function must cause the fault and also restore normal operation.</summary>
     public void Add(string name, Func<Chance, Task> strike) => _kinds.Add((name, strike));
 
     /// <summary>Adds a fault that lasts for a while.</summary>
@@ -54,7 +54,7 @@ internal sealed class ClusterFaults
         await Task.Delay(SupervisorPatience);
         if (TurnHolder.Read(_cluster.Store + "-lock") is { StandsStill: true })
         {
-            // It was stopped in its turn to write, for which all others wait. The supervisor ends such an HSM.
+            // The HSM was suspended in its turn to write, which blocks all others. The supervisor ends such an HSM.
             await RestartAsync(node);
             return;
         }

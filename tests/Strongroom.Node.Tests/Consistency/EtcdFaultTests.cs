@@ -126,7 +126,7 @@ public sealed class EtcdFaultTests(EtcdFaultTests.Etcd fixture) : IClassFixture<
             await hsm.Process!.WaitForAsync(hsm.State, description => description.State == (ulong)HsmState.Active);
         }
 
-        // An HSM that has failed ends after a few seconds, so none waits for the other.
+        // An HSM that has failed ends after a few seconds, so the test checks both at the same time.
         async Task FailsAsync(TestCluster.Node hsm, SigningConnection connection)
         {
             await SignUntilItEndsAsync(connection, kept, deleted, restored);

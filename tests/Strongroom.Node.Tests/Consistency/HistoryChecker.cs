@@ -7,7 +7,7 @@ namespace Strongroom.Node.Consistency;
 /// </summary>
 internal static class HistoryChecker
 {
-    /// <returns>Null if the record is in order, else the calls of a key that no order explains.</returns>
+    /// <returns>Null if the history is valid, else the calls of a key that no order explains.</returns>
     public static string? Judge(IReadOnlyCollection<Call> calls, TimeSpan revocationWithin)
     {
         var since = OldestView(calls, revocationWithin);
@@ -30,7 +30,7 @@ internal static class HistoryChecker
                 var mayBeOld = call is { Deed: Deed.Read or Deed.Sign, Ending: Ending.Done };
                 since[call] = mayBeOld ? Later(seen, call.Began - revocationWithin) : call.Began;
 
-                // What a call shows was committed after that call, or the one that wrote the value, had begun.
+                // The state that a call shows was committed after the start of that call, or of the call that wrote the value.
                 seen = call switch
                 {
                     { Ending: Ending.Unknown } or { Deed: Deed.Sign, Ending: Ending.Done } => seen,

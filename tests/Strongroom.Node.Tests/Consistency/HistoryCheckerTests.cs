@@ -1,6 +1,6 @@
 namespace Strongroom.Node.Consistency;
 
-/// <summary>Records that are in order, and the same with one call that no HSM may answer in this way. Times are milliseconds.</summary>
+/// <summary>Valid histories, and the same histories with one answer that no HSM may give. Times are milliseconds.</summary>
 public sealed class HistoryCheckerTests
 {
     private static readonly TimeSpan RevocationWithin = TimeSpan.FromSeconds(1);

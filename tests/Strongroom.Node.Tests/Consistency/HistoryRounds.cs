@@ -2,16 +2,14 @@ using Strongroom.Node.Membership;
 
 namespace Strongroom.Node.Consistency;
 
-/// <summary>
-/// Clients work at a cluster while faults strike it, and what they were told is judged. A round is repeated by its seed, though not the machine's timing.
-/// </summary>
+/// <summary>Clients use a cluster while faults are injected, and the answers are checked. A seed repeats a round, though not the machine's timing.</summary>
 internal static class HistoryRounds
 {
     private const int Clients = 6;
     private const int Calls = 1000;
     private static readonly TimeSpan RevocationWithin = TimeSpan.FromSeconds(1);
 
-    /// <summary>Runs rounds, with so many faults each.</summary>
+    /// <summary>Runs rounds, with the given number of faults in each.</summary>
     public static async Task RunAsync(TestCluster cluster, ClusterFaults faults, int rounds, int faultsOfRound)
     {
         var seed = Chance.DrawSeed();

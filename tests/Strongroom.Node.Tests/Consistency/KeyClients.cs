@@ -8,7 +8,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Consistency;
 
 /// <summary>
-/// Clients that make, change, use, search and delete the same few keys, each at another HSM after a few calls, and record what they were told.
+/// Clients that create, change, use, search and delete the same few keys, and record the answers. Each client switches to another HSM after a few calls.
 /// </summary>
 internal sealed class KeyClients(TestCluster cluster, int seed)
 {
@@ -24,7 +24,7 @@ internal sealed class KeyClients(TestCluster cluster, int seed)
     private readonly long _start = Stopwatch.GetTimestamp();
     private readonly ConcurrentQueue<Call> _calls = new();
 
-    // By number. 0: being made, or nobody knows whether it was. All clients read and append.
+    // Indexed by the key's number. 0: the key is being created, or the outcome of its creation is unknown. All clients read and append.
     private readonly ConcurrentDictionary<int, ulong> _handles = new();
     private int _keys;
     private int _values;
@@ -40,7 +40,7 @@ internal sealed class KeyClients(TestCluster cluster, int seed)
         return Task.WhenAll(Enumerable.Range(0, clients).Select(client => Task.Run(() => WorkAsync(client, enough), CancellationToken.None)));
     }
 
-    /// <summary>Waits until all clients work and so many calls were made, or the clients' work has failed.</summary>
+    /// <summary>Waits until all clients work and the given number of calls were made, or the clients' work has failed.</summary>
     public async Task MadeAsync(int calls, Task working)
     {
         while ((_calls.Count < calls || Volatile.Read(ref _loggingIn) > 0) && !working.IsCompleted)
@@ -142,7 +142,7 @@ internal sealed class KeyClients(TestCluster cluster, int seed)
         Assert.True(found.Count < 2, $"key {key} was made twice");
         if (found.Count == 1)
         {
-            // So a key is used whose creation had no answer.
+            // In this way, clients also use a key whose creation got no answer.
             Assert.Equal(found[0], _handles.AddOrUpdate(key, found[0], (_, known) => known == 0 ? found[0] : known));
         }
 

@@ -3,9 +3,9 @@ using System.Numerics;
 namespace Strongroom.Node.Consistency;
 
 /// <summary>
-/// Searches an order of one key's calls that explains every outcome, as Wing and Gong do for linearizability: again and again one of the calls that may come
-/// next is taken, if its outcome fits the key's state.
-/// Calls that change nothing are taken as soon as they fit, so that only changes are tried in several orders.
+/// Searches for an order of one key's calls that explains every outcome, as Wing and Gong do for linearizability. The search repeatedly takes one of the calls
+/// that may come next, if its outcome fits the key's state. Calls that change nothing are taken as soon as they fit, so that only changes are tried in several
+/// orders.
 /// </summary>
 internal sealed class KeyHistory
 {

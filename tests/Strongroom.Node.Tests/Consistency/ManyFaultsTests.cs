@@ -121,7 +121,7 @@ public sealed class ManyFaultsTests : IDisposable
 
     private string Clock(int hsm) => _folder.File($"clock-{hsm}");
 
-    // A clock that was set stays so.
+    // A clock that was changed is not set back.
     private void AddClocks(ClusterFaults faults, int clocks) =>
         faults.Add("clock set", random =>
             File.WriteAllTextAsync(Clock(random.Next(clocks)), (random.Next(2 * Hour) - Hour).ToString(CultureInfo.InvariantCulture))

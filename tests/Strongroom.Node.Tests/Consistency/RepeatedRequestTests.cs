@@ -7,7 +7,8 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Consistency;
 
 /// <summary>
-/// A client repeats a request at another HSM when its answer does not come. The first HSM has carried it out, or will do so later: it is done once.
+/// A client repeats a request at another HSM when its answer does not come. The first HSM has carried it out, or will do so later. The request must take effect
+/// only once.
 /// </summary>
 [Collection(typeof(ThreeHsms))]
 public sealed class RepeatedRequestTests(ThreeHsms hsms)
@@ -100,7 +101,7 @@ public sealed class RepeatedRequestTests(ThreeHsms hsms)
             stopped.Process!.Signal("CONT");
         }
 
-        // The HSM has carried out what it found when it answers a new client and writes for it.
+        // Once the HSM answers a new client and writes for it, it has processed the requests that were waiting.
         await using var third = await hsms.Cluster.UserAsync(stopped);
         var three = await third.OpenSessionAsync(readWrite: true, Cancel);
         await three.DestroyObjectAsync(await three.CreateObjectAsync(Secret, Cancel), Cancel);
@@ -153,7 +154,7 @@ public sealed class RepeatedRequestTests(ThreeHsms hsms)
     {
         var (first, second) = (hsms.Cluster.Nodes[lost], hsms.Cluster.Nodes[(lost + 1) % 3]);
 
-        // Each from an address of its own: an HSM answers later and later to one that sends wrong passwords.
+        // Each request uses its own address, because an HSM increasingly delays its answers to an address that sends wrong passwords.
         await using var path = new NetworkPath(first.EndPoint, TestHsm.RandomLoopback());
         await using var other = new NetworkPath(second.EndPoint, TestHsm.RandomLoopback());
         await using var client = await connect([new(first.Hsm, first.State, path.EndPoint, []), new(second.Hsm, second.State, other.EndPoint, [])]);

@@ -167,7 +167,7 @@ public sealed class ClientTests(TestHsm hsm) : IClassFixture<TestHsm>
             }
         );
 
-        // It begins with the first one, unless that takes long to answer.
+        // The client begins with the first HSM, unless that one is slow to answer.
         await client.EchoAsync(new byte[1], Cancel);
         while (client.Home != behind.Id)
         {

@@ -172,7 +172,7 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
         (Function.ChangeMfa, In, Bad, In, (hsm, _, _) =>
             AskAsync<ChangeMfaRequest, ChangeMfaReply>(hsm, new("nobody-of-this-name", (ulong)Role.CryptoUser, false))
         ),
-        // The KMS: admins enrol its servers, which alone use key tokens.
+        // The KMS: admins enrol its servers, and only those servers use key tokens.
         (Function.EnrolKmsServer, In, Bad, In, (hsm, _, _) => AskAsync<EnrolKmsServerRequest, EnrolKmsServerReply>(hsm, new("?", new byte[32]))),
         (Function.EnrolKmsServer, In, Ok, In, (hsm, _, _) => AskAsync<EnrolKmsServerRequest, EnrolKmsServerReply>(hsm, new("kms", new byte[32]))),
         (Function.SendReplica, In, Ok, In, (hsm, key, _) => AskAsync<SendReplicaRequest, SendReplicaReply>(hsm, new(key, 0, ""))),

@@ -6,7 +6,7 @@ namespace Strongroom.Node.Data;
 /// <summary>The .NET client in a cluster of several HSMs, of which one falls silent, refuses, is slow or comes back.</summary>
 public sealed class FailoverTests : IDisposable
 {
-    // Where something takes a second as it should, and a minute if nobody notices the loss.
+    // A limit for steps that normally take a second, but take a minute if the client does not notice the loss.
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(20);
 
     private readonly TestAuthority _customer = new("customer");
@@ -95,7 +95,7 @@ public sealed class FailoverTests : IDisposable
         await EchoAsync(client);
         Assert.Equal(2, next.Count(Function.Echo));
 
-        // It was sent to the silent HSM first, which reads it now.
+        // The request was sent to the silent HSM first, which reads it now.
         await WaitForAsync(() => home.EchoIds.Count == 2);
         Assert.Equal(home.EchoIds.Last(), next.EchoIds.First());
     }
@@ -105,7 +105,7 @@ public sealed class FailoverTests : IDisposable
     {
         await using var client = Client();
 
-        // Who has met slow HSMs waits longer for a Hello, so that it comes in time on a busy machine too.
+        // A client that has met slow HSMs waits longer for a Hello, so the Hello arrives in time even on a busy machine.
         Array.ForEach(_hsms, hsm => hsm.Delay = TimeSpan.FromMilliseconds(300));
         await EchoAsync(client);
         Array.ForEach(_hsms, hsm => hsm.Delay = default);

@@ -53,7 +53,7 @@ internal sealed class FakeHsm : IDisposable
     /// <summary>The ids of the Echo requests.</summary>
     public IReadOnlyCollection<ulong> EchoIds => _ids;
 
-    /// <summary>While true, nothing is answered on any connection, as of a stopped process.</summary>
+    /// <summary>While true, nothing is answered on any connection, like a stopped process.</summary>
     public bool IsSilent
     {
         get => _silence is not null;

@@ -13,7 +13,7 @@ internal sealed class ForwardingHsm(TestHsm hsm)
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    /// <summary>Sets "audit.forward" and starts the HSM anew.</summary>
+    /// <summary>Sets "audit.forward" and restarts the HSM.</summary>
     public async Task ForwardAsync(string kind, string to, string ca)
     {
         var path = Path.Combine(hsm.State, "hsm.json");

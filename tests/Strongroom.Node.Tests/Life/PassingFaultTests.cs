@@ -8,7 +8,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.Node.Life;
 
-/// <summary>What must not stop an HSM: a store that is away, and a full disk.</summary>
+/// <summary>Faults that must not stop an HSM: an unavailable store and a full disk.</summary>
 public sealed class PassingFaultTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

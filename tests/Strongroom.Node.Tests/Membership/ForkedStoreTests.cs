@@ -3,7 +3,9 @@ using Strongroom.Wire;
 
 namespace Strongroom.Node.Membership;
 
-/// <summary>Two HSMs of a cluster use two copies of its store. Each copy is whole in itself; they find out by comparing what they have seen.</summary>
+/// <summary>
+/// Two HSMs of a cluster use two copies of its store. Each copy is consistent in itself. The HSMs detect the fork by comparing what they have seen.
+/// </summary>
 public sealed class ForkedStoreTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -17,7 +19,7 @@ public sealed class ForkedStoreTests
         await WriteAsync("not_in_the_copy");
         Assert.Contains($"{first.Hsm} has seen a newer state", await cluster.StartAsync(second, HsmState.Unaccepted), StringComparison.Ordinal);
 
-        // HSMs get in also where clients must show a certificate.
+        // HSMs can connect to each other even if clients must present a certificate.
         using var clients = new ClientAuthority("clients");
         await using (var admin = await cluster.AdminAsync(first))
         {
@@ -48,7 +50,7 @@ public sealed class ForkedStoreTests
             Assert.Contains($"The cluster's store is forked: {other.Hsm} uses another copy", description.Cause, StringComparison.Ordinal);
         }
 
-        // Leaves the second HSM stopped, with a copy for itself.
+        // Leaves the second HSM stopped, with its own copy of the store.
         async Task CopyStoreAsync(string name)
         {
             await cluster.StopAsync(second);

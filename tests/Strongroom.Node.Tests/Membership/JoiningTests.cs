@@ -237,7 +237,7 @@ public sealed class JoiningTests
         }
     }
 
-    // The same hardware identity in a state directory that has forgotten the cluster.
+    // The same hardware identity in a state directory that has no record of the cluster.
     private static async Task<ReadOnlyMemory<byte>> AdmitAgainAsync(TestCluster cluster, TestCluster.Node lost)
     {
         await cluster.StopAsync(lost);
@@ -268,7 +268,7 @@ public sealed class JoiningTests
             await admin.CallAsync<InstallCertificateRequest, InstallCertificateReply>(new(other.Sign(next.Csr), other.Pem), Cancel);
         }
 
-        // One that was down, and one that starts again with the files that it has written meanwhile.
+        // One HSM was down, and one restarts with the files that it has written meanwhile.
         await cluster.StartAsync(cluster.Nodes[2]);
         await cluster.StopAsync(cluster.Nodes[1]);
         await cluster.StartAsync(cluster.Nodes[1]);

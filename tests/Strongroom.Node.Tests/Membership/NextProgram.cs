@@ -3,9 +3,8 @@ using System.Text.Json.Nodes;
 namespace Strongroom.Node.Membership;
 
 /// <summary>
-/// The same program as it would be after an upgrade: it reads and writes the next form of records. Its own runtime configuration says so, which no setting and
-/// no environment reaches. It is the build of the tests, since the
-/// installed HSM is compiled ahead of time and has no such file.
+/// The same program as it would be after an upgrade: it reads and writes the next record format. Its own runtime configuration selects this, and no setting or
+/// environment variable can change it. It is the tests' build, since the installed HSM is compiled ahead of time and has no such file.
 /// </summary>
 internal sealed class NextProgram : IDisposable
 {
@@ -20,7 +19,7 @@ internal sealed class NextProgram : IDisposable
             File.Copy(file, _folder.File(Path.GetFileName(file)));
         }
 
-        // Native libraries lie in folders of their own.
+        // Native libraries are in separate folders.
         foreach (var file in Directory.EnumerateFiles(Path.Combine(programs, "runtimes/linux-x64"), "*", SearchOption.AllDirectories))
         {
             var copy = _folder.File(Path.GetRelativePath(programs, file));

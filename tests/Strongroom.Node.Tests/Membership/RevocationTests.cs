@@ -4,7 +4,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.Node.Membership;
 
-/// <summary>What is taken away at one HSM is refused by all others, also by one that stood still meanwhile.</summary>
+/// <summary>When one HSM revokes access, all others refuse it, including one that was suspended meanwhile.</summary>
 [Collection(typeof(ThreeHsms))]
 public sealed class RevocationTests(ThreeHsms hsms)
 {
@@ -118,7 +118,7 @@ public sealed class RevocationTests(ThreeHsms hsms)
         }
     }
 
-    // A connection of its own for each request, from another address: wrong passwords from one address would be answered later and later.
+    // Each request has its own connection from another address, because the HSM increasingly delays wrong passwords from one address.
     private static async Task<ulong> LoginAsync(TestCluster.Node hsm, InstanceKeyPair instance, ulong request, string pin)
     {
         using var raw = await RawConnection.OpenAsync(hsm.EndPoint, instance, TestHsm.RandomLoopback());

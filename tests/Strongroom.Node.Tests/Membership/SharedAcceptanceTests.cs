@@ -3,7 +3,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.Node.Membership;
 
-/// <summary>Admins accept a store that was put back, at both HSMs of a cluster.</summary>
+/// <summary>Admins accept a store that was rolled back, at both HSMs of a cluster.</summary>
 public sealed class SharedAcceptanceTests(SharedAcceptanceTests.TwoHsms fixture) : IClassFixture<SharedAcceptanceTests.TwoHsms>
 {
     private static readonly WireAttribute[] Secret =

@@ -29,7 +29,7 @@ internal sealed class TestCluster(string? store, Func<int, string[]> program) : 
 
         public IPEndPoint EndPoint => endPoint;
 
-        /// <summary>The words that start it, before its own arguments; none: this build of the program.</summary>
+        /// <summary>The command that starts it, before its own arguments; none: this build of the program.</summary>
         public string[] Program => program;
 
         public HsmProcess? Process { get; set; }
@@ -45,15 +45,15 @@ internal sealed class TestCluster(string? store, Func<int, string[]> program) : 
 
     public IReadOnlyList<Node> Nodes => _nodes;
 
-    /// <summary>What clients show from now on; null: nothing.</summary>
+    /// <summary>The certificate that clients present from now on. Null: none.</summary>
     public SslStreamCertificateContext? ClientCertificate { get; set; }
 
     public string Store => store ?? _folder.File("store/store.db");
 
-    /// <summary>A cluster with an admin and the crypto-user app; other HSMs join without an admin's word.</summary>
+    /// <summary>A cluster with an admin and the crypto-user app; other HSMs join without an admin's approval.</summary>
     /// <param name="hsms">how many</param>
     /// <param name="store">where their store is; a SQLite database of their own if it is not given</param>
-    /// <param name="program">for the number of an HSM: the words that start it; this build of the program if it is not given</param>
+    /// <param name="program">for the number of an HSM: the command that starts it; this build of the program if it is not given</param>
     public static async Task<TestCluster> StartAsync(int hsms, string? store = null, Func<int, string[]>? program = null)
     {
         var cluster = new TestCluster(store, program ?? (_ => []));

@@ -3,7 +3,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.Node.Membership;
 
-/// <summary>A cluster is upgraded one HSM at a time, by a program that knows a newer form of records.</summary>
+/// <summary>A cluster is upgraded one HSM at a time, by a program that knows a newer record format.</summary>
 public sealed class UpgradeTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -22,7 +22,7 @@ public sealed class UpgradeTests
         await MakeUserAsync(first, "made_by_the_new");
         await MakeUserAsync(last, "made_by_the_old");
 
-        // As long as one HSM is old, the upgrade can be taken back.
+        // As long as one HSM is old, the upgrade can be rolled back.
         await RestartAsync(first, null);
         await RestartAsync(last, next.Executable);
         await RestartAsync(first, next.Executable);

@@ -60,7 +60,7 @@ public sealed class ClosedStartTests
         await TestHsm.CreateAsync(folder.File("h"), TestHsm.RandomLoopback());
         await using var hsm = await HsmProcess.RunAsync(folder.File("h"));
 
-        // An undumpable process' files under /proc belong to root, whoever it runs as; its core limit is 0; it has no diagnostic socket.
+        // An undumpable process' files under /proc belong to root, whichever user it runs as. Its core limit is 0, and it has no diagnostic socket.
         Assert.Contains(
             "Max core file size        0                    0",
             await File.ReadAllTextAsync($"/proc/{hsm.Id}/limits", TestContext.Current.CancellationToken),

@@ -5,7 +5,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.Node.Tampering;
 
-/// <summary>The HSM serves a store that was rolled back only after an admin has accepted it, and the acceptance holds for this store only.</summary>
+/// <summary>The HSM serves a store that was rolled back only after an admin has accepted it, and the acceptance is valid only for this store.</summary>
 public sealed class AcceptanceTests : IClassFixture<KeptHsm>
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -115,7 +115,7 @@ public sealed class AcceptanceTests : IClassFixture<KeptHsm>
         }
     }
 
-    // Creates a second admin with a second factor, and makes changes to the cluster take the approvals of two admins.
+    // Creates a second admin with a second factor, and makes changes to the cluster need the approvals of two admins.
     private async Task AskForTwoAsync(ECDsa key)
     {
         await using var admin = await _hsm.AdminAsync("admin");

@@ -4,7 +4,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.Node.Tampering;
 
-/// <summary>Admins let an HSM go on without a damaged record of its store. It serves everything else.</summary>
+/// <summary>Admins let an HSM continue without a damaged record of its store. The HSM serves everything else.</summary>
 public sealed class DamagedRecordTests : IClassFixture<KeptHsm>
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -66,7 +66,7 @@ public sealed class DamagedRecordTests : IClassFixture<KeptHsm>
         }
     }
 
-    // Without them the cluster would ask for no approvals, or use keys that were deleted.
+    // Without these records, the cluster would ask for no approvals, or use keys that were deleted.
     [Theory]
     [InlineData("cluster")]
     [InlineData("members/%")]

@@ -8,7 +8,7 @@ namespace Strongroom.Node.Tampering;
 
 /// <summary>
 /// Each file of an HSM is changed in each way, while the real process runs and while it is stopped. Either the HSM does not serve and says what it found, or
-/// the file was not used: then everything that was acknowledged is there, and nothing that was deleted.
+/// the file was not used. In the second case, everything that was acknowledged exists, and deleted data stays deleted.
 /// </summary>
 public sealed partial class EveryFileTests : IClassFixture<KilledHsm>
 {
@@ -21,7 +21,7 @@ public sealed partial class EveryFileTests : IClassFixture<KilledHsm>
         _hsm.Reset();
     }
 
-    // A selection for every test run: each file is changed once while the HSM is stopped and, unless the HSM reads it at the start alone, once while it runs.
+    // A selection for every test run: each file is changed once while the HSM is stopped and, unless the HSM reads it only at the start, once while it runs.
     // The kinds of change take turns.
     public static TheoryData<string, FileChange, bool> Some =>
         new(

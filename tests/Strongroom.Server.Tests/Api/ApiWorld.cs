@@ -16,7 +16,7 @@ using Shape = Strongroom.Aws.Services.Shape;
 
 namespace Strongroom.Server.Tests.Api;
 
-/// <summary>The API over HSMs that are only names, with a clock that stands still. Nothing is done in the background unless the test says so.</summary>
+/// <summary>The API over fake HSMs, with a clock that does not advance. Nothing is done in the background unless the test says so.</summary>
 internal sealed class ApiWorld : IDisposable
 {
     public const string Region = "eu-west-1";
@@ -59,7 +59,7 @@ internal sealed class ApiWorld : IDisposable
         _api = Open();
     }
 
-    /// <summary>Does what is to be done in the background, also what is looked at every 5 s.</summary>
+    /// <summary>Runs the background work, including the checks that run every 5 s.</summary>
     public Task SettleAsync()
     {
         Clock.Now += TimeSpan.FromSeconds(5);

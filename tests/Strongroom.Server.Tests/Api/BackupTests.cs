@@ -73,7 +73,7 @@ public sealed class BackupTests
         Assert.Equal(4, ending.Length);
         Assert.All(ending, backup => Assert.Equal(world.Clock.Now.AddDays(7).ToUnixTimeSeconds(), (double)backup["DeleteTimestamp"]!));
 
-        // A restored one is not deleted at once by the same policy.
+        // The same retention policy does not delete a restored backup at once.
         await world.CallAsync("RestoreBackup", new() { ["BackupId"] = (string)ending[0]["BackupId"]! });
         world.Clock.Now += TimeSpan.FromDays(6.5);
         await world.SettleAsync();

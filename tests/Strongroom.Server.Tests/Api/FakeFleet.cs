@@ -7,7 +7,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.Server.Tests.Api;
 
-/// <summary>HSMs that are only names and states. They outlive the API's process, as real ones do.</summary>
+/// <summary>Fake HSMs that have only a name and a state. They outlive the API's process, as real ones do.</summary>
 internal sealed class FakeFleet : IHsmFleet
 {
     private const long Bytes = 1000;
@@ -41,7 +41,7 @@ internal sealed class FakeFleet : IHsmFleet
         }
     }
 
-    /// <summary>As a command makes one.</summary>
+    /// <summary>Creates a cluster with one HSM, as the command line does.</summary>
     public string MakeByCommand(HsmState state, DateTimeOffset created)
     {
         var cluster = new DeployedCluster(ClusterId.New().Value, "NON_FIPS", created);

@@ -19,7 +19,7 @@ public sealed class InterruptionTests
         }
     }
 
-    // Returns how many moments there are to be killed at.
+    // Returns the number of points at which the process can be killed.
     private static async Task<int> LiveAsync(int killedAt)
     {
         using var world = new ApiWorld();

@@ -43,7 +43,7 @@ public sealed class LastHsmTests : IDisposable
         await _world.SettleAsync();
         Assert.Equal([first], Hsms());
 
-        // Nor does it come back once there is another one.
+        // The refused deletion also does not take effect later, when there is another HSM.
         var third = await _world.CreateHsmAsync(cluster, "b");
         await _world.SettleAsync();
         Assert.Equal([first, third], Hsms());

@@ -213,7 +213,7 @@ public sealed class OperationsByStateTests
 
         if (state == "ready")
         {
-            // A cluster can be made from the backup when the one that it is of is gone.
+            // A cluster can be created from the backup after the backup's own cluster is deleted.
             await world.CallAsync("DeleteHsm", new() { ["ClusterId"] = cluster, ["HsmId"] = world.Fleet.Read().Hsms[0].Hsm });
             await world.SettleAsync();
             await world.CallAsync("DeleteCluster", new() { ["ClusterId"] = cluster });

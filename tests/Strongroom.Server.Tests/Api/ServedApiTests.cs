@@ -4,7 +4,7 @@ using Strongroom.OtherClients;
 
 namespace Strongroom.Server.Tests.Api;
 
-/// <summary>The CloudHSM API as clients see it that nobody here wrote, and with values that none of them sends.</summary>
+/// <summary>The CloudHSM API with third-party clients, and with values that none of them sends.</summary>
 public sealed class ServedApiTests(ServedCloudHsm served) : IClassFixture<ServedCloudHsm>
 {
     public static TheoryData<string> Operations => [.. ServiceModel.CloudHsm.Operations.Keys.Order(StringComparer.Ordinal)];
@@ -55,7 +55,7 @@ public sealed class ServedApiTests(ServedCloudHsm served) : IClassFixture<Served
                 var (status, body) = await served.SendAsync(operation, $$"""{"{{name}}":{{wrong}}}""");
                 if (status == 200)
                 {
-                    // Few members take anything of their type: a flag, a note.
+                    // Only a few members accept every value of their type, such as a flag or a note.
                     Assert.True(model.Input.Members[name].Kind is ShapeKind.Boolean or ShapeKind.Map, $"{operation} took {wrong} for {name}");
                     continue;
                 }

@@ -11,7 +11,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.Server.Tests.Api;
 
-/// <summary>The CloudHSM API on a real server, over HSMs that are only names. One cluster is active, a day old, and so has its first backup.</summary>
+/// <summary>The CloudHSM API on a real server, over fake HSMs. One cluster is active, a day old, and so has its first backup.</summary>
 public sealed class ServedCloudHsm : IAsyncLifetime
 {
     private const string Region = "xx-central-1";
@@ -79,7 +79,7 @@ public sealed class ServedCloudHsm : IAsyncLifetime
         _folder.Dispose();
     }
 
-    /// <summary>Sends a body as it is, well signed.</summary>
+    /// <summary>Sends a body unchanged, with a valid signature.</summary>
     internal Task<(int Status, string Body)> SendAsync(string operation, string body, AccessKey? key = null)
     {
         var request = new TestRequest

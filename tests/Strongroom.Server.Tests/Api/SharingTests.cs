@@ -129,7 +129,7 @@ public sealed class SharingTests
         Assert.Contains(why, refusal.Message, StringComparison.Ordinal);
     }
 
-    // Puts the policy on the only backup; its ARN.
+    // Puts the policy on the only backup, and returns the backup's ARN.
     private static async Task<string> ShareAsync(ApiWorld world, string statements)
     {
         var arn = (string)(await world.BackupsAsync())[0]["BackupArn"]!;

@@ -2,7 +2,7 @@ using Strongroom.Files;
 
 namespace Strongroom.Server.Tests.Api;
 
-/// <summary>A clock that the test sets. Time passes as it shows, except for its jumps.</summary>
+/// <summary>A clock that the test sets. Elapsed time follows this clock, except for its jumps.</summary>
 internal sealed class TestClock : TimeProvider
 {
     private DateTimeOffset _passed = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);

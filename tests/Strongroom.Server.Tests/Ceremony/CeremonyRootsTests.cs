@@ -151,7 +151,7 @@ public sealed class CeremonyRootsTests : IDisposable
         Assert.Null(RootsOption.Remembered(layout, "cluster-a"));
         Assert.Null(RootsOption.Remembered(layout, null));
 
-        // The medium is away.
+        // The medium is not mounted.
         Directory.Delete(media, recursive: true);
         Assert.Null(RootsOption.Remembered(layout, "cluster-b"));
     }
@@ -216,7 +216,7 @@ public sealed class CeremonyRootsTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    // Root may read everything. The file system judges this thread as another user until it is told otherwise.
+    // Root may read everything. The file system checks this thread's access as another user until that is reset.
     private static T AsAnotherUser<T>(Func<T> read)
     {
         var self = setfsuid(Nobody);

@@ -4,7 +4,7 @@ using Strongroom.ControlPlane.Kms;
 
 namespace Strongroom.Server.Tests.ControlPlane;
 
-/// <summary>A restore was interrupted when the HSM had taken the backup, and before the KMS was in its place.</summary>
+/// <summary>A restore was interrupted when the HSM had loaded the backup, but before the KMS's files were in place.</summary>
 public sealed class KmsInBackupsTests : IDisposable
 {
     private static readonly DeployedCluster Cluster = new(ClusterId.New().Value, "FIPS", default);

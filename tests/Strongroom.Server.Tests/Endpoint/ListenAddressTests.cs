@@ -6,7 +6,7 @@ namespace Strongroom.Server.Tests.Endpoint;
 
 public sealed class ListenAddressTests
 {
-    /// <summary>A server that moves to an address that is not this machine's would be gone.</summary>
+    /// <summary>A server that moves to an address that is not this machine's would be unreachable.</summary>
     [Fact]
     public void A_foreign_address_is_refused_also_with_the_present_port() =>
         Assert.Throws<RefusalException>(() => ListenAddress.RequireFree(IPEndPoint.Parse("192.0.2.1:8443"), "127.0.0.1:8443"));

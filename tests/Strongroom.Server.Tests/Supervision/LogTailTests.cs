@@ -14,7 +14,7 @@ public sealed class LogTailTests
         var seen = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         var following = LogTail.FollowAsync(path, line => seen.TrySetResult(line), stop.Token);
 
-        // Each character has two bytes, and the first byte is no part of them, so that a reading that ends at an even place ends within one.
+        // Each character has two bytes, and one extra byte comes first. So a read that ends at an even offset ends inside a character.
         var line = "a" + new string('é', 100_000);
         await File.AppendAllTextAsync(path, line + "\n", stop.Token);
         Assert.Equal(line, await seen.Task.WaitAsync(stop.Token));

@@ -8,7 +8,7 @@ public sealed class SupervisedProcessTests : IDisposable
 {
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(60);
 
-    // .NET's timers measure by a clock that goes in steps of a few milliseconds, and so may end so much early.
+    // .NET's timers measure by a clock that goes in steps of a few milliseconds, so they may fire early by one step.
     private static readonly TimeSpan TimerStep = TimeSpan.FromMilliseconds(20);
     private readonly TemporaryDirectory _folder = new();
     private readonly CancellationTokenSource _stop = new();
@@ -81,7 +81,7 @@ public sealed class SupervisedProcessTests : IDisposable
         var (process, run) = Supervise("/usr/bin/env; exec sleep 1000");
         await WaitAsync(process, _ => Log().Contains("GIVEN", StringComparison.Ordinal));
 
-        // What a shell sets by itself is no leak.
+        // Variables that a shell sets by itself are not a leak.
         Assert.Equal(
             ["GIVEN=1"],
             Log().Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => line.Split('=')[0] is not ("PWD" or "SHLVL" or "_" or "OLDPWD"))
@@ -168,7 +168,9 @@ public sealed class SupervisedProcessTests : IDisposable
         throw new TimeoutException($"still {process.Report}");
     }
 
-    /// <summary>Waits longer than the first one between two starts never end, so that a test can't miss what is reported during one.</summary>
+    /// <summary>
+    /// Between two starts, every wait that is longer than the first one lasts forever. So a test can't miss what is reported during that wait.
+    /// </summary>
     private sealed class EndlessLongWaits : TimeProvider
     {
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>

@@ -23,7 +23,7 @@ public sealed class SupervisorTests : IDisposable
             answers += await SupervisorSocket.AskAsync(Layout, SupervisorVerb.Reload, TestContext.Current.CancellationToken) is null ? 0 : 1;
         }
 
-        // It ends when DIR is no longer its own.
+        // The supervisor exits when DIR no longer belongs to it.
         File.Delete(Path.ChangeExtension(Layout.PidFile, ".lock"));
         Assert.True(await running);
     }

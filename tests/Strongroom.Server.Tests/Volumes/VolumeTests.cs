@@ -25,7 +25,7 @@ public sealed class VolumeTests : IDisposable
         Assert.Equivalent(Header with { IsFormatted = true, Kind = VolumeKind.Luks2 }, VolumeHeader.Read(Volume));
     }
 
-    /// <summary>So that a power loss while it is written leaves one or the other.</summary>
+    /// <summary>A power loss during the write must leave either the old or the new version.</summary>
     [Fact]
     public void One_byte_marks_a_volume_as_formatted()
     {

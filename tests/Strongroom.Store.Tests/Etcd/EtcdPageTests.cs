@@ -86,7 +86,7 @@ public sealed class EtcdPageTests : IAsyncLifetime
         Start("etcd-b", 2, settings);
         await ShellAsync($"{variables}export ETCDCTL_ENDPOINTS={_network}2:2379; until etcdctl endpoint health; do sleep 0.2; done");
 
-        // The answer to the first commit may be missing, because its connection was that to the stopped process.
+        // The answer to the first commit may be missing, because its connection went to the stopped process.
         var first = await kept.CommitAsync(new([], [StoreOperation.Put("b", new byte[1])]), Cancel);
         Assert.True(
             first.Status == CommitStatus.Committed
@@ -94,7 +94,7 @@ public sealed class EtcdPageTests : IAsyncLifetime
         );
     }
 
-    // Until a running store has exactly these members, and each answers.
+    // Waits until a running store has exactly these members, and each answers.
     private static async Task WaitForAsync(IStore store, params string[] members)
     {
         for (var began = Stopwatch.GetTimestamp(); ; await Task.Delay(200, Cancel))
@@ -108,7 +108,7 @@ public sealed class EtcdPageTests : IAsyncLifetime
         }
     }
 
-    // With the settings of the page for etcd-a, as another member has them; later blocks replace lines of earlier ones.
+    // Uses the page's settings for etcd-a, adapted to another member. Later blocks replace lines of earlier ones.
     private void Start(string name, int host, params string[] blocks)
     {
         var start = new ProcessStartInfo("etcd", ["--logger", "zap", "--log-outputs", _folder.File($"{name}.log")]) { RedirectStandardError = true };

@@ -1,6 +1,6 @@
 namespace Strongroom.WebConsole.Tests.Browser;
 
-/// <summary>What security officers and those who pay look at: violations of key rules, and this month's cost.</summary>
+/// <summary>Pages for security officers and for billing: violations of key rules, and this month's cost.</summary>
 [Collection<InBrowser>]
 public sealed class OversightTests(ServedConsole console)
 {

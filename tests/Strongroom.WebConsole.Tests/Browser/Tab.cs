@@ -8,7 +8,7 @@ namespace Strongroom.WebConsole.Tests.Browser;
 /// <summary>Uses the console as a person does: by the texts of links, buttons and labels.</summary>
 public sealed class Tab : IAsyncDisposable
 {
-    /// <summary>In milliseconds. Only what hangs takes this long.</summary>
+    /// <summary>In milliseconds. Only a step that hangs takes this long.</summary>
     public static readonly int Patience = 180_000;
 
     private static readonly string Axe = new BundledAxeScriptProvider().GetScript();

@@ -98,7 +98,7 @@ internal sealed unsafe partial class TpmConnection : IDisposable
         return TpmStructures.Take(name);
     }
 
-    /// <summary>Finds a stored object or index. Returns null if its place is empty or contains something else.</summary>
+    /// <summary>Finds a stored object or index. Returns null if its handle is unused or contains something else.</summary>
     public uint? Find(TpmEntry entry)
     {
         const uint NoSuchHandle = 0x8B;

@@ -4,14 +4,14 @@ using Strongroom.Crypto;
 namespace Strongroom.Node.Trust.Tpm;
 
 /// <summary>An object or counter in a TPM's permanent memory.</summary>
-/// <param name="Handle">Its place.</param>
-/// <param name="Name">The hash of its public part. It tells our entry from another program's entry at the same place.</param>
+/// <param name="Handle">Its handle in the TPM.</param>
+/// <param name="Name">The hash of its public part. It distinguishes our entry from another program's entry at the same handle.</param>
 internal sealed record TpmEntry(uint Handle, byte[] Name)
 {
     private const uint PlaceIsTaken = 0x14C;
     private const int Attempts = 16;
 
-    /// <summary>Stores an entry at a random free place, because other HSMs and programs use the same TPM.</summary>
+    /// <summary>Stores an entry at a random free handle, because other HSMs and programs use the same TPM.</summary>
     /// <param name="tpm">The TPM.</param>
     /// <param name="first">The first handle of the range.</param>
     /// <param name="count">The size of the range.</param>
