@@ -2,7 +2,7 @@ namespace Strongroom.Node.Data;
 
 /// <summary>
 /// All limits on the connections of applications, with the reasons for them. The limits on sessions are in
-/// <see cref="Hsm.SessionFunctions.SessionLimits"/>, and those on logins in <see cref="Hsm.Users.LoginLimits"/>.
+/// <see cref="Hsm.Sessions.SessionLimits"/>, and those on logins in <see cref="Hsm.Users.LoginLimits"/>.
 /// </summary>
 internal sealed record ConnectionLimits
 {

@@ -150,7 +150,7 @@ internal static class ClusterPage
             version,
             load?["Sessions"] is null
                 ? null
-                : Below($"{Count(load.Number("BrowserSessions"))} sessions", $"{Count(load.Number("Operations"))} operations since its start"),
+                : Below($"{Count(load.Number("Sessions"))} sessions", $"{Count(load.Number("Operations"))} operations since its start"),
             Form.Danger("Remove", $"Remove {id}?", cluster.Change("change", "DeleteHsm", id), Hint(effect)),
         ];
     }
