@@ -8,6 +8,7 @@ using Strongroom.Node.Start;
 using Strongroom.Node.State;
 using Strongroom.Node.Trust;
 using Strongroom.Node.Trust.Shares;
+using Strongroom.Node.Trust.Tpm;
 using Strongroom.Store;
 
 namespace Strongroom.Node.CommandLine;
@@ -46,7 +47,7 @@ internal static class CreateCommand
         {
             using var state = StateDirectory.Create(path, hsm);
             using var root = await RootOfTrust.CreateAsync(choice, path, hsm.Hsm, passphrase, CancellationToken.None).ConfigureAwait(false);
-            using var identity = HardwareIdentity.Create(state, root);
+            using var identity = CreateIdentity(state, root);
             if (choice.Set is not null)
             {
                 await Console.Error.WriteLineAsync($"the root of trust of {hsm.Hsm} is {choice}").ConfigureAwait(false);
@@ -79,6 +80,20 @@ internal static class CreateCommand
             arguments.Find("--pcrs"),
             existing
         );
+
+    // The caller deletes the directory of an unfinished HSM, and with it the only record of the HSM's entries in the TPM.
+    private static HardwareIdentity CreateIdentity(StateDirectory state, RootKey root)
+    {
+        try
+        {
+            return HardwareIdentity.Create(state, root);
+        }
+        catch (Exception failed) when (failed is TpmException or StateException)
+        {
+            _ = RootFile.Find(state.Path)?.Tpm?.TryRemove();
+            throw;
+        }
+    }
 
     private static FipsSettings? ReadFips(Arguments arguments) =>
         (arguments.Find("--fips-module"), arguments.Find("--fips-config"), arguments.Find("--fips-certificate")) switch

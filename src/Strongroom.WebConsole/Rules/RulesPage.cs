@@ -1,6 +1,7 @@
 using Strongroom.Client;
 using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.KeyRules;
+using Strongroom.Pkcs11;
 using Strongroom.WebConsole.Clusters;
 using Strongroom.Wire;
 
@@ -22,7 +23,7 @@ internal static class RulesPage
     {
         var rules = Read(visit);
         List<Html> cards = [];
-        if (rules.Accounts.Count > 0)
+        if (rules.OfAccount(visit.Session.Person.Account) is not null)
         {
             cards.Add(await CardAsync("KMS keys in " + visit.Session.Region, () => KmsKeysAsync(visit, rules)));
         }
@@ -91,7 +92,7 @@ internal static class RulesPage
             List<KeyFacts> keys = [];
             foreach (var batch in (await ClusterKeyList.ReadAsync(admin, cluster, visit.Cancel)).Chunk(ConcurrentRequests))
             {
-                keys.AddRange(await Task.WhenAll(batch.Select(WithAgeAsync)));
+                keys.AddRange((await Task.WhenAll(batch.Select(WithAgeAsync))).OfType<KeyFacts>());
             }
 
             var quorum = await admin.CallAsync<GetQuorumSettingsRequest, GetQuorumSettingsReply>(new(), visit.Cancel);
@@ -106,10 +107,17 @@ internal static class RulesPage
             throw new RefusedException($"The keys could not be read: {failed.Message}");
         }
 
-        async Task<KeyFacts> WithAgeAsync(KeyFacts key)
+        async Task<KeyFacts?> WithAgeAsync(KeyFacts key)
         {
+            try
+            {
             var times = await admin.CallAsync<GetKeyTimesRequest, GetKeyTimesReply>(new(ClusterKeysTab.HandleOf(key.Id)!.Value), visit.Cancel);
             return key with { MaterialSince = DateTimeOffset.FromUnixTimeSeconds((long)times.Created) };
+            }
+            catch (HsmRefusedException refused) when (refused.Rv == Ckr.ObjectHandleInvalid)
+            {
+                return null; // The key was destroyed after the search.
+            }
         }
     }
 

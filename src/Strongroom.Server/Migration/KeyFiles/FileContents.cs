@@ -80,9 +80,10 @@ internal sealed class FileContents(string? passphraseFile, MigrationReport repor
             return;
         }
 
-        var isEmpty = true;
+        var (isEmpty, blocks) = (true, 0);
         for (var rest = text.AsSpan(); PemEncoding.TryFind(rest, out var fields); rest = rest[fields.Location.End..])
         {
+            blocks++;
             var (kind, block) = (rest[fields.Label].ToString(), rest[fields.Location].ToString());
             if (kind == "CERTIFICATE")
             {
@@ -109,6 +110,10 @@ internal sealed class FileContents(string? passphraseFile, MigrationReport repor
                     ? "it contains no secret key; run: gpg --export-secret-keys"
                     : "it contains no private key or certificate in PEM"
             );
+        }
+        else if (text.AsSpan().Count("-----BEGIN ") > blocks)
+        {
+            Refuse(path, "one of its PEM blocks is damaged");
         }
     }
 

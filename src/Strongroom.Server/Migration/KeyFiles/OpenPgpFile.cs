@@ -16,8 +16,10 @@ internal static class OpenPgpFile
 
     private const int MostKeys = 1000;
 
+    private static ReadOnlySpan<byte> Armor => "-----BEGIN PGP PRIVATE KEY BLOCK"u8;
+
     /// <summary>Whether the bytes begin like a secret key: with armor, or with the packet's tag in the old or new format.</summary>
-    public static bool Is(ReadOnlySpan<byte> bytes) => bytes is [0x94 or 0x95 or 0xC5, ..] || bytes.IndexOf("-----BEGIN PGP PRIVATE KEY BLOCK"u8) >= 0;
+    public static bool Is(ReadOnlySpan<byte> bytes) => bytes is [0x94 or 0x95 or 0xC5, ..] || bytes.IndexOf(Armor) >= 0;
 
     /// <summary>Returns the primary keys and subkeys.</summary>
     /// <exception cref="CryptographicException">The file is damaged.</exception>
@@ -25,16 +27,17 @@ internal static class OpenPgpFile
     {
         try
         {
-            using var file = new MemoryStream(bytes);
-            using var packets = new BcpgInputStream(bytes[0] is 0x94 or 0x95 or 0xC5 ? file : new ArmoredInputStream(file));
             List<SecretKeyPacket> keys = [];
-            while (packets.ReadPacket() is { } packet)
+            if (bytes[0] is 0x94 or 0x95 or 0xC5)
             {
-                keys.AddRange(packet is SecretKeyPacket key ? [key] : []);
-                if (keys.Count > MostKeys || packet is InputStreamPacket)
-                {
-                    throw new CryptographicException($"it contains a message, or more than {MostKeys} keys");
-                }
+                Read(new MemoryStream(bytes), keys);
+                return keys;
+            }
+
+            // A file can have several blocks, and BouncyCastle stops after one.
+            for (var start = 0; bytes.AsSpan(start).IndexOf(Armor) is >= 0 and var found; start += found + Armor.Length)
+            {
+                Read(new ArmoredInputStream(new MemoryStream(bytes, start + found, bytes.Length - start - found)), keys);
             }
 
             return keys;
@@ -74,9 +77,10 @@ internal static class OpenPgpFile
     /// <exception cref="CryptographicException">The key is damaged, or on an unknown curve.</exception>
     public static FileKey? Open(string label, SecretKeyPacket key, char[] passphrase)
     {
-        var plain = IsEncrypted(key) ? Decrypt(key, passphrase) : key.GetSecretKeyData();
+        byte[]? plain = null;
         try
         {
+            plain = IsEncrypted(key) ? Decrypt(key, passphrase) : key.GetSecretKeyData();
             using var numbers = plain is null ? null : new BcpgInputStream(new MemoryStream(plain));
             return numbers is null ? null
                 : key.PublicKeyPacket.Key is RsaPublicBcpgKey rsa ? Rsa(label, rsa, new RsaSecretBcpgKey(numbers))
@@ -87,13 +91,26 @@ internal static class OpenPgpFile
                     ((ECPublicBcpgKey)key.PublicKeyPacket.Key).EncodedPoint
                 );
         }
-        catch (Exception damaged) when (damaged is IOException or ArgumentException or ArithmeticException or PlatformNotSupportedException)
+        catch (Exception damaged) when (damaged is IOException or ArgumentException or ArithmeticException or PlatformNotSupportedException or PgpException)
         {
             throw new CryptographicException(damaged.Message, damaged);
         }
         finally
         {
             CryptographicOperations.ZeroMemory(plain);
+        }
+    }
+
+    private static void Read(Stream content, List<SecretKeyPacket> keys)
+    {
+        using var packets = new BcpgInputStream(content);
+        while (packets.ReadPacket() is { } packet)
+        {
+            keys.AddRange(packet is SecretKeyPacket key ? [key] : []);
+            if (keys.Count > MostKeys || packet is InputStreamPacket)
+            {
+                throw new CryptographicException($"it contains a message, or more than {MostKeys} keys");
+            }
         }
     }
 

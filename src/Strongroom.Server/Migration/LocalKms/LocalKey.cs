@@ -20,6 +20,11 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
         if (entry["BackingKeys"] is JsonArray and [.., JsonValue newest])
         {
             var secret = Convert.FromHexString(newest.ToString());
+            if (kind == "Hmac" && (entry["Metadata"] as JsonObject)?.Field("KeySpec") is { Length: > 0 } stated && stated != $"HMAC_{8 * secret.Length}")
+            {
+                throw new FormatException($"its spec is {stated}, but its backing key has {8 * secret.Length} bits");
+            }
+
             return kind == "Hmac"
                 ? new($"HMAC_{8 * secret.Length}", "GENERATE_VERIFY_MAC", secret, null)
                 : new(ImportedMaterial.Symmetric, "ENCRYPT_DECRYPT", secret, null);
