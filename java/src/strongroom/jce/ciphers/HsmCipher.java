@@ -5,6 +5,7 @@ import static strongroom.jce.library.Pkcs11.*;
 import com.amazonaws.cloudhsm.jce.jni.exception.AttributeException;
 import com.amazonaws.cloudhsm.jce.jni.exception.CloudHsmException;
 import com.amazonaws.cloudhsm.jce.jni.exception.InternalException;
+import com.amazonaws.cloudhsm.jce.jni.exception.KeyUsageException;
 import com.amazonaws.cloudhsm.jce.provider.CloudHsmSecretKey;
 import com.amazonaws.cloudhsm.jce.provider.attributes.KeyAttributesMap;
 import com.amazonaws.cloudhsm.jce.provider.attributes.KeyAttributesMapBuilder;
@@ -214,7 +215,7 @@ abstract class HsmCipher extends CipherSpi {
     protected final byte[] engineWrap(Key payload) throws InvalidKeyException {
         try {
             return wrap(keys.usable(payload));
-        } catch (InternalException e) {
+        } catch (InternalException | KeyUsageException e) {
             throw new InvalidKeyException("Cannot wrap the key: " + e.getMessage(), e);
         }
     }
@@ -228,7 +229,7 @@ abstract class HsmCipher extends CipherSpi {
         try {
             HsmKey unwrapped = unwrap(wrapped, Templates.forUnwrappedKey(payload, unwrappedAttributes));
             return payload.isSecret() ? new CloudHsmSecretKey(unwrapped, algorithm) : JavaKey.of(unwrapped);
-        } catch (AttributeException | InternalException e) {
+        } catch (AttributeException | InternalException | KeyUsageException e) {
             throw new InvalidKeyException("Cannot unwrap the key: " + e.getMessage(), e);
         }
     }

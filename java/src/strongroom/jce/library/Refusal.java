@@ -11,6 +11,7 @@ import com.amazonaws.cloudhsm.jce.jni.exception.AuthenticationExceptionCause;
 import com.amazonaws.cloudhsm.jce.jni.exception.CloudHsmException;
 import com.amazonaws.cloudhsm.jce.jni.exception.FailedLoginException;
 import com.amazonaws.cloudhsm.jce.jni.exception.InternalException;
+import com.amazonaws.cloudhsm.jce.jni.exception.KeyUsageException;
 import com.amazonaws.cloudhsm.jce.jni.exception.ProviderException;
 import java.util.Arrays;
 import javax.security.auth.login.LoginException;
@@ -49,6 +50,13 @@ public final class Refusal extends RuntimeException {
         }
         if (is(CKR_TEMPLATE_INCOMPLETE, CKR_TEMPLATE_INCONSISTENT, CKR_ATTRIBUTE_READ_ONLY, CKR_ATTRIBUTE_TYPE_INVALID, CKR_ATTRIBUTE_VALUE_INVALID)) {
             return new AttributeException(getMessage(), this);
+        }
+        if (is(CKR_KEY_HANDLE_INVALID, CKR_WRAPPING_KEY_HANDLE_INVALID, CKR_UNWRAPPING_KEY_HANDLE_INVALID)) {
+            // AWS tells programs to recognize a deleted key by these words.
+            return new KeyUsageException("Key not found: " + getMessage(), this);
+        }
+        if (is(CKR_KEY_FUNCTION_NOT_PERMITTED)) {
+            return new KeyUsageException(getMessage(), this);
         }
         return new InternalException(getMessage(), this);
     }

@@ -4,6 +4,7 @@ import static strongroom.jce.library.Pkcs11.*;
 
 import com.amazonaws.cloudhsm.jce.jni.exception.AttributeException;
 import com.amazonaws.cloudhsm.jce.jni.exception.InternalException;
+import com.amazonaws.cloudhsm.jce.jni.exception.KeyUsageException;
 import com.amazonaws.cloudhsm.jce.provider.CloudHsmSecretKey;
 import com.amazonaws.cloudhsm.jce.provider.attributes.KeyAttribute;
 import com.amazonaws.cloudhsm.jce.provider.attributes.KeyAttributesMap;
@@ -86,7 +87,7 @@ final class EcdhAgreement extends KeyAgreementSpi {
         peer = null;
         try {
             return new CloudHsmSecretKey(key.derive(mechanism, Templates.forNewKey(CKO_SECRET_KEY, kind, attributes)), algorithm);
-        } catch (AttributeException | InternalException e) {
+        } catch (AttributeException | InternalException | KeyUsageException e) {
             throw new InvalidKeyException(e.getMessage(), e);
         }
     }

@@ -4,6 +4,7 @@ import static strongroom.jce.library.Pkcs11.*;
 
 import com.amazonaws.cloudhsm.jce.jni.exception.AttributeException;
 import com.amazonaws.cloudhsm.jce.jni.exception.InternalException;
+import com.amazonaws.cloudhsm.jce.jni.exception.KeyUsageException;
 import com.amazonaws.cloudhsm.jce.provider.AesCmacKdfFixedInputData;
 import com.amazonaws.cloudhsm.jce.provider.AesCmacKdfParameterSpec;
 import com.amazonaws.cloudhsm.jce.provider.attributes.KeyAttributesMap;
@@ -37,7 +38,7 @@ final class SecretFactory extends SecretKeyFactorySpi {
     protected SecretKey engineGenerateSecret(KeySpec spec) throws InvalidKeySpecException {
         try {
             return (SecretKey) JavaKey.of(create(spec));
-        } catch (InvalidKeyException | AttributeException | InternalException e) {
+        } catch (InvalidKeyException | AttributeException | InternalException | KeyUsageException e) {
             throw new InvalidKeySpecException(e.getMessage(), e);
         }
     }

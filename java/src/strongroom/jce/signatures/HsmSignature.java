@@ -3,6 +3,7 @@ package strongroom.jce.signatures;
 import static strongroom.jce.library.Pkcs11.*;
 
 import com.amazonaws.cloudhsm.jce.jni.exception.InternalException;
+import com.amazonaws.cloudhsm.jce.jni.exception.KeyUsageException;
 import java.security.AlgorithmParameters;
 import java.security.InvalidAlgorithmParameterException;
 import java.security.InvalidKeyException;
@@ -81,7 +82,7 @@ abstract class HsmSignature extends SignatureSpi {
     protected final byte[] engineSign() throws SignatureException {
         try {
             return sign(takeInput());
-        } catch (InternalException e) {
+        } catch (InternalException | KeyUsageException e) {
             throw new SignatureException(e.getMessage(), e);
         }
     }
@@ -90,7 +91,7 @@ abstract class HsmSignature extends SignatureSpi {
     protected final boolean engineVerify(byte[] signature) throws SignatureException {
         try {
             return verify(takeInput(), Objects.requireNonNull(signature));
-        } catch (InternalException e) {
+        } catch (InternalException | KeyUsageException e) {
             throw new SignatureException(e.getMessage(), e);
         }
     }

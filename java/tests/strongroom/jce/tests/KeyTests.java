@@ -7,7 +7,7 @@ import static strongroom.jce.tests.Checks.same;
 
 import com.amazonaws.cloudhsm.jce.jni.exception.AddAttributeException;
 import com.amazonaws.cloudhsm.jce.jni.exception.AttributeException;
-import com.amazonaws.cloudhsm.jce.jni.exception.InternalException;
+import com.amazonaws.cloudhsm.jce.jni.exception.KeyUsageException;
 import com.amazonaws.cloudhsm.jce.provider.AesCmacKdfFixedInputData;
 import com.amazonaws.cloudhsm.jce.provider.AesCmacKdfParameterSpec;
 import com.amazonaws.cloudhsm.jce.provider.attributes.EcParams;
@@ -34,6 +34,7 @@ import java.security.PrivateKey;
 import java.security.Provider;
 import java.security.PublicKey;
 import java.security.SecureRandom;
+import java.security.SignatureException;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPrivateCrtKey;
@@ -86,7 +87,10 @@ final class KeyTests {
         refused(AttributeException.class, "required", () -> Hsm.pair("RSA", Hsm.attributes(), Hsm.attributes()));
         refused(InvalidAlgorithmParameterException.class, "KEY_TYPE", () -> Hsm.secret("AES", KeyAttribute.KEY_TYPE, KeyType.RSA));
         SecretKey key = Hsm.secret("HmacSHA256", KeyAttribute.SIGN, false);
-        refused(InternalException.class, "usage attribute", () -> Hsm.mac("HmacSHA256", key));
+        refused(KeyUsageException.class, "usage attribute", () -> Hsm.mac("HmacSHA256", key));
+        KeyPair pair = Hsm.ec(EcParams.EC_CURVE_PRIME256, KeyAttribute.SIGN, false);
+        Exception unsigned = refused(SignatureException.class, "usage attribute", () -> Hsm.checkPair("SHA256withECDSA", pair.getPrivate(), pair.getPublic()));
+        same(KeyUsageException.class, unsigned.getCause().getClass());
     }
 
     public static void Rsa_keys_are_imported_in_every_form() throws Exception {
@@ -197,7 +201,7 @@ final class KeyTests {
         ((Destroyable) found).destroy();
         check(((Destroyable) found).isDestroyed(), "a destroyed key");
         same(null, Hsm.store().getKey("doomed", null));
-        refused(InternalException.class, "does not exist", () -> Hsm.mac("AESCMAC", key));
+        refused(KeyUsageException.class, "Key not found", () -> Hsm.mac("AESCMAC", key));
     }
 
     public static void Random_fills_arrays_of_any_length() throws Exception {
