@@ -40,7 +40,7 @@ public final class CloudHsmCluster {
             return this;
         }
 
-        /** Only in Strongroom: accepts only the cluster with this key. The default is the first key that the CA has certified. */
+        /** Only in Strongroom: accepts only the cluster with this key. By default, the first server with a certificate from the CA is trusted. */
         public CloudHsmClusterBuilder withClusterKeySha256(String hexadecimal) {
             keyHash = hexadecimal;
             return this;
