@@ -158,7 +158,8 @@ final class KeyStoreTests {
 
     private static Certificate[] certify(PublicKey key) throws Exception {
         Files.write(Paths.get("subject.der"), key.getEncoded());
-        String pem = Hsm.FIRST.shell("openssl genpkey -algorithm ed25519 -out issuer.key; openssl pkey -pubin -inform der -in subject.der -out subject.pem;"
+        String pem = Hsm.FIRST.shell("openssl genpkey -algorithm ec -pkeyopt ec_paramgen_curve:P-256 -out issuer.key;"
+                + " openssl pkey -pubin -inform der -in subject.der -out subject.pem;"
                 + " openssl x509 -new -subj /CN=localhost -days 3 -force_pubkey subject.pem -key issuer.key");
         return new Certificate[] {CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(pem.getBytes(UTF_8)))};
     }

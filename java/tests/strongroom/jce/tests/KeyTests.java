@@ -48,6 +48,7 @@ import java.security.spec.KeySpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.RSAPrivateCrtKeySpec;
 import java.security.spec.RSAPublicKeySpec;
+import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
 import javax.crypto.Cipher;
 import javax.crypto.KeyAgreement;
@@ -128,11 +129,14 @@ final class KeyTests {
         KeySpec offCurve = new ECPublicKeySpec(new ECPoint(BigInteger.ONE, BigInteger.ONE), key.getParams());
         refused(InvalidKeySpecException.class, "Cannot import", () -> factory.generatePublic(offCurve));
 
-        KeyPair edwards = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+        // Java 8 can't generate this key in software.
+        Hsm.FIRST.shell("openssl genpkey -algorithm ed25519 -outform der -out ed.der; openssl pkey -inform der -in ed.der -pubout -outform der -out ed.pub");
+        byte[] info = Files.readAllBytes(Paths.get("ed.pub"));
+        PublicKey edwards = KeyFactory.getInstance("Ed25519").generatePublic(new X509EncodedKeySpec(info));
         KeyFactory edFactory = KeyFactory.getInstance("Ed25519", Hsm.NAME);
-        byte[] pkcs8 = edwards.getPrivate().getEncoded();
-        Hsm.checkPair("Ed25519", edFactory.generatePrivate(new PKCS8EncodedKeySpec(pkcs8)), edwards.getPublic());
-        PublicKey imported = edFactory.generatePublic(Hsm.attributes(KeyAttribute.EC_POINT, edwards.getPublic().getEncoded()));
+        byte[] pkcs8 = Files.readAllBytes(Paths.get("ed.der"));
+        Hsm.checkPair("Ed25519", edFactory.generatePrivate(new PKCS8EncodedKeySpec(pkcs8)), edwards);
+        PublicKey imported = edFactory.generatePublic(Hsm.attributes(KeyAttribute.EC_POINT, info));
         Hsm.checkPair("Ed25519", edFactory.generatePrivate(Hsm.attributes(KeyAttribute.VALUE, pkcs8)), imported);
         for (int size = 0; size < pkcs8.length; size++) {
             KeySpec cut = new PKCS8EncodedKeySpec(Arrays.copyOf(pkcs8, size));

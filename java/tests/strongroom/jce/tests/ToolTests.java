@@ -29,7 +29,8 @@ final class ToolTests {
         Hsm.FIRST.shell("openssl x509 -req -in signer.csr -CA ca.pem -CAkey ca.key -days 3 -out signer.pem; cat ca.pem >>signer.pem");
         tool("keytool -importcert -noprompt -alias Signer -file signer.pem");
         // With the provider's name, the HSM generates the key.
-        tool("keytool -genkeypair -alias Curve -keyalg EC -groupname secp256r1 -dname CN=Curve -providername CloudHSM");
+        String curve = System.getProperty("java.version").startsWith("1.8") ? "-keysize 256" : "-groupname secp256r1";
+        tool("keytool -genkeypair -alias Curve -keyalg EC " + curve + " -dname CN=Curve -providername CloudHSM");
         tool("keytool -genseckey -alias Secret -keyalg AES -keysize 256");
         String list = tool("keytool -list -v");
         check(list.contains("Issuer: CN=CA") && list.contains("Owner: CN=Curve") && list.contains("SecretKeyEntry"), "three entries in " + list);
@@ -45,7 +46,7 @@ final class ToolTests {
         } finally {
             authority.stop(0);
         }
-        String verified = Hsm.FIRST.shell("\"$1/bin/jarsigner\" -verify -verbose twice.jar", System.getProperty("java.home"));
+        String verified = Hsm.FIRST.shell("\"$1/bin/jarsigner\" -verify -verbose twice.jar", System.getProperty("tested.jdk"));
         for (String expected : new String[] {"jar verified", "Signed by \"CN=Signer\"", "Signed by \"CN=Curve\"", "Timestamped by \"CN=TSA\""}) {
             check(verified.contains(expected), expected + " in " + verified);
         }
@@ -56,10 +57,11 @@ final class ToolTests {
     }
 
     private static String tool(String command, String operands) throws Exception {
+        // Java 8 has jarsigner's classes in tools.jar.
         return Hsm.FIRST.shell(
                 "HSM_USER=$1 HSM_PASSWORD=$2 STRONGROOM_PKCS11_CONFIG=$3 \"$4\"/bin/" + command + STORE
-                        + "-J-classpath \"-J$5\" -J-Djava.security.properties=java.security -J-XX:TieredStopAtLevel=1 " + operands + " </dev/null",
-                Hsm.user, Hsm.PASSWORD, Hsm.CONFIGURATION, System.getProperty("java.home"), System.getProperty("tested.jar"));
+                        + "-J-classpath \"-J$5:$4/lib/tools.jar\" -J-Djava.security.properties=java.security -J-XX:TieredStopAtLevel=1 " + operands + " </dev/null",
+                Hsm.user, Hsm.PASSWORD, Hsm.CONFIGURATION, System.getProperty("tested.jdk"), System.getProperty("tested.jar"));
     }
 
     /** RFC 3161 over HTTP, answered by openssl. */
