@@ -7,7 +7,7 @@ import static strongroom.jce.tests.Checks.same;
 
 import com.amazonaws.cloudhsm.jce.jni.exception.AddAttributeException;
 import com.amazonaws.cloudhsm.jce.jni.exception.AttributeException;
-import com.amazonaws.cloudhsm.jce.jni.exception.InternalException;
+import com.amazonaws.cloudhsm.jce.jni.exception.KeyUsageException;
 import com.amazonaws.cloudhsm.jce.provider.AesCmacKdfFixedInputData;
 import com.amazonaws.cloudhsm.jce.provider.AesCmacKdfParameterSpec;
 import com.amazonaws.cloudhsm.jce.provider.attributes.EcParams;
@@ -34,6 +34,7 @@ import java.security.PrivateKey;
 import java.security.Provider;
 import java.security.PublicKey;
 import java.security.SecureRandom;
+import java.security.SignatureException;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPrivateCrtKey;
@@ -47,6 +48,7 @@ import java.security.spec.KeySpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.RSAPrivateCrtKeySpec;
 import java.security.spec.RSAPublicKeySpec;
+import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
 import javax.crypto.Cipher;
 import javax.crypto.KeyAgreement;
@@ -86,7 +88,10 @@ final class KeyTests {
         refused(AttributeException.class, "required", () -> Hsm.pair("RSA", Hsm.attributes(), Hsm.attributes()));
         refused(InvalidAlgorithmParameterException.class, "KEY_TYPE", () -> Hsm.secret("AES", KeyAttribute.KEY_TYPE, KeyType.RSA));
         SecretKey key = Hsm.secret("HmacSHA256", KeyAttribute.SIGN, false);
-        refused(InternalException.class, "usage attribute", () -> Hsm.mac("HmacSHA256", key));
+        refused(KeyUsageException.class, "usage attribute", () -> Hsm.mac("HmacSHA256", key));
+        KeyPair pair = Hsm.ec(EcParams.EC_CURVE_PRIME256, KeyAttribute.SIGN, false);
+        Exception unsigned = refused(SignatureException.class, "usage attribute", () -> Hsm.checkPair("SHA256withECDSA", pair.getPrivate(), pair.getPublic()));
+        same(KeyUsageException.class, unsigned.getCause().getClass());
     }
 
     public static void Rsa_keys_are_imported_in_every_form() throws Exception {
@@ -124,11 +129,14 @@ final class KeyTests {
         KeySpec offCurve = new ECPublicKeySpec(new ECPoint(BigInteger.ONE, BigInteger.ONE), key.getParams());
         refused(InvalidKeySpecException.class, "Cannot import", () -> factory.generatePublic(offCurve));
 
-        KeyPair edwards = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+        // Java 8 can't generate this key in software.
+        Hsm.FIRST.shell("openssl genpkey -algorithm ed25519 -outform der -out ed.der; openssl pkey -inform der -in ed.der -pubout -outform der -out ed.pub");
+        byte[] info = Files.readAllBytes(Paths.get("ed.pub"));
+        PublicKey edwards = KeyFactory.getInstance("Ed25519").generatePublic(new X509EncodedKeySpec(info));
         KeyFactory edFactory = KeyFactory.getInstance("Ed25519", Hsm.NAME);
-        byte[] pkcs8 = edwards.getPrivate().getEncoded();
-        Hsm.checkPair("Ed25519", edFactory.generatePrivate(new PKCS8EncodedKeySpec(pkcs8)), edwards.getPublic());
-        PublicKey imported = edFactory.generatePublic(Hsm.attributes(KeyAttribute.EC_POINT, edwards.getPublic().getEncoded()));
+        byte[] pkcs8 = Files.readAllBytes(Paths.get("ed.der"));
+        Hsm.checkPair("Ed25519", edFactory.generatePrivate(new PKCS8EncodedKeySpec(pkcs8)), edwards);
+        PublicKey imported = edFactory.generatePublic(Hsm.attributes(KeyAttribute.EC_POINT, info));
         Hsm.checkPair("Ed25519", edFactory.generatePrivate(Hsm.attributes(KeyAttribute.VALUE, pkcs8)), imported);
         for (int size = 0; size < pkcs8.length; size++) {
             KeySpec cut = new PKCS8EncodedKeySpec(Arrays.copyOf(pkcs8, size));
@@ -197,7 +205,7 @@ final class KeyTests {
         ((Destroyable) found).destroy();
         check(((Destroyable) found).isDestroyed(), "a destroyed key");
         same(null, Hsm.store().getKey("doomed", null));
-        refused(InternalException.class, "does not exist", () -> Hsm.mac("AESCMAC", key));
+        refused(KeyUsageException.class, "Key not found", () -> Hsm.mac("AESCMAC", key));
     }
 
     public static void Random_fills_arrays_of_any_length() throws Exception {
