@@ -33,7 +33,7 @@ second_hsm_inherits_the_module() {
 }
 
 known_answers() {
-    PATH=$DOTNET_ROOT:$PATH STRONGROOM_FIPS_MODULE=$module STRONGROOM_FIPS_CONFIG=$config DOTNET_TieredPGO=0 \
+    PATH=$DOTNET_ROOT:$PATH DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 STRONGROOM_FIPS_MODULE=$module STRONGROOM_FIPS_CONFIG=$config DOTNET_TieredPGO=0 \
         "$repository/artifacts/bin/Strongroom.EndToEnd.Tests/release/Strongroom.EndToEnd.Tests" -noColor -namespace '*.Acvp'
 }
 

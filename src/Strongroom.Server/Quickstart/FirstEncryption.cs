@@ -51,8 +51,10 @@ internal sealed class FirstEncryption(Layout layout)
         }
     }
 
-    private bool IsInstalled() =>
+    // The env of each deployment puts a small script with this name on PATH, which only calls the real program.
+    private static bool IsInstalled() =>
         (Environment.GetEnvironmentVariable("PATH") ?? "")
             .Split(':')
-            .Any(folder => folder.Length > 0 && folder != layout.Programs && File.Exists(Path.Combine(folder, "aws")));
+            .Select(folder => new FileInfo(Path.Combine(folder.Length > 0 ? folder : ".", "aws")))
+            .Any(file => file.Exists && !File.Exists(Path.Combine(file.DirectoryName!, "..", "strongroom.json")));
 }

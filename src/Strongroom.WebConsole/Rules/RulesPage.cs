@@ -111,8 +111,8 @@ internal static class RulesPage
         {
             try
             {
-            var times = await admin.CallAsync<GetKeyTimesRequest, GetKeyTimesReply>(new(ClusterKeysTab.HandleOf(key.Id)!.Value), visit.Cancel);
-            return key with { MaterialSince = DateTimeOffset.FromUnixTimeSeconds((long)times.Created) };
+                var times = await admin.CallAsync<GetKeyTimesRequest, GetKeyTimesReply>(new(ClusterKeysTab.HandleOf(key.Id)!.Value), visit.Cancel);
+                return key with { MaterialSince = DateTimeOffset.FromUnixTimeSeconds((long)times.Created) };
             }
             catch (HsmRefusedException refused) when (refused.Rv == Ckr.ObjectHandleInvalid)
             {

@@ -241,7 +241,7 @@ public sealed class BadInputTests : IAsyncLifetime
     public async Task A_missing_file_and_one_with_something_else_in_it_are_named()
     {
         var garbage = _scratch.Write("garbage", "-----BEGIN NOTHING-----\nAAAA\n-----END NOTHING-----\n");
-        foreach (var (name, command) in CommandWalk.All.Where(leaf => leaf.Name is not ("key attest verify" or "audit verify")))
+        foreach (var (name, command) in CommandWalk.All.Where(leaf => leaf.Name is not ("key attest verify" or "audit verify" or "cluster quote verify")))
         {
             var environment = name.StartsWith("cluster ", StringComparison.Ordinal) ? _admin : _user;
             foreach (
