@@ -16,10 +16,10 @@ public sealed class EtcdClusterTests
     [Fact]
     public async Task Writes_are_neither_lost_nor_repeated_when_the_leader_fails()
     {
-        await using var etcd = await EtcdServers.StartAsync(3);
+        await using var etcd = await EtcdServers.StartAsync(3, SharedEtcd.RareElections);
         using var cluster = new TestCluster();
         var (kind, location) = (new EtcdStoreKind(), etcd.Location("cluster-test"));
-        await kind.CreateAsync(location, Cancel);
+        await SharedEtcd.CreateAsync(kind, location);
         await using (var empty = await kind.OpenAsync(location, Cancel))
         {
             await SealedStore.CreateAsync(empty, cluster.Keys, Cancel);

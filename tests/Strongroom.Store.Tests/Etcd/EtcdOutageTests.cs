@@ -15,7 +15,7 @@ public sealed class EtcdOutageTests(SharedEtcd shared)
     [Fact]
     public async Task Store_continues_after_failures_of_its_member_the_leader_and_all_members()
     {
-        await using var etcd = await EtcdServers.StartAsync(3);
+        await using var etcd = await EtcdServers.StartAsync(3, SharedEtcd.RareElections);
         await using var store = await NewStoreAsync(etcd);
         await using var watch = store.Watch("", await PutAsync(store, "a", "0"));
 
@@ -50,9 +50,9 @@ public sealed class EtcdOutageTests(SharedEtcd shared)
     [Fact]
     public async Task Members_that_the_configuration_does_not_name_are_used_after_the_loss_of_those_that_it_names()
     {
-        await using var etcd = await EtcdServers.StartAsync(3);
+        await using var etcd = await EtcdServers.StartAsync(3, SharedEtcd.RareElections);
         var (kind, location) = (new EtcdStoreKind(etcd.File("members.json")), etcd.Location("cluster-test", [etcd.Addresses[0]]));
-        await kind.CreateAsync(location, Cancel);
+        await SharedEtcd.CreateAsync(kind, location);
         await using (var store = await kind.OpenAsync(location, Cancel))
         {
             await WaitForAsync(() => store.Members.Count == 3 && store.Members.All(member => member.Trouble is null));
@@ -155,7 +155,7 @@ public sealed class EtcdOutageTests(SharedEtcd shared)
     private static async Task<IStore> NewStoreAsync(EtcdServers etcd)
     {
         var kind = new EtcdStoreKind();
-        await kind.CreateAsync(etcd.Location("cluster-test"), Cancel);
+        await SharedEtcd.CreateAsync(kind, etcd.Location("cluster-test"));
         return await kind.OpenAsync(etcd.Location("cluster-test"), Cancel);
     }
 

@@ -30,6 +30,11 @@ public sealed class EtcdPageTests : IAsyncLifetime
         var page = (await File.ReadAllTextAsync(Path.Combine(Repository(), "docs", "etcd.md"), Cancel))
             .Replace("10.0.0.", _network, StringComparison.Ordinal)
             .Replace("/etc/etcd", _folder.Path, StringComparison.Ordinal)
+            .Replace(
+                "ETCD_HEARTBEAT_INTERVAL=50\nETCD_ELECTION_TIMEOUT=500",
+                "ETCD_HEARTBEAT_INTERVAL=300\nETCD_ELECTION_TIMEOUT=3000",
+                StringComparison.Ordinal
+            ) // see SharedEtcd
             .Replace("=IP:%s", "=IP:%s,IP:127.0.0.1", StringComparison.Ordinal); // where members on one machine come from
         string[] forEtcd = [.. Blocks(page, "sh").Where(block => !block.Contains("strongroom ", StringComparison.Ordinal))]; // EndToEnd: EtcdClusterTests run the others
         if (
@@ -47,7 +52,7 @@ public sealed class EtcdPageTests : IAsyncLifetime
         await ShellAsync(health.Replace("etcdctl endpoint health", "until etcdctl endpoint health; do sleep 0.2; done", StringComparison.Ordinal));
 
         var (kind, location) = (new EtcdStoreKind(), Blocks(page, "text").Single(block => block.StartsWith("etcd://", StringComparison.Ordinal)).Trim());
-        await kind.CreateAsync(location, Cancel);
+        await SharedEtcd.CreateAsync(kind, location);
         await using (var store = await kind.OpenAsync(location, Cancel))
         {
             await store.CommitAsync(new([], [StoreOperation.Put("a", new byte[1])]), Cancel);
@@ -58,7 +63,7 @@ public sealed class EtcdPageTests : IAsyncLifetime
         await ShellAsync(health + removal);
         Assert.False(await kind.ExistsAsync(location, Cancel));
 
-        await kind.CreateAsync(location, Cancel);
+        await SharedEtcd.CreateAsync(kind, location);
         await using var kept = await kind.OpenAsync(location, Cancel);
         await StopAsync("etcd-c");
         var certify = certificates[

@@ -9,27 +9,42 @@ namespace Strongroom.Store.Tests.Etcd;
 /// <summary>Three members of etcd, shared by all tests that do not damage them. They start with the first such test.</summary>
 public sealed class SharedEtcd : IAsyncDisposable
 {
-    // With the normal timeouts, a busy machine would cause elections of new leaders, and commits would get no reply.
-    private readonly Lazy<Task<EtcdServers>> _servers = new(() =>
-        EtcdServers.StartAsync(3, "--unsafe-no-fsync", "--heartbeat-interval", "300", "--election-timeout", "3000")
-    );
+    private readonly Lazy<Task<EtcdServers>> _servers = new(() => EtcdServers.StartAsync(3, ["--unsafe-no-fsync", .. RareElections]));
+
+    /// <summary>Options of etcd. With the normal timeouts, a busy machine would cause elections of new leaders, and commits would get no reply.</summary>
+    internal static string[] RareElections => ["--heartbeat-interval", "300", "--election-timeout", "3000"];
 
     internal Task<EtcdServers> Servers => _servers.Value;
 
     /// <summary>Creates a separate store for one test.</summary>
     internal async Task<string> CreateAsync()
     {
-        while (true)
+        var location = (await Servers).Location($"test-{Guid.NewGuid():n}");
+        await CreateAsync(new EtcdStoreKind(), location);
+        return location;
+    }
+
+    /// <summary>Creates a store. If etcd gives no answer, this checks whether the store exists, and tries again.</summary>
+    internal static async Task CreateAsync(EtcdStoreKind kind, string location)
+    {
+        for (var attempt = 1; ; attempt++)
         {
-            var location = (await Servers).Location($"test-{Guid.NewGuid():n}");
             try
             {
-                await new EtcdStoreKind().CreateAsync(location, TestContext.Current.CancellationToken);
-                return location;
+                if (attempt == 1 || !await kind.ExistsAsync(location, TestContext.Current.CancellationToken))
+                {
+                    await kind.CreateAsync(location, TestContext.Current.CancellationToken);
+                }
+
+                return;
             }
-            catch (StoreAwayException)
+            catch (IOException) when (attempt is > 1 and < 20)
             {
-                // The members have just started, or the machine is busy. Try again.
+                // The earlier attempt has succeeded meanwhile, or etcd still gives no answer.
+            }
+            catch (StoreAwayException) when (attempt < 20)
+            {
+                // The members have just started, or the machine is busy.
             }
         }
     }
