@@ -9,32 +9,39 @@ using Strongroom.Store.Sealing;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>The KMS's records and its HSMs stay consistent about a key's deletion.</summary>
-public sealed class KeyEndTests(KmsWorld world)
+public sealed class KeyEndTests : IAsyncLifetime
 {
+    // A restart of the shared KMS would break the calls of other tests.
+    private readonly KmsWorld _world = new();
+
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public ValueTask InitializeAsync() => _world.InitializeAsync();
+
+    public ValueTask DisposeAsync() => _world.DisposeAsync();
 
     [Fact]
     public async Task Records_and_HSMs_agree_again_whatever_was_lost_between_them()
     {
-        var (kept, ending) = (await world.KeyAsync(), await world.KeyAsync());
+        var (kept, ending) = (await _world.KeyAsync(), await _world.KeyAsync());
         var encrypt = new JsonObject { ["KeyId"] = kept, ["Plaintext"] = "aGk=" };
-        Assert.Equal("OK", (await world.CallAsync("ScheduleKeyDeletion", new JsonObject { ["KeyId"] = ending, ["PendingWindowInDays"] = 7 })).Result);
-        await using (var fleet = new KeyFleet(new HsmClient(world.ServerOptions)))
+        Assert.Equal("OK", (await _world.CallAsync("ScheduleKeyDeletion", new JsonObject { ["KeyId"] = ending, ["PendingWindowInDays"] = 7 })).Result);
+        await using (var fleet = new KeyFleet(new HsmClient(_world.ServerOptions)))
         {
             // Simulates one late message for each key, from a server that had newer information.
             await fleet.SetEndAsync(Guid.NewGuid().ToString(), kept, 7, 9, Cancel);
             await fleet.SetEndAsync(Guid.NewGuid().ToString(), ending, 0, 9, Cancel);
-            Assert.NotEqual("OK", (await world.CallAsync("Encrypt", encrypt)).Result);
-            await world.RestartAsync();
-            await world.Kms.DoDueAsync(Cancel);
+            Assert.NotEqual("OK", (await _world.CallAsync("Encrypt", encrypt)).Result);
+            await _world.RestartAsync();
+            await _world.Kms.DoDueAsync(Cancel);
             var known = (await fleet.ListEndsAsync(Cancel))!;
             Assert.Equal((false, true), (known[kept].IsEnding, known[ending].IsEnding));
         }
 
-        Assert.Equal("OK", (await world.CallAsync("Encrypt", encrypt)).Result);
-        Assert.Equal("OK", (await world.CallAsync("CancelKeyDeletion", new JsonObject { ["KeyId"] = ending })).Result);
-        Assert.Equal("OK", (await world.CallAsync("EnableKey", new JsonObject { ["KeyId"] = ending })).Result);
-        Assert.Equal("OK", (await world.CallAsync("Encrypt", new JsonObject { ["KeyId"] = ending, ["Plaintext"] = "aGk=" })).Result);
+        Assert.Equal("OK", (await _world.CallAsync("Encrypt", encrypt)).Result);
+        Assert.Equal("OK", (await _world.CallAsync("CancelKeyDeletion", new JsonObject { ["KeyId"] = ending })).Result);
+        Assert.Equal("OK", (await _world.CallAsync("EnableKey", new JsonObject { ["KeyId"] = ending })).Result);
+        Assert.Equal("OK", (await _world.CallAsync("Encrypt", new JsonObject { ["KeyId"] = ending, ["Plaintext"] = "aGk=" })).Result);
     }
 
     [Fact]
