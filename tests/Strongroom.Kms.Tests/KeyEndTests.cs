@@ -8,33 +8,40 @@ using Strongroom.Store.Sealing;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>What the KMS's records and its HSMs know about a key's end stays equal.</summary>
-public sealed class KeyEndTests(KmsWorld world)
+/// <summary>The KMS's records and its HSMs stay consistent about a key's deletion.</summary>
+public sealed class KeyEndTests : IAsyncLifetime
 {
+    // A restart of the shared KMS would break the calls of other tests.
+    private readonly KmsWorld _world = new();
+
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public ValueTask InitializeAsync() => _world.InitializeAsync();
+
+    public ValueTask DisposeAsync() => _world.DisposeAsync();
 
     [Fact]
     public async Task Records_and_HSMs_agree_again_whatever_was_lost_between_them()
     {
-        var (kept, ending) = (await world.KeyAsync(), await world.KeyAsync());
+        var (kept, ending) = (await _world.KeyAsync(), await _world.KeyAsync());
         var encrypt = new JsonObject { ["KeyId"] = kept, ["Plaintext"] = "aGk=" };
-        Assert.Equal("OK", (await world.CallAsync("ScheduleKeyDeletion", new JsonObject { ["KeyId"] = ending, ["PendingWindowInDays"] = 7 })).Result);
-        await using (var fleet = new KeyFleet(new HsmClient(world.ServerOptions)))
+        Assert.Equal("OK", (await _world.CallAsync("ScheduleKeyDeletion", new JsonObject { ["KeyId"] = ending, ["PendingWindowInDays"] = 7 })).Result);
+        await using (var fleet = new KeyFleet(new HsmClient(_world.ServerOptions)))
         {
-            // As if one message of each had come late, from a server that knew better.
+            // Simulates one late message for each key, from a server that had newer information.
             await fleet.SetEndAsync(Guid.NewGuid().ToString(), kept, 7, 9, Cancel);
             await fleet.SetEndAsync(Guid.NewGuid().ToString(), ending, 0, 9, Cancel);
-            Assert.NotEqual("OK", (await world.CallAsync("Encrypt", encrypt)).Result);
-            await world.RestartAsync();
-            await world.Kms.DoDueAsync(Cancel);
+            Assert.NotEqual("OK", (await _world.CallAsync("Encrypt", encrypt)).Result);
+            await _world.RestartAsync();
+            await _world.Kms.DoDueAsync(Cancel);
             var known = (await fleet.ListEndsAsync(Cancel))!;
             Assert.Equal((false, true), (known[kept].IsEnding, known[ending].IsEnding));
         }
 
-        Assert.Equal("OK", (await world.CallAsync("Encrypt", encrypt)).Result);
-        Assert.Equal("OK", (await world.CallAsync("CancelKeyDeletion", new JsonObject { ["KeyId"] = ending })).Result);
-        Assert.Equal("OK", (await world.CallAsync("EnableKey", new JsonObject { ["KeyId"] = ending })).Result);
-        Assert.Equal("OK", (await world.CallAsync("Encrypt", new JsonObject { ["KeyId"] = ending, ["Plaintext"] = "aGk=" })).Result);
+        Assert.Equal("OK", (await _world.CallAsync("Encrypt", encrypt)).Result);
+        Assert.Equal("OK", (await _world.CallAsync("CancelKeyDeletion", new JsonObject { ["KeyId"] = ending })).Result);
+        Assert.Equal("OK", (await _world.CallAsync("EnableKey", new JsonObject { ["KeyId"] = ending })).Result);
+        Assert.Equal("OK", (await _world.CallAsync("Encrypt", new JsonObject { ["KeyId"] = ending, ["Plaintext"] = "aGk=" })).Result);
     }
 
     [Fact]
@@ -62,7 +69,7 @@ public sealed class KeyEndTests(KmsWorld world)
             store.OldestEpoch = 2;
             Assert.Contains("try", (await Assert.ThrowsAsync<Aws.AwsException>(() => WriteAsync(Key()))).Message, StringComparison.OrdinalIgnoreCase);
 
-            // Keys that are there wait for their renewal, and can be changed until then.
+            // Existing keys wait for their renewal, and can be changed until then.
             await WriteAsync(before with { Description = "changed" });
             epochs.Add(2, SecretBuffer.Random(ClusterKeys.KeyLength));
             await WriteAsync(Key());
