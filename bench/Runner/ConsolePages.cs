@@ -32,17 +32,22 @@ internal static class ConsolePages
             ("one key", $"key?id={key}", "Enabled"),
             ("activity", "activity", "<table"),
         ];
-        return string.Join('\n', pages.Select(page =>
-        {
-            var times = Enumerable.Range(0, Requests).Select(_ => Milliseconds(http, page.Path, page.Text)).ToArray();
-            return string.Create(CultureInfo.InvariantCulture, $"| {page.Name} | {Results.Median(times):N0} ms |");
-        }));
+        return string.Join(
+            '\n',
+            pages.Select(page =>
+            {
+                var times = Enumerable.Range(0, Requests).Select(_ => Milliseconds(http, page.Path, page.Text)).ToArray();
+                return string.Create(CultureInfo.InvariantCulture, $"| {page.Name} | {Results.Median(times):N0} ms |");
+            })
+        );
     }
 
     private static double Milliseconds(HttpClient http, string path, string expected)
     {
         var began = Stopwatch.GetTimestamp();
         var page = http.GetStringAsync(new Uri(path, UriKind.Relative)).GetAwaiter().GetResult();
-        return page.Contains(expected, StringComparison.Ordinal) ? Stopwatch.GetElapsedTime(began).TotalMilliseconds : throw new InvalidOperationException($"the console's page /{path} does not show \"{expected}\"");
+        return page.Contains(expected, StringComparison.Ordinal)
+            ? Stopwatch.GetElapsedTime(began).TotalMilliseconds
+            : throw new InvalidOperationException($"the console's page /{path} does not show \"{expected}\"");
     }
 }

@@ -176,8 +176,7 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
     private static SslStreamCertificateContext? ClientCertificate(ParseResult parsed, JsonObject? cluster)
     {
         var files =
-            parsed.GetValue(ConfigureOptions.ClientCertificate) is { } certificate
-                ? new MtlsFiles(certificate, parsed.GetValue(ConfigureOptions.ClientKey))
+            parsed.GetValue(ConfigureOptions.ClientCertificate) is { } certificate ? new MtlsFiles(certificate, parsed.GetValue(ConfigureOptions.ClientKey))
             : cluster is null ? null
             : MtlsFiles.Of(cluster);
         return files is null ? null : ClusterConfiguration.ReadClientCertificate(files);
