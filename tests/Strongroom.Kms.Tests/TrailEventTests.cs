@@ -8,7 +8,7 @@ using Strongroom.Kms.Trail;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>What the log of calls records about a request.</summary>
+/// <summary>The log of calls records the details of each request.</summary>
 public sealed class TrailEventTests
 {
     private const string Secret = "5ecre7",

@@ -7,7 +7,7 @@ namespace Strongroom.EndToEnd.Tests.AwsClients;
 [Collection(typeof(SharedDeployment))]
 public sealed class RegionTests(QuickstartDeployment lost) : IDisposable
 {
-    // What was created after the backup arrives later: first the user, then the key.
+    // The user and the key are newer than the backup, so the script copies them: first the user, then the key.
     private const string Replicate = """
         clone=$STRONGROOM_CLI_CONFIG
         . "$LOST/env"
