@@ -17,7 +17,11 @@ internal sealed record Measurement(
     long Failures,
     double ClientCpu,
     double HsmCpu
-);
+)
+{
+    /// <summary>The signatures per second of `openssl speed` just before. 0 if it was not run.</summary>
+    public double OpenSsl { get; init; }
+}
 
 /// <summary>Runs bench/load/load, which can use any PKCS#11 module, or bench/java/Load.java.</summary>
 /// <param name="root">The repository's folder.</param>

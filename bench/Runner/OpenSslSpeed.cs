@@ -3,24 +3,22 @@ using System.Globalization;
 
 namespace Strongroom.Bench;
 
-/// <summary>
-/// The signatures per second of `openssl speed -multi 2` on this machine, measured in the same run. Strongroom's results are compared with
-/// these.
-/// </summary>
-internal sealed record Reference(double P256, double Rsa2048);
-
+/// <summary>Runs `openssl speed -multi 2`. The speed of a shared machine changes within seconds, so it runs before each measurement of signatures.</summary>
 internal static class OpenSslSpeed
 {
-    public static Reference Measure(Plan plan)
-    {
-        var seconds = Math.Max(1, (int)Math.Round(plan.Seconds)).ToString(CultureInfo.InvariantCulture);
-        return new Reference(Run(seconds, "ecdsap256"), Run(seconds, "rsa2048"));
-    }
+    /// <summary>Returns OpenSSL's signatures per second for the algorithm of a work, or 0 if the work does not sign.</summary>
+    public static double For(Work work) =>
+        (work.Direct ?? work).Name switch
+        {
+            "p256-sign" => Run("ecdsap256"),
+            "rsa2048-sign" => Run("rsa2048"),
+            _ => 0,
+        };
 
-    private static double Run(string seconds, string algorithm)
+    private static double Run(string algorithm)
     {
         Progress.Say($"  openssl speed -multi 2 {algorithm}");
-        var start = new ProcessStartInfo("openssl", $"speed -seconds {seconds} -multi 2 {algorithm}")
+        var start = new ProcessStartInfo("openssl", $"speed -seconds 1 -multi 2 {algorithm}")
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

@@ -26,7 +26,7 @@ internal sealed record Plan(int Rounds, double Seconds, IReadOnlyList<Work> Work
     private static readonly int[] Threads = [1, 4, 16, 64];
     private static readonly Work Creation = new("create-key", 64, OnSoftHsm: false);
 
-    public static Plan Full { get; } = new(3, 3, [.. Signatures(), .. Providers(), .. Data([16, 1024, 16384]), Creation], [1_000, 100_000]);
+    public static Plan Full { get; } = new(5, 1.5, [.. Signatures(), .. Providers(), .. Data([16, 1024, 16384]), Creation], [1_000, 100_000]);
 
     /// <summary>Like <see cref="Full"/>, and a cluster with a million keys, which takes some more minutes.</summary>
     public static Plan Million { get; } = Full with { Populations = [.. Full.Populations, 1_000_000] };

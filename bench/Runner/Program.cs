@@ -10,7 +10,7 @@ if (args is ["bare", var certificate, var key, var bytes])
 if (args.Contains("--help") || Environment.GetEnvironmentVariable("STRONGROOM_PKCS11_MODULE") is null)
 {
     Console.WriteLine(
-        "usage: bench/run [--quick | --million | cluster | kms [--million] | xks]\n  --quick    shorter measurements, one round\n  --million  also measures a cluster with a million keys; takes some more minutes\n  cluster    instead measures one to three HSMs, the loss of one, and etcd\n  kms        instead measures the KMS API\n  xks        instead measures the proxy for AWS's own KMS\nexample: bench/run --million"
+        "usage: bench/run [--quick | --million | cluster | kms [--million] | xks]\n  --quick    one round\n  --million  also measures a cluster with a million keys; takes some more minutes\n  cluster    instead measures one to three HSMs, the loss of one, and etcd\n  kms        instead measures the KMS API\n  xks        instead measures the proxy for AWS's own KMS\nexample: bench/run --million"
     );
     return args.Contains("--help") ? 0 : 2;
 }
@@ -62,10 +62,10 @@ try
     for (var round = 1; round <= plan.Rounds; round++)
     {
         Progress.Say($"round {round} of {plan.Rounds}");
-        results.AddReference(OpenSslSpeed.Measure(plan));
         foreach (var work in plan.Works)
         {
-            results.Add(load.Measure(ours, work, plan));
+            var openSsl = OpenSslSpeed.For(work);
+            results.Add(load.Measure(ours, work, plan) with { OpenSsl = openSsl });
             if (work.OnSoftHsm && softHsm is not null)
             {
                 results.Add(load.Measure(softHsm.Subject, work, plan));

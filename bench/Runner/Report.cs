@@ -67,7 +67,7 @@ internal static class Report
             $"Written by `./bench/run`. Client, HSM and load generator share {Environment.ProcessorCount} cores. The figures are medians of {results.Plan.Rounds} rounds of {results.Plan.Seconds} s each. The maximum is that of all rounds."
         );
         Line(
-            $"`openssl speed -multi 2` in the same run: {results.P256Reference:N0} P-256 and {results.Rsa2048Reference:N0} RSA-2048 signatures a second. Other programs share the machine, so compare the ratios, not the figures. [NOTES.md](NOTES.md) explains where the time is spent."
+            $"`openssl speed -multi 2` made {results.OpenSslOf("p256-sign"):N0} P-256 and {results.OpenSslOf("rsa2048-sign"):N0} RSA-2048 signatures a second. Other programs share the machine, so it ran before each measurement of signatures. Each comparison with it is the median of these pairs. [NOTES.md](NOTES.md) explains where the time is spent."
         );
         Line("");
         Line("| promise | at least | measured | |");
@@ -120,7 +120,6 @@ internal static class Report
                 continue;
             }
 
-            var reference = ReferenceOf(results, (work.Direct ?? work).Name);
             yield return
             [
                 work.Name,
@@ -134,7 +133,7 @@ internal static class Report
                 ours.ClientCpu.ToString("F1", CultureInfo.InvariantCulture),
                 ours.HsmCpu.ToString("F1", CultureInfo.InvariantCulture),
                 Ratio(ours.PerSecond * (ours.ClientCpu + ours.HsmCpu) / 1e6 / Environment.ProcessorCount),
-                reference > 0 ? Ratio(ours.PerSecond / reference) : "",
+                results.BesideOpenSsl(work, ShareOfOpenSsl) is { } share ? Ratio(share) : "",
                 work.Direct is { } direct && results.Of("Strongroom", direct) is { } alone ? Ratio(ours.PerSecond / alone.PerSecond) : "",
                 results.Of("SoftHSM2", work) is { } soft ? Text(soft.PerSecond) : "",
                 Text(ours.Failures),
@@ -147,26 +146,22 @@ internal static class Report
     {
         foreach (var (name, threads, least) in new[] { ("rsa2048-sign", 16, 0.85), ("p256-sign", 16, 0.60), ("p256-sign", 64, 0.75) })
         {
-            if (results.Of("Strongroom", new Work(name, threads)) is { } m)
+            if (results.BesideOpenSsl(new Work(name, threads), ShareOfOpenSsl) is { } ratio)
             {
-                var ratio = m.PerSecond / ReferenceOf(results, name);
                 yield return ($"{name}, {threads} threads", $"{Ratio(least)} of openssl speed", Ratio(ratio), ratio >= least);
             }
         }
 
         foreach (var threads in (int[])[16, 64])
         {
-            if (results.Of("Strongroom", new Work("p256-sign", threads)) is { } m)
+            if (results.BesideOpenSsl(new Work("p256-sign", threads), m => m.HsmCpu / MicrosecondsOfOpenSsl(m)) is { } ratio)
             {
-                var ratio = m.HsmCpu / (2e6 / results.P256Reference);
                 yield return ($"p256-sign, {threads} threads: the HSM's CPU", "under 1.25 of libcrypto's own", Ratio(ratio), ratio <= 1.25);
             }
         }
 
-        if (results.Of("Strongroom", new Work("p256-sign", 1)) is { } one)
+        if (results.BesideOpenSsl(new Work("p256-sign", 1), m => m.P50 - MicrosecondsOfOpenSsl(m)) is { } overhead)
         {
-            // One of openssl's two processes makes half of the signatures, so a single signature takes 2 / sum.
-            var overhead = one.P50 - 2e6 / results.P256Reference;
             yield return ("p256-sign, 1 thread: on top of the signature", "under 60 µs", $"{overhead:F0} µs", overhead < 60);
         }
 
@@ -238,13 +233,10 @@ internal static class Report
     private static string DurableLine(AuditCost cost) =>
         $"With `durable`, each reply waiting for an fsync: {Text(cost.Durable)} p256-sign a second at 16 threads, {Ratio(cost.Durable / cost.With)} of the default; {Text(cost.Events)} events and {Text(cost.Syncs)} fsyncs a second.";
 
-    private static double ReferenceOf(Results results, string work) =>
-        work switch
-        {
-            "p256-sign" => results.P256Reference,
-            "rsa2048-sign" => results.Rsa2048Reference,
-            _ => 0,
-        };
+    private static double ShareOfOpenSsl(Measurement round) => round.PerSecond / round.OpenSsl;
+
+    // Each of openssl's two processes makes half of the signatures.
+    private static double MicrosecondsOfOpenSsl(Measurement round) => 2e6 / round.OpenSsl;
 
     private static string Text(double value) => value.ToString("N0", CultureInfo.InvariantCulture);
 

@@ -4,7 +4,6 @@ namespace Strongroom.Bench;
 internal sealed class Results(Plan plan)
 {
     private readonly List<Measurement> _measurements = [];
-    private readonly List<Reference> _references = [];
 
     public Plan Plan { get; } = plan;
 
@@ -16,11 +15,13 @@ internal sealed class Results(Plan plan)
 
     public void Add(Measurement measurement) => _measurements.Add(measurement);
 
-    public void AddReference(Reference reference) => _references.Add(reference);
+    /// <summary>Returns the median signatures per second of `openssl speed` for a work's algorithm.</summary>
+    public double OpenSslOf(string work) => Median(_measurements.Where(m => m.Work.Name == work && m.OpenSsl > 0).Select(m => m.OpenSsl));
 
-    public double P256Reference => Median(_references.Select(r => r.P256));
-
-    public double Rsa2048Reference => Median(_references.Select(r => r.Rsa2048));
+    /// <summary>Compares each round of a work with the run of `openssl speed` just before it.</summary>
+    /// <returns>The median of the comparisons, or null if the work does not sign.</returns>
+    public double? BesideOpenSsl(Work work, Func<Measurement, double> compare) =>
+        _measurements.Where(m => m.Work == work && m.OpenSsl > 0).Select(compare).ToArray() is { Length: > 0 } rounds ? Median(rounds) : null;
 
     public Measurement? Of(string subject, Work work)
     {
