@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Strongroom.Client;
 using Strongroom.ControlPlane.Users;
+using Strongroom.Files;
 using Strongroom.Server.Terminal;
 
 namespace Strongroom.Server.Approvals;
@@ -19,7 +20,7 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
     /// <exception cref="InvalidDataException">The file is not a valid token file.</exception>
     public static SigningRequest Read(string path)
     {
-        var file = QuorumTokenFile.Read(path);
+        var file = FileLock.WhenUnlocked(() => QuorumTokenFile.Read(path));
         if (file["tokens"] is not null)
         {
             return ReadOwn(path, QuorumTokenFile.Only(file, path));
@@ -64,7 +65,7 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
     public void Sign(string user, ApprovalKey key)
     {
         var signature = Convert.ToBase64String(key.Sign(value));
-        while (!TryChange(file => AddTo(file, user, signature)))
+        while (!FileLock.WhenUnlocked(() => TryChange(file => AddTo(file, user, signature))))
         {
             Thread.Sleep(20); // another user has just signed
         }
@@ -114,32 +115,25 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
         ]);
     }
 
-    // Returns false if another process has changed the file since it was read, or is changing it now. The file is changed in place and not
-    // replaced, because it may belong to another user.
+    // Returns false if another process has changed the file since it was read. The file is changed in place and not replaced, because it may
+    // belong to another user.
     private bool TryChange(Action<JsonObject> change)
     {
         var before = File.ReadAllBytes(path);
         var file = QuorumTokenFile.Read(path);
         change(file);
-        try
-        {
-            using var stream = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.None);
-            var now = new byte[stream.Length];
-            stream.ReadExactly(now);
-            if (!now.AsSpan().SequenceEqual(before))
-            {
-                return false;
-            }
-
-            var text = QuorumTokenFile.Format(file);
-            stream.Position = 0;
-            stream.Write(text);
-            stream.SetLength(text.Length);
-            return true;
-        }
-        catch (IOException) when (File.Exists(path))
+        using var stream = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.None);
+        var now = new byte[stream.Length];
+        stream.ReadExactly(now);
+        if (!now.AsSpan().SequenceEqual(before))
         {
             return false;
         }
+
+        var text = QuorumTokenFile.Format(file);
+        stream.Position = 0;
+        stream.Write(text);
+        stream.SetLength(text.Length);
+        return true;
     }
 }

@@ -54,6 +54,21 @@ public sealed class SigningRequestTests : IDisposable
     }
 
     [Fact]
+    public async Task Read_waits_while_another_approver_writes_the_file()
+    {
+        var file = await WriteAsync(Data("alice"));
+        Task<SigningRequest> reading;
+        using (new FileStream(file, FileMode.Open, FileAccess.ReadWrite, FileShare.None))
+        {
+            reading = Task.Run(() => SigningRequest.Read(file));
+            await Task.WhenAny(reading, Task.Delay(200, TestContext.Current.CancellationToken));
+            Assert.False(reading.IsCompleted);
+        }
+
+        Assert.NotNull(await reading);
+    }
+
+    [Fact]
     public async Task A_file_that_shows_one_operation_and_signs_another_is_refused()
     {
         var file = await WriteAsync(Data("alice"));
