@@ -121,8 +121,9 @@ public sealed class ScriptTests : IDisposable
         var build = $$"""
             root='{{_scratch.Folder}}'; . '{{Programs.Repository}}/tools/build.sh'
             is_built() { false; }
-            build_programs() { sleep 60 >/dev/null 2>&1 & server=$!; echo "$server" >"$root/server"; }
-            build_if_needed && flock --nonblock "$root/artifacts/build.lock" true; code=$?
+            build_programs() { sleep 600 >/dev/null 2>&1 & server=$!; echo "$server" >"$root/server"; }
+            # The server has a copy of the lock between its fork and its exec, so flock may have to wait.
+            build_if_needed && flock --wait 60 "$root/artifacts/build.lock" true; code=$?
             kill "$(cat "$root/server")"; exit $code
             """;
 
