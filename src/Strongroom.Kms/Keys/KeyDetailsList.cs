@@ -25,7 +25,10 @@ internal sealed class KeyDetailsList(KmsState kmsState, KeyAccess access, LastUs
         var seesAliases = call.Rights.Decide("kms:ListAliases", "*") == Decision.Allowed;
         var (text, state) = (call.Input.OptionalText("Text") ?? "", call.Input.OptionalText("KeyState"));
         var limit = call.Input.Number("Limit") ?? UsualLimit;
-        var found = InOrder(call, seesAliases, cancel).Where(one => Matches(one.Key)).Take(limit + 1).ToArray();
+        var marker = MarkerOf(call);
+        var search = new KeySearch(kmsState, text, state);
+        var keys = search.FewMatches(call.Region, call.Caller.AccountId) is { } few ? Sort(few, marker, seesAliases) : InOrder(call, marker, seesAliases, cancel);
+        var found = keys.Where(one => Matches(one.Key)).Take(limit + 1).ToArray();
         return Task.FromResult(
             Members.Compact(
                 new JsonObject
@@ -36,17 +39,21 @@ internal sealed class KeyDetailsList(KmsState kmsState, KeyAccess access, LastUs
             )
         );
 
-        bool Has(string value) => value.Contains(text, StringComparison.OrdinalIgnoreCase);
-
         bool Matches(KnownKey key) =>
-            (state is null || (KeyStates.Of(key.Record, kmsState.IsAvailable(key.Record)).ToString() == state && May(call, "DescribeKey", key)))
+            (state is null || (search.HasState(key.Record) && May(call, "DescribeKey", key)))
             && (
-                Has(key.Record.Id)
-                || (seesAliases && kmsState.AliasesOf(key.Record.Name) is { Count: > 0 } aliases && aliases.Any(Has))
-                || (Has(key.Record.Description) && May(call, "DescribeKey", key))
-                || (Array.Exists(key.Record.Tags, tag => Has($"{tag.Key}={tag.Value}")) && May(call, "ListResourceTags", key))
+                search.IsIn(key.Record.Id)
+                || (seesAliases && kmsState.AliasesOf(key.Record.Name) is { Count: > 0 } aliases && aliases.Any(search.IsIn))
+                || (search.IsIn(key.Record.Description) && May(call, "DescribeKey", key))
+                || (search.IsInTags(key.Record) && May(call, "ListResourceTags", key))
             );
     }
+
+    private static string MarkerOf(AwsCall call) =>
+        (call.Input.OptionalText("NextToken") ?? AliasPrefix) is var marker
+        && (marker.StartsWith(IdPrefix, StringComparison.Ordinal) || marker.StartsWith(AliasPrefix, StringComparison.Ordinal))
+            ? marker
+            : throw new AwsException("InvalidMarkerException", "NextToken is not from ListKeyDetails.");
 
     private static IEnumerable<string> After(OrderedNames names, string after, CancellationToken cancel)
     {
@@ -60,16 +67,16 @@ internal sealed class KeyDetailsList(KmsState kmsState, KeyAccess access, LastUs
         }
     }
 
-    private IEnumerable<(string Marker, KnownKey Key)> InOrder(AwsCall call, bool seesAliases, CancellationToken cancel)
+    // The order is that of InOrder, because "alias/" sorts before "key/".
+    private IEnumerable<(string Marker, KnownKey Key)> Sort(KnownKey[] keys, string after, bool seesAliases) =>
+        keys.Select(key => (Marker: (seesAliases ? kmsState.AliasesOf(key.Record.Name).Min : null) ?? IdPrefix + key.Record.Id, Key: key))
+            .Where(one => string.CompareOrdinal(one.Marker, after) > 0)
+            .OrderBy(one => one.Marker, StringComparer.Ordinal);
+
+    private IEnumerable<(string Marker, KnownKey Key)> InOrder(AwsCall call, string marker, bool seesAliases, CancellationToken cancel)
     {
         var (state, region, account) = (kmsState, call.Region, call.Caller.AccountId);
-        var marker = call.Input.OptionalText("NextToken") ?? AliasPrefix;
         var isAfterAliases = marker.StartsWith(IdPrefix, StringComparison.Ordinal);
-        if (!isAfterAliases && !marker.StartsWith(AliasPrefix, StringComparison.Ordinal))
-        {
-            throw new AwsException("InvalidMarkerException", "NextToken is not from ListKeyDetails.");
-        }
-
         foreach (var name in seesAliases && !isAfterAliases ? After(state.AliasesOf(region, account), marker, cancel) : [])
         {
             if (

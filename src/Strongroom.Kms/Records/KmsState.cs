@@ -13,7 +13,7 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
     private readonly ConcurrentDictionary<KeyName, ImmutableSortedSet<string>> _aliasesOfKeys = new();
     private readonly ConcurrentDictionary<KeyName, KeyGrants> _grants = new();
     private readonly ConcurrentDictionary<(string Region, string Retirer), OrderedNames> _retirable = new();
-    private readonly ConcurrentDictionary<(string Region, string Account, bool IsAlias), OrderedNames> _owned = new();
+    private readonly ConcurrentDictionary<(string Region, string Account), AccountIndex> _accounts = new();
     private readonly ConcurrentDictionary<KeyName, LastUse> _uses = new();
     private readonly ConcurrentDictionary<KeyName, KeyStoreRecord> _stores = new();
     private readonly ConcurrentDictionary<string, bool> _regions = new(StringComparer.Ordinal); // that have had a key
@@ -23,6 +23,9 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
 
     /// <summary>Returns a key as it is now, without imported material that has expired.</summary>
     public KnownKey? Key(KeyName name) => _keys.GetValueOrDefault(name)?.Now(time);
+
+    /// <summary>Returns a stored key without imported material that has expired.</summary>
+    public KnownKey Now(KnownKey key) => key.Now(time);
 
     /// <summary>Returns a key as it is stored, including imported material that has expired.</summary>
     public KeyRecord? Written(KeyName name) => _keys.GetValueOrDefault(name)?.Record;
@@ -49,11 +52,13 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
 
     public LastUse? LastUseOf(KeyName key) => _uses.GetValueOrDefault(key);
 
+    public AccountIndex IndexOf(string region, string account) => _accounts.GetOrAdd((region, account), _ => new AccountIndex());
+
     /// <summary>Returns the ids of an account's keys in a region.</summary>
-    public OrderedNames KeysOf(string region, string account) => _owned.GetOrAdd((region, account, false), _ => new OrderedNames());
+    public OrderedNames KeysOf(string region, string account) => IndexOf(region, account).KeyIds;
 
     /// <summary>Returns the names of an account's aliases in a region.</summary>
-    public OrderedNames AliasesOf(string region, string account) => _owned.GetOrAdd((region, account, true), _ => new OrderedNames());
+    public OrderedNames AliasesOf(string region, string account) => IndexOf(region, account).AliasNames;
 
     /// <summary>Returns the grants that a principal can retire, each in the form KEY/GRANT.</summary>
     public OrderedNames RetirableBy(string region, string principal) => _retirable.GetOrAdd((region, principal), _ => new OrderedNames());
@@ -84,14 +89,14 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
         {
             case KeyRecord key:
                 _regions.TryAdd(key.Region, true);
-                _keys[key.Name] = new KnownKey(key);
-                KeysOf(key.Region, key.Account).Add(key.Id);
+                var known = _keys[key.Name] = new KnownKey(key);
+                IndexOf(key.Region, key.Account).Put(known);
                 break;
             case AliasRecord alias:
                 RemoveAlias(path);
                 _aliases[path] = alias;
                 _aliasesOfKeys.AddOrUpdate(new KeyName(alias.Region, alias.Key), [alias.Name], (_, names) => names.Add(alias.Name));
-                AliasesOf(alias.Region, alias.Account).Add(alias.Name);
+                IndexOf(alias.Region, alias.Account).Put(alias);
                 break;
             case GrantRecord grant:
                 _grants.AddOrUpdate(grant.KeyName, KeyGrants.None.With(grant), (_, grants) => grants.With(grant));
@@ -118,7 +123,7 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
         switch (path.Split('/'))
         {
             case ["keys", ..] when _keys.TryRemove(KeyName.OfPath(path), out var key):
-                KeysOf(key.Record.Region, key.Record.Account).Remove(key.Record.Id);
+                IndexOf(key.Record.Region, key.Record.Account).Remove(key);
                 break;
             case ["aliases", ..]:
                 RemoveAlias(path);
@@ -145,7 +150,7 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
         if (_aliases.TryRemove(path, out var old))
         {
             _aliasesOfKeys.AddOrUpdate(new KeyName(old.Region, old.Key), [], (_, names) => names.Remove(old.Name));
-            AliasesOf(old.Region, old.Account).Remove(old.Name);
+            IndexOf(old.Region, old.Account).Remove(old);
         }
     }
 }

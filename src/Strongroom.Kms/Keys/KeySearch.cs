@@ -1,0 +1,51 @@
+using System.Buffers;
+using Strongroom.Kms.Records;
+
+namespace Strongroom.Kms.Keys;
+
+/// <summary>Compares keys with the filters of ListKeyDetails. It checks no permissions, so its results must not reach a caller directly.</summary>
+/// <param name="text">The text to find, in upper or lower case. Empty matches every key.</param>
+/// <param name="keyState">The state to find, or null for all states.</param>
+internal sealed class KeySearch(KmsState kmsState, string text, string? keyState)
+{
+    // With more matches than this, a walk by name fills a page sooner than the matches can be sorted.
+    private const int MostMatches = 2000;
+
+    private readonly SearchValues<string> _text = SearchValues.Create([text], StringComparison.OrdinalIgnoreCase);
+
+    public bool IsIn(string value) => text.Length == 0 || value.AsSpan().ContainsAny(_text);
+
+    public bool IsInTags(KeyRecord key)
+    {
+        foreach (var tag in key.Tags)
+        {
+            if (text.Contains('=', StringComparison.Ordinal) ? IsIn($"{tag.Key}={tag.Value}") : IsIn(tag.Key) || IsIn(tag.Value))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    public bool HasState(KeyRecord key) => keyState is null || KeyStates.Of(key, kmsState.IsAvailable(key)).ToString() == keyState;
+
+    /// <summary>Returns all keys of an account that match, in any order. Returns null if there are too many.</summary>
+    public KnownKey[]? FewMatches(string region, string account)
+    {
+        if (text.Length == 0 && keyState is null)
+        {
+            return null;
+        }
+
+        var index = kmsState.IndexOf(region, account);
+        var byAlias = index.Aliases.Copy().Where(alias => IsIn(alias.Name)).Select(alias => kmsState.Key(new KeyName(region, alias.Key))).OfType<KnownKey>();
+        var byRecord = index.Keys.Copy().Where(key => IsIn(key.Record.Id) || IsIn(key.Record.Description) || IsInTags(key.Record)).Select(kmsState.Now);
+        var matches = (text.Length == 0 ? byRecord : byRecord.Concat(byAlias))
+            .Where(key => HasState(key.Record))
+            .DistinctBy(key => key.Record.Id)
+            .Take(MostMatches + 1)
+            .ToArray();
+        return matches.Length <= MostMatches ? matches : null;
+    }
+}
