@@ -42,6 +42,7 @@ public sealed class ReferenceTests
         [
             "Strongroom.Audit",
             "Strongroom.Aws",
+            "Strongroom.Crypto",
             "Strongroom.Files",
             "Strongroom.Wire",
             "Strongroom.Client",
