@@ -9,7 +9,7 @@ public sealed class KeySearchTests(KmsWorld world)
     [Fact]
     public async Task Search_pages_have_the_order_of_the_whole_list()
     {
-        const string Region = "zz-search-1";
+        const string Region = "zz-north-5";
         string[] keys = [.. await Task.WhenAll(Enumerable.Range(0, 6).Select(_ => CreateAsync(Region, "Übergabe")))];
         await AliasAsync(Region, "alias/b", keys[0]);
         await AliasAsync(Region, "alias/a", keys[1]);
@@ -25,7 +25,7 @@ public sealed class KeySearchTests(KmsWorld world)
     [Fact]
     public async Task Search_follows_changes_of_descriptions_aliases_and_states()
     {
-        const string Region = "zz-search-2";
+        const string Region = "zz-north-6";
         var (first, second) = (await CreateAsync(Region, "old text"), await CreateAsync(Region, ""));
         await AliasAsync(Region, "alias/moving", first);
         Assert.Equal([first], await FindAsync(Region, "moving"));
