@@ -88,6 +88,9 @@ public sealed class FrameReader
         }
     }
 
+    /// <summary>Drops the reference to the last frame, so that an idle connection does not keep its memory.</summary>
+    public void Release() => _cbor.Reset(ReadOnlyMemory<byte>.Empty);
+
     private void Start(ReadOnlyMemory<byte> frame)
     {
         _cbor.Reset(frame);

@@ -230,6 +230,7 @@ internal sealed class DataConnection : IAsyncDisposable
         }
         finally
         {
+            _exchange.Reader.Release();
             _replies.EndTurn();
         }
     }

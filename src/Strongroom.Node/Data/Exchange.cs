@@ -17,7 +17,10 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
 {
     private static readonly Cause Failed = new(Rv.GeneralError, "the HSM failed while it served the request; its log has the cause");
 
-    private readonly FrameWriter _writer = new();
+    // A writer keeps a buffer as long as its longest frame. One for each connection would use memory outside FrameMemoryQuota.
+    [ThreadStatic]
+    private static FrameWriter? _writerOfThread;
+
     private readonly List<ReadOnlyMemory<byte>> _secrets = [];
 
     /// <summary>The client and the HSM of this connection.</summary>
@@ -43,6 +46,8 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
 
     /// <summary>Whether the function has not answered, because the HSM must read the store first.</summary>
     public bool MustCatchUp { get; private set; }
+
+    private static FrameWriter Writer => _writerOfThread ??= new();
 
     /// <summary>Starts with a new request.</summary>
     /// <exception cref="WireFormatException">The frame is not a request.</exception>
@@ -72,7 +77,7 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
         var position = Module.Shown;
         if (outcome.IsOk)
         {
-            _writer.Reply(output, Head.Id, position.Epoch, position.Sequence, outcome.Value);
+            Writer.Reply(output, Head.Id, position.Epoch, position.Sequence, outcome.Value);
         }
         else
         {
@@ -97,7 +102,7 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
     private void Refuse(Cause cause, Position position)
     {
         Peer.Counters.CountRefusal();
-        _writer.Refusal(
+        Writer.Refusal(
             output,
             Head.Id,
             (ulong)cause.Rv,

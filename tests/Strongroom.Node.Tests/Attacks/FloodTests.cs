@@ -147,6 +147,31 @@ public sealed class FloodTests(TestHsm hsm) : IClassFixture<TestHsm>, IAsyncLife
         await HoldAsync(400, raw => raw.Stream.WriteAsync(frames, CancellationToken.None).AsTask(), before);
     }
 
+    [Fact]
+    public async Task Idle_connections_keep_no_memory_of_their_long_frames()
+    {
+        var before = Memory();
+        var frame = RawConnection.Frame<EchoRequest, EchoReply>(1, new(new byte[ProtocolLimits.Data]));
+        var open = new List<RawConnection>();
+        try
+        {
+            for (var i = 0; i < 300; i++)
+            {
+                open.Add(await RawConnection.AttachedAsync(hsm.EndPoint));
+                await open[i].Stream.WriteAsync(frame, Cancel);
+                await open[i].ReceiveAsync();
+            }
+
+            Bounded(before);
+        }
+        finally
+        {
+            open.ForEach(raw => raw.Dispose());
+        }
+
+        await hsm.WaitForConnectionsAsync(1);
+    }
+
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     private static WireMechanism Mechanism(ulong number) => new(number, 0, null, null, null, null, null, null, null);
