@@ -47,6 +47,10 @@ public sealed class AuditRequests
     /// <param name="detail">Further details. They must not contain secrets.</param>
     public ValueTask RecordAsync(AuditOperation operation, string? detail) => _journal.RecordAsync(operation, detail);
 
+    /// <summary>Logs an operation of the HSM's control socket that has failed. Completes when the event is durable.</summary>
+    /// <inheritdoc cref="RecordAsync"/>
+    public ValueTask RecordFailureAsync(AuditOperation operation, string? detail) => _journal.RecordAsync(operation, detail, Rv.FunctionFailed);
+
     /// <summary>Lists what can be read of this HSM's audit log. For admins. Each listing is itself logged.</summary>
     /// <param name="after">0, or the last segment of the previous page.</param>
     public async ValueTask<Outcome<AuditListing>> ListAsync(CallingInstance caller, uint after, CancellationToken cancel)

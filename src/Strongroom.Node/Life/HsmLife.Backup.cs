@@ -56,7 +56,7 @@ internal sealed partial class HsmLife
                 catch (Exception e) when (e is IOException or UnauthorizedAccessException or StateException or StoreException)
                 {
                     // Possible causes are a full disk, a missing folder, or a store that does not answer. The HSM itself is not affected.
-                    await cluster.Module.Audit.RecordAsync(AuditOperation.BackupEnd, $"{path}: failed").ConfigureAwait(false);
+                    await cluster.Module.Audit.RecordFailureAsync(AuditOperation.BackupEnd, $"{path}: failed").ConfigureAwait(false);
                     throw new NotNowException($"no backup was made: {e.Message}");
                 }
             },

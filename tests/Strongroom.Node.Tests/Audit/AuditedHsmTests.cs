@@ -70,6 +70,15 @@ public sealed class AuditedHsmTests(TestHsm hsm) : IClassFixture<TestHsm>
     }
 
     [Fact]
+    public async Task Failed_backup_is_logged_as_a_failure()
+    {
+        await using var control = new ControlClient(Path.Combine(hsm.State, "control.sock"));
+        await Assert.ThrowsAsync<HsmRefusedException>(() => control.BackupAsync(Path.Combine(hsm.State, "no-such-folder", "backup"), Cancel));
+
+        Assert.Equal(0x6u, Read().Single(e => e.Event.Operation == AuditOperation.BackupEnd).Event.Result); // CKR_FUNCTION_FAILED
+    }
+
+    [Fact]
     public async Task Deriving_from_two_keys_is_logged_for_both()
     {
         await using var client = await UserAsync("derives");

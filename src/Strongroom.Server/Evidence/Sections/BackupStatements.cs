@@ -33,7 +33,7 @@ internal static class BackupStatements
         ];
     }
 
-    // A failed backup also has the result CKR_OK. Only the detail differs: "PATH: failed" or "PATH: N records at POSITION".
+    // Earlier releases logged a failed backup with CKR_OK. So the detail decides: "PATH: failed" or "PATH: N records at POSITION".
     private static bool IsVerifiedBackup(AuditEntry entry) =>
         entry.Event is { Operation: AuditOperation.BackupEnd, Detail: var detail }
         && detail.Contains(" records at ", StringComparison.Ordinal)
