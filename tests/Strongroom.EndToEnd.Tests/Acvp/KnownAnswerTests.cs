@@ -6,8 +6,20 @@ namespace Strongroom.EndToEnd.Tests.Acvp;
 
 /// <summary>NIST's known answers, through the PKCS#11 library and an HSM in FIPS mode. tests/debian/fips.sh runs them with OpenSSL's FIPS provider.</summary>
 [Collection(nameof(ModuleDeployment))] // instead of the base class's shared deployment
-public sealed class KnownAnswerTests(ModuleDeployment deployment) : Suite(deployment), IClassFixture<ModuleDeployment>
+public sealed partial class KnownAnswerTests(ModuleDeployment deployment) : Suite(deployment), IClassFixture<ModuleDeployment>
 {
+    private static readonly (string Name, ulong Attribute)[] RsaNumbers =
+    [
+        ("n", Cka.Modulus),
+        ("e", Cka.PublicExponent),
+        ("d", Cka.PrivateExponent),
+        ("p", Cka.Prime1),
+        ("q", Cka.Prime2),
+        ("dmp1", Cka.Exponent1),
+        ("dmq1", Cka.Exponent2),
+        ("iqmp", Cka.Coefficient),
+    ];
+
     [Theory]
     [InlineData("ACVP-AES-ECB")]
     [InlineData("ACVP-AES-CBC")]
@@ -69,6 +81,12 @@ public sealed class KnownAnswerTests(ModuleDeployment deployment) : Suite(deploy
     [InlineData("SHA2-256")]
     [InlineData("SHA2-384")]
     [InlineData("SHA2-512")]
+    [InlineData("SHA2-512-224")]
+    [InlineData("SHA2-512-256")]
+    [InlineData("SHA3-224")]
+    [InlineData("SHA3-256")]
+    [InlineData("SHA3-384")]
+    [InlineData("SHA3-512")]
     public void Digest_is_right(string hash) =>
         AcvpCase.Run(hash, test => Is(Token.Digest(new Mechanism(Ckm.Hash(AcvpCase.HashName(hash))), test["msg"]), test["md"]));
 
@@ -79,6 +97,7 @@ public sealed class KnownAnswerTests(ModuleDeployment deployment) : Suite(deploy
     [InlineData("SHA2-256")]
     [InlineData("SHA2-384")]
     [InlineData("SHA2-512")]
+    [InlineData("SHA2-512-256")]
     [InlineData("SHA3-256")]
     public void Hmac_is_right(string hash) => AcvpCase.Run($"HMAC-{hash}", test =>
         {
@@ -94,6 +113,20 @@ public sealed class KnownAnswerTests(ModuleDeployment deployment) : Suite(deploy
                 test.Text("sigType") == "pss" ? Mechanism.Pss(Ckm.RsaPssWith(hash), hash, hash, test.Number("saltLen")) : new Mechanism(Ckm.RsaPkcsWith(hash));
             var key = Key(Ck.PublicKey, Ck.Rsa, Cka.Verify, new(Cka.Modulus, test["n"]), new(Cka.PublicExponent, test["e"]));
             return Token.Verify(mechanism, key, test["message"], test["signature"]) == Ck.Ok;
+        });
+
+    [Fact]
+    public void Rsa_pkcs1_signs() => AcvpCase.Run("RSA-SigGen", test =>
+        {
+            var mechanism = new Mechanism(Ckm.RsaPkcsWith(AcvpCase.HashName(test.Text("hashAlg"))));
+            return Is(Token.Sign(mechanism, RsaPrivateKey(test, Cka.Sign), test["message"]), test["signature"]);
+        });
+
+    [Fact]
+    public void Rsa_oaep_decrypts() => AcvpCase.Run("KTS-IFC", test =>
+        {
+            var hash = AcvpCase.HashName(test.Text("hashAlg"));
+            return Is(Token.Decrypt(Mechanism.Oaep(hash, hash, test["label"]), RsaPrivateKey(test, Cka.Decrypt), test["c"]), test["k"]);
         });
 
     [Fact]
@@ -218,6 +251,9 @@ public sealed class KnownAnswerTests(ModuleDeployment deployment) : Suite(deploy
         var key = Key(Ck.PrivateKey, type, use, SetOf(test), new(Cka.Seed, seed), CkAttribute.Of(Cka.Sensitive, false), CkAttribute.Of(Cka.Extractable, true));
         return Token.Read(key, Cka.Value).SequenceEqual(expected);
     }
+
+    private ulong RsaPrivateKey(AcvpCase test, ulong use) =>
+        Key(Ck.PrivateKey, Ck.Rsa, use, [.. RsaNumbers.Select(number => new CkAttribute(number.Attribute, test[number.Name]))]);
 
     private ulong Key(ulong keyClass, ulong type, ulong use, params CkAttribute[] more) =>
         Import([CkAttribute.Of(Cka.Class, keyClass), CkAttribute.Of(Cka.KeyType, type), CkAttribute.Of(use, true), .. more]);

@@ -97,7 +97,11 @@ internal static class Ckm
             "SHA-256" => Sha256,
             "SHA-384" => Sha384,
             "SHA-512" => Sha512,
+            "SHA-512-224" => 0x48,
+            "SHA-512-256" => 0x4C,
+            "SHA3-224" => 0x2B5,
             "SHA3-256" => Sha3_256,
+            "SHA3-384" => 0x2C0,
             "SHA3-512" => Sha3_512,
             _ => throw new NotSupportedException(name),
         };
