@@ -22,9 +22,10 @@ internal static class SplitKeyCommand
             throw new ShareException($"--holders takes up to {ShareSet.MostHolders} different names");
         }
 
-        if (holders.Select(holder => holder.Protection).Where(key => key is not (null or ShareFiles.ByPassword)).CountBy(key => key!).Any(key => key.Value > 1))
+        var keys = holders.Select(holder => holder.Card?.Sha256 ?? holder.Protection).Where(key => key is not (null or ShareFiles.ByPassword));
+        if (keys.CountBy(key => key!).Any(key => key.Value > 1))
         {
-            throw new ShareException("two holders have the same age key, so one person would have two shares. Give each holder their own key");
+            throw new ShareException("two holders have the same age key or card, so one person would have two shares. Give each holder their own key");
         }
 
         if (!int.TryParse(arguments["--threshold"], CultureInfo.InvariantCulture, out var threshold) || threshold < 1 || threshold > holders.Length)
@@ -44,7 +45,7 @@ internal static class SplitKeyCommand
         try
         {
             Verify(set, shares);
-            Write(folder, set, shares.Zip(holders, (share, holder) => (share, holder.Protection)));
+            Write(folder, set, shares.Zip(holders));
         }
         finally
         {
@@ -55,17 +56,21 @@ internal static class SplitKeyCommand
         return 0;
     }
 
-    private static (string Name, string? Protection) ParseHolder(string text) =>
+    private static Holder ParseHolder(string text) =>
         text.Split('=', 2) switch
         {
             [var name, ..] when !ShareHolder.IsName(name) => throw new ShareException(
                 $"'{name}' is not a holder's name. Use up to 32 letters, digits, dots, hyphens and underscores"
             ),
-            [var name] => (name, null),
+            [var name] => new(name),
+            [var name, var key] when key.StartsWith(CardKey.Prefix, StringComparison.Ordinal) => new(
+                name,
+                Card: CardKey.Read(name, key[CardKey.Prefix.Length..])
+            ),
             [var name, var key] when key == ShareFiles.ByPassword || (key.StartsWith("age1", StringComparison.Ordinal) && key.All(char.IsAsciiLetterOrDigit)) =>
-                (name, key),
+                new(name, key),
             var parts => throw new ShareException(
-                $"the protection of {parts[0]} is unknown. Write {parts[0]}=password, or {parts[0]}=age1… with a public key of age"
+                $"the protection of {parts[0]} is unknown. Write {parts[0]}=password, {parts[0]}=card:FILE with the public key of a smart card, or {parts[0]}=age1… with a public key of age"
             ),
         };
 
@@ -82,16 +87,23 @@ internal static class SplitKeyCommand
     }
 
     // The folder gets its name only when it is complete, so that nobody uses a set of which some shares were never written.
-    private static void Write(string folder, ShareSet set, IEnumerable<(Share Share, string? Protection)> shares)
+    private static void Write(string folder, ShareSet set, IEnumerable<(Share Share, Holder Holder)> shares)
     {
         var draft = $"{folder}.unfinished-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
         try
         {
             Directory.CreateDirectory(draft, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
             var files = new ShareFiles(draft, set, TimeProvider.System.GetUtcNow());
-            foreach (var (share, protection) in shares)
+            foreach (var (share, holder) in shares)
             {
-                files.Write(share, protection);
+                if (holder.Card is { } card)
+                {
+                    files.Write(share, card);
+                }
+                else
+                {
+                    files.Write(share, holder.Protection);
+                }
             }
 
             files.Finish();
@@ -110,4 +122,6 @@ internal static class SplitKeyCommand
             }
         }
     }
+
+    private sealed record Holder(string Name, string? Protection = null, CardKey? Card = null);
 }

@@ -15,7 +15,7 @@ internal static class Usage
         strongroom-hsm unseal --state DIRECTORY [--shares] [--siblings] [--passphrase-stdin]
             Gives the passphrase or shares to the HSM that runs on this directory. --shares uses recovery shares.
             --siblings also gives each share to the sealed HSMs in the neighbouring directories that use the same set.
-        strongroom-hsm create-shares --out FOLDER --holders NAME[=password|=age1…],… --threshold NUMBER
+        strongroom-hsm create-shares --out FOLDER --holders NAME[=password|=card:FILE|=age1…],… --threshold NUMBER
             Creates a set of shares and the transcript of the ceremony.
         strongroom-hsm set-root-of-trust --state DIRECTORY [--root-of-trust TYPE] [--share-set FOLDER] [--tpm TPM] [--pcrs LIST] [--shares] [--passphrase-stdin]
             Changes the root of trust of the HSM that runs on this directory. "strongroom hsm set-root-of-trust" calls it for you.

@@ -16,7 +16,8 @@ internal static class SharesCommand
     };
     private static readonly Option<string> Holders = new("--holders")
     {
-        Description = "names with commas. NAME gets a file to print, NAME=password a file under a password, NAME=age1… a file for that age key or smart card",
+        Description =
+            "names with commas. NAME gets a file to print, NAME=password a file under a password, NAME=card:FILE a file for the smart card with this public RSA key, NAME=age1… a file for that age key",
         HelpName = "LIST",
         Required = true,
     };

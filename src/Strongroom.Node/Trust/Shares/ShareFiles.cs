@@ -25,7 +25,6 @@ internal sealed class ShareFiles(string folder, ShareSet set, DateTimeOffset now
     public void Write(Share share, string? protection)
     {
         var holder = set.HolderOf(share).Name;
-        var name = $"share-{share.Number}-{holder}.{(protection is null ? "txt" : "age")}";
         var head = Encoding.UTF8.GetBytes(
             $"""
             # Strongroom key share {share.Number} of {set.Summary}
@@ -38,8 +37,19 @@ internal sealed class ShareFiles(string folder, ShareSet set, DateTimeOffset now
         using var content = SecretBuffer.Allocate(head.Length + line.Length);
         head.CopyTo(content.Span);
         line.Span.CopyTo(content.Span[head.Length..]);
-        StateFile.Write(Path.Combine(folder, name), protection is null ? content.Span : Encrypt(content, holder, protection));
-        _rows.Add($"Share {share.Number}: {holder}\n  File: {name}\n  Protection: {protection ?? "none, to be printed"}\n  Signature: {new string('_', 40)}\n");
+        Keep(
+            share,
+            protection is null ? "txt" : "age",
+            protection is null ? content.Span : Encrypt(content, holder, protection),
+            protection ?? "none, to be printed"
+        );
+    }
+
+    /// <summary>Writes one share, encrypted for a smart card.</summary>
+    public void Write(Share share, CardKey card)
+    {
+        using var line = share.ToText();
+        Keep(share, "rsa", card.Encrypt(line), $"the smart card whose public key has the SHA-256 {card.Sha256}");
     }
 
     /// <summary>Writes the two public files. Call it after all shares are written.</summary>
@@ -70,6 +80,14 @@ internal sealed class ShareFiles(string folder, ShareSet set, DateTimeOffset now
 
             """;
         StateFile.Write(Path.Combine(folder, "transcript.txt"), Encoding.UTF8.GetBytes(transcript));
+    }
+
+    private void Keep(Share share, string extension, ReadOnlySpan<byte> content, string protection)
+    {
+        var holder = set.HolderOf(share).Name;
+        var name = $"share-{share.Number}-{holder}.{extension}";
+        StateFile.Write(Path.Combine(folder, name), content);
+        _rows.Add($"Share {share.Number}: {holder}\n  File: {name}\n  Protection: {protection}\n  Signature: {new string('_', 40)}\n");
     }
 
     private static byte[] Encrypt(SecretBuffer content, string holder, string protection)
