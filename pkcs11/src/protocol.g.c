@@ -3710,6 +3710,73 @@ bool sr_read_get_quote(sr_reader *r, sr_arena *a, sr_get_quote_reply *out)
     return true;
 }
 
+bool sr_write_get_tpm_certificate(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_tpm_certificate_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 4u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_GET_TPM_CERTIFICATE);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    (void)r;
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_get_tpm_certificate(sr_reader *r, sr_arena *a, sr_get_tpm_certificate_reply *out)
+{
+    (void)a;
+    if (!sr_get_bytes(r, &out->certificate, 4096u)) {
+        return false;
+    }
+    return true;
+}
+
+bool sr_write_open_tpm_challenge(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_open_tpm_challenge_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 6u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_OPEN_TPM_CHALLENGE);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_bytes(w, r->credential.data, r->credential.size);
+    sr_put_bytes(w, r->seed.data, r->seed.size);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_open_tpm_challenge(sr_reader *r, sr_arena *a, sr_open_tpm_challenge_reply *out)
+{
+    (void)a;
+    if (!sr_get_bytes(r, &out->answer, 64u)) {
+        return false;
+    }
+    return true;
+}
+
+bool sr_write_zeroize_as_admin(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_zeroize_as_admin_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 5u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_ZEROIZE_AS_ADMIN);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_text(w, r->hsm.data, r->hsm.size);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_zeroize_as_admin(sr_reader *r, sr_arena *a, sr_zeroize_as_admin_reply *out)
+{
+    (void)a;
+    if (!sr_get_bool(r, &out->complete)) {
+        return false;
+    }
+    return true;
+}
+
 bool sr_write_get_earlier_gcm_use(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_earlier_gcm_use_request *r)
 {
     size_t mark = sr_frame_begin(w);

@@ -198,6 +198,9 @@
 #define SR_FUNCTION_GET_STORE_MEMBERS 184u
 #define SR_FUNCTION_GET_FIPS_MODULE 185u
 #define SR_FUNCTION_GET_QUOTE 186u
+#define SR_FUNCTION_GET_TPM_CERTIFICATE 187u
+#define SR_FUNCTION_OPEN_TPM_CHALLENGE 188u
+#define SR_FUNCTION_ZEROIZE_AS_ADMIN 189u
 #define SR_FUNCTION_GET_EARLIER_GCM_USE 183u
 #define SR_FUNCTION_COMPARE_HEADS 182u
 #define SR_FUNCTION_GENERATE_QUORUM_TOKEN 103u
@@ -315,6 +318,9 @@
 #define SR_RETRY_OF_get_store_members SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_fips_module SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_quote SR_RETRY_ALWAYS
+#define SR_RETRY_OF_get_tpm_certificate SR_RETRY_ALWAYS
+#define SR_RETRY_OF_open_tpm_challenge SR_RETRY_ALWAYS
+#define SR_RETRY_OF_zeroize_as_admin SR_RETRY_UNSENT
 #define SR_RETRY_OF_get_earlier_gcm_use SR_RETRY_ALWAYS
 #define SR_RETRY_OF_compare_heads SR_RETRY_ALWAYS
 #define SR_RETRY_OF_generate_quorum_token SR_RETRY_UNSENT
@@ -2015,6 +2021,43 @@ typedef struct sr_get_quote_reply {
 } sr_get_quote_reply;
 bool sr_write_get_quote(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_quote_request *r);
 bool sr_read_get_quote(sr_reader *r, sr_arena *a, sr_get_quote_reply *out);
+
+/* Returns the certificate that the maker of this HSM's TPM has issued for the TPM's RSA endorsement key. For admins. */
+typedef struct sr_get_tpm_certificate_request {
+    char unused; /* no fields */
+} sr_get_tpm_certificate_request;
+
+/* Answers GetTpmCertificate. */
+typedef struct sr_get_tpm_certificate_reply {
+    sr_bytes certificate; /* X.509, DER */
+} sr_get_tpm_certificate_reply;
+bool sr_write_get_tpm_certificate(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_tpm_certificate_request *r);
+bool sr_read_get_tpm_certificate(sr_reader *r, sr_arena *a, sr_get_tpm_certificate_reply *out);
+
+/* Runs TPM2_ActivateCredential. The TPM opens the challenge only if it has both the endorsement key and the key that signs this HSM's quotes. For admins. */
+typedef struct sr_open_tpm_challenge_request {
+    sr_bytes credential; /* the content of the TPM2B_ID_OBJECT */
+    sr_bytes seed; /* the content of the TPM2B_ENCRYPTED_SECRET */
+} sr_open_tpm_challenge_request;
+
+/* Answers OpenTpmChallenge. */
+typedef struct sr_open_tpm_challenge_reply {
+    sr_bytes answer; /* the value that the caller has encrypted */
+} sr_open_tpm_challenge_reply;
+bool sr_write_open_tpm_challenge(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_open_tpm_challenge_request *r);
+bool sr_read_open_tpm_challenge(sr_reader *r, sr_arena *a, sr_open_tpm_challenge_reply *out);
+
+/* Destroys this HSM's root key and ends its process. For admins, with the approvals of the service Cluster. Refused unless another HSM has the cluster's keys and answers. */
+typedef struct sr_zeroize_as_admin_request {
+    sr_bytes hsm; /* its id, so that no other HSM is zeroized by mistake */
+} sr_zeroize_as_admin_request;
+
+/* Answers ZeroizeAsAdmin. */
+typedef struct sr_zeroize_as_admin_reply {
+    bool complete; /* false: the TPM or the disk failed or needed more than a second. The next start of the HSM completes the work */
+} sr_zeroize_as_admin_reply;
+bool sr_write_zeroize_as_admin(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_zeroize_as_admin_request *r);
+bool sr_read_zeroize_as_admin(sr_reader *r, sr_arena *a, sr_zeroize_as_admin_reply *out);
 
 /* Returns whether this HSM's audit log contains keys that an earlier release used with CKM_AES_GCM when it did not yet replace an IV of zeros with a generated one. No login needed. The log does not record the IVs. */
 typedef struct sr_get_earlier_gcm_use_request {

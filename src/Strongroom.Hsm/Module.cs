@@ -65,6 +65,7 @@ public sealed partial class Module : IAsyncDisposable
         Mtls = new MtlsRequests(parts.State, parts.Journal, parts.Logins, parts.Gate, parts.Mtls);
         Audit = new AuditRequests(parts.Mode, parts.State, parts.Log, parts.Journal, parts.Logins);
         Membership = new MembershipRequests(parts.Options, parts.State, parts.Committer, parts.AdminWords, parts.Journal);
+        Zeroization = new ZeroizationRequests(parts.Options, parts.Committer, parts.Journal, parts.Gate, Membership);
         KeyPartners = new KeyPartnerRequests(
             parts.State,
             parts.Committer,
@@ -138,6 +139,9 @@ public sealed partial class Module : IAsyncDisposable
 
     /// <summary>Admits and removes HSMs of the cluster, and distributes certificate and keys to them.</summary>
     public MembershipRequests Membership { get; }
+
+    /// <summary>Decides whether an admin may zeroize this HSM.</summary>
+    public ZeroizationRequests Zeroization { get; }
 
     /// <summary>Enrols and withdraws KMS servers.</summary>
     public KmsServerRequests KmsServers { get; }

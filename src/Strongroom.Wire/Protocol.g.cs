@@ -232,6 +232,9 @@ public enum Function : ulong
     GetStoreMembers = 184,
     GetFipsModule = 185,
     GetQuote = 186,
+    GetTpmCertificate = 187,
+    OpenTpmChallenge = 188,
+    ZeroizeAsAdmin = 189,
     GetEarlierGcmUse = 183,
     CompareHeads = 182,
     GenerateQuorumToken = 103,
@@ -300,6 +303,7 @@ public static class ProtocolRepeats
         Function.WithdrawKeyPartner => false,
         Function.SetKeyEnd => false,
         Function.ReceiveReplica => false,
+        Function.ZeroizeAsAdmin => false,
         Function.GenerateQuorumToken => false,
         Function.SetQuorumValue => false,
         Function.GenerateOperationToken => false,
@@ -5905,6 +5909,132 @@ public readonly record struct GetQuoteReply(ReadOnlyMemory<byte> Quote, ReadOnly
         Fields.Write(writer, Key);
         Fields.Write(writer, Pcrs);
         Fields.Write(writer, HsmCertificates);
+    }
+}
+
+/// <summary>Returns the certificate that the maker of this HSM's TPM has issued for the TPM's RSA endorsement key. For admins.</summary>
+public readonly record struct GetTpmCertificateRequest() : IWireRequest<GetTpmCertificateRequest, GetTpmCertificateReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<GetTpmCertificateRequest>.Count => FieldCount;
+
+    static Function IWireRequest<GetTpmCertificateRequest, GetTpmCertificateReply>.Function => Function.GetTpmCertificate;
+
+    public static GetTpmCertificateRequest Read(CborReader reader)
+    {
+        return new GetTpmCertificateRequest();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Answers GetTpmCertificate.</summary>
+/// <param name="Certificate">X.509, DER</param>
+public readonly record struct GetTpmCertificateReply(ReadOnlyMemory<byte> Certificate) : IWireFields<GetTpmCertificateReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<GetTpmCertificateReply>.Count => FieldCount;
+
+    public static GetTpmCertificateReply Read(CborReader reader)
+    {
+        var @certificate = Fields.Bytes(reader, 4096, "GetTpmCertificateReply.Certificate");
+        return new GetTpmCertificateReply(@certificate);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Certificate);
+    }
+}
+
+/// <summary>Runs TPM2_ActivateCredential. The TPM opens the challenge only if it has both the endorsement key and the key that signs this HSM's quotes. For admins.</summary>
+/// <param name="Credential">the content of the TPM2B_ID_OBJECT</param>
+/// <param name="Seed">the content of the TPM2B_ENCRYPTED_SECRET</param>
+public readonly record struct OpenTpmChallengeRequest(ReadOnlyMemory<byte> Credential, ReadOnlyMemory<byte> Seed) : IWireRequest<OpenTpmChallengeRequest, OpenTpmChallengeReply>
+{
+    public const int FieldCount = 2;
+
+    static int IWireFields<OpenTpmChallengeRequest>.Count => FieldCount;
+
+    static Function IWireRequest<OpenTpmChallengeRequest, OpenTpmChallengeReply>.Function => Function.OpenTpmChallenge;
+
+    public static OpenTpmChallengeRequest Read(CborReader reader)
+    {
+        var @credential = Fields.Bytes(reader, 132, "OpenTpmChallengeRequest.Credential");
+        var @seed = Fields.Bytes(reader, 256, "OpenTpmChallengeRequest.Seed");
+        return new OpenTpmChallengeRequest(@credential, @seed);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Credential);
+        Fields.Write(writer, Seed);
+    }
+}
+
+/// <summary>Answers OpenTpmChallenge.</summary>
+/// <param name="Answer">the value that the caller has encrypted</param>
+public readonly record struct OpenTpmChallengeReply(ReadOnlyMemory<byte> Answer) : IWireFields<OpenTpmChallengeReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<OpenTpmChallengeReply>.Count => FieldCount;
+
+    public static OpenTpmChallengeReply Read(CborReader reader)
+    {
+        var @answer = Fields.Bytes(reader, 64, "OpenTpmChallengeReply.Answer");
+        return new OpenTpmChallengeReply(@answer);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Answer);
+    }
+}
+
+/// <summary>Destroys this HSM's root key and ends its process. For admins, with the approvals of the service Cluster. Refused unless another HSM has the cluster's keys and answers.</summary>
+/// <param name="Hsm">its id, so that no other HSM is zeroized by mistake</param>
+public readonly record struct ZeroizeAsAdminRequest(string Hsm) : IWireRequest<ZeroizeAsAdminRequest, ZeroizeAsAdminReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<ZeroizeAsAdminRequest>.Count => FieldCount;
+
+    static Function IWireRequest<ZeroizeAsAdminRequest, ZeroizeAsAdminReply>.Function => Function.ZeroizeAsAdmin;
+
+    public static ZeroizeAsAdminRequest Read(CborReader reader)
+    {
+        var @hsm = Fields.Text(reader, 32, "ZeroizeAsAdminRequest.Hsm");
+        return new ZeroizeAsAdminRequest(@hsm);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Hsm);
+    }
+}
+
+/// <summary>Answers ZeroizeAsAdmin.</summary>
+/// <param name="Complete">false: the TPM or the disk failed or needed more than a second. The next start of the HSM completes the work</param>
+public readonly record struct ZeroizeAsAdminReply(bool Complete) : IWireFields<ZeroizeAsAdminReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<ZeroizeAsAdminReply>.Count => FieldCount;
+
+    public static ZeroizeAsAdminReply Read(CborReader reader)
+    {
+        var @complete = reader.ReadBoolean();
+        return new ZeroizeAsAdminReply(@complete);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Complete);
     }
 }
 

@@ -8,7 +8,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.Cli.Attestation;
 
-/// <summary>cluster quote: gets and verifies the statement of an HSM's TPM on how its machine has booted. Needs no login.</summary>
+/// <summary>cluster quote: gets and verifies the statement of an HSM's TPM on how its machine has booted.</summary>
 internal static class QuoteCommands
 {
     private const int LongestNonce = 32;
@@ -20,6 +20,11 @@ internal static class QuoteCommands
         Description = "a random value from the verifier, which proves that the quote is new",
         HelpName = "HEX",
     };
+    private static readonly Option<string?> TpmCa = new("--tpm-ca")
+    {
+        Description = "the CA certificates of the TPM's maker, PEM. Checks that this maker has certified the TPM. Needs an admin's login",
+        HelpName = "PATH",
+    };
     private static readonly Option<string> Root = new("--hardware-root")
     {
         Description = "the root of the HSM's owner or of its manufacturer, PEM",
@@ -29,7 +34,15 @@ internal static class QuoteCommands
 
     public static Command[] CreateAll(CommandShell shell) =>
         [
-            shell.Define("get", "Get a quote from the TPM of an HSM. Example: cluster quote get --path quote --nonce 5f1e09c2", GetAsync, Folder, Hsm, Nonce),
+            shell.Define(
+                "get",
+                "Get a quote from the TPM of an HSM. Example: cluster quote get --path quote --nonce 5f1e09c2",
+                GetAsync,
+                Folder,
+                Hsm,
+                Nonce,
+                TpmCa
+            ),
             shell.Define(
                 "verify",
                 "Verify a quote offline. Example: cluster quote verify --path quote --hardware-root owner-root.crt --nonce 5f1e09c2",
@@ -43,25 +56,28 @@ internal static class QuoteCommands
     private static async Task<JsonNode> GetAsync(Call call)
     {
         var nonce = NonceOf(call) ?? RandomNumberGenerator.GetBytes(LongestNonce);
-        var hsms = await EveryHsm.FindAsync(call.Cluster(), call.Cancel).ConfigureAwait(false);
-        if (hsms.Where(hsm => call.Get(Hsm) is not { } name || hsm.Hsm == name).ToArray() is not [var chosen])
-        {
-            throw new CommandRefusedException($"Choose one of these HSMs with --hsm-id: {string.Join(", ", hsms.Select(hsm => hsm.Name))}");
-        }
-
-        var client = call.Cluster().Single(chosen.Address);
-        await using (client.ConfigureAwait(false))
-        {
-            var reply = await client.CallAsync<GetQuoteRequest, GetQuoteReply>(new(nonce), call.Cancel).ConfigureAwait(false);
-            await new QuoteFiles(call.Need(Folder)).WriteAsync(reply, call.Cancel).ConfigureAwait(false);
-        }
-
-        return new JsonObject
+        var maker = call.Get(TpmCa) is { } file ? new TpmMakerCheck(file) : null;
+        var cluster = maker is null ? call.Cluster() : await call.LoggedInAsync().ConfigureAwait(false);
+        var chosen = await EveryHsm.ChooseAsync(cluster, call.Get(Hsm), call.Cancel).ConfigureAwait(false);
+        var answer = new JsonObject
         {
             ["hsm-id"] = chosen.Name,
             ["nonce"] = Convert.ToHexStringLower(nonce),
             ["path"] = call.Need(Folder),
         };
+        var client = maker is null ? cluster.Single(chosen.Address) : cluster.Client.At(chosen.Address.Resolve(), TpmMakerCheck.AnswerWithin);
+        await using (client.ConfigureAwait(false))
+        {
+            var reply = await client.CallAsync<GetQuoteRequest, GetQuoteReply>(new(nonce), call.Cancel).ConfigureAwait(false);
+            if (maker is not null)
+            {
+                answer["tpm"] = await maker.RunAsync(client, reply.Key, call.Cancel).ConfigureAwait(false);
+            }
+
+            await new QuoteFiles(call.Need(Folder)).WriteAsync(reply, call.Cancel).ConfigureAwait(false);
+        }
+
+        return answer;
     }
 
     private static Task<JsonNode> Verify(Call call) =>

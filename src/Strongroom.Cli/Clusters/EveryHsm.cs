@@ -20,6 +20,16 @@ internal static class EveryHsm
     public static Task<IReadOnlyList<HsmAnswer<string>>> FindAsync(ClusterLink cluster, CancellationToken cancel) =>
         AskAsync(cluster, (_, info, _) => Task.FromResult(info.Hsm), cancel);
 
+    /// <summary>Returns the HSM that the option --hsm-id names. Without a name, returns the cluster's only HSM.</summary>
+    /// <exception cref="CommandRefusedException">The cluster has no such HSM.</exception>
+    public static async Task<HsmAnswer<string>> ChooseAsync(ClusterLink cluster, string? name, CancellationToken cancel)
+    {
+        var hsms = await FindAsync(cluster, cancel).ConfigureAwait(false);
+        return hsms.Where(hsm => name is null || hsm.Hsm == name).ToArray() is [var chosen]
+            ? chosen
+            : throw new CommandRefusedException($"Choose one of these HSMs with --hsm-id: {string.Join(", ", hsms.Select(hsm => hsm.Name))}");
+    }
+
     /// <summary>Returns the answers, in the order of the HSM ids.</summary>
     /// <param name="cluster">The cluster whose HSMs are asked.</param>
     /// <param name="ask">Asks one HSM. The client is connected to this HSM and not logged in. The HSM has already described itself.</param>

@@ -32,10 +32,14 @@ internal static class ChallengeFiles
     /// <returns>The signature.</returns>
     public static byte[] AskForSignature(Terminal.Prompt prompt, string path)
     {
-        var answer = prompt.Line("Enter signed token file path (press enter if same as the unsigned token file)");
-        var signed = answer.Length > 0 ? answer : path;
+        var signed = AskForSignedFile(prompt, path);
         return QuorumTokenFile.Bytes(QuorumTokenFile.Only(QuorumTokenFile.Read(signed), signed), "signed", signed);
     }
+
+    /// <summary>Waits until a token file is signed.</summary>
+    /// <returns>The path of the signed file.</returns>
+    public static string AskForSignedFile(Terminal.Prompt prompt, string path) =>
+        prompt.Line("Enter signed token file path (press enter if same as the unsigned token file)") is { Length: > 0 } answer ? answer : path;
 
     public static byte[] Hash(ReadOnlySpan<byte> data) => SHA256.HashData(data);
 }

@@ -36,6 +36,7 @@ internal static class CommandTree
                 ActivateCommand.Create(shell),
                 HsmInfoCommand.Create(shell),
                 HealthCommand.Create(shell),
+                AdminZeroizeCommand.Create(shell),
                 Group("certificate", "The cluster's certificate", CertificateCommands.CreateAll(shell)),
                 Group("quote", "Check how the machine of an HSM has booted, by its TPM", QuoteCommands.CreateAll(shell)),
                 Group("setting", "Show and change the cluster's settings", SettingCommand.CreateAll(shell))

@@ -275,6 +275,11 @@ public static class Refusals
         (Rv)0x10001,
         "no other HSM with the cluster's keys answers now, so this one was not removed and nothing was erased: start another HSM, and try again"
     ); // Status.LastHsm
+    public static readonly Cause AnotherHsm = new(Rv.ArgumentsBad, "the HSM that got the request has another id; nothing was zeroized");
+    public static readonly Cause LastHsmNotZeroized = new(
+        Rv.ActionProhibited,
+        "no other HSM that answers has all keys of the cluster, so nothing was zeroized. Start or add another HSM. To destroy the last HSM, run strongroom hsm zeroize on its machine"
+    );
     public static readonly Cause HsmsChanged = new(Rv.FunctionFailed, "the cluster's HSMs have changed meanwhile: try again");
 
     // The KMS.

@@ -67,6 +67,12 @@ internal enum Permission
     /// <summary>Install another certificate for the cluster's key.</summary>
     RenewCertificate,
 
+    /// <summary>Check the certificate of the HSM's TPM. This can occupy the TPM for many seconds.</summary>
+    CheckTpm,
+
+    /// <summary>Destroy the root key of the HSM that gets the request.</summary>
+    ZeroizeHsm,
+
     /// <summary>Enrol and withdraw KMS servers, and the clusters with which KMS keys can be exchanged.</summary>
     ManageKmsServers,
     ListKmsServers,

@@ -47,6 +47,8 @@ internal static partial class Permissions
             new(Permission.SetQuorumTimeouts, false, true, false, false, QuorumService.None),
             new(Permission.ReadAudit, false, true, false, false, QuorumService.None),
             new(Permission.RenewCertificate, false, true, false, false, QuorumService.None),
+            new(Permission.CheckTpm, false, true, false, false, QuorumService.None),
+            new(Permission.ZeroizeHsm, false, true, false, false, QuorumService.Cluster),
             new(Permission.ManageKmsServers, false, true, false, false, QuorumService.Cluster),
             new(Permission.Replicate, false, true, false, false, QuorumService.Cluster),
             new(Permission.ListKmsServers, false, true, false, false, QuorumService.None),

@@ -121,6 +121,9 @@ public sealed class ClusterRequests
     /// <summary>Whether the caller may request a new certificate for the cluster. Only admins may.</summary>
     public Outcome MayRenewCertificate(CallingInstance caller) => Permissions.Check(_logins.Current(caller), Permission.RenewCertificate);
 
+    /// <summary>Whether the caller may check the certificate of this HSM's TPM. Only admins may.</summary>
+    public Outcome MayCheckTpm(CallingInstance caller) => Permissions.Check(_logins.Current(caller), Permission.CheckTpm);
+
     /// <summary>Replaces the cluster's certificate. For admins.</summary>
     /// <param name="renew">Replaces the certificate, or returns why it can't. It must pass the permission on to the code that writes the
     /// change (<see cref="MembershipRequests"/>).</param>

@@ -1,8 +1,11 @@
 using Strongroom.Hsm;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
 using Strongroom.Node.Birth;
 using Strongroom.Node.Membership;
 using Strongroom.Node.Metrics;
 using Strongroom.Node.Trust.Tpm;
+using Strongroom.Wire;
 
 namespace Strongroom.Node.Data;
 
@@ -17,6 +20,7 @@ namespace Strongroom.Node.Data;
 /// <param name="Disks">The disks to which the HSM writes.</param>
 /// <param name="Uptime">Returns how long the HSM has been running.</param>
 /// <param name="Fail">Stops the HSM permanently. The argument is the reason.</param>
+/// <param name="Zeroize">Zeroizes the HSM for a permitted admin, unless it is the last HSM with the cluster's keys.</param>
 internal sealed record ServingHsm(
     Module Module,
     string Cluster,
@@ -27,7 +31,8 @@ internal sealed record ServingHsm(
     HeadComparison Heads,
     Disks Disks,
     Func<TimeSpan> Uptime,
-    Action<Exception> Fail
+    Action<Exception> Fail,
+    Func<CallingInstance, Mandate, CancellationToken, Task<Outcome<ZeroizeAsAdminReply>>> Zeroize
 )
 {
     /// <summary>The number of the FIPS module's certificate, as the operator states it.</summary>

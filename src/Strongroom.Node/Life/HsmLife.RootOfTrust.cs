@@ -1,4 +1,8 @@
 using Strongroom.Audit;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Node.Membership;
 using Strongroom.Node.State;
 using Strongroom.Node.Trust;
 using Strongroom.Node.Trust.Shares;
@@ -77,15 +81,43 @@ internal sealed partial class HsmLife
             throw new NotNowException($"this is {_state.Hsm.Hsm}, not {hsm}; nothing was zeroized");
         }
 
+        _ = await DestroyAsync(reason).ConfigureAwait(false);
+    }
+
+    // This is a step, because a concurrent removal of an HSM could otherwise make the other HSMs rely on this one again.
+    private async Task<Outcome<ZeroizeAsAdminReply>> ZeroizeAsAdminAsync(CallingInstance admin, Mandate mandate, CancellationToken cancel)
+    {
+        try
+        {
+            return await StepAsync(DecideAndZeroizeAsync, cancel).ConfigureAwait(false);
+        }
+        catch (NotNowException)
+        {
+            return new Cause(Rv.FunctionFailed, "this HSM has failed, or can't use its store or its audit log. Run strongroom status on its machine");
+        }
+
+        async Task<Outcome<ZeroizeAsAdminReply>> DecideAndZeroizeAsync()
+        {
+            var (identity, cluster) = Serving();
+            var left = await new Leaving(_state.Hsm.Hsm, identity, cluster.Identity, cluster.Module).BeginAsync(cancel).ConfigureAwait(false);
+            var decision = await cluster.Module.Zeroization.ConfirmAsync(admin, mandate, left).ConfigureAwait(false);
+            return decision.IsOk ? new ZeroizeAsAdminReply(await DestroyAsync("by an admin").ConfigureAwait(false)) : decision.Cause;
+        }
+    }
+
+    // Returns whether everything was destroyed in time.
+    private async Task<bool> DestroyAsync(string reason)
+    {
         var destruction = Task.Run(() => Zeroization.Run(_state.Path, reason, _clock.GetUtcNow()));
         _steps.TryFail($"this HSM was zeroized {reason}");
         _ = _service?.StopListeningAsync();
         Log.Zeroized(_logger, reason);
 
         // The next start completes the slower parts, and reports any failure.
-        var all = Task.WhenAll(destruction, Task.Run(() => RecordAsync(AuditOperation.EraseHsm, $"{hsm} zeroized {reason}")));
+        var all = Task.WhenAll(destruction, Task.Run(() => RecordAsync(AuditOperation.EraseHsm, $"{_state.Hsm.Hsm} zeroized {reason}")));
         await Task.WhenAny(all, Task.Delay(ZeroizeWithin, _clock)).ConfigureAwait(false);
         _zeroized.TrySetResult();
+        return destruction.IsCompletedSuccessfully && await destruction.ConfigureAwait(false) is null;
     }
 
     private void RefuseIfZeroized()

@@ -388,7 +388,8 @@ internal sealed partial class HsmLife : IAsyncDisposable
             heads,
             _disks,
             () => _clock.GetElapsedTime(_started),
-            _steps.Fail
+            _steps.Fail,
+            ZeroizeAsAdminAsync
         )
         {
             FipsCertificate = _state.Hsm.Fips?.Certificate,

@@ -35,6 +35,7 @@ public sealed class RootOfTrustTests : IDisposable
         Assert.Contains("\"root-of-trust\": \"tpm2\"", health.Output, StringComparison.Ordinal);
 
         QuoteVerifiesOnlyIfTheCeremonyHasCertifiedTheTpm(first);
+        QuoteChecksTheMakerOfTheTpm(first);
         RecoversFromChangedPcr(ana, cem);
         IsRestoredWithShares(ana + cem);
 
@@ -74,9 +75,42 @@ public sealed class RootOfTrustTests : IDisposable
         Shell($"printf x >>quote/quote.bin; {Verify}").MustFail("was not made by the TPM");
         Shell("cloudhsm-cli cluster quote get --path quote").MustFail("--hsm-id");
         Shell($"cloudhsm-cli cluster quote get --path quote --hsm-id {older}; {Verify}").MustFail("has not certified this TPM");
-
-        Finished Shell(string script) => Programs.Run("bash", ["-euo", "pipefail", "-c", script], _deployment.Variables, folder: _scratch["."]);
     }
+
+    // A simulated TPM has no maker. So a CA of this test certifies the endorsement key that tpm2_createek returns.
+    private void QuoteChecksTheMakerOfTheTpm(string hsm)
+    {
+        var quote = $"cloudhsm-cli cluster quote get --hsm-id {hsm} --path quote --tpm-ca";
+        var asAdmin = $"CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:$(cat {_deployment.Dir}/customer/admin.password) {quote}";
+        _tpm.Run("createek", "--ek-context=0x81010001", "--key-algorithm=rsa", "--format=pem", "--public", _scratch["ek.pem"]);
+        Shell(
+                """
+                openssl req -x509 -newkey rsa:2048 -nodes -keyout maker.key -subj '/CN=TPM maker' -out maker.crt
+                openssl pkey -in maker.key -pubout -out other.pem
+                printf '%s\n' subjectAltName=critical,dirName:tpm keyUsage=critical,keyEncipherment extendedKeyUsage=2.23.133.8.1 [tpm] CN=model >extensions
+                for key in ek other; do
+                    openssl x509 -new -subj / -force_pubkey $key.pem -CA maker.crt -CAkey maker.key -extfile extensions -outform DER -out $key.der
+                done
+                """
+            )
+            .MustSucceed();
+        Shell($"{asAdmin} maker.crt").MustFail("contains no certificate");
+
+        _tpm.Run("nvdefine", "0x01C00002", "--size=1600", "--attributes=ownerwrite|authread|no_da");
+        _tpm.Run("nvwrite", "0x01C00002", "--hierarchy=o", "--input", _scratch["other.der"]);
+        Shell($"{asAdmin} maker.crt").MustFail("belongs to another TPM");
+
+        _tpm.Run("nvwrite", "0x01C00002", "--hierarchy=o", "--input", _scratch["ek.der"]);
+        Shell($"{asAdmin} owner-root.crt").MustFail("is not valid under");
+        Assert.Contains("\"certified-by\": \"CN=TPM maker\"", Shell($"{asAdmin} maker.crt").MustSucceed().Output, StringComparison.Ordinal);
+
+        // Without a stored endorsement key, the TPM derives it.
+        _tpm.Run("evictcontrol", "--object-context=0x81010001");
+        Shell($"{asAdmin} maker.crt").MustSucceed();
+        _tpm.Run("nvundefine", "0x01C00002");
+    }
+
+    private Finished Shell(string script) => Programs.Run("bash", ["-euo", "pipefail", "-c", script], _deployment.Variables, folder: _scratch["."]);
 
     private void RecoversFromChangedPcr(string oneShare, string anotherShare)
     {

@@ -202,6 +202,8 @@ public sealed class ExportTableTests
             [Permission.SetQuorumTimeouts] = admin,
             [Permission.ReadAudit] = admin,
             [Permission.RenewCertificate] = admin,
+            [Permission.CheckTpm] = admin,
+            [Permission.ZeroizeHsm] = admin,
             [Permission.ManageKmsServers] = admin,
             [Permission.Replicate] = admin,
             [Permission.ListKmsServers] = admin,

@@ -62,6 +62,11 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
         (Function.GetStoreMembers, Ok, Ok, Ok, (hsm, _, _) => AskAsync<GetStoreMembersRequest, GetStoreMembersReply>(hsm, new())),
         (Function.GetFipsModule, Ok, Ok, Ok, (hsm, _, _) => AskAsync<GetFipsModuleRequest, GetFipsModuleReply>(hsm, new())),
         (Function.GetQuote, Rejected, Rejected, Rejected, (hsm, _, _) => AskAsync<GetQuoteRequest, GetQuoteReply>(hsm, new(new byte[8]))),
+        (Function.GetTpmCertificate, In, Rejected, In, (hsm, _, _) => AskAsync<GetTpmCertificateRequest, GetTpmCertificateReply>(hsm, new())),
+        (Function.OpenTpmChallenge, In, Rejected, In, (hsm, _, _) =>
+            AskAsync<OpenTpmChallengeRequest, OpenTpmChallengeReply>(hsm, new(new byte[8], new byte[8]))
+        ),
+        (Function.ZeroizeAsAdmin, In, Bad, In, (hsm, _, _) => AskAsync<ZeroizeAsAdminRequest, ZeroizeAsAdminReply>(hsm, new("hsm-anotherhsmx"))),
         (Function.ListHsms, Ok, Ok, Ok, (hsm, _, _) => AskAsync<ListHsmsRequest, ListHsmsReply>(hsm, new())),
         (Function.CompareHeads, Bad, Bad, Bad, (hsm, _, _) => AskAsync<CompareHeadsRequest, CompareHeadsReply>(hsm, new(new byte[8]))),
         (Function.ListUsers, Ok, Ok, Ok, (hsm, _, _) => AskAsync<ListUsersRequest, ListUsersReply>(hsm, new(""))),

@@ -99,17 +99,20 @@ internal sealed unsafe partial class TpmConnection : IDisposable
     }
 
     /// <summary>Finds a stored object or index. Returns null if its handle is unused or contains something else.</summary>
-    public uint? Find(TpmEntry entry)
+    public uint? Find(TpmEntry entry) => Find(entry.Handle) is { } handle && NameOf(handle).AsSpan().SequenceEqual(entry.Name) ? handle : null;
+
+    /// <summary>Finds the object or index with a handle of the TPM. Returns null if the handle is unused.</summary>
+    public uint? Find(uint tpmHandle)
     {
         const uint NoSuchHandle = 0x8B;
-        var code = Esys_TR_FromTPMPublic(_context, entry.Handle, None, None, None, out var handle);
+        var code = Esys_TR_FromTPMPublic(_context, tpmHandle, None, None, None, out var handle);
         if (Reason(code) == NoSuchHandle)
         {
             return null;
         }
 
         Must(code);
-        return NameOf(handle).AsSpan().SequenceEqual(entry.Name) ? handle : null;
+        return handle;
     }
 
     /// <exception cref="TpmException">The code is not 0.</exception>

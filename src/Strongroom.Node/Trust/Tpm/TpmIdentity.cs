@@ -41,6 +41,11 @@ internal static unsafe class TpmIdentity
             return new TpmQuote(TpmStructures.Take(quote), der.Encode(), publicKey, values);
         });
 
+    /// <summary>Proves that the key is in the TPM that its maker has certified.</summary>
+    /// <returns>The content of the challenge. Null if the challenge is for another TPM or another key.</returns>
+    public static byte[]? OpenChallenge(TpmSlot slot, string hsm, ReadOnlyMemory<byte> credential, ReadOnlyMemory<byte> seed) =>
+        slot.Use(tpm => TpmEndorsement.TryOpen(tpm, Derive(tpm, hsm).Handle, credential.Span, seed.Span));
+
     private static (uint Handle, byte[] PublicKey) Derive(TpmConnection tpm, string hsm)
     {
         var (empty, template) = (TpmStructures.Empty, TpmStructures.AttestationKey(SHA256.HashData(Encoding.UTF8.GetBytes(hsm))));

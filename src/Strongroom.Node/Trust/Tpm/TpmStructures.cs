@@ -28,6 +28,13 @@ internal static unsafe class TpmStructures
     public static byte[] AttestationKey(ReadOnlySpan<byte> unique) =>
         Public("0023" + "000B" + "00050472" + "0000" + "0010" + "0018000B" + "0003" + "0010" + "0020" + Convert.ToHexString(unique) + "0000");
 
+    /// <summary>The RSA endorsement key: template L-1 of the TCG EK Credential Profile.</summary>
+    public static byte[] EndorsementKey()
+    {
+        const string Policy = "837197674484B3F81A90CC8D46A5D724FD52D76E06520B64F2A1DA1B331469AA";
+        return Public("0001" + "000B" + "000300B2" + "0020" + Policy + "000600800043" + "0010" + "0800" + "00000000" + "0100" + new string('0', 512));
+    }
+
     /// <summary>Returns the coordinates of an <see cref="AttestationKey"/>, and frees its TPM2B_PUBLIC.</summary>
     public static (byte[] X, byte[] Y) TakePoint(byte* publicPart)
     {
@@ -83,7 +90,7 @@ internal static unsafe class TpmStructures
         return structure;
     }
 
-    /// <summary>A TPM2B_AUTH, or a TPM2B_DATA.</summary>
+    /// <summary>A TPM2B_AUTH, or another TPM2B of plain bytes.</summary>
     public static SecretBuffer Auth(ReadOnlySpan<byte> password)
     {
         var structure = SecretBuffer.Allocate(Room);

@@ -9,6 +9,7 @@ internal static unsafe partial class Tss
     public const uint None = 0xFFF;
     public const uint Password = 0xFF;
     public const uint Owner = 0x101;
+    public const uint Endorsement = 0x10B;
 
     private const string Esys = "libtss2-esys.so.0";
     private const string Marshalling = "libtss2-mu.so.0";
@@ -153,6 +154,35 @@ internal static unsafe partial class Tss
 
     [LibraryImport(Esys)]
     public static partial uint Esys_PolicyPCR(nint context, uint session, uint s1, uint s2, uint s3, ReadOnlySpan<byte> digest, ReadOnlySpan<byte> selection);
+
+    [LibraryImport(Esys)]
+    public static partial uint Esys_PolicySecret(
+        nint context,
+        uint auth,
+        uint session,
+        uint s1,
+        uint s2,
+        uint s3,
+        nint nonce,
+        nint commandHash,
+        nint reference,
+        int expiration,
+        nint timeout,
+        nint ticket
+    );
+
+    [LibraryImport(Esys)]
+    public static partial uint Esys_ActivateCredential(
+        nint context,
+        uint key,
+        uint endorsementKey,
+        uint s1,
+        uint s2,
+        uint s3,
+        ReadOnlySpan<byte> credential,
+        ReadOnlySpan<byte> seed,
+        out byte* answer
+    );
 
     [LibraryImport(Esys)]
     public static partial uint Esys_PolicyGetDigest(nint context, uint session, uint s1, uint s2, uint s3, out byte* digest);
