@@ -40,8 +40,12 @@ internal static class AdminZeroizeCommand
         var client = cluster.Client.At(hsm.Address.Resolve(), AnswerWithin);
         await using (client.ConfigureAwait(false))
         {
-            await CollectApprovalsAsync(call, client).ConfigureAwait(false);
-            var reply = await client.CallAsync<ZeroizeAsAdminRequest, ZeroizeAsAdminReply>(new(hsm.Name), call.Cancel).ConfigureAwait(false);
+            if (call.Get(Token) is { } path)
+            {
+                await CollectApprovalsAsync(call, client, path).ConfigureAwait(false);
+            }
+
+            var reply = await SendAsync(client, hsm.Name, call.Cancel).ConfigureAwait(false);
             call.IsIncomplete = !reply.Complete;
             return Call.Message(
                 reply.Complete
@@ -51,19 +55,21 @@ internal static class AdminZeroizeCommand
         }
     }
 
-    // A token is valid only on the HSM that has generated it, and `quorum token-sign generate` can't choose the HSM.
-    private static async Task CollectApprovalsAsync(Call call, HsmClient hsm)
+    private static async Task<ZeroizeAsAdminReply> SendAsync(HsmClient client, string hsm, CancellationToken cancel)
     {
-        if (call.Get(Token) is not { } path)
+        try
         {
-            if ((await hsm.GetQuorumSettingsAsync(call.Cancel).ConfigureAwait(false)).Cluster is > 1 and var admins)
-            {
-                throw new CommandRefusedException($"{admins} admins must approve this. Repeat the command with --token PATH, and let them sign that file");
-            }
-
-            return;
+            return await client.CallAsync<ZeroizeAsAdminRequest, ZeroizeAsAdminReply>(new(hsm), cancel).ConfigureAwait(false);
         }
+        catch (HsmRefusedException refused) when (refused.Cause.StartsWith("Quorum approval is required", StringComparison.Ordinal))
+        {
+            throw new CommandRefusedException("Several admins must approve this. Repeat the command with --token PATH, and let them sign that file", refused);
+        }
+    }
 
+    // A token is valid only on the HSM that has generated it, and `quorum token-sign generate` can't choose the HSM.
+    private static async Task CollectApprovalsAsync(Call call, HsmClient hsm, string path)
+    {
         // An admin can have only one token for a service, and a refused attempt may have left one.
         await hsm.DeleteQuorumTokensAsync(all: false, call.Cancel).ConfigureAwait(false);
         var service = Service.Named("cluster");

@@ -21,14 +21,14 @@ public sealed class AdminZeroizeTests : IDisposable
         Assert.Contains(last, admin.Refused("cluster", "zeroize", "--hsm-id", "hsm-anotherhsmx"), StringComparison.Ordinal);
 
         var signers = RequireTwoAdmins(admin);
-        Assert.Contains("2 admins must approve", admin.Refused("cluster", "zeroize", "--hsm-id", first), StringComparison.Ordinal);
+        Assert.Contains("Several admins must approve", admin.Refused("cluster", "zeroize", "--hsm-id", first), StringComparison.Ordinal);
         Assert.Equal("Quorum Failed", admin.AskingRefused(Zeroize(first, "one"), _scratch["one"], () => Approve("one", signers[..1]), ""));
         Assert.NotEmpty(KeyFiles(first));
 
         var done = admin.Asking(Zeroize(first, "two"), _scratch["two"], () => Approve("two", signers), "");
         Assert.StartsWith(first, done.GetProperty("message").GetString(), StringComparison.Ordinal);
         Assert.Empty(KeyFiles(first));
-        Assert.Equal([("user", false), ("admin", true)], Requests(first));
+        Assert.Equal([("user", false), ("admin", false), ("admin", true)], Requests(first));
 
         var refusal = admin.AskingRefused(Zeroize(last, "three"), _scratch["three"], () => Approve("three", signers), "");
         Assert.Contains("nothing was zeroized", refusal, StringComparison.Ordinal);
