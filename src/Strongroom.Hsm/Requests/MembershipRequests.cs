@@ -360,7 +360,7 @@ public sealed class MembershipRequests
 
     // Returns why an HSM can't leave: no other HSM that stays would have the cluster's keys, or those of its KMS. It is evaluated in the
     // change that lets the HSM leave. That change therefore depends on the record of every member.
-    private Cause? JudgeLeaving(ISealedView view, string hsm)
+    internal Cause? JudgeLeaving(ISealedView view, string hsm)
     {
         foreach (Member member in _membership.Members.Values)
         {

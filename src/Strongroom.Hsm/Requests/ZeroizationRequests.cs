@@ -53,10 +53,10 @@ public sealed class ZeroizationRequests
                 : left;
         }
 
-        // The admin or an approver may have been deleted while the other HSMs were asked.
+        // The admin or an approver may have been deleted while the other HSMs were asked. So one transaction checks everything again.
         AuditSubject who = caller.Subject;
         Outcome done = await _committer.TryLookAsync(CancellationToken.None).ConfigureAwait(false);
-        done = done.IsOk ? await _committer.TryAsync(mandate, _ => Proposal.Refuse(Outcome.Ok), CancellationToken.None).ConfigureAwait(false) : done;
+        done = done.IsOk ? await _committer.TryAsync(mandate, RefuseIfLast, CancellationToken.None).ConfigureAwait(false) : done;
         if (!done.IsOk)
         {
             _ = await _membership.StayAsync(CancellationToken.None).ConfigureAwait(false);
@@ -67,6 +67,9 @@ public sealed class ZeroizationRequests
         await _journal.SettleAsync(caller).ConfigureAwait(false);
         return done;
     }
+
+    private Proposal<Outcome> RefuseIfLast(ISealedView view) =>
+        _membership.JudgeLeaving(view, _options.Hsm) is null ? Proposal.Refuse(Outcome.Ok) : Proposal.Refuse<Outcome>(Refusals.LastHsmNotZeroized);
 
     private void Record(CallingInstance caller, AuditSubject who, Outcome done) =>
         _journal.Management(
