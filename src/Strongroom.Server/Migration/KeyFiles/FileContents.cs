@@ -32,16 +32,21 @@ internal sealed class FileContents(string? passphraseFile, MigrationReport repor
         }
 
         var bytes = File.ReadAllBytes(path);
+        var text = SavedText.ToUtf8(bytes);
         try
         {
-            if (bytes is [0xFE, 0xED, 0xFE, 0xED, ..] or [0xCE, 0xCE, 0xCE, 0xCE, ..])
+            if (JavaKeystore.Is(bytes))
+            {
+                ReadJks(path, new JavaKeystore(bytes));
+            }
+            else if (bytes is [0xCE, 0xCE, 0xCE, 0xCE, ..])
             {
                 var (from, to) = (ShellEnvironment.Quote(path), ShellEnvironment.Quote(Path.ChangeExtension(path, "p12")));
-                Refuse(path, $"convert this Java keystore first: keytool -importkeystore -srckeystore {from} -destkeystore {to} -deststoretype PKCS12");
+                Refuse(path, $"convert this JCEKS keystore first: keytool -importkeystore -srckeystore {from} -destkeystore {to} -deststoretype PKCS12");
             }
-            else if (OpenPgpFile.Is(bytes))
+            else if (OpenPgpFile.Is(bytes) || OpenPgpFile.Is(text))
             {
-                ReadOpenPgp(path, bytes);
+                ReadOpenPgp(path, OpenPgpFile.Is(bytes) ? bytes : text);
             }
             else if (bytes is [0x30, >= 0x80, ..])
             {
@@ -54,11 +59,12 @@ internal sealed class FileContents(string? passphraseFile, MigrationReport repor
         }
         catch (Exception damaged) when (damaged is CryptographicException or AsnContentException)
         {
-            Refuse(path, $"it is damaged, or not PEM, PKCS#12 or OpenPGP: {damaged.Message}");
+            Refuse(path, $"it is damaged, or not PEM, PKCS#12, JKS or OpenPGP: {damaged.Message}");
         }
         finally
         {
             CryptographicOperations.ZeroMemory(bytes);
+            CryptographicOperations.ZeroMemory(text);
             _passphrase.AsSpan().Clear();
             _passphrase = null;
         }
@@ -165,16 +171,35 @@ internal sealed class FileContents(string? passphraseFile, MigrationReport repor
                 );
                 break;
             case Pkcs12KeyBag plain:
-                AddKey(
-                    path,
-                    name,
-                    key => key.ImportPkcs8PrivateKey(plain.Pkcs8PrivateKey.Span, out _),
-                    () => Pkcs8PrivateKeyInfo.Decode(plain.Pkcs8PrivateKey, out _, skipCopy: true)
-                );
+                AddKey(path, name, plain.Pkcs8PrivateKey);
                 break;
             default:
                 report.Add("entry", name ?? path, MoveResult.Stays("it is neither a private key nor a certificate"));
                 break;
+        }
+    }
+
+    private void ReadJks(string path, JavaKeystore keystore)
+    {
+        if (!keystore.HasPassphrase(Passphrase(path)))
+        {
+            Refuse(path, "the passphrase is wrong, or the file was changed");
+            return;
+        }
+
+        Certificates.AddRange(keystore.Certificates.Select(certificate => X509CertificateLoader.LoadCertificate(certificate.Span)));
+        foreach (var (alias, encrypted) in keystore.Keys)
+        {
+            if (JavaKeystore.Decrypt(encrypted, Passphrase(path)) is { } pkcs8)
+            {
+                AddKey(path, alias, pkcs8);
+                CryptographicOperations.ZeroMemory(pkcs8);
+            }
+            else
+            {
+                var change = $"keytool -keypasswd -keystore {ShellEnvironment.Quote(path)} -alias {ShellEnvironment.Quote(alias)}";
+                report.Add("private key", alias, MoveResult.Failed($"it has its own passphrase; give it that of the keystore: {change}"));
+            }
         }
     }
 
@@ -200,6 +225,9 @@ internal sealed class FileContents(string? passphraseFile, MigrationReport repor
             }
         }
     }
+
+    private void AddKey(string path, string? label, ReadOnlyMemory<byte> pkcs8) =>
+        AddKey(path, label, key => key.ImportPkcs8PrivateKey(pkcs8.Span, out _), () => Pkcs8PrivateKeyInfo.Decode(pkcs8, out _, skipCopy: true));
 
     private void AddKey(string path, string? label, Action<AsymmetricAlgorithm> import, Func<Pkcs8PrivateKeyInfo> decode)
     {

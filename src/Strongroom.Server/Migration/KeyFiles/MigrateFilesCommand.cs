@@ -6,7 +6,7 @@ namespace Strongroom.Server.Migration.KeyFiles;
 /// <summary><c>strongroom migrate files</c>.</summary>
 internal static class MigrateFilesCommand
 {
-    private static readonly Argument<string[]> Paths = new("FILE") { Description = "PEM, PKCS#12 or OpenPGP files", Arity = ArgumentArity.OneOrMore };
+    private static readonly Argument<string[]> Paths = new("FILE") { Description = "PEM, PKCS#12, JKS or OpenPGP files", Arity = ArgumentArity.OneOrMore };
     private static readonly Option<string?> PassphraseFile = new("--passphrase-file")
     {
         Description = "file whose first line opens encrypted files; without it, the command asks or reads a pipe",
@@ -17,7 +17,7 @@ internal static class MigrateFilesCommand
     {
         var command = MigrateCommand.Source(
             "files",
-            "Import private keys with their certificates and chains from PEM, PKCS#12 and OpenPGP files.",
+            "Import private keys with their certificates and chains from PEM, PKCS#12, JKS and OpenPGP files.",
             "strongroom migrate files web.key web.pem signer.p12",
             async (parsed, report, _) =>
             {

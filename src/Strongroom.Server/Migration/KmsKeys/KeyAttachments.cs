@@ -28,8 +28,8 @@ internal sealed class KeyAttachments(
             report.Add("alias", alias, await CopyAliasAsync(alias, copyId).ConfigureAwait(false));
         }
 
-        var present = copy is null ? [] : await target.ListAsync("Grants", copyId).ConfigureAwait(false);
-        foreach (var grant in await source.ListAsync("Grants", key.Field("Arn")).ConfigureAwait(false))
+        var present = copy is null ? [] : await target.GrantsAsync(copyId).ConfigureAwait(false);
+        foreach (var grant in await source.GrantsAsync(key.Field("Arn")).ConfigureAwait(false))
         {
             var (terms, same) = (TermsOf(grant), present.Find(other => JsonNode.DeepEquals(TermsOf(other), TermsOf(grant))));
             var result =
@@ -60,7 +60,7 @@ internal sealed class KeyAttachments(
 
     private async Task<MoveResult> CopyAliasAsync(string alias, string copyId)
     {
-        var now = targetAliases.Find(other => other.Field("AliasName") == alias)?.Field("TargetKeyId");
+        var now = targetAliases.Find(other => other.Field("AliasName") == alias)?.TargetKeyId();
         var request = new JsonObject { ["AliasName"] = alias, ["TargetKeyId"] = copyId };
         return now == copyId ? new(MoveOutcome.Present, "")
             : now is not null && !counterparts.Values.Any(key => key.Field("KeyId") == now)

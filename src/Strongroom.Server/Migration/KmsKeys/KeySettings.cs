@@ -5,8 +5,11 @@ namespace Strongroom.Server.Migration.KmsKeys;
 /// <summary>Gives a counterpart the present description, tags, rotation, state and policy of its original.</summary>
 internal sealed class KeySettings(KmsCalls source, KmsCalls target)
 {
+    // LocalStack accepts a key's material in this tag.
+    private const string MaterialTag = "_custom_key_material_";
+
     public static bool IsCopied(JsonObject tag) =>
-        tag.Field("TagKey") != KmsMigration.OriginTag && !tag.Field("TagKey").StartsWith("aws:", StringComparison.Ordinal);
+        tag.Field("TagKey") is not (KmsMigration.OriginTag or MaterialTag) && !tag.Field("TagKey").StartsWith("aws:", StringComparison.Ordinal);
 
     public async Task CopyAsync(JsonObject key, string copyId)
     {

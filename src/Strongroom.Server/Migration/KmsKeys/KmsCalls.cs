@@ -111,6 +111,22 @@ internal sealed class KmsCalls(KmsAccess access, CancellationToken cancel) : IDi
         }
     }
 
+    /// <summary>local-kms has no grants. Depending on its version, it refuses the call with one of two answers.</summary>
+    public async Task<List<JsonObject>> GrantsAsync(string key)
+    {
+        try
+        {
+            return await ListAsync("Grants", key).ConfigureAwait(false);
+        }
+        catch (KmsClientException refused)
+            when (refused.Message.Contains("HTTP status 501", StringComparison.Ordinal)
+                || refused.Message.Contains("is not implemented", StringComparison.Ordinal)
+            )
+        {
+            return [];
+        }
+    }
+
     public Task<List<JsonObject>> TagsAsync(string key) => ListAsync("Tags", key, "ListResourceTags");
 
     public async Task<string> PolicyAsync(string key) =>

@@ -12,10 +12,7 @@ internal sealed class KmsMigration(KmsCalls source, KmsCalls target, MigrationRe
     public async Task RunAsync()
     {
         var keys = await source.ListAsync("Keys").ConfigureAwait(false);
-        var aliases = (await source.ListAsync("Aliases").ConfigureAwait(false)).ToLookup(
-            alias => alias.Field("TargetKeyId"),
-            alias => alias.Field("AliasName")
-        );
+        var aliases = (await source.ListAsync("Aliases").ConfigureAwait(false)).ToLookup(alias => alias.TargetKeyId(), alias => alias.Field("AliasName"));
         var counterparts = await FindCounterpartsAsync().ConfigureAwait(false);
         var attachments = new KeyAttachments(source, target, report, await target.ListAsync("Aliases").ConfigureAwait(false), counterparts);
         foreach (var listed in keys)

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
+using System.Security.Cryptography.Pkcs;
 using System.Text.Json.Nodes;
+using Strongroom.Server.Migration.KeyFiles;
 using Strongroom.Server.Migration.KmsKeys;
 
 namespace Strongroom.Server.Migration.LocalKms;
@@ -8,36 +10,53 @@ namespace Strongroom.Server.Migration.LocalKms;
 /// <param name="Spec">The KMS's key spec.</param>
 /// <param name="Usage">The KMS's key usage.</param>
 /// <param name="Material">The bytes of a secret key, or a private key in PKCS#8.</param>
-/// <param name="PublicKey">The SubjectPublicKeyInfo. Null for a secret key.</param>
+/// <param name="PublicKey">The SubjectPublicKeyInfo. Null for a secret key, and for ML-DSA.</param>
 internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte[]? PublicKey)
 {
-    /// <summary>Returns null if the entry has no material. local-kms then waits for an import too.</summary>
-    /// <param name="kind">The name of the entry's list: Aes, Hmac, Rsa or Ecc.</param>
-    /// <param name="entry">The entry.</param>
-    /// <exception cref="FormatException">The material can't be read.</exception>
-    public static LocalKey? Read(string kind, JsonObject entry)
+    private const string Ed25519 = "ECC_NIST_EDWARDS25519";
+
+    public bool IsSecretKey => Spec == ImportedMaterial.Symmetric || Usage == "GENERATE_VERIFY_MAC";
+
+    /// <summary>Returns null if the entry has no material because local-kms waits for an import.</summary>
+    /// <exception cref="FormatException">The material is missing, can't be read, or is not of the entry's spec.</exception>
+    public static LocalKey? Read(SeedEntry entry)
     {
-        if (entry["BackingKeys"] is JsonArray and [.., JsonValue newest])
+        var stated = entry.Metadata.Field("KeySpec");
+        var key =
+            entry.Material["BackingKeys"] is JsonArray and [.., JsonValue newest]
+                ? ReadSecret(entry.List == "Hmac" || stated.StartsWith("HMAC", StringComparison.Ordinal), newest.ToString())
+            : entry.Material.Field("PrivateKeyPem") is { Length: > 0 } pem
+                ? ReadPair(entry.List, stated, entry.Metadata.Field("KeyUsage") is { Length: > 0 } usage ? usage : "SIGN_VERIFY", pem)
+            : entry.Metadata.Field("Origin") == ImportedMaterial.Imported ? null
+            : throw new FormatException("it has neither a list BackingKeys nor a PrivateKeyPem");
+        return key is null || stated is "" || stated == key.Spec ? key : throw new FormatException($"its spec is {stated}, but its material is {key.Spec}");
+    }
+
+    // The material must not appear in a log.
+    public override string ToString() => Spec;
+
+    private static LocalKey ReadSecret(bool isHmac, string digits) =>
+        (isHmac, digits.All(char.IsAsciiHexDigit) ? 4 * digits.Length : 0) switch
         {
-            var secret = Convert.FromHexString(newest.ToString());
-            if (kind == "Hmac" && (entry["Metadata"] as JsonObject)?.Field("KeySpec") is { Length: > 0 } stated && stated != $"HMAC_{8 * secret.Length}")
-            {
-                throw new FormatException($"its spec is {stated}, but its backing key has {8 * secret.Length} bits");
-            }
+            (true, (224 or 256 or 384 or 512) and var bits) => new($"HMAC_{bits}", "GENERATE_VERIFY_MAC", Convert.FromHexString(digits), null),
+            (false, 256) => new(ImportedMaterial.Symmetric, "ENCRYPT_DECRYPT", Convert.FromHexString(digits), null),
+            _ => throw new FormatException($"its backing key must be {(isHmac ? "56, 64, 96 or 128" : "64")} hexadecimal digits"),
+        };
 
-            return kind == "Hmac"
-                ? new($"HMAC_{8 * secret.Length}", "GENERATE_VERIFY_MAC", secret, null)
-                : new(ImportedMaterial.Symmetric, "ENCRYPT_DECRYPT", secret, null);
-        }
-
-        if (entry.Field("PrivateKeyPem") is not { Length: > 0 } pem)
-        {
-            return null;
-        }
-
+    private static LocalKey ReadPair(string list, string stated, string usage, string pem)
+    {
         try
         {
-            using AsymmetricAlgorithm pair = kind == "Rsa" ? RSA.Create() : ECDsa.Create();
+            // .NET has no classes for these keys.
+            if (stated is Ed25519 or "ML_DSA_44" or "ML_DSA_65" or "ML_DSA_87")
+            {
+                var der = Convert.FromBase64String(pem[PemEncoding.Find(pem).Base64Data]);
+                var info = Pkcs8PrivateKeyInfo.Decode(der, out _, skipCopy: true);
+                using var edwards = stated == Ed25519 ? FileKey.Find25519("", info) ?? throw new CryptographicException() : null;
+                return new(stated, usage, der, edwards?.PublicKey);
+            }
+
+            using AsymmetricAlgorithm pair = list == "Rsa" || stated.StartsWith("RSA", StringComparison.Ordinal) ? RSA.Create() : ECDsa.Create();
             pair.ImportFromPem(pem);
             var spec = pair switch
             {
@@ -45,15 +64,11 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
                 ECDsa => $"ECC_NIST_P{pair.KeySize}",
                 _ => $"RSA_{pair.KeySize}",
             };
-            var usage = (entry["Metadata"] as JsonObject)?.Field("KeyUsage") is { Length: > 0 } named ? named : "SIGN_VERIFY";
             return new(spec, usage, pair.ExportPkcs8PrivateKey(), pair.ExportSubjectPublicKeyInfo());
         }
         catch (Exception wrong) when (wrong is ArgumentException or CryptographicException)
         {
-            throw new FormatException($"PrivateKeyPem is not a private key of the kind {kind}", wrong);
+            throw new FormatException($"PrivateKeyPem is not a private key of the kind {(stated is "" ? list : stated)}", wrong);
         }
     }
-
-    // The material must not appear in a log.
-    public override string ToString() => Spec;
 }

@@ -11,33 +11,34 @@ internal sealed class SeedMigration(KmsCalls kms, MigrationReport report)
     /// <exception cref="FormatException">The file has no keys.</exception>
     public async Task RunAsync(JsonObject seed)
     {
-        // In the older format, Keys is a list of AES keys.
-        var lists = seed["Keys"] is JsonObject groups
-            ? groups.Select(group => group.Value).OfType<JsonObject>().SelectMany(kinds => kinds)
-            : [new("Aes", seed["Keys"])];
-        var entries = lists.SelectMany(list => (list.Value as JsonArray ?? []).OfType<JsonObject>(), (list, entry) => (Kind: list.Key, Entry: entry)).ToArray();
         HashSet<string> usable = [];
-        foreach (var (kind, entry) in entries is [] ? throw new FormatException("it has no keys") : entries)
+        foreach (var entry in SeedEntry.AllOf(seed) is [_, ..] entries ? entries : throw new FormatException("it has no keys"))
         {
-            var metadata = entry["Metadata"] as JsonObject ?? [];
-            var result = await TryAsync(() => MoveKeyAsync(kind, entry, metadata)).ConfigureAwait(false);
-            report.Add("key", metadata.Field("KeyId"), result);
+            var result = await TryAsync(() => MoveKeyAsync(entry)).ConfigureAwait(false);
             if (result.Outcome is MoveOutcome.Moved or MoveOutcome.Present)
             {
-                usable.Add(metadata.Field("KeyId"));
+                usable.Add(entry.Id);
+                if (entry.Entry["NextKeyRotation"] is not null)
+                {
+                    result = result with { Detail = $"{result.Detail}; imported keys do not rotate automatically" };
+                }
             }
+
+            report.Add("key", entry.Id, result);
         }
 
         var present = await kms.ListAsync("Aliases").ConfigureAwait(false);
         foreach (var alias in (seed["Aliases"] as JsonArray ?? []).OfType<JsonObject>())
         {
-            var other = present.Find(one => one.Field("AliasName") == alias.Field("AliasName"))?.Field("TargetKeyId");
+            var (name, id) = (alias.Field("AliasName"), alias.TargetKeyId());
+            name = name.StartsWith("alias/", StringComparison.Ordinal) ? name : $"alias/{name}";
+            var other = present.Find(one => one.Field("AliasName") == name)?.TargetKeyId();
             var result =
-                !usable.Contains(alias.Field("TargetKeyId")) ? MoveResult.Stays("its key was not moved")
-                : other is null ? await TryAsync(() => CreateAliasAsync(alias)).ConfigureAwait(false)
-                : other == alias.Field("TargetKeyId") ? new(MoveOutcome.Present, "")
+                !usable.Contains(id) ? MoveResult.Stays("its key was not moved")
+                : other is null ? await TryAsync(() => CreateAliasAsync(name, id)).ConfigureAwait(false)
+                : other == id ? new(MoveOutcome.Present, "")
                 : MoveResult.Failed($"the KMS has this alias for the key {other}");
-            report.Add("alias", alias.Field("AliasName"), result);
+            report.Add("alias", name, result);
         }
     }
 
@@ -53,26 +54,26 @@ internal sealed class SeedMigration(KmsCalls kms, MigrationReport report)
         }
     }
 
-    private async Task<MoveResult> CreateAliasAsync(JsonObject alias)
+    private async Task<MoveResult> CreateAliasAsync(string name, string id)
     {
         if (!report.IsDryRun)
         {
-            await kms.CallAsync("CreateAlias", alias.Pick("AliasName", "TargetKeyId")).ConfigureAwait(false);
+            await kms.CallAsync("CreateAlias", new JsonObject { ["AliasName"] = name, ["TargetKeyId"] = id }).ConfigureAwait(false);
         }
 
         return new(MoveOutcome.Moved, "");
     }
 
-    private async Task<MoveResult> MoveKeyAsync(string kind, JsonObject entry, JsonObject metadata)
+    private async Task<MoveResult> MoveKeyAsync(SeedEntry entry)
     {
-        if (LocalKey.Read(kind, entry) is not { } key)
+        if (LocalKey.Read(entry) is not { } key)
         {
             return MoveResult.Stays("the file has no material for it");
         }
 
         try
         {
-            var id = metadata.Field("KeyId");
+            var id = entry.Id is { Length: > 0 } named ? named : throw new FormatException("it has no KeyId");
             var copy = await FindAsync(id).ConfigureAwait(false);
             if (copy is not null && (copy.Field("KeySpec"), copy.Field("KeyUsage"), copy.Field("Origin")) != (key.Spec, key.Usage, ImportedMaterial.Imported))
             {
@@ -87,16 +88,16 @@ internal sealed class SeedMigration(KmsCalls kms, MigrationReport report)
 
             if (copy is null)
             {
-                var request = metadata.Pick("Description");
+                var request = entry.Metadata.Pick("Description");
                 (request["NewKeyId"], request["KeySpec"], request["KeyUsage"], request["Origin"]) = (id, key.Spec, key.Usage, ImportedMaterial.Imported);
                 await kms.CallAsync("CreateKeyWithId", request).ConfigureAwait(false);
             }
 
             // A KMS accepts a repeated import only of the same material. That verifies the keys whose results .NET can't compute.
-            var isComparable = key.Spec is not (ImportedMaterial.Symmetric or "HMAC_224");
+            var isComparable = key.PublicKey is not null || key.Spec is "HMAC_256" or "HMAC_384" or "HMAC_512";
             if (isMissing || !isComparable)
             {
-                await kms.ImportAsync(id, key.Material, key.PublicKey is null, []).ConfigureAwait(false);
+                await kms.ImportAsync(id, key.Material, key.IsSecretKey, []).ConfigureAwait(false);
             }
 
             var outcome = isMissing ? MoveOutcome.Moved : MoveOutcome.Present;

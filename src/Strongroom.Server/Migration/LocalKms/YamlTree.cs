@@ -4,12 +4,18 @@ using YamlDotNet.Core.Events;
 
 namespace Strongroom.Server.Migration.LocalKms;
 
-/// <summary>Reads one YAML document. Every scalar becomes a text. An alias may refer only to a scalar, so that a small file can't become a huge tree.</summary>
+/// <summary>Reads the first document of a YAML file, with its aliases and merge keys. Every scalar becomes a text or null.</summary>
 internal sealed class YamlTree(IParser parser)
 {
     private const int Deepest = 16;
+    private const string MergeKey = "<<";
 
-    private readonly Dictionary<AnchorName, string> _anchors = [];
+    // Aliases can make a huge tree from a small file. So the size of the tree is limited: its characters, and a fixed amount for each node.
+    private const int Largest = 32 << 20;
+    private const int SizeOfNode = 128;
+
+    private readonly Dictionary<AnchorName, JsonNode?> _anchors = [];
+    private int _size;
 
     /// <returns>Null for an empty file.</returns>
     /// <exception cref="FormatException">The text is not such a document. The message has the line, but no text of the file.</exception>
@@ -17,7 +23,7 @@ internal sealed class YamlTree(IParser parser)
     {
         try
         {
-            var parser = new Parser(new StringReader(text));
+            var parser = new Parser(new PeekingScanner(new Scanner(new StringReader(text))));
             parser.Consume<StreamStart>();
             return parser.TryConsume<DocumentStart>(out _) ? new YamlTree(parser).Read(0) : null;
         }
@@ -29,32 +35,81 @@ internal sealed class YamlTree(IParser parser)
 
     private JsonNode? Read(int depth)
     {
-        var next = parser.Consume<ParsingEvent>();
-        switch (next)
+        if (parser.TryConsume<AnchorAlias>(out var alias))
         {
-            case Scalar scalar:
-                _anchors[scalar.Anchor] = scalar.Value;
-                return scalar.Value.Length == 0 ? null : scalar.Value;
-            case AnchorAlias alias when _anchors.TryGetValue(alias.Value, out var value):
-                return value;
-            case SequenceStart when depth < Deepest:
-                JsonArray items = [];
-                while (!parser.TryConsume<SequenceEnd>(out _))
-                {
-                    items.Add(Read(depth + 1));
-                }
+            if (!_anchors.TryGetValue(alias.Value, out var original))
+            {
+                throw new FormatException($"line {alias.Start.Line} has an alias whose anchor is not defined before it");
+            }
 
-                return items;
-            case MappingStart when depth < Deepest:
-                JsonObject members = [];
-                while (!parser.TryConsume<MappingEnd>(out _))
-                {
-                    members[parser.Consume<Scalar>().Value] = Read(depth + 1);
-                }
+            Count(original, depth, alias.Start);
+            return original?.DeepClone();
+        }
 
-                return members;
-            default:
-                throw new FormatException($"line {next.Start.Line} is nested too deeply, or has an alias of a list or a mapping");
+        var next = parser.Consume<NodeEvent>();
+        Count((next as Scalar)?.Value, depth, next.Start);
+        return _anchors[next.Anchor] = next switch
+        {
+            Scalar { Value: "" } or Scalar { Style: ScalarStyle.Plain, Value: "~" or "null" or "Null" or "NULL" } => null,
+            Scalar scalar => JsonValue.Create(scalar.Value),
+            SequenceStart => ReadItems(depth + 1),
+            _ => ReadMembers(depth + 1),
+        };
+    }
+
+    private JsonArray ReadItems(int depth)
+    {
+        JsonArray items = [];
+        while (!parser.TryConsume<SequenceEnd>(out _))
+        {
+            items.Add(Read(depth));
+        }
+
+        return items;
+    }
+
+    private JsonObject ReadMembers(int depth)
+    {
+        JsonObject members = [];
+        List<JsonObject> merged = [];
+        while (!parser.TryConsume<MappingEnd>(out _))
+        {
+            var (name, value) = (parser.Consume<Scalar>(), Read(depth));
+            if (name.Value == MergeKey)
+            {
+                merged.AddRange(value is JsonObject one ? [one] : (value as JsonArray ?? []).OfType<JsonObject>());
+            }
+            else if (!members.TryAdd(name.Value, value))
+            {
+                throw new FormatException($"line {name.Start.Line} repeats a name of its mapping");
+            }
+        }
+
+        foreach (var (name, value) in merged.SelectMany(mapping => mapping))
+        {
+            members.TryAdd(name, value?.DeepClone());
+        }
+
+        return members;
+    }
+
+    private void Count(JsonNode? node, int depth, Mark place)
+    {
+        _size += SizeOfNode + (node is JsonValue text ? text.GetValue<string>().Length : 0);
+        if (depth > Deepest || _size > Largest)
+        {
+            throw new FormatException($"line {place.Line} {(depth > Deepest ? "is nested too deeply" : "makes the document too large")}");
+        }
+
+        foreach (var (name, child) in node as JsonObject ?? [])
+        {
+            _size += name.Length;
+            Count(child, depth + 1, place);
+        }
+
+        foreach (var child in node as JsonArray ?? [])
+        {
+            Count(child, depth + 1, place);
         }
     }
 }
