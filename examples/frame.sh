@@ -139,8 +139,23 @@ with_hsm() {
     OPENSSL_CONF=$repository/examples/openssl-cloudhsm.cnf OPENSSL_MODULES=$(dirname "$STRONGROOM_PKCS11_MODULE")/providers "$@"
 }
 
-# new_kms_key [OPTION…]: creates a KMS key, and sets $kms_key to its ARN.
+# kms OPERATION REQUEST: calls the KMS's API, and prints its answer. The AWS CLI does the same, but needs a second to start.
+kms() {
+    curl --silent --show-error --fail-with-body --noproxy '*' --cacert "$AWS_CA_BUNDLE" --aws-sigv4 "aws:amz:$AWS_REGION:kms" \
+        --config <(echo "user = $AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY") --header "X-Amz-Target: TrentService.$1" \
+        --header 'Content-Type: application/x-amz-json-1.1' --data "$2" "$AWS_ENDPOINT_URL"
+}
+
+# new_kms_key: like `aws kms create-key`. Sets $kms_key to the key's ARN.
 new_kms_key() {
-    kms_key=$(aws kms create-key --description "example $(basename "$here")" "$@" --query KeyMetadata.Arn --output text)
-    unless_kept aws kms schedule-key-deletion --key-id "$kms_key" --pending-window-in-days 7
+    local answer
+    answer=$(kms CreateKey "{\"Description\": \"example ${here##*/}\"}") || fail "Cannot create a KMS key: $answer"
+    kms_key=$(jq -r .KeyMetadata.Arn <<<"$answer")
+    unless_kept kms ScheduleKeyDeletion "{\"KeyId\": \"$kms_key\", \"PendingWindowInDays\": 7}"
+}
+
+# new_alias ALIAS: like `aws kms create-alias`, for $kms_key.
+new_alias() {
+    quietly kms CreateAlias "{\"AliasName\": \"$1\", \"TargetKeyId\": \"$kms_key\"}"
+    unless_kept kms DeleteAlias "{\"AliasName\": \"$1\"}"
 }

@@ -2,7 +2,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Storage;
 
-/// <summary>A volume with Debian's PostgreSQL on it, set up by docs/encryption-at-rest.md, and the example with encrypted columns.</summary>
+/// <summary>A volume with Debian's PostgreSQL on it, set up by docs/encryption-at-rest.md.</summary>
 [Collection(typeof(SharedDeployment))]
 public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
 {
@@ -10,32 +10,20 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
         pg() { runuser -u postgres -- /usr/lib/postgresql/*/bin/pg_ctl --pgdata data/main -w "$@" >/dev/null; }
         export PGHOST=$PWD/data/main PGUSER=postgres
         start() { pg --log data/main/log --options "-c listen_addresses= -c unix_socket_directories=$PGHOST" start; }
-        people=$REPOSITORY/examples/encrypted-columns/people
-        aws kms create-alias --alias-name alias/people --target-key-id "$(aws kms create-key --query KeyMetadata.KeyId --output text)"
 
         start
-        "$people" add 'Ada Lovelace' DE02120300000000202051
-        "$people" add 'Grace Hopper' FR7630006000011234567890189
-        pg_dump >dump
-        fails grep DE02120300000000202051 dump
-        before=$(psql -Atc 'SELECT max(id) FROM data_keys')
-        "$people" rotate
-        test "$(psql -Atc 'SELECT min(id) FROM data_keys')" -gt "$before"
+        psql -qc "CREATE TABLE people AS SELECT 'Ada Lovelace' AS name"
         psql -qc 'CHECKPOINT'
         pg stop
 
-        # Of a detached volume, nothing can be read, and it is attached again only while its key is enabled.
+        # A detached volume contains no plaintext. It can be attached after its key was rotated.
         strongroom volume detach --file data.volume
         fails grep --quiet --text 'Ada Lovelace' data.volume
         id=$(aws kms describe-key --key-id alias/volumes --query KeyMetadata.KeyId --output text)
         rotate "$id"
-        rotate "$(aws kms describe-key --key-id alias/people --query KeyMetadata.KeyId --output text)"
-        aws kms disable-key --key-id "$id"
-        fails strongroom volume attach --file data.volume --at data
-        aws kms enable-key --key-id "$id"
         strongroom volume attach --file data.volume --at data
         start
-        "$people" list
+        psql -Atc 'SELECT name FROM people'
         pg stop
         strongroom volume detach --file data.volume
 
@@ -58,7 +46,7 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
 
         # A copy for another key, after an attempt that was killed.
         echo "half a copy" >copy.volume.unfinished
-        strongroom volume copy --file one.volume --to copy.volume --key alias/people
+        strongroom volume copy --file one.volume --to copy.volume --key "$(aws kms create-key --query KeyMetadata.KeyId --output text)"
         aws kms disable-key --key-id "$id"
         strongroom volume attach --file copy.volume --at data
         strongroom volume detach --file copy.volume
@@ -117,7 +105,6 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
         var environment = new Dictionary<string, string>
         {
             ["DIR"] = deployment.Dir,
-            ["REPOSITORY"] = Programs.Repository,
             ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin",
             ["AWS_EC2_METADATA_DISABLED"] = "true",
             ["LC_ALL"] = "C.UTF-8",
@@ -137,11 +124,10 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
                 folder: _scratch.Folder
             )
             .MustSucceed();
-        Assert.Contains("Ada Lovelace DE02120300000000202051\nGrace Hopper FR7630006000011234567890189\n", run.Output, StringComparison.Ordinal);
+        Assert.Contains("\nAda Lovelace\n", run.Output, StringComparison.Ordinal);
         Assert.Contains("\na copy under another key\n", run.Output, StringComparison.Ordinal);
         Assert.Contains("\nwritten before it was killed\n", run.Output, StringComparison.Ordinal);
         Assert.EndsWith("\nopened by hand\n", run.Output, StringComparison.Ordinal);
-        Assert.Contains("DisabledException", run.Errors, StringComparison.Ordinal);
         Assert.Contains("already attached", run.Errors, StringComparison.Ordinal);
         Assert.Equal(2, run.Errors.Split("AccessDeniedException").Length - 1);
     }

@@ -1,10 +1,12 @@
 """Fills a token with keys of all kinds and uses them (`fill`), or checks these results with the keys of another token (`check`).
 
-    keys_of_all_kinds.py fill|check MODULE LABEL PIN      the results are in results.json
+    keys_of_all_kinds.py fill|check|wait MODULE LABEL PIN      the results are in results.json
 """
+import functools
 import hashlib
 import json
 import sys
+import time
 
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec, padding, rsa, utils
@@ -39,13 +41,19 @@ def pair(name, mechanism, shape, *uses, **more):
     return session.generateKeyPair(names(name) + shape, guarded(CKO_PRIVATE_KEY, name, uses, **more), Mechanism(mechanism))
 
 
+@functools.cache
+def objects_of(kind):
+    """One search for all keys, because each search in SoftHSM decrypts every label."""
+    return [(read(handle, CKA_LABEL), read(handle, CKA_ID), handle) for handle in session.findObjects([(CKA_CLASS, kind)])]
+
+
 def find(kind, name):
-    [handle] = session.findObjects([(CKA_CLASS, kind), (CKA_LABEL, name), (CKA_ID, name.encode())])
+    [handle] = (handle for label, key_id, handle in objects_of(kind) if label == key_id == name.encode())
     return handle
 
 
 def read(handle, attribute):
-    return bytes(session.getAttributeValue(handle, [attribute], allAsBinary=True)[0])
+    return bytes(session.getAttributeValue(handle, [attribute], allAsBinary=True)[0] or b"")
 
 
 def fill():
@@ -106,4 +114,12 @@ def check():
     print(len(results), "results of before are valid")
 
 
-{"fill": fill, "check": check}[command]()
+def wait():
+    """Returns when a migration has copied its first keys."""
+    until = time.monotonic() + 600
+    while not session.findObjects([(CKA_LABEL, "aes-1")]):
+        assert time.monotonic() < until
+        time.sleep(0.05)
+
+
+{"fill": fill, "check": check, "wait": wait}[command]()

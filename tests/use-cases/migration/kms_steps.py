@@ -1,4 +1,5 @@
-"""The steps of the test `kms` that use boto3: kms_steps.py STEP."""
+"""The steps of the test `kms` that use boto3. Each line of input names a step, which prints a line when it is done."""
+import base64
 import json
 import os
 import pathlib
@@ -102,8 +103,9 @@ def claim():
 def store_ciphertexts():
     encrypt = lambda number: old.encrypt(KeyId="alias/invoices", Plaintext=b"data key %d" % number, EncryptionContext=CONTEXT)["CiphertextBlob"]
     os.makedirs("ciphertexts/deeper")
-    for number, name in enumerate(["a", "b", "deeper/c"]):
+    for number, name in (0, "a"), (2, "deeper/c"):
         pathlib.Path("ciphertexts", name).write_bytes(encrypt(number))
+    pathlib.Path("ciphertexts/b").write_bytes(base64.encodebytes(encrypt(1)))
     os.chmod("ciphertexts/a", 0o640)
     pathlib.Path("ciphertexts/damaged").write_bytes(encrypt(9)[:-1])
     with psycopg2.connect("") as database, database.cursor() as cursor:
@@ -113,12 +115,15 @@ def store_ciphertexts():
 
 def open_ciphertexts():
     decrypt = lambda data: new.decrypt(KeyId="alias/invoices", CiphertextBlob=bytes(data), EncryptionContext=CONTEXT)["Plaintext"]
-    for number, name in enumerate(["a", "b", "deeper/c"]):
+    for number, name in (0, "a"), (2, "deeper/c"):
         assert decrypt(pathlib.Path("ciphertexts", name).read_bytes()) == b"data key %d" % number
+    assert decrypt(base64.b64decode(pathlib.Path("ciphertexts/b").read_text().removesuffix("\n"), validate=True)) == b"data key 1"
     assert os.stat("ciphertexts/a").st_mode & 0o777 == 0o640
     with psycopg2.connect("") as database, database.cursor() as cursor:
         cursor.execute('SELECT encrypted FROM "data keys" WHERE encrypted IS NOT NULL ORDER BY id')
         assert [decrypt(data) for [data] in cursor] == [b"data key %d" % number for number in range(6)]
 
 
-globals()[sys.argv[1]]()
+for line in sys.stdin:
+    globals()[line.strip()]()
+    print("done", flush=True)

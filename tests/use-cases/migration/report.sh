@@ -15,10 +15,10 @@ counts() {
     [ "$found" = "$1" ] || fail "Expected $1, found $found"$'\n'"$(jq -c '.[]' report.json | grep -v '"verified by' | head -n 30)"
 }
 
-# reports OBJECT NAME RESULT [DETAIL]: the last report has a line that contains these texts.
+# reports OBJECT NAME RESULT [DETAIL]: the last report has a line that contains these texts. RESULT is a regular expression.
 reports() {
     jq -e --arg object "$1" --arg name "$2" --arg result "$3" --arg detail "${4:-}" \
-        'any(.[]; (.object | contains($object)) and (.name | contains($name)) and .result == $result and (.detail | contains($detail)))' report.json >/dev/null ||
+        'any(.[]; (.object | contains($object)) and (.name | contains($name)) and (.result | test("^(\($result))$")) and (.detail | contains($detail)))' report.json >/dev/null ||
         fail "The report has no line: $*"$'\n'"$(jq -c --arg name "$2" '.[] | select(.name | contains($name))' report.json)"
 }
 
