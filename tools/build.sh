@@ -55,11 +55,11 @@ to_test=(nginx=nginx-light '/usr/sbin/apache2=apache2-bin' ab=apache2-utils h2lo
     p11-kit=p11-kit '/usr/lib/*/pkcs11/p11-kit-client.so=p11-kit-modules' haproxy=haproxy softhsm2-util=softhsm2 '/usr/lib/python3/dist-packages/PyKCS11=python3-pykcs11' psql=postgresql-client '/usr/lib/postgresql/*/bin/initdb=postgresql'
     jq=jq git=git gpg=gnupg gnupg-pkcs11-scd=gnupg-pkcs11-scd apt-ftparchive=apt-utils rpmsign=rpm xmlsec1=xmlsec1 pdfsig=poppler-utils '/usr/share/java/pdfbox2.jar=libpdfbox2-java' '/usr/share/java/bcpkix.jar=libbcpkix-java'
     protoc=protobuf-compiler '/usr/lib/python3/dist-packages/grpc=python3-grpcio' '/usr/lib/python3/dist-packages/google/protobuf=python3-protobuf' '/usr/lib/python3/dist-packages/jwt=python3-jwt'
-    '/usr/sbin/mariadbd=mariadb-server' '/usr/lib/mysql/plugin/hashicorp_key_management.so=mariadb-plugin-hashicorp-key-management'
+    '/usr/lib/python3/dist-packages/ansible_collections/amazon=ansible' ffmpeg=ffmpeg '/usr/sbin/mariadbd=mariadb-server' '/usr/lib/mysql/plugin/hashicorp_key_management.so=mariadb-plugin-hashicorp-key-management'
     '/usr/bin/aws=awscli' node=nodejs npm=npm '/usr/lib/*/libmongocrypt.so.0=libmongocrypt0' '/usr/lib/python3/dist-packages/boto3=python3-boto3' '/usr/lib/python3/dist-packages/psycopg2=python3-psycopg2' '/usr/lib/python3/dist-packages/cryptography=python3-cryptography'
     '/usr/lib/ipsec/plugins/libstrongswan-pkcs11.so=libstrongswan-extra-plugins' '/usr/lib/ipsec/plugins/libstrongswan-openssl.so=libstrongswan-standard-plugins')
 
-to_soak=('/usr/lib/python3/dist-packages/ansible_collections/amazon=ansible' ffmpeg=ffmpeg linux.uml=user-mode-linux insmod=kmod ceph-mon=ceph-mon ceph-osd=ceph-osd ceph=ceph-common radosgw=radosgw)
+to_soak=(linux.uml=user-mode-linux insmod=kmod ceph-mon=ceph-mon ceph-osd=ceph-osd ceph=ceph-common radosgw=radosgw)
 
 install_packages() {
     local packages elevate=()
