@@ -18,11 +18,7 @@ internal static class OpenSslSpeed
     private static double Run(string algorithm)
     {
         Progress.Say($"  openssl speed -multi 2 {algorithm}");
-        var start = new ProcessStartInfo("openssl", $"speed -seconds 1 -multi 2 {algorithm}")
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        var start = new ProcessStartInfo("openssl", $"speed -seconds 1 -multi 2 {algorithm}") { RedirectStandardOutput = true, RedirectStandardError = true };
         using var process = Process.Start(start)!;
         var errors = process.StandardError.ReadToEndAsync();
         var output = process.StandardOutput.ReadToEnd();

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
@@ -68,11 +67,9 @@ public sealed class ForeignProxyTests(KmsWorld world) : IAsyncLifetime
             }
         }
 
-        // The cases: invalid JSON, no answer, no proxy, and another server's certificate.
+        // The cases: invalid JSON, no proxy, and another server's certificate.
         _proxy.Instead = http => http.Response.WriteAsync("<html>");
         Assert.Equal(NotUnderstood, (await CreateAsync("new", "/new/kms/xks/v1")).Result);
-        _proxy.Instead = http => Task.Delay(Timeout.Infinite, http.RequestAborted).ContinueWith(_ => { }, TaskScheduler.Default);
-        Assert.Equal("XKS_PROXY_TIMED_OUT", await FailureOfAsync(other));
         world.ProxyAddresses["nobody.example"] = new IPEndPoint(_proxy.EndPoint.Address, 1);
         Assert.Equal(NotReachable, (await CreateAsync("new", "/new/kms/xks/v1", "nobody.example")).Result);
         using var stranger = new TestAuthority("stranger");
@@ -80,6 +77,19 @@ public sealed class ForeignProxyTests(KmsWorld world) : IAsyncLifetime
         world.ProxyAddresses[impostor.EndPoint.Address.ToString()] = impostor.EndPoint;
         var untrusted = await CreateAsync("new", "/new/kms/xks/v1", impostor.EndPoint.Address.ToString());
         Assert.Equal(NotReachable, untrusted.Result);
+    }
+
+    [Fact]
+    public async Task Request_to_a_silent_proxy_times_out_after_250_ms()
+    {
+        _proxy.Instead = http => Task.Delay(Timeout.Infinite, http.RequestAborted).ContinueWith(_ => { }, TaskScheduler.Default);
+        var settings = new ProxySettings($"https://{_proxy.EndPoint.Address}", "/silent/kms/xks/v1", FirstCredential, new string('s', 43), "PUBLIC_ENDPOINT");
+        using var silent = new XksProxy(settings, KmsWorld.Region, world.FakeProxies);
+
+        var refusal = await Assert.ThrowsAsync<ProxyRefusal>(() => silent.CheckHealthAsync("1", "KmsHealthCheck", TestContext.Current.CancellationToken));
+
+        Assert.Equal("XKS_PROXY_TIMED_OUT", refusal.Row.Connection);
+        Assert.EndsWith("no answer within 250 ms", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -111,20 +121,8 @@ public sealed class ForeignProxyTests(KmsWorld world) : IAsyncLifetime
             (await CallAsync("UpdateCustomKeyStore", new() { ["CustomKeyStoreId"] = store, ["XksProxyUriEndpoint"] = "https://elsewhere.example" })).Result
         );
 
-        // KMS checks the proxy's health when the store is connected, and then every two minutes. On a busy machine it may give up before the proxy has read the
-        // first request.
-        var connected = Stopwatch.GetTimestamp();
-        await KmsWorld.WaitAsync(async () =>
-        {
-            if (Stopwatch.GetElapsedTime(connected) > TimeSpan.FromSeconds(5))
-            {
-                Assert.Equal("OK", (await CallAsync("DisconnectCustomKeyStore", new() { ["CustomKeyStoreId"] = store })).Result);
-                await world.ConnectAsync(world.Stranger, store);
-                connected = Stopwatch.GetTimestamp();
-            }
-
-            return _proxy.Requests.Any(request => request.Operation == "KmsHealthCheck");
-        });
+        // The KMS checks the proxy's health when the store is connected, and then every two minutes.
+        await KmsWorld.WaitAsync(() => Task.FromResult(_proxy.Requests.Any(request => request.Operation == "KmsHealthCheck")));
     }
 
     [Fact]

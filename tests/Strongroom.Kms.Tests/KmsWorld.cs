@@ -205,7 +205,7 @@ public sealed class KmsWorld : IAsyncLifetime
     {
         var answer = await SendAsync(who, operation, (input ?? []).ToJsonString(), region);
 
-        // On a busy machine a proxy may need longer than the 250 ms that the KMS waits.
+        // On a busy machine, our own proxy may report that it can't reach its HSM in time.
         for (var tries = 0; tries < 20 && answer.Message.Contains("The external key store proxy did not answer in time", StringComparison.Ordinal); tries++)
         {
             answer = await SendAsync(who, operation, (input ?? []).ToJsonString(), region);
@@ -284,6 +284,9 @@ public sealed class KmsWorld : IAsyncLifetime
         ];
 
     /// <summary>Where clients reach it.</summary>
+    /// <summary>The way to the proxies in <see cref="ProxyAddresses"/>, with the usual time limit.</summary>
+    internal ProxyNetwork FakeProxies => new(ProxyAddresses, ProxyAuthorityFile);
+
     internal Uri Url => _server.Url;
 
     internal string Arn(string key, string region = Region) => $"arn:aws:kms:{region}:{Account}:key/{key}";
@@ -299,7 +302,7 @@ public sealed class KmsWorld : IAsyncLifetime
                     {
                         BootClock = Clock.Boot,
                         Clusters = Clusters,
-                        Proxies = Proxies ?? new ProxyNetwork(ProxyAddresses, ProxyAuthorityFile),
+                        Proxies = (Proxies ?? FakeProxies) with { AnswerWithin = Patience }, // a busy machine can exceed the usual limit
                         Seed = new SeedPlan(SeedFile, Account, Region),
                         Quotas = Quotas,
                         AttestationAuthorities = AttestationAuthorities,

@@ -27,7 +27,9 @@ internal sealed class KeyDetailsList(KmsState kmsState, KeyAccess access, LastUs
         var limit = call.Input.Number("Limit") ?? UsualLimit;
         var marker = MarkerOf(call);
         var search = new KeySearch(kmsState, text, state);
-        var keys = search.FewMatches(call.Region, call.Caller.AccountId) is { } few ? Sort(few, marker, seesAliases) : InOrder(call, marker, seesAliases, cancel);
+        var keys = search.FewMatches(call.Region, call.Caller.AccountId) is { } few
+            ? Sort(few, marker, seesAliases)
+            : InOrder(call, marker, seesAliases, cancel);
         var found = keys.Where(one => Matches(one.Key)).Take(limit + 1).ToArray();
         return Task.FromResult(
             Members.Compact(

@@ -14,8 +14,6 @@ internal sealed class XksProxy : IDisposable
     private const string Service = "kms-xks-proxy";
     private const int LongestAnswer = 32 * 1024;
 
-    // AWS KMS has the same limit. It includes everything from the connection to the answer.
-    private static readonly TimeSpan Within = TimeSpan.FromMilliseconds(250);
     private readonly ProxySettings _settings;
     private readonly string _region;
     private readonly HttpClient _http;
@@ -23,7 +21,7 @@ internal sealed class XksProxy : IDisposable
     public XksProxy(ProxySettings settings, string region, ProxyNetwork network)
     {
         (_settings, _region) = (settings, region);
-        _http = new HttpClient(network.CreateHandler()) { Timeout = Within, MaxResponseContentBufferSize = LongestAnswer };
+        _http = new HttpClient(network.CreateHandler()) { Timeout = network.AnswerWithin, MaxResponseContentBufferSize = LongestAnswer };
     }
 
     /// <exception cref="ProxyRefusal">The proxy is not healthy, or is not what the settings say.</exception>
@@ -91,7 +89,7 @@ internal sealed class XksProxy : IDisposable
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw new ProxyRefusal(ProxyRefusal.TimedOut, $"{target}: no answer within {Within.TotalMilliseconds} ms");
+            throw new ProxyRefusal(ProxyRefusal.TimedOut, $"{target}: no answer within {_http.Timeout.TotalMilliseconds} ms");
         }
         catch (HttpRequestException foreign) when (foreign.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ConfigurationLimitExceeded)
         {
