@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
+using Strongroom.Kms.Records;
 using Strongroom.Kms.Stores;
 using Strongroom.Node;
 
