@@ -26,7 +26,7 @@ internal sealed class KeyDetailsList(KmsState kmsState, KeyAccess access, LastUs
         var (text, state) = (call.Input.OptionalText("Text") ?? "", call.Input.OptionalText("KeyState"));
         var limit = call.Input.Number("Limit") ?? UsualLimit;
         var marker = MarkerOf(call);
-        var search = new KeySearch(kmsState, text, state);
+        var search = new KeyDetailsFilter(kmsState, text, state);
         var keys = search.FewMatches(call.Region, call.Caller.AccountId) is { } few
             ? Sort(few, marker, seesAliases)
             : InOrder(call, marker, seesAliases, cancel);

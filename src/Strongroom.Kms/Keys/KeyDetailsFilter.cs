@@ -6,7 +6,7 @@ namespace Strongroom.Kms.Keys;
 /// <summary>Compares keys with the filters of ListKeyDetails. It checks no permissions, so its results must not reach a caller directly.</summary>
 /// <param name="text">The text to find, in upper or lower case. Empty matches every key.</param>
 /// <param name="keyState">The state to find, or null for all states.</param>
-internal sealed class KeySearch(KmsState kmsState, string text, string? keyState)
+internal sealed class KeyDetailsFilter(KmsState kmsState, string text, string? keyState)
 {
     // With more matches than this, a walk by name fills a page sooner than the matches can be sorted.
     private const int MostMatches = 2000;
