@@ -44,7 +44,7 @@ exec "${own[@]}" --mount-proc bash -euc '
             env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root TERM=dumb DEBIAN_FRONTEND=noninteractive "$@"
     }
     up() {
-        for _ in {1..480}; do
+        for _ in {1..1440}; do
             case $(inside systemctl is-system-running 2>/dev/null) in running | degraded) return 0 ;; esac
             sleep 0.25
         done

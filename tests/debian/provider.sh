@@ -71,15 +71,16 @@ authority() { # `openssl ca` and a timestamp, signed by the key
 serve() { # serve KEY VERSION…: a TLS server, and clients with and without the provider
     local key=$1 server port='' result=0 option
     shift
+    : >server.log # The background process empties it too, but the loop below may read the previous port before that.
     openssl s_server -accept 127.0.0.1:0 -www -cert "$key.pem" -key "$key.key" >server.log 2>&1 </dev/null &
     server=$!
-    for _ in $(seq 100); do port=$(sed -n 's/^ACCEPT .*:\([0-9]*\)$/\1/p' server.log); [ -n "$port" ] && break; sleep 0.1; done
+    for _ in $(seq 1800); do port=$(sed -n 's/^ACCEPT .*:\([0-9]*\)$/\1/p' server.log); [ -n "$port" ] && break; sleep 0.1; done
     for option; do
         for client in openssl default; do
-            printf 'GET / HTTP/1.0\r\n\r\n' | $client s_client -connect "127.0.0.1:$port" "-$option" -CAfile "$key.pem" -verify_return_error -ign_eof | grep -q 'HTTP/1.0 200 ok' || result=1
+            printf 'GET / HTTP/1.0\r\n\r\n' | $client s_client -connect "127.0.0.1:$port" "-$option" -CAfile "$key.pem" -verify_return_error -ign_eof | grep 'HTTP/1.0 200 ok' >/dev/null || result=1
         done
     done
-    [ "$key" != provider-rsa ] || printf 'GET / HTTP/1.0\r\n\r\n' | default s_client -connect "127.0.0.1:$port" -tls1_2 -cipher AES128-GCM-SHA256 -CAfile "$key.pem" -ign_eof | grep -q 'HTTP/1.0 200 ok' || result=1
+    [ "$key" != provider-rsa ] || printf 'GET / HTTP/1.0\r\n\r\n' | default s_client -connect "127.0.0.1:$port" -tls1_2 -cipher AES128-GCM-SHA256 -CAfile "$key.pem" -ign_eof | grep 'HTTP/1.0 200 ok' >/dev/null || result=1
     kill "$server" && wait "$server" 2>/dev/null
     [ "$result" -eq 0 ] || cat server.log
     return "$result"

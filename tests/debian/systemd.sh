@@ -4,6 +4,7 @@ made=$root/artifacts/packages
 dir=/var/lib/strongroom
 secret="correct horse battery staple"
 other="another passphrase"
+scratch=$(mktemp -d) # This script uses the /tmp of the host, which other test runs share.
 
 typing() { # typing SECRET COMMANDS: as root on a terminal, in the folder of the packages
     "$root/tests/debian/typed" "$1" bash -c 'inside bash -euxc "cd /srv/packages; $1"' bash "$2"
@@ -15,17 +16,19 @@ put() { # put FOLDER: has its packages in /srv/packages of the system
 
 as_owner() { inside runuser -u strongroom -- "$@"; }
 strongroom() { inside strongroom "$@" --dir "$dir"; }
-until_true() { local _; for _ in {1..120}; do "$@" && return; sleep 0.5; done; return 1; }
+until_true() { local ends=$((SECONDS + 300)); until "$@"; do [ "$SECONDS" -lt "$ends" ] || return 1; sleep 0.5; done; }
 says() { local said; said=$("${@:2}" 2>&1); echo "$said"; grep -qE -- "$1" <<<"$said"; }
-refuses() { ! "${@:2}" >/tmp/refusal 2>&1 && { cat /tmp/refusal; grep -qE -- "$1" /tmp/refusal; }; }
-state() { inside systemctl show --value --property StatusText strongroom; }
+refuses() { ! "${@:2}" >"$scratch/refusal" 2>&1 && { cat "$scratch/refusal"; grep -qE -- "$1" "$scratch/refusal"; }; }
+property() { inside systemctl show --value --property "$1" strongroom; }
+state() { property StatusText; }
+restarted() { [ "$(property MainPID)" != "$1" ] && [ "$(property ActiveState)" = active ]; } # restarted OLD_PID
 hsms() { inside ls "$dir/hsms"; }
 pids() { inside pgrep -x strongroom-hsm | sort | paste -sd' '; }
 sign() { inside /usr/local/bin/sign; }
 
 activate() { # what clusters.md describes
     local code cluster="--dir $dir" ca=/media/vault
-    code=$(sed -n 's/.*Activation code, shown this once: //p' /tmp/created)
+    code=$(sed -n 's/.*Activation code, shown this once: //p' "$scratch/created")
     printf '%s\n' "$secret" >/mnt/secret
     inside install -o strongroom -m 600 /dev/stdin $ca/secret </mnt/secret
     as_owner bash -euc "cd $ca
@@ -45,7 +48,7 @@ END_OF_FILE
 }
 
 create() {
-    typing "$secret" "$(commands installing "Run it as a service" 1)" | tee /tmp/created && activate && sign
+    typing "$secret" "$(commands installing "Run it as a service" 1)" | tee "$scratch/created" && activate && sign
 }
 
 second_hsm() { # with a passphrase of its own, which the service's credential does not have
@@ -53,7 +56,10 @@ second_hsm() { # with a passphrase of its own, which the service's credential do
         [ "$(hsms | wc -l)" = 2 ]
 }
 
-start() { typing "$secret" "$(commands installing "Run it as a service" 2)" && says active inside systemctl is-active strongroom && sign; }
+start() {
+    typing "$secret" "$(commands installing "Run it as a service" 2)" && says active inside systemctl is-active strongroom &&
+        until_true says "$first is active" state && sign
+}
 
 credential() {
     typing "$secret" "$(commands installing "Start without a person" 1)" && until_true sign
@@ -69,14 +75,14 @@ broken() {
 }
 
 upgrade() {
-    local package tree=/tmp/later line before load
+    local package tree=$scratch/later line before load
     until_true typing "$other" "strongroom unseal --dir $dir" && until_true says "$second is active" state || return
-    mkdir -p /tmp/packages
+    mkdir -p "$scratch/packages"
     for package in strongroom-pkcs11 strongroom-client strongroom; do # a later version of each package, with the same files
         rm -rf "$tree" && dpkg-deb -R "$made/$package"_*.deb "$tree" && sed -i -E 's/\+([0-9]+)/+\1.1/g' "$tree/DEBIAN/control" &&
-            dpkg-deb --root-owner-group -Znone --build "$tree" "/tmp/packages/$package.deb" >/dev/null || return
+            dpkg-deb --root-owner-group -Znone --build "$tree" "$scratch/packages/$package.deb" >/dev/null || return
     done
-    put /tmp/packages || return
+    put "$scratch/packages" || return
     inside rm -f /tmp/enough /tmp/failed
     inside bash -c 'while [ ! -e /tmp/enough ]; do /usr/local/bin/sign >/tmp/signed 2>&1 || cp /tmp/signed /tmp/failed; date +%s%N >>/tmp/times; done' &
     load=$!
@@ -84,6 +90,8 @@ upgrade() {
     while read -r line; do
         if [[ $line == *"--hsm HSM"* ]]; then
             typing "$secret" "${line/--hsm HSM/--hsm $first}" && typing "$other" "${line/--hsm HSM/--hsm $second}"
+        elif [[ $line == "strongroom doctor "* ]]; then # It also checks the servers, which serve later than the HSMs.
+            until_true strongroom status && typing "$secret" "$line"
         else
             typing "$secret" "$line"
         fi || { inside touch /tmp/enough; wait $load; return 1; }
@@ -95,23 +103,30 @@ upgrade() {
 }
 
 by_hand() { # commands leave the HSMs to the service
-    says "systemctl start strongroom" strongroom stop && refuses "systemctl start strongroom" strongroom up && [ -z "$(pids)" ] && says "systemctl start strongroom" strongroom status
+    says "systemctl start strongroom" strongroom stop || return
+    # systemd now runs the unit's ExecStop, which would also stop a deployment that is started meanwhile.
+    until_true says '^(inactive|failed)$' property ActiveState || return
+    refuses "systemctl start strongroom" strongroom up && [ -z "$(pids)" ] && says "systemctl start strongroom" strongroom status
 }
 
 taken_over() { # a service that starts beside a deployment that was started by hand
     local before
     inside systemctl disable strongroom && strongroom up || return
-    ! typing "$secret" "strongroom unseal --dir $dir" && sign && before=$(pids) || return # $second refuses it
-    inside systemctl enable --now strongroom && says "^$before\$" pids && says "supervisor $(inside systemctl show --value --property MainPID strongroom)\$" strongroom status
+    ! typing "$secret" "strongroom unseal --dir $dir" && until_true sign && before=$(pids) || return # $second refuses it
+    inside systemctl enable --now strongroom && says "^$before\$" pids && says "supervisor $(property MainPID)\$" strongroom status
     says active inside systemctl is-active strongroom && sign
 }
 
 backups() {
+    local killed
     inside install -d -m 700 /root/own && strongroom backup --out /root/own/backup && says '^strongroom-backup' inside head -n 1 /root/own/backup &&
         refuses "already exists" strongroom backup --out /root/own/backup && as_owner strongroom backup --dir "$dir" --out /tmp/backup && inside test -s /tmp/backup || return
     # A region's backups are written by the service.
     inside install -d -o strongroom /mnt/backups && refuses "can't write to /mnt/backups" strongroom region store --region xx-central-1 --store /mnt/backups --key "$dir/region.key" || return
-    inside bash -euxc "$(grep '^  ' /tmp/refusal)" && until_true strongroom region store --region xx-central-1 --store /mnt/backups --key "$dir/region.key" && sign || return
+    # The printed commands kill the supervisor. Until systemd has started the next one, `region store` does not check the sandbox.
+    killed=$(property MainPID)
+    inside bash -euxc "$(grep '^  ' "$scratch/refusal")" && until_true restarted "$killed" || return
+    until_true strongroom region store --region xx-central-1 --store /mnt/backups --key "$dir/region.key" && sign || return
     strongroom backup --region xx-central-1 && until_true says '^backup-' inside ls /mnt/backups
 }
 
@@ -126,7 +141,7 @@ check "a second HSM joins" second_hsm
 second=$(hsms | grep -v "$first")
 check "the service starts with the machine, and one HSM that refuses the passphrase does not delay the other" eval 'reboot_it && until_true sign && one_refuses'
 check "one HSM that can't start does no harm to the other" broken
-check "logs shows the supervisor's messages" says "supervisor .*started" strongroom logs
+check "logs shows the supervisor's messages" says "supervisor $(property MainPID) .*started" strongroom logs --lines 10000
 check "backups are written where the caller wants them" backups
 check "commands leave starting to the service" by_hand
 check "the service takes over what was started by hand" taken_over
@@ -134,4 +149,5 @@ check "upgrading.md: programs go on" upgrade
 check "removal ends the HSMs" eval 'inside apt-get remove -y strongroom && ended'
 check "reinstallation finds the keys" eval 'inside bash -c "apt-get install -y /srv/packages/strongroom*.deb" && inside systemctl enable --now strongroom && until_true sign'
 check "purging keeps the keys" eval 'inside apt-get purge -y strongroom && ended && inside test -s $dir/strongroom.json'
+rm -rf "$scratch"
 finish
