@@ -59,4 +59,4 @@ ceph_processes+=($!)
 ceph auth get-or-create client.rgw mon 'allow rw' osd 'allow rwx' >>keyring
 radosgw -f -n client.rgw >/dev/null 2>&1 &
 ceph_processes+=($!)
-for _ in $(seq 300); do curl --silent "http://$ceph_address:$gateway" >/dev/null && break; sleep 0.2; done
+for _ in $(seq 1500); do curl --silent "http://$ceph_address:$gateway" >/dev/null && break; sleep 0.2; done

@@ -30,6 +30,6 @@ jq -n --argjson image "$image" --argjson signature "$signature" '{schemaVersion:
 
 shows "Verified OK" openssl dgst -sha256 -verify images.pub -signature payload.sig payload.json
 # Debian 12 has no package of cosign. Version 3.0 can't verify a folder with this format, only a registry.
-if cosign version 2>&1 | grep -q 'GitVersion: *v\?2'; then
+if cosign version 2>&1 | grep 'GitVersion: *v\?2' >/dev/null; then
     shows "verified against the specified public key" cosign verify --key images.pub --insecure-ignore-tlog --offline --local-image image
 fi
