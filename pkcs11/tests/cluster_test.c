@@ -78,7 +78,9 @@ static void *generate(void *session) {
 static void Fast_call_does_not_wait_for_a_slow_one_on_its_link(void) {
   initialize_cluster();
   CK_SESSION_HANDLE h = open_and_log_in();
-  atomic_store(&hsms[home_of(h)].control->slow_function, SR_FUNCTION_GENERATE_KEY);
+  struct mock_control *home = hsms[home_of(h)].control;
+  atomic_store(&home->slow_function, SR_FUNCTION_GENERATE_KEY);
+  atomic_store(&home->holds_slow, 1);
   struct sr_cluster *cluster = sr_instance_cluster(sr_instance_enter(), slot);
   struct sr_link *taken = NULL;
   pthread_t thread;
@@ -91,6 +93,7 @@ static void Fast_call_does_not_wait_for_a_slow_one_on_its_link(void) {
   CHECK(!sr_link_exchange(taken, &fast));
   sr_call_end(&fast);
   CHECK_EQUAL(atomic_load(&taken->slow), 1);
+  atomic_store(&home->holds_slow, 0);
   pthread_join(thread, NULL);
   CHECK_EQUAL(atomic_load(&taken->slow), 0);
   sr_instance_leave();

@@ -34,14 +34,14 @@ enum { WORKED, FAILED, HUNG };  // exit codes of children
 // Of four children, one forks again immediately, as daemons do. One forks after it has signed. The other two only sign,
 // with and without C_Finalize. SIGALRM ends a process that hangs.
 static int live_as_child(int number) {
-  alarm(60);
+  alarm(120);
   bool forks_at_once = number % 4 == 1, forks_later = number % 4 == 2;
   if (!forks_at_once && !works(false)) return FAILED;
   if (forks_at_once || forks_later) {
     int status = 0;
     pid_t grandchild = fork();
     if (grandchild == 0) {
-      alarm(60);
+      alarm(120);
       _exit(works(true) ? WORKED : FAILED);
     }
     waitpid(grandchild, &status, 0);

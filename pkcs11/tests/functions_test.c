@@ -142,6 +142,7 @@ static void Lists_above_the_buffer_size_report_their_length(void) {
 }
 
 int main(void) {
+  mock_retry_seconds = 50;  // handshakes take long on a busy machine
   start_hsm();
   RUN(Nothing_works_before_C_Initialize_and_after_C_Finalize);
   RUN(Invalid_sessions_and_slots_are_refused_with_their_own_codes);

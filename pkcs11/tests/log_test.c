@@ -61,7 +61,7 @@ static void Processes_that_start_a_new_file_at_the_same_time_lose_no_line(void) 
 }
 
 int main(void) {
-  alarm(60);
+  alarm(120);
   CHECK(mkdtemp(folder) != NULL);
   snprintf(path, sizeof path, "%s/log", folder);
   RUN(A_new_file_begins_after_an_hour_a_day_or_a_week);

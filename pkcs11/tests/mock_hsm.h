@@ -44,6 +44,7 @@ struct mock_control {
   _Atomic uint64_t seen;            // number of these requests so far
   _Atomic int delay_microseconds;   // delay of replies
   _Atomic uint64_t slow_function;   // this function takes 1.5 seconds; other connections are served meanwhile
+  _Atomic int holds_slow;           // the slow function does not end while this is set
   _Atomic int refuse;               // closes new connections immediately, like an HSM that is starting
   _Atomic int moved_from;           // closes new connections at one of its addresses: 1 the first, 2 the second
   _Atomic int behind_at;            // at this address (1 or 2) it replies that its state is older than the client's

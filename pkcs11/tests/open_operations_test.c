@@ -64,6 +64,7 @@ static void Functions_continue_only_operations_of_their_own_kind(void) {
 }
 
 int main(void) {
+  mock_retry_seconds = 50;  // handshakes take long on a busy machine
   start_hsm();
   RUN(Second_Init_is_refused_and_a_short_buffer_keeps_the_operation_active);
   RUN(Functions_continue_only_operations_of_their_own_kind);

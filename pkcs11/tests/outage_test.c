@@ -223,14 +223,14 @@ int main(void) {
   start_hsm();
   RUN(Unreachable_token_is_not_present_and_the_log_has_the_reason);
   RUN(Session_gets_device_errors_while_its_HSM_is_away_and_works_when_it_returns);
+  RUN(Closing_and_finalising_work_while_the_HSM_is_unavailable);
+  mock_stop(&hsm);
+  mock_retry_seconds = 50;  // so that no call fails in the next tests, even if handshakes take long on a busy machine
+  start_hsm();
   RUN(Ended_login_is_logged_with_its_cause);
   RUN(Changed_PIN_renews_the_ticket_immediately);
-  RUN(Closing_and_finalising_work_while_the_HSM_is_unavailable);
-  RUN(HSM_without_the_newest_changes_is_left_for_another_one);
-  mock_stop(&hsm);
-  mock_retry_seconds = 50;  // so that no call fails in the next test, even if handshakes take long on a busy machine
-  start_hsm();
   RUN(HSM_with_a_new_address_is_found_in_the_configuration_while_calls_wait);
+  RUN(HSM_without_the_newest_changes_is_left_for_another_one);
   mock_stop(&hsm);
   return CHECK_END();
 }

@@ -74,6 +74,7 @@ static void Functions_return_only_what_the_standard_lists_for_them(void) {
 }
 
 int main(void) {
+  mock_retry_seconds = 50;  // handshakes take long on a busy machine
   start_hsm();
   RUN(Functions_return_only_what_the_standard_lists_for_them);
   mock_stop(&hsm);

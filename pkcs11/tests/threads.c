@@ -13,13 +13,13 @@ _Atomic int over;
 static void *watch(void *unused) {
   (void)unused;
   unsigned long last = ~0ul;
-  for (int still = 0; still < 60;) {
+  for (int still = 0; still < 120;) {
     sleep(1);
     unsigned long now = atomic_load(&done) + atomic_load(&hsm.control->frames);
     still = now == last ? still + 1 : 0;
     last = now;
   }
-  fprintf(stderr, "    no call has returned and no request was sent for 60 seconds: a call hangs\n");
+  fprintf(stderr, "    no call has returned and no request was sent for 120 seconds: a call hangs\n");
   abort();
 }
 

@@ -17,8 +17,8 @@ extern int calls;  // number of calls of each thread
 extern _Atomic unsigned long done, failed;  // calls of all threads since the last start
 extern _Atomic int over;                    // set to end the threads early
 
-// Starts the mock HSM and a watchdog. If no call returns and no request is sent for a minute, a call hangs, and the
-// watchdog ends the program.
+// Starts the mock HSM and a watchdog. If no call returns and no request is sent for two minutes, a call hangs, and
+// the watchdog ends the program.
 void start_hsm_and_watchdog(void);
 
 // Runs `count` threads until all have ended. Each thread gets its number.

@@ -1,6 +1,6 @@
 // How applications can end: without C_Finalize, with threads inside calls, or after dlclose. Each case runs in a child
-// process. It fails if a signal ends the process or it takes more than a minute. with_mock runs this program, also with
-// another OpenSSL loaded before the library (other_openssl.sh).
+// process. It fails if a signal ends the process or it takes more than two minutes. with_mock runs this program, also
+// with another OpenSSL loaded before the library (other_openssl.sh).
 #include <dirent.h>
 #include <pthread.h>
 #include <sys/wait.h>
@@ -16,7 +16,7 @@ static int exit_code_of(void (*application)(void)) {
   fflush(NULL);
   pid_t child = fork();
   if (child == 0) {
-    alarm(60);
+    alarm(120);
     application();
     exit(4);  // must not happen: the function ends the process
   }

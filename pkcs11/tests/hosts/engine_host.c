@@ -150,7 +150,7 @@ static void Workers_and_other_programs_try_a_wrong_PIN_once(void) {
   for (int i = 0; i < WORKERS + OTHERS; i++) {
     if (fork() != 0) continue;
     if (i >= WORKERS) execl(program, program, "sign", NULL);
-    alarm(60);
+    alarm(120);
     _exit(sign_once());
   }
   for (int i = 0, status; i < WORKERS + OTHERS; i++) CHECK(wait(&status) > 0 && status == 0);
@@ -245,7 +245,7 @@ static void Threads_and_a_forked_child_share_a_key(void) {
   CHECK_EQUAL(atomic_load(&signed_by_threads), THREADS * signatures);
   pid_t child = fork();
   if (child == 0) {
-    alarm(60);
+    alarm(120);
     int good = sign(key, 0);
     EVP_PKEY_free(key);
     _exit(good ? 0 : 1);

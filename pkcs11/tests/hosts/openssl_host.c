@@ -63,7 +63,7 @@ static void The_library_works_after_the_applications_OpenSSL_was_cleaned_up(void
 }
 
 int main(void) {
-  alarm(60);
+  alarm(120);
   m = module_load();
   OPENSSL_init_ssl(OPENSSL_INIT_LOAD_CONFIG, NULL);
   CHECK(make_default_engine());

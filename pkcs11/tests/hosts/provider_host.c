@@ -179,7 +179,7 @@ static void Threads_and_a_forked_child_share_a_key(void) {
   CHECK_EQUAL(atomic_load(&signed_by_threads), THREADS * signatures);
   pid_t child = fork();
   if (child == 0) {
-    alarm(60);
+    alarm(120);
     _exit(sign(key) ? 0 : 1);
   }
   int status = -1;

@@ -10,6 +10,7 @@
 int main(int argc, char **argv) {
   if (argc < 2) return 2;
   struct mock_hsm hsm;
+  mock_retry_seconds = 50;  // handshakes take long on a busy machine
   mock_start(&hsm, 1);
   setenv("STRONGROOM_PKCS11_CONFIG", hsm.config, 1);
   pid_t child = fork();

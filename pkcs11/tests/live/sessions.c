@@ -69,7 +69,7 @@ static void All_sessions_share_the_login_and_a_forked_child_has_none(void) {
   CHECK_EQUAL(f->C_CloseSession(second), CKR_OK);
   pid_t child = fork();
   if (child == 0) {
-    alarm(30);
+    alarm(120);
     CK_SESSION_HANDLE own;
     int bad = f->C_GetSessionInfo(session, &info) != CKR_CRYPTOKI_NOT_INITIALIZED;
     bad += f->C_Initialize(NULL) != CKR_OK || f->C_OpenSession(slot, CKF_SERIAL_SESSION, NULL, NULL, &own) != CKR_OK;

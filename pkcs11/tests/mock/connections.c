@@ -84,7 +84,10 @@ static bool serve_frame(sr_writer *w, const uint8_t *frame, size_t size) {
   int fault = due_fault(q.function);
   if (fault == MOCK_CLOSE) return false;
   if (fault == MOCK_WRONG_ID) q.id += 1000000;
-  if (atomic_load(&mock_control->slow_function) == q.function) usleep(SLOW_MICROSECONDS);
+  if (atomic_load(&mock_control->slow_function) == q.function) {
+    usleep(SLOW_MICROSECONDS);
+    while (atomic_load(&mock_control->holds_slow)) usleep(1000);
+  }
   size_t mark = sr_frame_begin(w);
   pthread_mutex_lock(&reply_lock);
   mock_reply(w, &q);
