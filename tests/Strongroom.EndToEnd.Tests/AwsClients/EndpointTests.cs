@@ -10,6 +10,7 @@ public sealed class EndpointTests(QuickstartDeployment deployment)
     [Fact]
     public void After_sourcing_env_the_AWS_CLI_uses_this_deployment_whatever_service_it_calls()
     {
+        deployment.WaitForKms();
         var status = deployment.Status().GetProperty("endpoint");
         Assert.True(status.GetProperty("is_serving").GetBoolean());
         Assert.Equal(status.GetProperty("url").GetString(), deployment.Variables["AWS_ENDPOINT_URL_STS"]);

@@ -54,6 +54,7 @@ public sealed class DrillTests : IDisposable
             _new.Strongroom([.. accept, "--as", "another"]).MustFail("no unlocked admin");
             _new.Strongroom(accept).MustSucceed();
             Assert.Equal("active", _new.OnlyHsm().GetProperty("state").GetString());
+            _new.WaitForKms();
 
             // The new host has the lost one's address, so that AWS's clients need no change.
             FirstMessage.MustOpen(_old.Dir, _old.Dir);

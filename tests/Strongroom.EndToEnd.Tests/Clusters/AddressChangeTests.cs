@@ -29,6 +29,7 @@ public sealed class AddressChangeTests(AddressChangeTests.Own own) : IClassFixtu
             """. "$0/env" && aws cloudhsmv2 describe-clusters --query 'Clusters[0].Hsms[].EniIp' --output text && aws kms create-key >/dev/null""";
         Assert.Equal(address, own.Address());
         own.Pkcs11LoggedIn("--list-objects").MustSucceed();
+        own.WaitForKms();
         var variables = new Dictionary<string, string> { ["PATH"] = "/usr/bin:/bin", ["AWS_EC2_METADATA_DISABLED"] = "true" };
         Assert.Equal(address, Programs.Run("bash", ["-c", Ask, own.Dir], variables).MustSucceed().Output.Trim());
     }

@@ -27,7 +27,7 @@ public sealed class ApplyTests : IDisposable
         Assert.Contains("Activation code", done.Output, StringComparison.Ordinal);
         Assert.Contains("repeat this command", done.Errors, StringComparison.Ordinal);
         Assert.Equal("uninitialized", _deployment.OnlyHsm().GetProperty("state").GetString());
-        Assert.True(_deployment.Status().GetProperty("endpoint").GetProperty("is_serving").GetBoolean());
+        Waiting.Until(() => _deployment.Status().GetProperty("endpoint").GetProperty("is_serving").GetBoolean(), "the endpoint serves");
         Assert.Contains("backups", _deployment.Strongroom("region", "list").MustSucceed().Output, StringComparison.Ordinal);
 
         File.WriteAllText(file, manual.Replace("hsm_hour", "hsm_our", StringComparison.Ordinal));

@@ -70,6 +70,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
     [Fact]
     public void Killed_members_come_back_and_keys_are_used_meanwhile()
     {
+        Waiting.Until(() => own.IsHealthy, "all members are healthy");
         var killed = own.Members[0];
         Process.GetProcessById(killed.GetProperty("pid").GetInt32()).Kill();
         own.Pkcs11LoggedIn("--list-objects").MustSucceed();
@@ -80,7 +81,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
 
         var logs = own.Strongroom("logs", "--hsm", "etcd-a").MustSucceed().Output;
         Assert.All(logs.Split('\n', StringSplitOptions.RemoveEmptyEntries), line => Assert.StartsWith("etcd-a  ", line, StringComparison.Ordinal));
-        Assert.Contains("etcd-a", own.Strongroom("status").MustSucceed().Output, StringComparison.Ordinal);
+        Assert.Contains("etcd-a", own.WaitUntilServing().Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -111,6 +112,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
         other.Strongroom([.. create, "--cluster", cluster]).MustFail($"--cluster {cluster}").MustFail("most of its members run");
         own.Strongroom("up").MustSucceed();
         Waiting.Until(() => own.IsHealthy, "etcd is back");
+        own.WaitForKms();
         Assert.Contains("Activation code", other.Strongroom([.. create, "--cluster", cluster]).MustSucceed().Output, StringComparison.Ordinal);
 
         Assert.Contains("still in etcd", other.Strongroom("cluster", "delete", "--yes").MustSucceed().Output, StringComparison.Ordinal);
@@ -137,7 +139,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
         var hsms = Directory.GetDirectories(Path.Combine(other.Dir, "hsms"));
         Assert.Equal(2, hsms.Count(hsm => File.ReadAllText(Path.Combine(hsm, "hsm.json")).Contains("etcd://", StringComparison.Ordinal)));
         Programs.Run("sh", ["-euc", $". {other.Dir}/customer/app.env; cloudhsm-cli key generate-symmetric aes --label a --key-length-bytes 32"]).MustSucceed();
-        other.Strongroom("status").MustSucceed();
+        other.WaitUntilServing();
     }
 
     [Fact]
@@ -157,6 +159,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
         restored.Strongroom([.. restore, "--address", address]).MustSucceed();
         Assert.Contains(address, restored.Status().GetProperty("endpoint").GetProperty("url").GetString(), StringComparison.Ordinal);
         restored.Strongroom("store", "accept", "--as-password-file", Path.Combine(own.Dir, "customer", "admin.password")).MustSucceed();
+        restored.WaitForKms();
         FirstMessage.MustOpen(restored.Dir, own.Dir);
     }
 

@@ -38,7 +38,12 @@ public sealed class Members() : QuickstartDeployment("--hsms", "3")
         }
 
         /// <summary>kill -9.</summary>
-        public void Kill() => Process.GetProcessById(Pid).Kill();
+        public void Kill()
+        {
+            var pid = 0;
+            Waiting.Until(() => (pid = Pid) != 0, $"{Hsm} has a process");
+            Process.GetProcessById(pid).Kill();
+        }
 
         /// <summary>SIGCONT.</summary>
         public void Continue() => Signal(Pid, "-CONT");

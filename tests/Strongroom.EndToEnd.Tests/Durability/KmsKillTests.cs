@@ -43,13 +43,19 @@ public sealed class KmsKillTests : IDisposable
         trap '"$strongroom" stop --dir "$PWD/d" >/dev/null 2>&1' EXIT
         touch made
         /usr/bin/python3 maker.py & maker=$!
+        made_more_than() {
+            local wanted=$(($(wc -l <made) + $1))
+            for _ in $(seq 1800); do [ "$(wc -l <made)" -gt $wanted ] && return; sleep 0.1; done
+            echo "the KMS makes no keys" >&2; kill $maker; exit 1
+        }
         for round in 1 2 3 4 5; do
-            before=$(wc -l <made)
-            for _ in $(seq 300); do [ "$(wc -l <made)" -gt $((before + round)) ] && break; sleep 0.1; done
+            made_more_than $round
             sleep 0.$((RANDOM % 10))
             kill -KILL $(pgrep -f "strongroom serve --dir $PWD/d\$")
             "$strongroom" up --dir "$PWD/d" >/dev/null 2>&1
         done
+        # `up` may return before the KMS serves.
+        made_more_than 1
         touch enough
         wait $maker
         /usr/bin/python3 checker.py

@@ -81,10 +81,18 @@ internal sealed class OwnHsm : IDisposable
                 return hsm.GetProperty("cause").GetString()!;
             }
 
-            Assert.True(
-                !_process!.HasExited && Stopwatch.GetElapsedTime(began) < TimeSpan.FromMinutes(2),
-                $"not {string.Join(" or ", states)}; the HSM said: {Log}"
-            );
+            // A failed HSM ends after 5 s. On a busy machine `status` may be too slow to see it, so the cause is then taken from the log.
+            var hasEnded = _process!.HasExited;
+            if (hasEnded && states.Contains("failed"))
+            {
+                _process.WaitForExit(); // waits for the rest of the log
+                if (Log.Split("FAILED, serves no longer: ") is [_, var cause, ..])
+                {
+                    return cause.Split('\n')[0];
+                }
+            }
+
+            Assert.True(!hasEnded && Stopwatch.GetElapsedTime(began) < TimeSpan.FromMinutes(2), $"not {string.Join(" or ", states)}; the HSM said: {Log}");
         }
     }
 

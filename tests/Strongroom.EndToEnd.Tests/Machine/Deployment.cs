@@ -16,12 +16,51 @@ public class Deployment : IDisposable
     public Finished StrongroomWith(string input, params string[] arguments) =>
         Programs.Run(Path.Combine(Programs.Repository, "strongroom"), [.. arguments, "--dir", Dir], input: input);
 
-    /// <summary><c>status --json</c>, whatever its exit code.</summary>
-    public JsonElement Status() => JsonDocument.Parse(Strongroom("status", "--json").Output).RootElement;
+    /// <summary>
+    /// <c>status --json</c>, whatever its exit code. That command reports an HSM as down if it does not answer within 3 s, which happens on a busy machine. So
+    /// this method asks again until every running HSM has answered.
+    /// </summary>
+    public JsonElement Status()
+    {
+        JsonElement status = default;
+        Waiting.Until(
+            () =>
+            {
+                status = JsonDocument.Parse(Strongroom("status", "--json").Output).RootElement;
+                return !status.GetProperty("hsms").EnumerateArray().Any(IsLate);
+            },
+            "every running HSM answers"
+        );
+        return status;
+
+        static bool IsLate(JsonElement hsm) => hsm.GetProperty("cause").ToString().StartsWith("it did not answer within", StringComparison.Ordinal);
+    }
+
+    /// <summary>Waits until <c>status</c> exits with 0, which needs the supervisor, the HSMs and all servers. Returns that run.</summary>
+    public Finished WaitUntilServing()
+    {
+        Finished status = null!;
+        Waiting.Until(() => (status = Strongroom("status")).ExitCode == 0, "strongroom status exits with 0");
+        return status;
+    }
+
+    /// <summary>Waits until the endpoint and the KMS serve. <c>up</c> and <c>hsm restart</c> wait only 10 s for them, and succeed without them.</summary>
+    public void WaitForKms()
+    {
+        Waiting.Until(() => Status() is var status && Serves(status.GetProperty("endpoint")) && Serves(status.GetProperty("kms")), "the KMS serves");
+
+        static bool Serves(JsonElement server) => server.GetProperty("is_serving").GetBoolean();
+    }
 
     public JsonElement OnlyHsm() => Assert.Single(Status().GetProperty("hsms").EnumerateArray());
 
-    public int HsmPid() => OnlyHsm().GetProperty("pid").GetInt32();
+    /// <summary>The HSM's process id. <c>status</c> shows 0 while the supervisor is slow to answer or restarts the HSM, so this method waits.</summary>
+    public int HsmPid()
+    {
+        var pid = 0;
+        Waiting.Until(() => (pid = OnlyHsm().GetProperty("pid").GetInt32()) != 0, "the supervisor reports the HSM's process");
+        return pid;
+    }
 
     public string Address() => OnlyHsm().GetProperty("address").GetString()!;
 

@@ -62,25 +62,26 @@ public static class Programs
     private static (Task Done, StringBuilder Text) Collect(StreamReader reader)
     {
         var text = new StringBuilder();
-        return (
-            Task.Run(async () =>
+
+        // Each pipe has its own thread. Tests block threads of the pool, so a reader in the pool could start too late and output would be missing.
+        return (Task.Factory.StartNew(Read, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default), text);
+
+        void Read()
+        {
+            var buffer = new char[4096];
+            for (int read; (read = reader.Read(buffer, 0, buffer.Length)) > 0; )
             {
-                var buffer = new char[4096];
-                for (int read; (read = await reader.ReadAsync(buffer)) > 0; )
+                lock (text)
                 {
-                    lock (text)
-                    {
-                        text.Append(buffer, 0, read);
-                    }
+                    text.Append(buffer, 0, read);
                 }
-            }),
-            text
-        );
+            }
+        }
     }
 
     private static string Text((Task Done, StringBuilder Text) collected)
     {
-        _ = Task.WhenAny(collected.Done, Task.Delay(1000)).Result;
+        _ = Task.WhenAny(collected.Done, Task.Delay(5000)).Result;
         lock (collected.Text)
         {
             return collected.Text.ToString();

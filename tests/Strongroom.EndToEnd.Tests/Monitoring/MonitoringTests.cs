@@ -63,9 +63,16 @@ public sealed partial class MonitoringTests(QuickstartDeployment deployment) : I
 
         // quickstart has encrypted something with a KMS key.
         Assert.StartsWith("403 ", Get("/"), StringComparison.Ordinal); // an error to be counted
-        var servers = Programs.Run("curl", ["--silent", "--fail", $"http://{Endpoint.Host}:9224/metrics"]).MustSucceed().Output;
+        var servers = "";
+        Waiting.Until(
+            () =>
+            {
+                servers = Programs.Run("curl", ["--silent", "--fail", $"http://{Endpoint.Host}:9224/metrics"]).MustSucceed().Output;
+                return servers.Contains("strongroom_server_up{server=\"kms\"} 1\n", StringComparison.Ordinal);
+            },
+            "the metrics say that the KMS is up"
+        );
         Programs.Run("promtool", ["check", "metrics"], input: servers).MustSucceed();
-        Assert.Contains("strongroom_server_up{server=\"kms\"} 1\n", servers, StringComparison.Ordinal);
         Assert.Matches("strongroom_calls_total\\{api=\"kms\",operation=\"Encrypt\",result=\"ok\"\\} [1-9]", servers);
         Assert.True(deployment.Metric("strongroom_operations_total", "use=\"encrypt\"", "role=\"kms-server\"", "result=\"ok\"") > 0);
 
@@ -91,15 +98,16 @@ public sealed partial class MonitoringTests(QuickstartDeployment deployment) : I
     [Fact]
     public void Status_and_load_balancers_are_told_when_the_log_of_calls_cant_be_written()
     {
-        deployment.Strongroom("status").MustSucceed();
-        Assert.Equal("200 ok\n", Get("/healthz"));
+        deployment.WaitUntilServing();
+        Waiting.Until(() => Get("/healthz") == "200 ok\n", "the server is healthy");
         var trail = Path.Combine(deployment.Dir, "kms", "trail");
         Directory.Move(trail, trail + ".away");
         try
         {
-            var status = deployment.Strongroom("status");
+            const string Cause = "KMS: not serving: the log of calls can't be written";
+            Finished status = null!;
+            Waiting.Until(() => (status = deployment.Strongroom("status")).Output.Contains(Cause, StringComparison.Ordinal), $"status shows '{Cause}'");
             Assert.Equal(1, status.ExitCode);
-            Assert.Contains("KMS: not serving: the log of calls can't be written", status.Output, StringComparison.Ordinal);
             Waiting.Until(() => Get("/healthz") == "503 the log of calls can't be written\n", "the load balancer was told");
         }
         finally
@@ -107,7 +115,7 @@ public sealed partial class MonitoringTests(QuickstartDeployment deployment) : I
             Directory.Move(trail + ".away", trail);
         }
 
-        deployment.Strongroom("status").MustSucceed();
+        deployment.WaitUntilServing();
         Waiting.Until(() => Get("/healthz") == "200 ok\n", "the server is healthy again");
     }
 

@@ -61,6 +61,9 @@ public sealed class NginxTests(QuickstartDeployment deployment)
         AssertSucceeded(clients, (2 * Rounds) + 1, nginx);
         Assert.NotEqual(killed, deployment.HsmPid());
         Assert.True(deployment.Signatures() > 0, "the HSM that came back has signed nothing");
+
+        // Other tests use the KMS of this deployment.
+        deployment.WaitForKms();
     }
 
     private static HandshakeClient[] Clients(NginxServer nginx, ServerKeys keys) =>

@@ -75,6 +75,8 @@ public sealed class ProxyStoreTests(ServedConsole console) : IDisposable
         File.WriteAllText(path, settings.ToJsonString());
         console.Deployment.Strongroom("stop").MustSucceed();
         console.Deployment.Strongroom("up").MustSucceed();
+        console.Deployment.WaitForKms();
+        Waiting.Until(() => Programs.Run("curl", ["--silent", "--insecure", "--noproxy", "*", $"https://{address}"]).ExitCode == 0, "the proxy listens");
         return JsonNode.Parse(File.ReadAllText(_files["store.json"]))!["XksProxyAuthenticationCredential"]!;
     }
 }
