@@ -61,7 +61,7 @@ public sealed class KmsWorld : IAsyncLifetime
 
     /// <summary>The credentials by which the HSM recognises the KMS server.</summary>
     internal HsmClientOptions ServerOptions =>
-        (PathToHsm is { } path ? _hsm.Options with { Hsms = [path], FollowCluster = false } : _hsm.Options) with
+        (PathToHsm is { } path ? _hsm.Options with { Hsms = [path], FollowCluster = false, ReachWithin = TimeSpan.FromSeconds(20) } : _hsm.Options) with
         {
             InstanceKey = InstanceKey,
         };

@@ -97,10 +97,18 @@ public sealed class RestartTests : IAsyncLifetime
     {
         var records = Path.Combine(_world.Folder, "kms", "records");
         await _world.RestartAsync(() => File.Delete(Path.Combine(records, "anchor")), serves: false);
-        await KmsWorld.WaitAsync(() => Task.FromResult(_world.Kms.Status.Text.Contains("the anchor is missing", StringComparison.Ordinal)));
-        Assert.DoesNotContain(Directory.GetFiles("/proc/self/fd"), open =>
-            new FileInfo(open).LinkTarget?.StartsWith(records, StringComparison.Ordinal) ?? false
-        );
+
+        // The KMS opens the records again at each retry, and its status changes meanwhile. So the open files are listed between two retries.
+        string?[] open = [];
+        await KmsWorld.WaitAsync(() =>
+        {
+            var wasRefused = IsRefused();
+            open = [.. Directory.GetFiles("/proc/self/fd").Select(file => new FileInfo(file).LinkTarget)];
+            return Task.FromResult(wasRefused && IsRefused());
+        });
+        Assert.DoesNotContain(open, file => file?.StartsWith(records, StringComparison.Ordinal) ?? false);
+
+        bool IsRefused() => _world.Kms.Status.Text.Contains("the anchor is missing", StringComparison.Ordinal);
     }
 
     private static void Copy(string from, string to, string pattern)

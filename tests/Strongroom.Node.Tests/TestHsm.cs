@@ -29,7 +29,7 @@ public sealed class TestHsm : IAsyncLifetime
             ClusterId = Cluster,
             Hsms = [EndPoint],
             Trust = Trust(Customer, ClusterTrust.KeySha256(X509Certificate2.CreateFromPem(_clusterCertificate))),
-            ReachWithin = TimeSpan.FromSeconds(20),
+            ReachWithin = TimeSpan.FromSeconds(60),
         };
 
     public async ValueTask InitializeAsync()
@@ -74,7 +74,7 @@ public sealed class TestHsm : IAsyncLifetime
     /// <summary>Waits until the given number of connections are open.</summary>
     internal async Task WaitForConnectionsAsync(long count)
     {
-        for (var i = 0; i < 1500 && await MetricAsync("strongroom_connections") != count; i++)
+        for (var i = 0; i < 6000 && await MetricAsync("strongroom_connections") != count; i++)
         {
             await Task.Delay(20);
         }

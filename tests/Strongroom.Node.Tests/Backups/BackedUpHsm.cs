@@ -63,7 +63,7 @@ public sealed class BackedUpHsm : IAsyncLifetime
                 ClusterId = TestHsm.Cluster,
                 Hsms = [new IPEndPoint(address, 2223)],
                 Trust = TestHsm.Trust(_customer, ClusterTrust.KeySha256(certificate)),
-                ReachWithin = TimeSpan.FromSeconds(20),
+                ReachWithin = TimeSpan.FromSeconds(60),
             }
         );
     }

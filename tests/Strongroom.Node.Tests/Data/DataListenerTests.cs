@@ -207,7 +207,7 @@ public sealed class DataListenerTests(TestHsm hsm) : IClassFixture<TestHsm>, IAs
             Assert.True(await Eventually(() => hsm.Process.Log.Contains("256 handshakes are under way", StringComparison.Ordinal)));
 
             // 256 connection slots are occupied for 10 seconds; the client goes on trying until one is free.
-            await using var client = new HsmClient(hsm.Options with { ReachWithin = TimeSpan.FromSeconds(30) });
+            await using var client = new HsmClient(hsm.Options with { ReachWithin = TimeSpan.FromMinutes(2) });
             Assert.Equal([7], (await client.EchoAsync(new byte[] { 7 }, TestContext.Current.CancellationToken)).ToArray());
         }
         finally

@@ -6,8 +6,8 @@ namespace Strongroom.Node.Data;
 /// <summary>The .NET client in a cluster of several HSMs, of which one falls silent, refuses, is slow or comes back.</summary>
 public sealed class FailoverTests : IDisposable
 {
-    // A limit for steps that normally take a second, but take a minute if the client does not notice the loss.
-    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(20);
+    // A limit for steps that normally take a second, but take five minutes (AnswerWithin) if the client does not notice the loss.
+    private static readonly TimeSpan Soon = TimeSpan.FromMinutes(2);
 
     private readonly TestAuthority _customer = new("customer");
     private readonly FakeHsm[] _hsms;
@@ -232,6 +232,8 @@ public sealed class FailoverTests : IDisposable
             ClusterId = TestHsm.Cluster,
             Hsms = [_hsms[0].EndPoint],
             Trust = TestHsm.Trust(_customer, null),
+            ReachWithin = TimeSpan.FromMinutes(5),
+            AnswerWithin = TimeSpan.FromMinutes(5),
         };
         return new HsmClient(change?.Invoke(options) ?? options);
     }

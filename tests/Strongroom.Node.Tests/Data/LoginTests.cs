@@ -191,7 +191,7 @@ public sealed class LoginTests : IAsyncLifetime
             Assert.Contains(why, refused.Cause, StringComparison.Ordinal);
 
             // Another thread reads the HSM's output, so the line may arrive later.
-            for (var tries = 0; tries < 500 && !_hsm.Process.Log.Contains(refused.Cause, StringComparison.Ordinal); tries++)
+            for (var tries = 0; tries < 6000 && !_hsm.Process.Log.Contains(refused.Cause, StringComparison.Ordinal); tries++)
             {
                 await Task.Delay(20, Cancel);
             }

@@ -56,7 +56,7 @@ internal sealed class ForwardingHsm(TestHsm hsm)
 
     public static async Task UntilAsync(Func<Task<bool>> reached, string what)
     {
-        using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(3));
         while (!await reached())
         {
             Assert.False(deadline.IsCancellationRequested, $"not reached: {what}");

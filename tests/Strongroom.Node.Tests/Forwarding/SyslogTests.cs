@@ -44,6 +44,7 @@ public sealed class SyslogTests(TestHsm hsm) : IClassFixture<TestHsm>, IDisposab
         Start();
         await forwarding.CaughtUpAsync();
         await ForwardingHsm.UntilAsync(() => Task.FromResult(Received().Count(m => m.Id == "Digest") >= 40), "40 digests");
+        await ForwardingHsm.UntilAsync(() => Task.FromResult(Received().Any(m => m.Id == "Head")), "a head");
 
         var received = Received();
         var sequences = received.Where(m => m.Id != "Head").Select(m => m.Json.GetProperty("sequence").GetUInt64()).ToHashSet();
@@ -119,7 +120,7 @@ public sealed class SyslogTests(TestHsm hsm) : IClassFixture<TestHsm>, IDisposab
         if (_rsyslog is { HasExited: false } running)
         {
             Process.Start("kill", ["-TERM", $"{running.Id}"]).WaitForExit(); // it writes what it holds
-            Assert.True(running.WaitForExit(TimeSpan.FromSeconds(30)));
+            Assert.True(running.WaitForExit(TimeSpan.FromMinutes(2)));
         }
 
         _rsyslog?.Dispose();

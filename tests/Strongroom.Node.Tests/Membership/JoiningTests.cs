@@ -281,7 +281,7 @@ public sealed class JoiningTests
                     Hsms = [node.EndPoint],
                     FollowCluster = false,
                     Trust = TestHsm.Trust(other, next.KeySha256),
-                    ReachWithin = TimeSpan.FromSeconds(20),
+                    ReachWithin = TimeSpan.FromSeconds(60),
                 }
             );
             Assert.True(

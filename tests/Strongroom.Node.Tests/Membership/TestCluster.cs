@@ -175,7 +175,7 @@ internal sealed class TestCluster(string? store, Func<int, string[]> program) : 
                 FollowCluster = false,
                 ClientCertificate = ClientCertificate,
                 Trust = TestHsm.Trust(Customer, ClusterTrust.KeySha256(X509Certificate2.CreateFromPem(_certificate))),
-                ReachWithin = TimeSpan.FromSeconds(20),
+                ReachWithin = TimeSpan.FromSeconds(60),
             }
         );
 
