@@ -23,12 +23,12 @@ generate_texts() {
         for shell in bash zsh fish; do "$texts/bin/$name" completion $shell >"$texts/$shell/$name"; done
     done
     packaging/copyright "${assets[@]}" >"$texts/copyright"
-    # The README and the manual are installed in one folder.
-    sed 's|](docs/|](|g' README.md >"$texts/README.md"
-    for name in docs/*.md; do sed 's|](\.\./README|](README|g; s|](\.\./monitoring|](monitoring|g' "$name" >"$texts/$name"; done
+    # The README, SECURITY.md and the manual are installed in one folder.
+    for name in README.md SECURITY.md; do sed 's|](docs/|](|g' "$name" >"$texts/$name"; done
+    for name in docs/*.md; do sed -E 's#\]\(\.\./(README|SECURITY|monitoring)#](\1#g' "$name" >"$texts/$name"; done
 }
 
-documents() { put 644 "$texts/copyright" "$texts/README.md" "/usr/share/doc/$1"; }
+documents() { put 644 "$texts"/{copyright,README.md,SECURITY.md} "/usr/share/doc/$1"; }
 
 # completions PROGRAM FOLDER: FOLDER is as for client_files
 completions() {
@@ -97,13 +97,16 @@ server_files() {
 
 # All of it in one folder, which runs from any place.
 portable_files() {
+    local name
     put 755 "$built"/{strongroom,strongroom-hsm,cloudhsm-cli} /
+    for name in "${client_names[@]:1}"; do link cloudhsm-cli "/$name"; done
+    for name in bash zsh fish; do put 644 "$texts/$name"/* "/completions/$name"; done
     put 644 "$built"/{libstrongroom_pkcs11.so,libe_sqlite3.so} "$texts/copyright" /
     put 644 "$built/engines/cloudhsm.so" /engines
     put 644 "$built/providers/cloudhsm.so" /providers
     java_files ""
     put 644 packaging/strongroom.service packaging/strongroom@.service /systemd
-    put 644 "$texts"/docs/*.md "$texts/README.md" /docs
+    put 644 "$texts"/docs/*.md "$texts"/{README,SECURITY}.md /docs
     put 644 "$texts"/man/* /man/man1
     put 644 monitoring/* /monitoring
     link ../monitoring /docs/monitoring
