@@ -10,14 +10,19 @@ health=$(sed -n 's/.*"Test": \["CMD", "\([^"]*\)"\].*/\1/p' "$settings")
 execute() { setpriv --reuid strongroom --regid strongroom --init-groups env -i -C $dir $(words Env) "$@"; } # as `podman exec`
 run() { execute $(words Entrypoint) "$@"; }
 
+eventually() { # eventually COMMAND…: waits until the command succeeds
+    local end=$((SECONDS + 300))
+    until "$@" >/tmp/answer 2>&1; do
+        [ $SECONDS -lt $end ] || { cat /tmp/log /tmp/answer; return 1; }
+        sleep 0.5
+    done
+}
+
 start() { # start COMMAND…: as `podman run`; waits until the command succeeds
-    local _
     # shellcheck disable=SC2046
     unshare --pid --mount --fork --kill-child --mount-proc setpriv --reuid strongroom --regid strongroom --init-groups env -i -C $dir $(words Env) $(words Entrypoint) >/tmp/log 2>&1 &
     engine=$!
-    for _ in {1..120}; do "$@" >/tmp/answer 2>&1 && return; sleep 0.5; done
-    cat /tmp/log /tmp/answer
-    return 1
+    eventually "$@"
 }
 
 stop() { # as `podman stop`
@@ -37,7 +42,8 @@ secret() { # an HSM with a passphrase, which the engine mounts as a secret
 
 check "the image is made" image "$1"
 check "an empty volume gets a deployment, and the container gets healthy" start eval 'execute strongroom status | grep "supervisor 1$" && execute "$health"'
-check "commands run in the container" eval 'execute strongroom status && execute strongroom logs | grep "supervisor .*started"'
+# The container is healthy as soon as an HSM serves. `status` succeeds only when the KMS serves too.
+check "commands run in the container" eval 'eventually execute strongroom status && execute strongroom logs | grep "supervisor .*started"'
 check "it stops when it is told to" stop
 check "a health check fails when nothing serves" eval '! execute "$health"'
 check "the container runs commands and programs instead" eval 'run doctor | grep "can be read and written" && run cloudhsm-cli --version && run ls | grep strongroom.json'
