@@ -76,6 +76,94 @@ internal static class Cka
     public const ulong SrDefaultUses = 0x93520001;
 }
 
+/// <summary>Key derivation functions (CKD_).</summary>
+internal static class Ckd
+{
+    public const ulong Null = 0x1;
+    public const ulong Sha1Kdf = 0x2;
+    public const ulong Sha224Kdf = 0x5;
+    public const ulong Sha256Kdf = 0x6;
+    public const ulong Sha384Kdf = 0x7;
+    public const ulong Sha512Kdf = 0x8;
+    public const ulong Sha3_224Kdf = 0xA;
+    public const ulong Sha3_256Kdf = 0xB;
+    public const ulong Sha3_384Kdf = 0xC;
+    public const ulong Sha3_512Kdf = 0xD;
+}
+
+/// <summary>Flags (CKF_).</summary>
+internal static class Ckf
+{
+    public const ulong DontBlock = 0x1;
+    public const ulong EndOfMessage = 0x1;
+    public const ulong HkdfSaltNull = 0x1;
+    public const ulong Hw = 0x1;
+    public const ulong InterfaceForkSafe = 0x1;
+    public const ulong LibraryCantCreateOsThreads = 0x1;
+    public const ulong Rng = 0x1;
+    public const ulong TokenPresent = 0x1;
+    public const ulong HkdfSaltData = 0x2;
+    public const ulong MessageEncrypt = 0x2;
+    public const ulong OsLockingOk = 0x2;
+    public const ulong RemovableDevice = 0x2;
+    public const ulong RwSession = 0x2;
+    public const ulong WriteProtected = 0x2;
+    public const ulong HkdfSaltKey = 0x4;
+    public const ulong HwSlot = 0x4;
+    public const ulong LoginRequired = 0x4;
+    public const ulong MessageDecrypt = 0x4;
+    public const ulong SerialSession = 0x4;
+    public const ulong AsyncSession = 0x8;
+    public const ulong MessageSign = 0x8;
+    public const ulong UserPinInitialized = 0x8;
+    public const ulong MessageVerify = 0x10;
+    public const ulong MultiMessage = 0x20;
+    public const ulong RestoreKeyNotNeeded = 0x20;
+    public const ulong ClockOnToken = 0x40;
+    public const ulong FindObjects = 0x40;
+    public const ulong Encrypt = 0x100;
+    public const ulong ProtectedAuthenticationPath = 0x100;
+    public const ulong Decrypt = 0x200;
+    public const ulong DualCryptoOperations = 0x200;
+    public const ulong Digest = 0x400;
+    public const ulong TokenInitialized = 0x400;
+    public const ulong Sign = 0x800;
+    public const ulong SignRecover = 0x1000;
+    public const ulong Verify = 0x2000;
+    public const ulong VerifyRecover = 0x4000;
+    public const ulong Generate = 0x8000;
+    public const ulong GenerateKeyPair = 0x10000;
+    public const ulong Wrap = 0x20000;
+    public const ulong Unwrap = 0x40000;
+    public const ulong Derive = 0x80000;
+    public const ulong EcFP = 0x100000;
+    public const ulong EcOid = 0x800000;
+    public const ulong EcUncompress = 0x1000000;
+    public const ulong ErrorState = 0x1000000;
+    public const ulong Encapsulate = 0x10000000;
+    public const ulong Decapsulate = 0x20000000;
+    public const ulong ArrayAttribute = 0x40000000;
+}
+
+/// <summary>Mask generation functions and IV generators (CKG_).</summary>
+internal static class Ckg
+{
+    public const ulong NoGenerate = 0x0;
+    public const ulong Generate = 0x1;
+    public const ulong Mgf1Sha1 = 0x1;
+    public const ulong GenerateCounter = 0x2;
+    public const ulong Mgf1Sha256 = 0x2;
+    public const ulong GenerateRandom = 0x3;
+    public const ulong Mgf1Sha384 = 0x3;
+    public const ulong GenerateCounterXor = 0x4;
+    public const ulong Mgf1Sha512 = 0x4;
+    public const ulong Mgf1Sha224 = 0x5;
+    public const ulong Mgf1Sha3_224 = 0x6;
+    public const ulong Mgf1Sha3_256 = 0x7;
+    public const ulong Mgf1Sha3_384 = 0x8;
+    public const ulong Mgf1Sha3_512 = 0x9;
+}
+
 /// <summary>Key types (CKK_).</summary>
 internal static class Ckk
 {
@@ -101,6 +189,7 @@ internal static class Ckk
     public const ulong Sha512_256Hmac = 0x44;
     public const ulong MlKem = 0x49;
     public const ulong MlDsa = 0x4A;
+    public const ulong SlhDsa = 0x4B;
 }
 
 /// <summary>Mechanisms (CKM_).</summary>
@@ -346,4 +435,11 @@ internal static class Ckr
     public const ulong OperationNotValidated = 0x207;
     public const ulong TokenNotInitialized = 0x208;
     public const ulong ParameterSetNotSupported = 0x209;
+}
+
+/// <summary>Sources of OAEP labels and PBKDF2 salts (CKZ_).</summary>
+internal static class Ckz
+{
+    public const ulong DataSpecified = 0x1;
+    public const ulong SaltSpecified = 0x1;
 }

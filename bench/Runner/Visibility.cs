@@ -3,6 +3,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using Strongroom.Client;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Bench;
@@ -14,10 +15,6 @@ namespace Strongroom.Bench;
 internal static class Visibility
 {
     private const int Changes = 200;
-    private const ulong Class = 0x0,
-        OnToken = 0x1,
-        Label = 0x3,
-        Data = 0x0;
 
     /// <summary>Creates objects at one HSM, waits until another HSM finds them, and then deletes them.</summary>
     /// <param name="configuration">The configuration file of the PKCS#11 library.</param>
@@ -35,9 +32,9 @@ internal static class Visibility
         var deleted = new List<double>();
         for (var change = 0; change < Changes; change++)
         {
-            WireAttribute[] wanted = [new(Label, Encoding.UTF8.GetBytes($"seen-{change}"))];
+            WireAttribute[] wanted = [new(Cka.Label, Encoding.UTF8.GetBytes($"seen-{change}"))];
             var handle = await writes
-                .CreateObjectAsync([new(Class, BitConverter.GetBytes(Data)), new(OnToken, new byte[] { 1 }), .. wanted])
+                .CreateObjectAsync([new(Cka.Class, BitConverter.GetBytes(Cko.Data)), new(Cka.Token, new byte[] { 1 }), .. wanted])
                 .ConfigureAwait(false);
             created.Add(await UntilAsync(reads, wanted, there: true).ConfigureAwait(false));
             await writes.DestroyObjectAsync(handle).ConfigureAwait(false);

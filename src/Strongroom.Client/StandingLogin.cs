@@ -15,8 +15,6 @@ namespace Strongroom.Client;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StandingLogin : IAsyncDisposable
 {
-    private const ulong LengthAttribute = 0x161,
-        SecretKey = 4;
     private static readonly TimeSpan LogoutWithin = TimeSpan.FromSeconds(1);
 
     // How long handles are cached. After that, the label may belong to a second key, or to an own key in addition to a shared one. A search
@@ -235,11 +233,11 @@ public sealed class StandingLogin : IAsyncDisposable
     }
 
     private static WireAttribute[] SecretKeys(string label) =>
-        [new(Cka.Class, BitConverter.GetBytes(SecretKey)), new(Cka.Label, Encoding.UTF8.GetBytes(label))];
+        [new(Cka.Class, BitConverter.GetBytes(Cko.SecretKey)), new(Cka.Label, Encoding.UTF8.GetBytes(label))];
 
     private async Task RequireSizeAsync(string label, ulong key, int size, CancellationToken cancel)
     {
-        var found = await AskAsync(session => session.GetAttributesAsync(key, [LengthAttribute], cancel), cancel).ConfigureAwait(false);
+        var found = await AskAsync(session => session.GetAttributesAsync(key, [Cka.ValueLen], cancel), cancel).ConfigureAwait(false);
         _sized[label] =
             found[0].Value is { Length: sizeof(ulong) } length && BitConverter.ToUInt64(length.Span) == (ulong)size
                 ? key

@@ -12,17 +12,22 @@ internal sealed partial class Pkcs11Numbers(string folder)
     private static readonly (string Prefix, string Meaning)[] Kinds =
     [
         ("CKA", "Attribute types"),
+        ("CKD", "Key derivation functions"),
+        ("CKF", "Flags"),
+        ("CKG", "Mask generation functions and IV generators"),
         ("CKK", "Key types"),
         ("CKM", "Mechanisms"),
         ("CKO", "Object classes"),
         ("CKR", "Return values"),
+        ("CKZ", "Sources of OAEP labels and PBKDF2 salts"),
     ];
 
     private readonly (string Name, ulong Value)[] _numbers =
     [
         .. from header in Directory.EnumerateFiles(folder, "*.h")
         from definition in Definition().Matches(File.ReadAllText(header))
-        let value = ulong.Parse(definition.Groups["digits"].Value, NumberStyles.HexNumber, CultureInfo.InvariantCulture)
+        let style = definition.Groups["hex"].Success ? NumberStyles.HexNumber : NumberStyles.None
+        let value = ulong.Parse(definition.Groups["digits"].Value, style, CultureInfo.InvariantCulture)
             | (definition.Groups["array"].Success ? ArrayAttribute : 0)
         orderby value, definition.Groups["name"].Value
         select (definition.Groups["name"].Value, value),
@@ -60,6 +65,6 @@ internal sealed partial class Pkcs11Numbers(string folder)
             .Select(word => word[0] + word[1..].ToLowerInvariant())
             .Aggregate((left, right) => left + (char.IsAsciiDigit(left[^1]) && char.IsAsciiDigit(right[0]) ? "_" : "") + right);
 
-    [GeneratedRegex(@"^#define (?<name>CK[AKMOR]_\w+) +(?<array>\(CKF_ARRAY_ATTRIBUTE \| )?0x(?<digits>[0-9A-Fa-f]+)UL", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^#define (?<name>CK[ADFGKMORZ]_\w+) +(?<array>\(CKF_ARRAY_ATTRIBUTE \| )?(?<hex>0x)?(?<digits>[0-9A-Fa-f]+)UL", RegexOptions.Multiline)]
     private static partial Regex Definition();
 }

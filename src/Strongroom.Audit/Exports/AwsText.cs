@@ -1,5 +1,6 @@
 using System.Globalization;
 using Strongroom.Audit.Records;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Audit.Exports;
 
@@ -10,8 +11,8 @@ namespace Strongroom.Audit.Exports;
 /// </summary>
 public static class AwsText
 {
-    /// <summary>CKR_PIN_INCORRECT. AWS has two responses for it, which depend on whether the user exists.</summary>
-    private const uint PinIncorrect = 0xA0;
+    /// <summary>AWS has two responses for this result, which depend on whether the user exists.</summary>
+    private const uint PinIncorrect = (uint)Ckr.PinIncorrect;
 
     /// <summary>Writes one event, followed by an empty line.</summary>
     public static void Write(TextWriter to, AuditEntry entry)

@@ -27,7 +27,6 @@ internal static class Mechanisms
     public const ulong MlDsaExternalMu = Ckm.SrMlDsaExternalMu;
     public const ulong Ecdh1Derive = Ckm.Ecdh1Derive;
 
-    private const ulong X963Sha256 = 6; // CKD_SHA256_KDF
     private const ulong TemporaryKeyBits = 256;
 
     /// <summary>Returns a mechanism without a parameter.</summary>
@@ -43,7 +42,7 @@ internal static class Mechanisms
     /// <param name="point">The other party's public key, uncompressed.</param>
     /// <param name="sharedInfo">An input of the key derivation function.</param>
     public static WireMechanism EcdhX963Sha256(byte[] point, byte[] sharedInfo) =>
-        new(Ecdh1Derive, (ulong)Shape.Ecdh, point, sharedInfo, null, X963Sha256, null, null, null);
+        new(Ecdh1Derive, (ulong)Shape.Ecdh, point, sharedInfo, null, Ckd.Sha256Kdf, null, null, null);
 
     /// <summary>Returns ML-DSA without a context.</summary>
     public static WireMechanism MlDsa() => new(MlDsaPure, (ulong)Shape.SignContext, null, null, null, null, null, null, null);

@@ -13,10 +13,10 @@ internal sealed record Hashes(ulong Mechanism, ulong Mgf, int Size, string Oid)
 {
     private static readonly Dictionary<string, Hashes> Known = new()
     {
-        ["SHA1"] = new(Ckm.Sha1, 1, 20, "1.3.14.3.2.26"),
-        ["SHA256"] = new(Ckm.Sha256, 2, 32, "2.16.840.1.101.3.4.2.1"),
-        ["SHA384"] = new(Ckm.Sha384, 3, 48, "2.16.840.1.101.3.4.2.2"),
-        ["SHA512"] = new(Ckm.Sha512, 4, 64, "2.16.840.1.101.3.4.2.3"),
+        ["SHA1"] = new(Ckm.Sha1, Ckg.Mgf1Sha1, 20, "1.3.14.3.2.26"),
+        ["SHA256"] = new(Ckm.Sha256, Ckg.Mgf1Sha256, 32, "2.16.840.1.101.3.4.2.1"),
+        ["SHA384"] = new(Ckm.Sha384, Ckg.Mgf1Sha384, 48, "2.16.840.1.101.3.4.2.2"),
+        ["SHA512"] = new(Ckm.Sha512, Ckg.Mgf1Sha512, 64, "2.16.840.1.101.3.4.2.3"),
     };
 
     /// <exception cref="CryptographicException">HSMs do not support this hash with RSA.</exception>

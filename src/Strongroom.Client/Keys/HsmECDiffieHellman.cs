@@ -11,8 +11,6 @@ namespace Strongroom.Client.Keys;
 /// </summary>
 public sealed class HsmECDiffieHellman : ECDiffieHellman
 {
-    private const ulong NoDerivation = 1;
-    private const ulong SecretKey = 4;
     private readonly HsmKey _key;
     private readonly ECDiffieHellman _public;
 
@@ -39,10 +37,10 @@ public sealed class HsmECDiffieHellman : ECDiffieHellman
     {
         ArgumentNullException.ThrowIfNull(otherPartyPublicKey);
         var point = otherPartyPublicKey.ExportParameters().Q;
-        var mechanism = new WireMechanism(Ckm.Ecdh1Derive, (ulong)Shape.Ecdh, Iv: (byte[])[4, .. point.X!, .. point.Y!], Hash: NoDerivation);
+        var mechanism = new WireMechanism(Ckm.Ecdh1Derive, (ulong)Shape.Ecdh, Iv: (byte[])[4, .. point.X!, .. point.Y!], Hash: Ckd.Null);
         WireAttribute[] template =
         [
-            new(Cka.Class, BitConverter.GetBytes(SecretKey)),
+            new(Cka.Class, BitConverter.GetBytes(Cko.SecretKey)),
             new(Cka.KeyType, BitConverter.GetBytes(Ckk.GenericSecret)),
             Flag(Cka.Token, false),
             Flag(Cka.Sensitive, false),

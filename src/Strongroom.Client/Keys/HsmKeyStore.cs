@@ -13,11 +13,6 @@ namespace Strongroom.Client.Keys;
 /// </summary>
 public sealed class HsmKeyStore : IAsyncDisposable
 {
-    private const ulong PublicKey = 2,
-        PrivateKey = 3,
-        SecretKey = 4,
-        RsaType = 0,
-        EcType = 3;
     private static readonly byte[] UsualExponent = [1, 0, 1];
     private readonly StandingLogin _login;
     private readonly LabelledKeys _labelled;
@@ -55,25 +50,25 @@ public sealed class HsmKeyStore : IAsyncDisposable
     /// <exception cref="KeyNotFoundException">The user has no RSA key with this label.</exception>
     /// <exception cref="CryptographicException">Several RSA keys have this label.</exception>
     public async Task<HsmRsa> GetRsaAsync(string label, CancellationToken cancel = default) =>
-        await RsaAsync(await _labelled.FindAsync(label, PrivateKey, RsaType, cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
+        await RsaAsync(await _labelled.FindAsync(label, Cko.PrivateKey, Ckk.Rsa, cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
 
     /// <summary>Returns an elliptic-curve key of NIST for signatures.</summary>
     /// <exception cref="KeyNotFoundException">The user has no elliptic-curve key pair with this label.</exception>
     /// <exception cref="CryptographicException">Several elliptic-curve keys have this label.</exception>
     public async Task<HsmECDsa> GetECDsaAsync(string label, CancellationToken cancel = default) =>
-        await ECDsaAsync(await _labelled.FindAsync(label, PrivateKey, EcType, cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
+        await ECDsaAsync(await _labelled.FindAsync(label, Cko.PrivateKey, Ckk.Ec, cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
 
     /// <summary>Returns an elliptic-curve key of NIST for key agreement.</summary>
     /// <exception cref="KeyNotFoundException">See <see cref="GetECDsaAsync"/>.</exception>
     /// <exception cref="CryptographicException">See <see cref="GetECDsaAsync"/>.</exception>
     public async Task<HsmECDiffieHellman> GetECDiffieHellmanAsync(string label, CancellationToken cancel = default) =>
-        await ECDiffieHellmanAsync(await _labelled.FindAsync(label, PrivateKey, EcType, cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
+        await ECDiffieHellmanAsync(await _labelled.FindAsync(label, Cko.PrivateKey, Ckk.Ec, cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
 
     /// <summary>Returns an AES key.</summary>
     /// <exception cref="KeyNotFoundException">The user has no AES key with this label.</exception>
     /// <exception cref="CryptographicException">Several AES keys have this label.</exception>
     public async Task<HsmAesGcm> GetAesGcmAsync(string label, CancellationToken cancel = default) =>
-        new(new HsmKey(_login, await _labelled.FindAsync(label, SecretKey, Ckk.Aes, cancel).ConfigureAwait(false)));
+        new(new HsmKey(_login, await _labelled.FindAsync(label, Cko.SecretKey, Ckk.Aes, cancel).ConfigureAwait(false)));
 
     /// <summary>Creates an RSA key for signing and decrypting. It can't be exported from the HSMs.</summary>
     /// <exception cref="CryptographicException">The user already has an RSA key with this label.</exception>
@@ -87,7 +82,7 @@ public sealed class HsmKeyStore : IAsyncDisposable
             new(Cka.PublicExponent, UsualExponent),
         ];
         return await RsaAsync(
-                await CreatePairAsync(label, Ckm.RsaPkcsKeyPairGen, RsaType, publicKey, [Cka.Sign, Cka.Decrypt], cancel).ConfigureAwait(false),
+                await CreatePairAsync(label, Ckm.RsaPkcsKeyPairGen, Ckk.Rsa, publicKey, [Cka.Sign, Cka.Decrypt], cancel).ConfigureAwait(false),
                 cancel
             )
             .ConfigureAwait(false);
@@ -97,7 +92,7 @@ public sealed class HsmKeyStore : IAsyncDisposable
     /// <exception cref="CryptographicException">The user already has an elliptic-curve key with this label.</exception>
     public async Task<HsmECDsa> CreateECDsaAsync(string label, ECCurve curve, CancellationToken cancel = default) =>
         await ECDsaAsync(
-                await CreatePairAsync(label, Ckm.EcKeyPairGen, EcType, [Flag(Cka.Verify), new(Cka.EcParams, OidOf(curve))], [Cka.Sign], cancel)
+                await CreatePairAsync(label, Ckm.EcKeyPairGen, Ckk.Ec, [Flag(Cka.Verify), new(Cka.EcParams, OidOf(curve))], [Cka.Sign], cancel)
                     .ConfigureAwait(false),
                 cancel
             )
@@ -107,7 +102,7 @@ public sealed class HsmKeyStore : IAsyncDisposable
     /// <exception cref="CryptographicException">See <see cref="CreateECDsaAsync"/>.</exception>
     public async Task<HsmECDiffieHellman> CreateECDiffieHellmanAsync(string label, ECCurve curve, CancellationToken cancel = default) =>
         await ECDiffieHellmanAsync(
-                await CreatePairAsync(label, Ckm.EcKeyPairGen, EcType, [new(Cka.EcParams, OidOf(curve))], [Cka.Derive], cancel).ConfigureAwait(false),
+                await CreatePairAsync(label, Ckm.EcKeyPairGen, Ckk.Ec, [new(Cka.EcParams, OidOf(curve))], [Cka.Derive], cancel).ConfigureAwait(false),
                 cancel
             )
             .ConfigureAwait(false);
@@ -130,7 +125,7 @@ public sealed class HsmKeyStore : IAsyncDisposable
                 await _labelled
                     .CreateAsync(
                         label,
-                        SecretKey,
+                        Cko.SecretKey,
                         Ckk.Aes,
                         [Cka.Encrypt, Cka.Decrypt],
                         async (session, noUses) =>
@@ -146,7 +141,7 @@ public sealed class HsmKeyStore : IAsyncDisposable
     public async Task<IReadOnlyList<HsmKeyDescription>> ListAsync(CancellationToken cancel = default)
     {
         var keys = new List<HsmKeyDescription>();
-        foreach (var objectClass in (ulong[])[PrivateKey, SecretKey])
+        foreach (var objectClass in (ulong[])[Cko.PrivateKey, Cko.SecretKey])
         {
             foreach (var handle in await _login.FindAsync([new(Cka.Class, BitConverter.GetBytes(objectClass))], cancel).ConfigureAwait(false))
             {
@@ -156,8 +151,8 @@ public sealed class HsmKeyStore : IAsyncDisposable
                         Encoding.UTF8.GetString(values[0]),
                         BitConverter.ToUInt64(values[1]) switch
                         {
-                            RsaType => HsmKeyKind.Rsa,
-                            EcType => HsmKeyKind.EllipticCurve,
+                            Ckk.Rsa => HsmKeyKind.Rsa,
+                            Ckk.Ec => HsmKeyKind.EllipticCurve,
                             Ckk.Aes => HsmKeyKind.Aes,
                             _ => HsmKeyKind.Other,
                         }
@@ -174,7 +169,7 @@ public sealed class HsmKeyStore : IAsyncDisposable
     public async Task DeleteAsync(string label, CancellationToken cancel = default)
     {
         var isFound = false;
-        foreach (var objectClass in (ulong[])[PublicKey, PrivateKey, SecretKey])
+        foreach (var objectClass in (ulong[])[Cko.PublicKey, Cko.PrivateKey, Cko.SecretKey])
         {
             foreach (var handle in await _login.FindOwnAsync([new(Cka.Class, BitConverter.GetBytes(objectClass)), Name(label)], cancel).ConfigureAwait(false))
             {
@@ -204,7 +199,7 @@ public sealed class HsmKeyStore : IAsyncDisposable
     private Task<ulong> CreatePairAsync(string label, ulong mechanism, ulong type, WireAttribute[] publicKey, ulong[] uses, CancellationToken cancel) =>
         _labelled.CreateAsync(
             label,
-            PrivateKey,
+            Cko.PrivateKey,
             type,
             uses,
             async (session, noUses) =>

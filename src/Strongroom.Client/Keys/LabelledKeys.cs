@@ -11,7 +11,6 @@ namespace Strongroom.Client.Keys;
 /// </summary>
 internal sealed class LabelledKeys(StandingLogin login)
 {
-    private const ulong PrivateKey = 3;
     private const int Attempts = 6,
         ShortestPause = 10,
         LongestPause = 250;
@@ -93,5 +92,5 @@ internal sealed class LabelledKeys(StandingLogin login)
 
     private static WireAttribute[] Permitting(ulong[] uses, bool value) => [.. uses.Select(use => new WireAttribute(use, new[] { value ? (byte)1 : (byte)0 }))];
 
-    private static string NameOf(ulong objectClass) => objectClass == PrivateKey ? "private" : "secret";
+    private static string NameOf(ulong objectClass) => objectClass == Cko.PrivateKey ? "private" : "secret";
 }

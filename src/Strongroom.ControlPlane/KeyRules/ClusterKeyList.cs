@@ -9,24 +9,20 @@ namespace Strongroom.ControlPlane.KeyRules;
 /// <summary>Lists the secret and private keys of a cluster.</summary>
 public static class ClusterKeyList
 {
-    // Numbers of PKCS#11.
-    private const ulong PrivateKey = 3,
-        SecretKey = 4;
-
     private const int Page = 4096;
     private const int ConcurrentRequests = 128;
 
     private static readonly Dictionary<ulong, string> KeyTypes = new()
     {
-        [0x0] = "RSA",
-        [0x3] = "EC",
-        [0x10] = "generic",
-        [0x15] = "3DES",
-        [0x1F] = "AES",
-        [0x40] = "EdDSA",
-        [0x41] = "Montgomery",
-        [0x49] = "ML-KEM",
-        [0x4A] = "ML-DSA",
+        [Ckk.Rsa] = "RSA",
+        [Ckk.Ec] = "EC",
+        [Ckk.GenericSecret] = "generic",
+        [Ckk.Des3] = "3DES",
+        [Ckk.Aes] = "AES",
+        [Ckk.EcEdwards] = "EdDSA",
+        [Ckk.EcMontgomery] = "Montgomery",
+        [Ckk.MlKem] = "ML-KEM",
+        [Ckk.MlDsa] = "ML-DSA",
     };
 
     /// <summary>Returns a key's reference as all commands print it.</summary>
@@ -47,7 +43,7 @@ public static class ClusterKeyList
         var extractable = (await SearchAsync(session, query, [], cancel).ConfigureAwait(false)).Select(key => key.Handle).ToHashSet();
 
         var keys = new List<KeyFacts>();
-        foreach (var batch in all.Where(key => Number(key.Attributes[0]) is PrivateKey or SecretKey).Chunk(ConcurrentRequests))
+        foreach (var batch in all.Where(key => Number(key.Attributes[0]) is Cko.PrivateKey or Cko.SecretKey).Chunk(ConcurrentRequests))
         {
             keys.AddRange((await Task.WhenAll(batch.Select(DescribeAsync)).ConfigureAwait(false)).OfType<KeyFacts>());
         }
@@ -63,7 +59,7 @@ public static class ClusterKeyList
                 return new KeyFacts(cluster, Reference(key.Handle), Encoding.UTF8.GetString(key.Attributes[2].Value.GetValueOrDefault().Span))
                 {
                     Owner = info.Owner,
-                    Kind = $"{KeyTypes.GetValueOrDefault(type, $"type 0x{type:x}")} {(Number(key.Attributes[0]) == SecretKey ? "secret" : "private")} key",
+                    Kind = $"{KeyTypes.GetValueOrDefault(type, $"type 0x{type:x}")} {(Number(key.Attributes[0]) == Cko.SecretKey ? "secret" : "private")} key",
                     IsExtractable = extractable.Contains(key.Handle),
                     Approvals = (int)info.ManageQuorum,
                 };

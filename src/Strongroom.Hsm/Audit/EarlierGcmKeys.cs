@@ -1,4 +1,5 @@
 using Strongroom.Audit;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Audit;
 
@@ -6,7 +7,6 @@ namespace Strongroom.Hsm.Audit;
 // earlier releases used them as the IV. The log contains the keys but not the IVs.
 internal static class EarlierGcmKeys
 {
-    private const uint AesGcm = 0x1087;
     private const int Most = 10_000;
 
     /// <summary>
@@ -25,7 +25,7 @@ internal static class EarlierGcmKeys
             }
 
             if (
-                e is { Mechanism: AesGcm, Result: 0, Key: { } key, Operation: AuditOperation.Encrypt or AuditOperation.WrapKey }
+                e is { Mechanism: (uint)Ckm.AesGcm, Result: 0, Key: { } key, Operation: AuditOperation.Encrypt or AuditOperation.WrapKey }
                 && (keys.Count < Most || keys.ContainsKey(key))
             )
             {

@@ -8,6 +8,7 @@ using Strongroom.Hsm.Mechanisms.Rsa;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Time;
+using Strongroom.Pkcs11;
 using Strongroom.Store.Sealing;
 
 namespace Strongroom.Hsm.KeyTokens;
@@ -16,8 +17,6 @@ namespace Strongroom.Hsm.KeyTokens;
 internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, ClusterMode mode)
 {
     private const int ExpirySize = sizeof(long);
-    private const ulong RsaOaep = 0x9,
-        RsaAesKeyWrap = 0x1054; // CKM_…
     private static readonly byte[] F4 = [1, 0, 1];
 
     // The same time as in AWS.
@@ -136,13 +135,17 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
 
     private Outcome<KeyMaterial> Unwrap(KeySpec kind, KeyMaterial under, string algorithm, ReadOnlySpan<byte> wrapped)
     {
-        // CKM_SHA_1 with CKG_MGF1_SHA1, CKM_SHA256 with CKG_MGF1_SHA256.
-        (ulong hash, ulong mgf) = algorithm.EndsWith("SHA_1", StringComparison.Ordinal) ? (0x220UL, 1UL) : (0x250UL, 2UL);
+        (ulong hash, ulong mgf) = algorithm.EndsWith("SHA_1", StringComparison.Ordinal) ? (Ckm.Sha1, Ckg.Mgf1Sha1) : (Ckm.Sha256, Ckg.Mgf1Sha256);
         MechanismCall? call = algorithm switch
         {
-            "RSAES_OAEP_SHA_1" or "RSAES_OAEP_SHA_256" when kind.Type != KeyType.Rsa => new MechanismCall(RsaOaep, ParameterShape.Oaep, Hash: hash, Mgf: mgf),
+            "RSAES_OAEP_SHA_1" or "RSAES_OAEP_SHA_256" when kind.Type != KeyType.Rsa => new MechanismCall(
+                Ckm.RsaPkcsOaep,
+                ParameterShape.Oaep,
+                Hash: hash,
+                Mgf: mgf
+            ),
             "RSA_AES_KEY_WRAP_SHA_1" or "RSA_AES_KEY_WRAP_SHA_256" => new MechanismCall(
-                RsaAesKeyWrap,
+                Ckm.RsaAesKeyWrap,
                 ParameterShape.RsaAesWrap,
                 Bits: 256,
                 Hash: hash,

@@ -29,15 +29,15 @@ internal static class HashMechanisms
     public static DigestAlgorithm? FromMgf(ulong? number) =>
         number switch
         {
-            Ckm.RsaPkcs => DigestAlgorithm.Sha1,
-            0x2 => DigestAlgorithm.Sha256,
-            Ckm.RsaX509 => DigestAlgorithm.Sha384,
-            0x4 => DigestAlgorithm.Sha512,
-            0x5 => DigestAlgorithm.Sha224,
-            Ckm.Sha1RsaPkcs => DigestAlgorithm.Sha3_224,
-            0x7 => DigestAlgorithm.Sha3_256,
-            0x8 => DigestAlgorithm.Sha3_384,
-            Ckm.RsaPkcsOaep => DigestAlgorithm.Sha3_512,
+            Ckg.Mgf1Sha1 => DigestAlgorithm.Sha1,
+            Ckg.Mgf1Sha256 => DigestAlgorithm.Sha256,
+            Ckg.Mgf1Sha384 => DigestAlgorithm.Sha384,
+            Ckg.Mgf1Sha512 => DigestAlgorithm.Sha512,
+            Ckg.Mgf1Sha224 => DigestAlgorithm.Sha224,
+            Ckg.Mgf1Sha3_224 => DigestAlgorithm.Sha3_224,
+            Ckg.Mgf1Sha3_256 => DigestAlgorithm.Sha3_256,
+            Ckg.Mgf1Sha3_384 => DigestAlgorithm.Sha3_384,
+            Ckg.Mgf1Sha3_512 => DigestAlgorithm.Sha3_512,
             _ => null,
         };
 }

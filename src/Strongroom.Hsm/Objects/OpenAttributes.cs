@@ -3,14 +3,13 @@ using System.Collections.Frozen;
 using System.Numerics;
 using System.Text;
 using Strongroom.Hsm.Identifiers;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Objects;
 
 /// <summary>Reads the attributes of an object that are not secret, in the encoding of PKCS#11.</summary>
 internal static class OpenAttributes
 {
-    private const ulong Sha1Mechanism = 0x220; // CKM_SHA_1, the default value of CKA_NAME_HASH_ALGORITHM in the standard
-
     private static readonly byte[] False = [0];
     private static readonly byte[] True = [1];
     private static readonly byte[] Zero = new byte[sizeof(ulong)];
@@ -65,7 +64,7 @@ internal static class OpenAttributes
                 value = Zero;
                 return true;
             case AttributeType.NameHashAlgorithm:
-                value = Number(Sha1Mechanism);
+                value = Number(Ckm.Sha1); // the standard's default value
                 return true;
             case AttributeType.Label
             or AttributeType.Id

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Strongroom.Client;
+using Strongroom.Pkcs11;
 using Strongroom.Server.Clusters;
 using Strongroom.Server.Terminal;
 using Strongroom.Wire;
@@ -50,7 +51,7 @@ internal static class ApplyCommand
 
             return 0;
         }
-        catch (HsmRefusedException refusal) when (words.Count == 0 && refusal.Rv == HsmMembersCommand.FunctionRejected)
+        catch (HsmRefusedException refusal) when (words.Count == 0 && refusal.Rv == Ckr.FunctionRejected)
         {
             throw new RefusalException($"An admin must approve changes of the cluster's HSMs: {refusal.Message}", "Repeat the command with --as admin.");
         }

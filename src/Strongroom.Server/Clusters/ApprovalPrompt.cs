@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Strongroom.Client;
 using Strongroom.ControlPlane.Users;
+using Strongroom.Pkcs11;
 using Strongroom.Server.Terminal;
 
 namespace Strongroom.Server.Clusters;
@@ -42,7 +43,7 @@ internal static class ApprovalPrompt
         {
             await operation().ConfigureAwait(false);
         }
-        catch (HsmRefusedException refused) when (refused.Rv == HsmMembersCommand.FunctionRejected && file is null && needed > 1)
+        catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionRejected && file is null && needed > 1)
         {
             throw new RefusalException(
                 $"{needed} admins must approve this. To get a file for them to sign, run:",

@@ -7,6 +7,7 @@ using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Joining;
 using Strongroom.Files;
+using Strongroom.Pkcs11;
 using Strongroom.Server.Ceremony;
 using Strongroom.Server.Stores;
 using Strongroom.Server.Terminal;
@@ -166,7 +167,7 @@ internal static class HostCommand
             );
             return 0;
         }
-        catch (HsmRefusedException refusal) when (words.Count == 0 && refusal.Rv == HsmMembersCommand.FunctionRejected)
+        catch (HsmRefusedException refusal) when (words.Count == 0 && refusal.Rv == Ckr.FunctionRejected)
         {
             throw new RefusalException($"{application.Hsm} is not admitted: {refusal.Message}", "Repeat the command with --as admin.");
         }

@@ -5,6 +5,7 @@ using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Hsms;
+using Strongroom.Pkcs11;
 using Strongroom.Server.Ceremony;
 using Strongroom.Server.Kms;
 using Strongroom.Server.Supervision;
@@ -38,8 +39,6 @@ internal static class HsmMembersCommand
     };
 
     private const string NewEpoch = "so the cluster has begun a new epoch: logins go on, but programs that connect again must log in again";
-
-    public const ulong FunctionRejected = 0x200; // CKR_FUNCTION_REJECTED
 
     public static Command Create()
     {
@@ -117,7 +116,7 @@ internal static class HsmMembersCommand
             {
                 await new HsmJoining(layout, cluster, ceremony, passphrase).RunAsync(wanted, [.. words], again, cancel).ConfigureAwait(false);
             }
-            catch (Client.HsmRefusedException refusal) when (words.Count == 0 && refusal.Rv == FunctionRejected)
+            catch (Client.HsmRefusedException refusal) when (words.Count == 0 && refusal.Rv == Ckr.FunctionRejected)
             {
                 throw new RefusalException(
                     $"The new HSM waits to be admitted: {refusal.Message}",

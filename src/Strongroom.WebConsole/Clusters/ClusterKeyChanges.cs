@@ -8,19 +8,15 @@ namespace Strongroom.WebConsole.Clusters;
 /// <summary>Creates, shares and deletes keys of a cluster.</summary>
 internal static class ClusterKeyChanges
 {
-    private const ulong RsaGeneration = 0x0,
-        EcGeneration = 0x1040,
-        AesGeneration = 0x1080;
-
     // Parameters are the attributes of a secret key, or of a pair's public key.
     private static readonly (string Name, string Purpose, ulong Mechanism, WireAttribute[] Parameters)[] Table =
     [
-        ("AES-256", "encrypt and decrypt", AesGeneration, [Number(Cka.ValueLen, 32)]),
-        ("P-256", "sign", EcGeneration, [new(Cka.EcParams, Convert.FromHexString("06082A8648CE3D030107"))]),
-        ("P-384", "sign", EcGeneration, [new(Cka.EcParams, Convert.FromHexString("06052B81040022"))]),
-        ("RSA-2048", "sign", RsaGeneration, Rsa(2048)),
-        ("RSA-3072", "sign", RsaGeneration, Rsa(3072)),
-        ("RSA-4096", "sign", RsaGeneration, Rsa(4096)),
+        ("AES-256", "encrypt and decrypt", Ckm.AesKeyGen, [Number(Cka.ValueLen, 32)]),
+        ("P-256", "sign", Ckm.EcKeyPairGen, [new(Cka.EcParams, Convert.FromHexString("06082A8648CE3D030107"))]),
+        ("P-384", "sign", Ckm.EcKeyPairGen, [new(Cka.EcParams, Convert.FromHexString("06052B81040022"))]),
+        ("RSA-2048", "sign", Ckm.RsaPkcsKeyPairGen, Rsa(2048)),
+        ("RSA-3072", "sign", Ckm.RsaPkcsKeyPairGen, Rsa(3072)),
+        ("RSA-4096", "sign", Ckm.RsaPkcsKeyPairGen, Rsa(4096)),
     ];
 
     public static IEnumerable<(string Value, string Text)> Kinds => Table.Select(kind => (kind.Name, $"{kind.Name}: {kind.Purpose}"));
@@ -68,7 +64,7 @@ internal static class ClusterKeyChanges
             Flag(Cka.Token),
         ];
         WireAttribute[] secret = [.. common, Flag(Cka.Private), Flag(Cka.Extractable, visit.IsSet("extractable"))];
-        return number == AesGeneration
+        return number == Ckm.AesKeyGen
             ? session.GenerateKeyAsync(
                 mechanism,
                 [.. secret, .. parameters, Flag(Cka.Encrypt), Flag(Cka.Decrypt), Flag(Cka.Sign, false), Flag(Cka.Verify, false)],

@@ -9,7 +9,6 @@ namespace Strongroom.WebConsole.Clusters;
 internal static class ClusterKeysTab
 {
     private const int PageSize = 25;
-    private const ulong PublicKey = 2;
 
     private static readonly (ulong Type, string Name)[] Flags =
     [
@@ -26,23 +25,23 @@ internal static class ClusterKeysTab
 
     private static readonly Dictionary<ulong, string> Classes = new()
     {
-        [PublicKey] = "public key",
-        [3] = "private key",
-        [4] = "secret key",
+        [Cko.PublicKey] = "public key",
+        [Cko.PrivateKey] = "private key",
+        [Cko.SecretKey] = "secret key",
     };
 
     private static readonly Dictionary<ulong, string> Types = new()
     {
-        [0] = "RSA",
-        [3] = "EC",
-        [0x10] = "Generic",
-        [0x15] = "3DES",
-        [0x1F] = "AES",
-        [0x40] = "EdDSA",
-        [0x41] = "Montgomery",
-        [0x49] = "ML-KEM",
-        [0x4A] = "ML-DSA",
-        [0x4B] = "SLH-DSA",
+        [Ckk.Rsa] = "RSA",
+        [Ckk.Ec] = "EC",
+        [Ckk.GenericSecret] = "Generic",
+        [Ckk.Des3] = "3DES",
+        [Ckk.Aes] = "AES",
+        [Ckk.EcEdwards] = "EdDSA",
+        [Ckk.EcMontgomery] = "Montgomery",
+        [Ckk.MlKem] = "ML-KEM",
+        [Ckk.MlDsa] = "ML-DSA",
+        [Ckk.SlhDsa] = "SLH-DSA",
     };
 
     public static string ReferenceOf(ulong handle) => $"0x{handle:x16}";
@@ -110,7 +109,7 @@ internal static class ClusterKeysTab
             Actions(
                 When(!isOwner && login.Role == Role.Admin, Link(To("activity", ("key", reference), ("show", "all")), "Uses")),
                 When(
-                    isOwner && Number(Cka.Class) != PublicKey,
+                    isOwner && Number(Cka.Class) != Cko.PublicKey,
                     Form.Dialog(
                         "Share",
                         $"Share {name}",

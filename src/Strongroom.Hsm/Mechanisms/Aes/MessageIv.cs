@@ -1,5 +1,6 @@
 using Strongroom.Crypto;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Aes;
 
@@ -59,8 +60,8 @@ internal static class MessageIv
     // CKG_…; with CKG_GENERATE the HSM chooses the method.
     private enum Generator : ulong
     {
-        None = 0,
-        Any = 1,
-        Random = 3,
+        None = Ckg.NoGenerate,
+        Any = Ckg.Generate,
+        Random = Ckg.GenerateRandom,
     }
 }

@@ -13,8 +13,6 @@ namespace Strongroom.Hsm.Mechanisms.Ec;
 // 7748 6.1) also a point of low order.
 public class Ecdh1Derive : Mechanism
 {
-    private const ulong Null = 1;
-
     public override ulong Number => Ckm.Ecdh1Derive;
 
     public override string Name => "CKM_ECDH1_DERIVE";
@@ -30,14 +28,14 @@ public class Ecdh1Derive : Mechanism
         objectClass == ObjectClass.PrivateKey && type is KeyType.Ec or KeyType.EcMontgomery;
 
     protected sealed override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
-        call.Hash != Null && HashOf(call.Hash) is null ? MechanismRefusals.KdfUnknown
-        : call.Hash == Null && !call.Aad.GetValueOrDefault().IsEmpty ? MechanismRefusals.SharedDataUnused
+        call.Hash != Ckd.Null && HashOf(call.Hash) is null ? MechanismRefusals.KdfUnknown
+        : call.Hash == Ckd.Null && !call.Aad.GetValueOrDefault().IsEmpty ? MechanismRefusals.SharedDataUnused
         : mode == ClusterMode.Fips && key is RawKey ? MechanismRefusals.NotApproved
         : PointOf(key, call).IsEmpty ? MechanismRefusals.PeerInvalid
         : Outcome.Ok;
 
     protected sealed override int? NaturalLength(in MechanismCall call, KeyMaterial baseKey) =>
-        call.Hash == Null ? (baseKey as EcKey)?.Curve.Size ?? RawCurve.KeySize : null;
+        call.Hash == Ckd.Null ? (baseKey as EcKey)?.Curve.Size ?? RawCurve.KeySize : null;
 
     protected sealed override Outcome<SecretBuffer> DeriveChecked(in MechanismCall call, KeyMaterial baseKey, int length)
     {
@@ -83,15 +81,15 @@ public class Ecdh1Derive : Mechanism
     private static DigestAlgorithm? HashOf(ulong? function) =>
         function switch
         {
-            0x2 => DigestAlgorithm.Sha1,
-            0x5 => DigestAlgorithm.Sha224,
-            0x6 => DigestAlgorithm.Sha256,
-            0x7 => DigestAlgorithm.Sha384,
-            0x8 => DigestAlgorithm.Sha512,
-            0xA => DigestAlgorithm.Sha3_224,
-            0xB => DigestAlgorithm.Sha3_256,
-            0xC => DigestAlgorithm.Sha3_384,
-            0xD => DigestAlgorithm.Sha3_512,
+            Ckd.Sha1Kdf => DigestAlgorithm.Sha1,
+            Ckd.Sha224Kdf => DigestAlgorithm.Sha224,
+            Ckd.Sha256Kdf => DigestAlgorithm.Sha256,
+            Ckd.Sha384Kdf => DigestAlgorithm.Sha384,
+            Ckd.Sha512Kdf => DigestAlgorithm.Sha512,
+            Ckd.Sha3_224Kdf => DigestAlgorithm.Sha3_224,
+            Ckd.Sha3_256Kdf => DigestAlgorithm.Sha3_256,
+            Ckd.Sha3_384Kdf => DigestAlgorithm.Sha3_384,
+            Ckd.Sha3_512Kdf => DigestAlgorithm.Sha3_512,
             _ => null,
         };
 }

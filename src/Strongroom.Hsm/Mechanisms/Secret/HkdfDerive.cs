@@ -12,10 +12,6 @@ namespace Strongroom.Hsm.Mechanisms.Secret;
 // data, or another secret key, which must also allow derivation.
 public class HkdfDerive : Mechanism
 {
-    private const ulong NoSalt = 1;
-    private const ulong SaltIsData = 2;
-    private const ulong SaltIsKey = 4;
-
     public override ulong Number => Ckm.HkdfDerive;
 
     public override string Name => "CKM_HKDF_DERIVE";
@@ -32,10 +28,13 @@ public class HkdfDerive : Mechanism
     protected sealed override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
         HashMechanisms.FromMechanism(call.Hash) is null ? MechanismRefusals.HashUnknown
         : call.Bits is not (1 or 2 or 3) ? MechanismRefusals.HkdfSteps
-        : call.Mgf is NoSalt or SaltIsData || (call.Mgf is SaltIsKey && call.OtherKey is SecretKey { Type: KeyType.GenericSecret or KeyType.Hkdf }) ? Outcome.Ok
+        : call.Mgf is Ckf.HkdfSaltNull or Ckf.HkdfSaltData
+        || (call.Mgf is Ckf.HkdfSaltKey && call.OtherKey is SecretKey { Type: KeyType.GenericSecret or KeyType.Hkdf })
+            ? Outcome.Ok
         : MechanismRefusals.HkdfSalt;
 
-    public sealed override ObjectHandle? OtherKeyOf(in MechanismCall call) => call.Mgf is SaltIsKey ? new ObjectHandle(call.Length.GetValueOrDefault()) : null;
+    public sealed override ObjectHandle? OtherKeyOf(in MechanismCall call) =>
+        call.Mgf is Ckf.HkdfSaltKey ? new ObjectHandle(call.Length.GetValueOrDefault()) : null;
 
     protected sealed override int? NaturalLength(in MechanismCall call, KeyMaterial baseKey) =>
         StepsOf(call) == HkdfSteps.Extract ? HashMechanisms.FromMechanism(call.Hash)!.Size : null;

@@ -4,6 +4,7 @@ using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Secret;
 
@@ -45,7 +46,7 @@ public abstract class Sp800108Mechanism : Mechanism
 
     protected sealed override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
-        var isCmac = call.Hash == AesCmacNumber;
+        var isCmac = call.Hash == Ckm.AesCmac;
         if (!isCmac && HashOf(call.Hash) is null)
         {
             return MechanismRefusals.PrfUnknown;
@@ -69,7 +70,7 @@ public abstract class Sp800108Mechanism : Mechanism
     protected sealed override Outcome<SecretBuffer> DeriveChecked(in MechanismCall call, KeyMaterial baseKey, int length)
     {
         var key = (SecretKey)baseKey;
-        var size = call.Hash == AesCmacNumber ? 16 : HashOf(call.Hash)!.Size;
+        var size = call.Hash == Ckm.AesCmac ? 16 : HashOf(call.Hash)!.Size;
         var blocks = (length + size - 1) / size;
         var parts = PartsOf(call);
 
@@ -85,7 +86,7 @@ public abstract class Sp800108Mechanism : Mechanism
         var before = call.Iv.GetValueOrDefault().Span;
         for (var block = 0; block < blocks; block++)
         {
-            using var prf = call.Hash == AesCmacNumber ? MacStream.AesCmac(key.Value) : MacStream.Hmac(HashOf(call.Hash)!, key.Value);
+            using var prf = call.Hash == Ckm.AesCmac ? MacStream.AesCmac(key.Value) : MacStream.Hmac(HashOf(call.Hash)!, key.Value);
             foreach (var part in parts)
             {
                 prf.Update(
@@ -106,8 +107,6 @@ public abstract class Sp800108Mechanism : Mechanism
 
         return SecretBuffer.CopyOf(output.Span[..length]);
     }
-
-    private const ulong AesCmacNumber = 0x108A;
 
     private static DigestAlgorithm? HashOf(ulong? prf) => (MechanismCatalog.Find(prf.GetValueOrDefault()) as HmacMechanism)?.PseudoRandomFunction;
 

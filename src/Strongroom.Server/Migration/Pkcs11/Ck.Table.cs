@@ -180,5 +180,17 @@ internal static class Ck
         CKR_FUNCTION_REJECTED = Ckr.FunctionRejected,
     }
 
-    public static bool IsHmac(KeyType type) => (ulong)type is 0x28 or (>= 0x2B and <= 0x2E) or (>= 0x36 and <= 0x39) or 0x43 or 0x44;
+    public static bool IsHmac(KeyType type) =>
+        (ulong)type
+            is Ckk.Sha1Hmac
+                or Ckk.Sha224Hmac
+                or Ckk.Sha256Hmac
+                or Ckk.Sha384Hmac
+                or Ckk.Sha512Hmac
+                or Ckk.Sha3_224Hmac
+                or Ckk.Sha3_256Hmac
+                or Ckk.Sha3_384Hmac
+                or Ckk.Sha3_512Hmac
+                or Ckk.Sha512_224Hmac
+                or Ckk.Sha512_256Hmac;
 }

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using Strongroom.Pkcs11;
 using Strongroom.Server.Terminal;
 
 namespace Strongroom.Server.Migration.Pkcs11;
@@ -10,8 +11,7 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
     private const int MostSlots = 1024;
     private const int SizeOfTokenInfo = 208;
     private const int SizeOfLabel = 32;
-    private const ulong OsLockingOk = 2;
-    private const ulong SerialReadWriteSession = 6;
+    private const ulong SerialReadWriteSession = Ckf.SerialSession | Ckf.RwSession;
     private const ulong NormalUser = 1;
     private readonly ulong _functions;
     private readonly ulong _lastCause; // SR_LastCause; 0 in the modules of other vendors
@@ -39,7 +39,7 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
             _lastCause = NativeArguments.Word(NativeArguments.Word(NativeArguments.Word(list), 1), 2);
         }
 
-        var result = Try(Ck.Function.C_Initialize, memory.Words(0, 0, 0, 0, OsLockingOk, 0));
+        var result = Try(Ck.Function.C_Initialize, memory.Words(0, 0, 0, 0, Ckf.OsLockingOk, 0));
         if (result == Ck.Result.CKR_CRYPTOKI_ALREADY_INITIALIZED)
         {
             throw new RefusalException($"{module} is Strongroom's own module.", "Give --module the module of the other token.");
