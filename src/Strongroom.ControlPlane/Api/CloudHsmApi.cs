@@ -23,7 +23,10 @@ namespace Strongroom.ControlPlane.Api;
 public sealed class CloudHsmApi : IAwsApi, IDisposable
 {
     private readonly Dictionary<string, Func<AwsCall, CancellationToken, Task<JsonObject>>> _operations;
-    private readonly ApiParts _parts;
+    private readonly ApiFile _records;
+    private readonly IHsmFleet _fleet;
+    private readonly ClusterWatch _watch;
+    private readonly BackgroundWork _work;
     private readonly ClusterSteps _clusterSteps;
     private readonly BackupSteps _backupSteps;
     private readonly RegionSteps _regionSteps;
@@ -31,30 +34,32 @@ public sealed class CloudHsmApi : IAwsApi, IDisposable
 
     internal CloudHsmApi(ApiFile records, IHsmFleet fleet, string account, string region, TimeProvider time, PassedTime passed, ILogger log)
     {
+        _records = records;
+        _fleet = fleet;
         _passed = passed;
         var troubles = new Troubles(time);
-        var watch = new ClusterWatch(records, fleet, account, region, time);
-        _parts = new ApiParts(records, fleet, watch, new BackgroundWork(troubles, time, log), time);
+        _watch = new ClusterWatch(records, fleet, account, region, time);
+        _work = new BackgroundWork(troubles, time, log);
         _regionSteps = new RegionSteps(records, fleet, account, time, log);
         _backupSteps = new BackupSteps(records, fleet, _regionSteps, account, time, passed, log);
         _clusterSteps = new ClusterSteps(
             records,
             fleet,
-            watch,
+            _watch,
             _backupSteps,
             account == Ownership.Nobody ? null : new DeadHsms(records, fleet, time, log),
             log
         );
-        var clusters = new ClusterOperations(_parts);
-        var hsms = new HsmOperations(_parts, troubles);
-        var backups = new BackupOperations(_parts);
+        var clusters = new ClusterOperations(records, fleet, _watch, _work, time);
+        var hsms = new HsmOperations(records, fleet, _watch, _work, time, troubles);
+        var backups = new BackupOperations(records, _work, time);
         var tags = new ResourceTagOperations(records);
         var policies = new ResourcePolicyOperations(records);
         _operations = new(StringComparer.Ordinal)
         {
             ["CreateCluster"] = clusters.CreateAsync,
-            ["DescribeClusters"] = new DescribeClusters(_parts, troubles).AnswerAsync,
-            ["InitializeCluster"] = new InitializeCluster(_parts).AnswerAsync,
+            ["DescribeClusters"] = new DescribeClusters(records, fleet, _watch, time, troubles).AnswerAsync,
+            ["InitializeCluster"] = new InitializeCluster(records, fleet, _watch).AnswerAsync,
             ["ModifyCluster"] = clusters.ModifyAsync,
             ["DeleteCluster"] = clusters.DeleteAsync,
             ["CreateHsm"] = hsms.CreateAsync,
@@ -112,7 +117,7 @@ public sealed class CloudHsmApi : IAwsApi, IDisposable
 
     /// <summary>Does what the operations have promised, and makes backups. Starts with the steps that another process left unfinished.</summary>
     /// <param name="stop">Stops the work. The next process repeats interrupted steps.</param>
-    public Task RunAsync(CancellationToken stop) => _parts.Work.RunAsync(Due, stop);
+    public Task RunAsync(CancellationToken stop) => _work.RunAsync(Due, stop);
 
     public IReadOnlyList<string> ResourcesOf(AwsCall call) => NamedResources.Of(call);
 
@@ -124,11 +129,11 @@ public sealed class CloudHsmApi : IAwsApi, IDisposable
             _ => code,
         };
 
-    public void AddConditions(AwsCall call) => TagConditions.Add(call, _parts.Records.Current);
+    public void AddConditions(AwsCall call) => TagConditions.Add(call, _records.Current);
 
     public Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel)
     {
-        _parts.Watch.FollowDeployment();
+        _watch.FollowDeployment();
         _backupSteps.FollowFiles();
         return _operations[call.Operation](call, cancel);
     }
@@ -138,7 +143,7 @@ public sealed class CloudHsmApi : IAwsApi, IDisposable
         try
         {
             // Every API call starts with this step. If it fails, all calls fail.
-            _parts.Watch.FollowDeployment();
+            _watch.FollowDeployment();
             return Task.FromResult<Trouble?>(null);
         }
         catch (Exception failed) when (failed is ControlPlaneException or IOException or UnauthorizedAccessException)
@@ -149,26 +154,26 @@ public sealed class CloudHsmApi : IAwsApi, IDisposable
 
     public void Dispose()
     {
-        _parts.Work.Dispose();
-        _parts.Records.Dispose();
+        _work.Dispose();
+        _records.Dispose();
     }
 
     private static CloudHsmApi Open(ApiFile records, Layout layout, string account, string region, TimeProvider time, ILogger log) =>
         new(records, new LocalFleet(layout), account, region, time, new PassedTime(layout.TimeFile, time, BootClock.System), log);
 
     /// <summary>Does everything that is due now.</summary>
-    internal Task SettleAsync(CancellationToken cancel) => _parts.Work.SettleAsync(Due, cancel);
+    internal Task SettleAsync(CancellationToken cancel) => _work.SettleAsync(Due, cancel);
 
     private IEnumerable<BackgroundWork.Step> Due()
     {
         _passed.Look();
-        _parts.Watch.FollowDeployment();
+        _watch.FollowDeployment();
         _backupSteps.FollowFiles();
-        var record = _parts.Records.Current;
+        var record = _records.Current;
         return record
             .Clusters.Select(cluster => (Subject: cluster.Cluster, Run: _clusterSteps.Next(cluster)))
             .Concat(record.Backups.Select(backup => (Subject: backup.Backup, Run: _backupSteps.Next(backup))))
-            .Concat(_parts.Fleet.StoredRegions.Select(region => (Subject: region, Run: _regionSteps.Next(region))))
+            .Concat(_fleet.StoredRegions.Select(region => (Subject: region, Run: _regionSteps.Next(region))))
             .Where(step => step.Run is not null)
             .Select(step => new BackgroundWork.Step(step.Subject, step.Run!));
     }

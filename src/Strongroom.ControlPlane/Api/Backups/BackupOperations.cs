@@ -8,7 +8,7 @@ using Strongroom.ControlPlane.Api.Work;
 namespace Strongroom.ControlPlane.Api.Backups;
 
 /// <summary>The operations on backups. No operation creates a backup: as in AWS, backups are made automatically. See <see cref="Work.BackupSteps"/>.</summary>
-internal sealed class BackupOperations(ApiParts on)
+internal sealed class BackupOperations(ApiFile records, BackgroundWork work, TimeProvider time)
 {
     private const int MostListed = 50;
 
@@ -16,7 +16,7 @@ internal sealed class BackupOperations(ApiParts on)
     {
         var filters = Filters.Read(call.Input, "backupIds", "sourceBackupIds", "clusterIds", "states", "neverExpires");
         var isShared = call.Input.Flag("Shared", otherwise: false);
-        var asked = on.Records.Current.Backups.Where(backup =>
+        var asked = records.Current.Backups.Where(backup =>
             (isShared ? backup.Region == call.Region && SharedBackups.IsSharedWith(backup, call, SharedBackups.Describe) : backup.BelongsTo(call))
             && filters.Admit("backupIds", backup.Backup)
             && filters.Admit("sourceBackupIds", backup.Origin?.Backup)
@@ -41,12 +41,12 @@ internal sealed class BackupOperations(ApiParts on)
             backup with
             {
                 State = BackupState.PendingDeletion,
-                Deletion = on.Time.GetUtcNow() + BackupSteps.DeletedAfter,
+                Deletion = time.GetUtcNow() + BackupSteps.DeletedAfter,
             }
         );
 
     public Task<JsonObject> RestoreAsync(AwsCall call, CancellationToken cancel) =>
-        ChangeAsync(call, BackupState.PendingDeletion, backup => backup with { State = BackupState.Ready, Deletion = null, Restored = on.Time.GetUtcNow() });
+        ChangeAsync(call, BackupState.PendingDeletion, backup => backup with { State = BackupState.Ready, Deletion = null, Restored = time.GetUtcNow() });
 
     public Task<JsonObject> ModifyAttributesAsync(AwsCall call, CancellationToken cancel) =>
         ChangeAsync(call, BackupState.Ready, backup => backup with { NeverExpires = call.Input.Flag("NeverExpires", otherwise: false) });
@@ -57,9 +57,9 @@ internal sealed class BackupOperations(ApiParts on)
         var region = call.Input.Text("DestinationRegion");
         var tags = call.Input["TagList"] is null ? null : TagList.Read(call.Input);
         TagConditions.Require(call, tags, "backup");
-        var now = on.Time.GetUtcNow();
+        var now = time.GetUtcNow();
         BackupEntry? copy = null;
-        on.Records.Change(record =>
+        records.Change(record =>
         {
             var source = Require(record.OwnBackup(call, call.Input.Text("BackupId")), BackupState.Ready);
             copy = source with
@@ -75,7 +75,7 @@ internal sealed class BackupOperations(ApiParts on)
             };
             return region == source.Region ? throw Refusal.Invalid($"The backup is already in {region}.") : record.With(copy);
         });
-        on.Work.Wake();
+        work.Wake();
         return Task.FromResult(
             new JsonObject
             {
@@ -101,7 +101,7 @@ internal sealed class BackupOperations(ApiParts on)
     private Task<JsonObject> ChangeAsync(AwsCall call, BackupState needed, Func<BackupEntry, BackupEntry> change)
     {
         var id = call.Input.Text("BackupId");
-        var changed = on.Records.Change(record => record.With(change(Require(record.OwnBackup(call, id), needed)))).OwnBackup(call, id);
+        var changed = records.Change(record => record.With(change(Require(record.OwnBackup(call, id), needed)))).OwnBackup(call, id);
         return Task.FromResult(new JsonObject { ["Backup"] = BackupDocument.Write(changed) });
     }
 }

@@ -5,11 +5,12 @@ using Strongroom.ControlPlane.Api.Hsms;
 using Strongroom.ControlPlane.Api.Records;
 using Strongroom.ControlPlane.Api.Sharing;
 using Strongroom.ControlPlane.Api.Tags;
+using Strongroom.ControlPlane.Api.Work;
 
 namespace Strongroom.ControlPlane.Api.Clusters;
 
 /// <summary>CreateCluster, ModifyCluster and DeleteCluster.</summary>
-internal sealed class ClusterOperations(ApiParts on)
+internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, ClusterWatch watch, BackgroundWork work, TimeProvider time)
 {
     private const int ShortestRetention = 7;
     private const int LongestRetention = 379;
@@ -32,7 +33,7 @@ internal sealed class ClusterOperations(ApiParts on)
         var tags = TagList.Read(call.Input);
         TagConditions.Require(call, tags, "cluster");
         ClusterEntry? made = null;
-        on.Records.Change(record =>
+        records.Change(record =>
         {
             var source = call.Input.OptionalText("SourceBackupId") is { } backup ? SharedBackups.FindForRestore(record, call, backup) : null;
             made = new ClusterEntry(
@@ -41,7 +42,7 @@ internal sealed class ClusterOperations(ApiParts on)
                 call.Region,
                 type,
                 Mode(type, call.Input.OptionalText("Mode"), source),
-                on.Time.GetUtcNow()
+                time.GetUtcNow()
             )
             {
                 // In AWS, each subnet is in a zone. Here the order of the list decides: the first subnet is in zone a, the second in zone b, and so on.
@@ -65,8 +66,8 @@ internal sealed class ClusterOperations(ApiParts on)
         var id = call.Input.Text("ClusterId");
         var type = call.Input.OptionalText("HsmType") is { } asked ? HsmTypes.Check(asked) : null;
         var retention = Retention(call.Input);
-        var changed = on
-            .Records.Change(record =>
+        var changed = records
+            .Change(record =>
             {
                 var cluster = NotDeleting(record.OwnCluster(call, id));
                 return type is HsmTypes.Oldest && cluster.HsmType != type
@@ -74,26 +75,26 @@ internal sealed class ClusterOperations(ApiParts on)
                     : record.With(cluster with { HsmType = type ?? cluster.HsmType, RetentionDays = retention ?? cluster.RetentionDays });
             })
             .OwnCluster(call, id);
-        var (cluster, sight) = await on.Watch.LookAsync(changed, cancel).ConfigureAwait(false);
+        var (cluster, sight) = await watch.LookAsync(changed, cancel).ConfigureAwait(false);
         return new JsonObject
         {
-            ["Cluster"] = ClusterDocument.Write(cluster, sight, await on.Fleet.ReadCertificatesAsync(id, sight, cancel).ConfigureAwait(false), null),
+            ["Cluster"] = ClusterDocument.Write(cluster, sight, await fleet.ReadCertificatesAsync(id, sight, cancel).ConfigureAwait(false), null),
         };
     }
 
     public Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
     {
         var id = call.Input.Text("ClusterId");
-        var deleting = on
-            .Records.Change(record =>
+        var deleting = records
+            .Change(record =>
             {
                 var cluster = NotDeleting(record.OwnCluster(call, id));
-                return cluster.Tasks.Length > 0 || on.Fleet.Read().Hsms.Any(hsm => hsm.Cluster == id)
+                return cluster.Tasks.Length > 0 || fleet.Read().Hsms.Any(hsm => hsm.Cluster == id)
                     ? throw Refusal.Invalid($"Cluster {id} has HSMs. Delete them first.")
                     : record.With(cluster with { IsDeleting = true });
             })
             .Find(id)!;
-        on.Work.Wake();
+        work.Wake();
         return Task.FromResult(Answer(deleting, "DELETE_IN_PROGRESS"));
     }
 

@@ -1,26 +1,27 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
+using Strongroom.ControlPlane.Api.Hsms;
 using Strongroom.ControlPlane.Api.Records;
 using Strongroom.ControlPlane.Api.Work;
 
 namespace Strongroom.ControlPlane.Api.Clusters;
 
 /// <summary>The operation DescribeClusters, with its filters and pages.</summary>
-internal sealed class DescribeClusters(ApiParts on, Troubles troubles)
+internal sealed class DescribeClusters(ApiFile records, IHsmFleet fleet, ClusterWatch watch, TimeProvider time, Troubles troubles)
 {
     private const int MostListed = 25;
 
     public async Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel)
     {
         var filters = Filters.Read(call.Input, "clusterIds", "vpcIds", "states");
-        var now = on.Time.GetUtcNow();
-        var asked = on.Records.Current.Clusters.Where(cluster =>
+        var now = time.GetUtcNow();
+        var asked = records.Current.Clusters.Where(cluster =>
             cluster.BelongsTo(call)
             && (cluster.Deleted is not { } deleted || now - deleted < ClusterEntry.ListedAfterDeletion)
             && filters.Admit("clusterIds", cluster.Cluster)
             && filters.Admit("vpcIds", ClusterDocument.Vpc(cluster))
         );
-        var seen = await Task.WhenAll(asked.Select(cluster => on.Watch.LookAsync(cluster, cancel))).ConfigureAwait(false);
+        var seen = await Task.WhenAll(asked.Select(cluster => watch.LookAsync(cluster, cancel))).ConfigureAwait(false);
         var page = ListPage.Of(
             seen.Where(one => filters.Admit("states", ClusterDocument.State(one.Cluster, one.Sight).State)),
             one => ListPage.ByTime(one.Cluster.Created, one.Cluster.Cluster),
@@ -32,7 +33,7 @@ internal sealed class DescribeClusters(ApiParts on, Troubles troubles)
                     ClusterDocument.Write(
                         one.Cluster,
                         one.Sight,
-                        await on.Fleet.ReadCertificatesAsync(one.Cluster.Cluster, one.Sight, cancel).ConfigureAwait(false),
+                        await fleet.ReadCertificatesAsync(one.Cluster.Cluster, one.Sight, cancel).ConfigureAwait(false),
                         troubles.Of(one.Cluster.Cluster)
                     )
                 )

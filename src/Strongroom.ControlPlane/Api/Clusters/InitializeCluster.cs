@@ -1,17 +1,18 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Client;
+using Strongroom.ControlPlane.Api.Hsms;
 using Strongroom.ControlPlane.Api.Records;
 
 namespace Strongroom.ControlPlane.Api.Clusters;
 
 /// <summary>The operation InitializeCluster. The HSM itself checks both certificates, so the answer says what is wrong with them.</summary>
-internal sealed class InitializeCluster(ApiParts on)
+internal sealed class InitializeCluster(ApiFile records, IHsmFleet fleet, ClusterWatch watch)
 {
     public async Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel)
     {
         var id = call.Input.Text("ClusterId");
-        var (cluster, sight) = await on.Watch.LookAsync(ClusterOperations.NotDeleting(on.Records.Current.OwnCluster(call, id)), cancel).ConfigureAwait(false);
+        var (cluster, sight) = await watch.LookAsync(ClusterOperations.NotDeleting(records.Current.OwnCluster(call, id)), cancel).ConfigureAwait(false);
         if (cluster.Stage != ClusterStage.New)
         {
             throw Refusal.Invalid(
@@ -26,14 +27,14 @@ internal sealed class InitializeCluster(ApiParts on)
 
         try
         {
-            await on.Fleet.InitializeAsync(cluster, call.Input.Text("SignedCert"), call.Input.Text("TrustAnchor"), cancel).ConfigureAwait(false);
+            await fleet.InitializeAsync(cluster, call.Input.Text("SignedCert"), call.Input.Text("TrustAnchor"), cancel).ConfigureAwait(false);
         }
         catch (HsmRefusedException refusal)
         {
             throw Refusal.Invalid($"The certificates were refused: {refusal.Cause}");
         }
 
-        await on.Watch.LookAsync(cluster, cancel).ConfigureAwait(false);
+        await watch.LookAsync(cluster, cancel).ConfigureAwait(false);
         return new JsonObject
         {
             ["State"] = "INITIALIZE_IN_PROGRESS",

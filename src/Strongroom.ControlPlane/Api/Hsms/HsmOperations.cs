@@ -9,14 +9,14 @@ using Strongroom.ControlPlane.Api.Work;
 namespace Strongroom.ControlPlane.Api.Hsms;
 
 /// <summary>CreateHsm and DeleteHsm. They only record what is to be done; the background work does it.</summary>
-internal sealed class HsmOperations(ApiParts on, Troubles troubles)
+internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWatch watch, BackgroundWork work, TimeProvider time, Troubles troubles)
 {
     private const int Most = 28;
 
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
         var id = call.Input.Text("ClusterId");
-        var (cluster, _) = await on.Watch.LookAsync(ClusterOperations.NotDeleting(on.Records.Current.OwnCluster(call, id)), cancel).ConfigureAwait(false);
+        var (cluster, _) = await watch.LookAsync(ClusterOperations.NotDeleting(records.Current.OwnCluster(call, id)), cancel).ConfigureAwait(false);
         var zone = ZoneName.OfHsm(call.Region, call.Input.Text("AvailabilityZone"));
         if (cluster.Subnets.All(subnet => subnet.Zone != zone))
         {
@@ -29,10 +29,10 @@ internal sealed class HsmOperations(ApiParts on, Troubles troubles)
             throw Refusal.Invalid($"{address} is not an IP address.");
         }
 
-        Judge(on.Records.Current, cluster);
-        await AskAsync(() => on.Fleet.CheckNewAsync(cluster, zone!, address is null ? null : IPAddress.Parse(address), cancel)).ConfigureAwait(false);
-        var task = new HsmTask(HsmId.New().Value, zone!, IsDeletion: false, on.Time.GetUtcNow()) { Address = address };
-        var changed = on.Records.Change(record =>
+        Judge(records.Current, cluster);
+        await AskAsync(() => fleet.CheckNewAsync(cluster, zone!, address is null ? null : IPAddress.Parse(address), cancel)).ConfigureAwait(false);
+        var task = new HsmTask(HsmId.New().Value, zone!, IsDeletion: false, time.GetUtcNow()) { Address = address };
+        var changed = records.Change(record =>
         {
             var current = ClusterOperations.NotDeleting(record.OwnCluster(call, id));
             Judge(record, current);
@@ -45,7 +45,7 @@ internal sealed class HsmOperations(ApiParts on, Troubles troubles)
     public async Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
     {
         var id = call.Input.Text("ClusterId");
-        var (cluster, sight) = await on.Watch.LookAsync(ClusterOperations.NotDeleting(on.Records.Current.OwnCluster(call, id)), cancel).ConfigureAwait(false);
+        var (cluster, sight) = await watch.LookAsync(ClusterOperations.NotDeleting(records.Current.OwnCluster(call, id)), cancel).ConfigureAwait(false);
         var hsm = Find(call.Input, cluster, sight);
         while (!await TryDeleteAsync(call, id, hsm, sight, cancel).ConfigureAwait(false)) { }
 
@@ -57,15 +57,15 @@ internal sealed class HsmOperations(ApiParts on, Troubles troubles)
     // repeated.
     private async Task<bool> TryDeleteAsync(AwsCall call, string id, HsmSight hsm, ClusterSight sight, CancellationToken cancel)
     {
-        var cluster = on.Records.Current.OwnCluster(call, id);
+        var cluster = records.Current.OwnCluster(call, id);
         var isLast = IsLast(cluster);
         if (cluster.Stage != ClusterStage.New && sight.Hsms.Any(known => known.Hsm == hsm.Hsm))
         {
-            await AskAsync(() => on.Fleet.CheckRemovalAsync(cluster, hsm.Hsm, isLast, cancel)).ConfigureAwait(false);
+            await AskAsync(() => fleet.CheckRemovalAsync(cluster, hsm.Hsm, isLast, cancel)).ConfigureAwait(false);
         }
 
         var wasChecked = true;
-        on.Records.Change(record =>
+        records.Change(record =>
         {
             var current = record.OwnCluster(call, id);
             wasChecked = IsLast(current) == isLast;
@@ -81,7 +81,7 @@ internal sealed class HsmOperations(ApiParts on, Troubles troubles)
                             .. current
                                 .Tasks.Where(task => task.Hsm != hsm.Hsm)
                                 .Select(task => task with { IsLast = task.IsLast || (task.IsDeletion && isLast) }),
-                            new HsmTask(hsm.Hsm, hsm.Zone, IsDeletion: true, on.Time.GetUtcNow())
+                            new HsmTask(hsm.Hsm, hsm.Zone, IsDeletion: true, time.GetUtcNow())
                             {
                                 IsLast = isLast,
                                 IsUnfinished = current.Tasks.Any(task => task.Hsm == hsm.Hsm),
@@ -99,17 +99,12 @@ internal sealed class HsmOperations(ApiParts on, Troubles troubles)
     private void Begin(string cluster)
     {
         troubles.Forget(cluster);
-        on.Work.Wake();
+        work.Wake();
     }
 
     private void Judge(ApiRecord record, ClusterEntry cluster)
     {
-        var hsms = on
-            .Fleet.Read()
-            .Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)
-            .Select(hsm => hsm.Hsm)
-            .Union(cluster.Tasks.Select(task => task.Hsm))
-            .Count();
+        var hsms = fleet.Read().Hsms.Where(hsm => hsm.Cluster == cluster.Cluster).Select(hsm => hsm.Hsm).Union(cluster.Tasks.Select(task => task.Hsm)).Count();
         if (hsms >= Most)
         {
             throw Refusal.Invalid($"Cluster {cluster.Cluster} already has the maximum of {Most} HSMs.");
