@@ -15,17 +15,17 @@ internal sealed partial class KeyMaker
     public ValueTask<Outcome<ObjectHandle>> CopyAsync(
         CallingInstance caller,
         SessionId session,
-        CreationNumber number,
+        CreationNumber creation,
         ObjectHandle source,
         RawAttribute[] raw,
         CancellationToken cancel
-    ) => MakeOneAsync(caller, session, number, () => Copy(caller, source, raw), KeyTerms.None, cancel);
+    ) => MakeOneAsync(caller, session, creation, () => Copy(caller, source, raw), KeyTerms.None, cancel);
 
     /// <summary>C_UnwrapKey.</summary>
     public ValueTask<Outcome<ObjectHandle>> UnwrapAsync(
         CallingInstance caller,
         SessionId session,
-        CreationNumber number,
+        CreationNumber creation,
         MechanismCall call,
         ObjectHandle unwrappingKey,
         ReadOnlyMemory<byte> wrapped,
@@ -36,7 +36,7 @@ internal sealed partial class KeyMaker
         MakeOneAsync(
             caller,
             session,
-            number,
+            creation,
             () => MakeWith(Use.Unwrap, unwrappingKey, caller, call, (mechanism, key) => Unwrap(mechanism, call, key, wrapped, raw)),
             terms,
             cancel
@@ -46,7 +46,7 @@ internal sealed partial class KeyMaker
     public ValueTask<Outcome<ObjectHandle>> DeriveAsync(
         CallingInstance caller,
         SessionId session,
-        CreationNumber number,
+        CreationNumber creation,
         MechanismCall call,
         ObjectHandle baseKey,
         RawAttribute[] raw,
@@ -55,7 +55,7 @@ internal sealed partial class KeyMaker
         MakeOneAsync(
             caller,
             session,
-            number,
+            creation,
             () => MakeWith(Use.Derive, baseKey, caller, call, (mechanism, key) => Derive(caller, mechanism, call, key, raw)),
             KeyTerms.None,
             cancel
@@ -65,7 +65,7 @@ internal sealed partial class KeyMaker
     public async ValueTask<Outcome<Encapsulation>> EncapsulateAsync(
         CallingInstance caller,
         SessionId session,
-        CreationNumber number,
+        CreationNumber creation,
         MechanismCall call,
         ObjectHandle publicKey,
         RawAttribute[] raw,
@@ -82,7 +82,7 @@ internal sealed partial class KeyMaker
         Outcome<ObjectHandle> made = await MakeOneAsync(
                 caller,
                 session,
-                number,
+                creation,
                 () => MakeWith(Use.Encapsulate, publicKey, caller, call, Encapsulate),
                 KeyTerms.None,
                 cancel
@@ -96,17 +96,17 @@ internal sealed partial class KeyMaker
         // A repeated request must get the answer of the first one, including the same ciphertext.
         if (ciphertext is not null)
         {
-            caller.Ciphertexts.Add(number, ciphertext);
+            caller.Ciphertexts.Add(creation, ciphertext);
         }
 
-        return (ciphertext ?? caller.Ciphertexts.Find(number)) is { } known ? new Encapsulation(known, made.Value) : Refusals.CiphertextLost;
+        return (ciphertext ?? caller.Ciphertexts.Find(creation)) is { } known ? new Encapsulation(known, made.Value) : Refusals.CiphertextLost;
     }
 
     /// <summary>C_DecapsulateKey.</summary>
     public ValueTask<Outcome<ObjectHandle>> DecapsulateAsync(
         CallingInstance caller,
         SessionId session,
-        CreationNumber number,
+        CreationNumber creation,
         MechanismCall call,
         ObjectHandle privateKey,
         ReadOnlyMemory<byte> ciphertext,
@@ -120,7 +120,7 @@ internal sealed partial class KeyMaker
                     mechanism.Decapsulate(call, key.Material, ciphertext.Span, TargetOf(template), mode).Then(material => NewObject.Of(template, material))
                 );
 
-        return MakeOneAsync(caller, session, number, () => MakeWith(Use.Decapsulate, privateKey, caller, call, Decapsulate), KeyTerms.None, cancel);
+        return MakeOneAsync(caller, session, creation, () => MakeWith(Use.Decapsulate, privateKey, caller, call, Decapsulate), KeyTerms.None, cancel);
     }
 
     private Outcome<NewObject> Copy(CallingInstance caller, ObjectHandle source, RawAttribute[] raw) =>

@@ -14,27 +14,27 @@ internal sealed partial class KeyMaker
     public ValueTask<Outcome<ObjectHandle>> CreateAsync(
         CallingInstance caller,
         SessionId session,
-        CreationNumber number,
+        CreationNumber creation,
         RawAttribute[] raw,
         CancellationToken cancel
-    ) => MakeOneAsync(caller, session, number, () => Create(raw), KeyTerms.None, cancel);
+    ) => MakeOneAsync(caller, session, creation, () => Create(raw), KeyTerms.None, cancel);
 
     /// <summary>C_GenerateKey.</summary>
     public ValueTask<Outcome<ObjectHandle>> GenerateAsync(
         CallingInstance caller,
         SessionId session,
-        CreationNumber number,
+        CreationNumber creation,
         MechanismCall call,
         RawAttribute[] raw,
         KeyTerms terms,
         CancellationToken cancel
-    ) => MakeOneAsync(caller, session, number, () => Generate(call, raw), terms, cancel);
+    ) => MakeOneAsync(caller, session, creation, () => Generate(call, raw), terms, cancel);
 
     /// <summary>C_GenerateKeyPair.</summary>
     public async ValueTask<Outcome<KeyPairHandles>> GeneratePairAsync(
         CallingInstance caller,
         SessionId session,
-        CreationNumber number,
+        CreationNumber creation,
         MechanismCall call,
         RawAttribute[] rawPublic,
         RawAttribute[] rawPrivate,
@@ -42,7 +42,7 @@ internal sealed partial class KeyMaker
         CancellationToken cancel
     )
     {
-        Outcome<RecentCreations.Result> made = await MakeAsync(caller, session, number, () => GeneratePair(call, rawPublic, rawPrivate), terms, cancel)
+        Outcome<RecentCreations.Result> made = await MakeAsync(caller, session, creation, () => GeneratePair(call, rawPublic, rawPrivate), terms, cancel)
             .ConfigureAwait(false);
         return made.IsOk ? new KeyPairHandles(made.Value.First, made.Value.Second) : made.Cause;
     }

@@ -19,13 +19,13 @@ internal sealed partial class KeyMaker(KeyRing ring, ObjectKeeper keeper, KeySha
     private async ValueTask<Outcome<ObjectHandle>> MakeOneAsync(
         CallingInstance caller,
         SessionId session,
-        CreationNumber number,
+        CreationNumber creation,
         Func<Outcome<NewObject>> make,
         KeyTerms terms,
         CancellationToken cancel
     )
     {
-        Outcome<RecentCreations.Result> made = await MakeAsync(caller, session, number, () => make().Then<NewObject[]>(one => new[] { one }), terms, cancel)
+        Outcome<RecentCreations.Result> made = await MakeAsync(caller, session, creation, () => make().Then<NewObject[]>(one => new[] { one }), terms, cancel)
             .ConfigureAwait(false);
         return made.IsOk ? made.Value.First : made.Cause;
     }
@@ -34,13 +34,13 @@ internal sealed partial class KeyMaker(KeyRing ring, ObjectKeeper keeper, KeySha
     private async ValueTask<Outcome<RecentCreations.Result>> MakeAsync(
         CallingInstance caller,
         SessionId session,
-        CreationNumber number,
+        CreationNumber creation,
         Func<Outcome<NewObject[]>> make,
         KeyTerms terms,
         CancellationToken cancel
     )
     {
-        if (keeper.TryRecall(caller, number, out RecentCreations.Result earlier))
+        if (keeper.TryRecall(caller, creation, out RecentCreations.Result earlier))
         {
             return earlier;
         }
@@ -77,7 +77,7 @@ internal sealed partial class KeyMaker(KeyRing ring, ObjectKeeper keeper, KeySha
             Outcome<RecentCreations.Result> kept =
                 shares.Value.Length > 0 && parts.Any(part => !part.Token)
                     ? Refusals.SessionKeyNotShared
-                    : await keeper.AddAsync(caller, session, number, parts, shares.Value, cancel).ConfigureAwait(false);
+                    : await keeper.AddAsync(caller, session, creation, parts, shares.Value, cancel).ConfigureAwait(false);
             Array.ForEach(made.Value, one => one.End(kept.Cause));
             return kept;
         }

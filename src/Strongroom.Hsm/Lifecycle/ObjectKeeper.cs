@@ -31,29 +31,29 @@ internal sealed class ObjectKeeper(
     public delegate HsmObject Build(ObjectHandle handle);
 
     /// <summary>Returns the result of this request if it was already carried out.</summary>
-    public bool TryRecall(CallingInstance caller, CreationNumber number, out RecentCreations.Result result)
+    public bool TryRecall(CallingInstance caller, CreationNumber creation, out RecentCreations.Result result)
     {
-        var request = new CreationId(caller.Instance, number);
-        return recent.TryGet(request, out result) || caller.Creations.TryGet(request, out result);
+        var creationId = new CreationId(caller.Instance, creation);
+        return recent.TryGet(creationId, out result) || caller.Creations.TryGet(creationId, out result);
     }
 
     /// <summary>Stores one object, or both objects of a key pair.</summary>
     /// <param name="caller">The caller of the request.</param>
     /// <param name="session">The session of the request.</param>
-    /// <param name="number">The number that the instance gave to this creation.</param>
+    /// <param name="creation">The number that the instance gave to this creation.</param>
     /// <param name="parts">One or two objects.</param>
     /// <param name="shares">Users with whom the objects are shared. All of them must exist when the objects are stored.</param>
     /// <param name="cancel">Stops waiting. The objects may exist after this.</param>
     public async ValueTask<Outcome<RecentCreations.Result>> AddAsync(
         CallingInstance caller,
         SessionId session,
-        CreationNumber number,
+        CreationNumber creation,
         (bool Token, Build Build)[] parts,
         UserRecord[] shares,
         CancellationToken cancel
     )
     {
-        var request = new CreationId(caller.Instance, number);
+        var creationId = new CreationId(caller.Instance, creation);
         if (parts.Any(part => part.Token) && !session.IsReadWrite)
         {
             return Refusals.SessionReadOnly;
@@ -69,10 +69,10 @@ internal sealed class ObjectKeeper(
         var kept = new List<HsmObject>(parts.Length);
         for (int part = 0; part < parts.Length; part++)
         {
-            ObjectHandle handle = parts[part].Token ? FreeHandle(request, part) : handles.ForSession();
+            ObjectHandle handle = parts[part].Token ? FreeHandle(creationId, part) : handles.ForSession();
             HsmObject item = parts[part].Build(handle) with
             {
-                Creation = request,
+                Creation = creationId,
                 CreationPart = part,
                 Created = clock.Wall,
                 Session = parts[part].Token ? default : session,
@@ -88,14 +88,14 @@ internal sealed class ObjectKeeper(
 
         if (stored.Count > 0)
         {
-            Outcome<RecentCreations.Result> committed = await StoreAsync(request, stored, result, login, shares, cancel).ConfigureAwait(false);
+            Outcome<RecentCreations.Result> committed = await StoreAsync(creationId, stored, result, login, shares, cancel).ConfigureAwait(false);
             if (!committed.IsOk || committed.Value != result)
             {
                 return committed;
             }
         }
 
-        Outcome inInstance = KeepInInstance(caller, request, kept);
+        Outcome inInstance = KeepInInstance(caller, creationId, kept);
         return inInstance.IsOk ? result : inInstance.Cause;
     }
 
@@ -103,20 +103,20 @@ internal sealed class ObjectKeeper(
     public async ValueTask<Outcome> DestroyAsync(
         CallingInstance caller,
         SessionId session,
-        CreationNumber number,
+        CreationNumber creation,
         ObjectHandle handle,
         CancellationToken cancel
     )
     {
-        var request = new CreationId(caller.Instance, number);
-        if (TryRecall(caller, number, out RecentCreations.Result earlier) && earlier.First == handle)
+        var creationId = new CreationId(caller.Instance, creation);
+        if (TryRecall(caller, creation, out RecentCreations.Result earlier) && earlier.First == handle)
         {
             return Outcome.Ok;
         }
 
         if (handle.IsSession)
         {
-            return DestroyInInstance(caller, request, handle);
+            return DestroyInInstance(caller, creationId, handle);
         }
 
         if (logins.Current(caller) is not { } login)
@@ -128,7 +128,7 @@ internal sealed class ObjectKeeper(
             .TryAsync(
                 view =>
                 {
-                    if (IsDone(request, handle))
+                    if (IsDone(creationId, handle))
                     {
                         return Proposal.Refuse(Outcome.Ok);
                     }
@@ -144,7 +144,7 @@ internal sealed class ObjectKeeper(
                         return Proposal.Refuse(item.WithoutValue());
                     }
 
-                    return Proposal.Write(Outcome.Ok, Change.Delete(ObjectRecord.PathOf(handle)), Remember(request, handle));
+                    return Proposal.Write(Outcome.Ok, Change.Delete(ObjectRecord.PathOf(handle)), Remember(creationId, handle));
                 },
                 cancel
             )
@@ -154,7 +154,7 @@ internal sealed class ObjectKeeper(
     /// <summary>Changes an object. When the change is committed, the rules are checked again for the object's current version.</summary>
     /// <param name="caller">The caller of the request.</param>
     /// <param name="session">The session of the request.</param>
-    /// <param name="number">Identifies a repeated request. Without it, an HSM that was stopped for some time could repeat a change that
+    /// <param name="creation">Identifies a repeated request. Without it, an HSM that was stopped for some time could repeat a change that
     /// another HSM has already made, and overwrite a later change of another client. Null if the client does not number its
     /// requests.</param>
     /// <param name="handle">The object to change.</param>
@@ -163,7 +163,7 @@ internal sealed class ObjectKeeper(
     public async ValueTask<Outcome> ChangeAsync(
         CallingInstance caller,
         SessionId session,
-        CreationNumber? number,
+        CreationNumber? creation,
         ObjectHandle handle,
         Template template,
         CancellationToken cancel
@@ -175,8 +175,8 @@ internal sealed class ObjectKeeper(
             return changed.IsOk && !caller.Objects.TryPut(changed.Value) ? Refusals.TooManyObjects : changed.WithoutValue();
         }
 
-        CreationId? request = number is { } given ? new CreationId(caller.Instance, given) : null;
-        if (IsDone(request, handle))
+        CreationId? creationId = creation is { } given ? new CreationId(caller.Instance, given) : null;
+        if (IsDone(creationId, handle))
         {
             return Outcome.Ok;
         }
@@ -194,7 +194,7 @@ internal sealed class ObjectKeeper(
             .TryAsync(
                 view =>
                 {
-                    if (IsDone(request, handle))
+                    if (IsDone(creationId, handle))
                     {
                         return Proposal.Refuse(Outcome.Ok);
                     }
@@ -211,7 +211,7 @@ internal sealed class ObjectKeeper(
                     }
 
                     Change put = Change.Put(ObjectRecord.PathOf(handle), ObjectRecord.Write(changed.Value));
-                    return request is { } done ? Proposal.Write(Outcome.Ok, put, Remember(done, handle)) : Proposal.Write(Outcome.Ok, put);
+                    return creationId is { } done ? Proposal.Write(Outcome.Ok, put, Remember(done, handle)) : Proposal.Write(Outcome.Ok, put);
                 },
                 cancel
             )
@@ -221,12 +221,12 @@ internal sealed class ObjectKeeper(
     }
 
     // Whether an earlier attempt of this change or destruction took effect.
-    private bool IsDone(CreationId? request, ObjectHandle handle) =>
-        request is { } id && recent.TryGet(id, out RecentCreations.Result done) && done.First == handle;
+    private bool IsDone(CreationId? creationId, ObjectHandle handle) =>
+        creationId is { } id && recent.TryGet(id, out RecentCreations.Result done) && done.First == handle;
 
-    private Change Remember(CreationId request, ObjectHandle handle)
+    private Change Remember(CreationId creationId, ObjectHandle handle)
     {
-        var done = new DoneRequest(request, handle, clock.Wall);
+        var done = new DoneRequest(creationId, handle, clock.Wall);
         return Change.Put(done.Path, done.Write());
     }
 
@@ -263,12 +263,12 @@ internal sealed class ObjectKeeper(
         return admin ? Alteration.SetByAdmin(item.Value, template) : Alteration.Set(item.Value, template);
     }
 
-    private ObjectHandle FreeHandle(CreationId request, int part)
+    private ObjectHandle FreeHandle(CreationId creationId, int part)
     {
         for (int attempt = 0; attempt < MaxHandleAttempts; attempt++)
         {
-            ObjectHandle handle = handles.ForToken(request, part, attempt);
-            if (!objects.TryGet(handle, out HsmObject? other) || other.Creation == request)
+            ObjectHandle handle = handles.ForToken(creationId, part, attempt);
+            if (!objects.TryGet(handle, out HsmObject? other) || other.Creation == creationId)
             {
                 return handle;
             }
@@ -278,7 +278,7 @@ internal sealed class ObjectKeeper(
     }
 
     private async ValueTask<Outcome<RecentCreations.Result>> StoreAsync(
-        CreationId request,
+        CreationId creationId,
         List<HsmObject> items,
         RecentCreations.Result result,
         Login login,
@@ -292,13 +292,13 @@ internal sealed class ObjectKeeper(
                 view =>
                 {
                     // If a repeated request arrived while the first one was in progress, the result is found here.
-                    if (recent.TryGet(request, out RecentCreations.Result earlier))
+                    if (recent.TryGet(creationId, out RecentCreations.Result earlier))
                     {
                         return Proposal.Refuse<Outcome<RecentCreations.Result>>(earlier);
                     }
 
                     // A repeated request is recognised even after ten minutes, because its handle is derived from the request.
-                    if (items.TrueForAll(item => objects.TryGet(item.Handle, out HsmObject? made) && made.Creation == request))
+                    if (items.TrueForAll(item => objects.TryGet(item.Handle, out HsmObject? made) && made.Creation == creationId))
                     {
                         return Proposal.Refuse<Outcome<RecentCreations.Result>>(result);
                     }
@@ -330,7 +330,7 @@ internal sealed class ObjectKeeper(
         return logins.IsGood(login);
     }
 
-    private Outcome KeepInInstance(CallingInstance caller, CreationId request, List<HsmObject> items)
+    private Outcome KeepInInstance(CallingInstance caller, CreationId creationId, List<HsmObject> items)
     {
         TimeSpan now = clock.Now.SinceBoot;
         foreach (HsmObject item in items)
@@ -340,20 +340,20 @@ internal sealed class ObjectKeeper(
                 return Refusals.TooManyObjects;
             }
 
-            caller.Creations.Add(request, item.CreationPart, item.Handle, TimeSpan.Zero, now);
+            caller.Creations.Add(creationId, item.CreationPart, item.Handle, TimeSpan.Zero, now);
         }
 
         return Outcome.Ok;
     }
 
-    private Outcome DestroyInInstance(CallingInstance caller, CreationId request, ObjectHandle handle)
+    private Outcome DestroyInInstance(CallingInstance caller, CreationId creationId, ObjectHandle handle)
     {
         Outcome<HsmObject> item = JudgeDestruction(caller, default, handle);
         if (item.IsOk)
         {
             caller.Objects.Remove(handle);
             live.Forget(handle);
-            caller.Creations.Add(request, 0, handle, TimeSpan.Zero, clock.Now.SinceBoot);
+            caller.Creations.Add(creationId, 0, handle, TimeSpan.Zero, clock.Now.SinceBoot);
         }
 
         return item.WithoutValue();

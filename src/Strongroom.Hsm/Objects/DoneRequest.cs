@@ -16,7 +16,8 @@ internal sealed record DoneRequest(CreationId Request, ObjectHandle Handle, Date
 
     public string Path => PathOf(Request);
 
-    public static string PathOf(CreationId request) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{request.Instance}/{request.Number.Value:x16}");
+    public static string PathOf(CreationId creationId) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Prefix}{creationId.Instance}/{creationId.Number.Value:x16}");
 
     public byte[] Write()
     {
@@ -41,11 +42,11 @@ internal sealed record DoneRequest(CreationId Request, ObjectHandle Handle, Date
                 throw new FormatException($"{path} is a completed request in a format that this version does not know.");
             }
 
-            var request = new CreationId(
+            var creationId = new CreationId(
                 new InstanceKey(Convert.FromHexString(parts[1])),
                 new CreationNumber(ulong.Parse(parts[2], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture))
             );
-            return new DoneRequest(request, new ObjectHandle(reader.ReadUInt64()), DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64()));
+            return new DoneRequest(creationId, new ObjectHandle(reader.ReadUInt64()), DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64()));
         }
         catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
         {

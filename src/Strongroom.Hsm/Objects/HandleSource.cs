@@ -19,19 +19,19 @@ internal sealed class HandleSource(ClusterKeys keys) : IDisposable
     private long _sessions;
 
     /// <summary>Returns the handle of a token object.</summary>
-    /// <param name="request">The request that creates the object.</param>
+    /// <param name="creationId">The request that creates the object.</param>
     /// <param name="part">0; 1 for the private key of a key pair.</param>
     /// <param name="attempt">0, increased by one each time the handle is already used by another object.</param>
-    public ObjectHandle ForToken(CreationId request, int part, int attempt)
+    public ObjectHandle ForToken(CreationId creationId, int part, int attempt)
     {
         Span<byte> number = stackalloc byte[16];
-        BinaryPrimitives.WriteUInt64BigEndian(number, request.Number.Value);
+        BinaryPrimitives.WriteUInt64BigEndian(number, creationId.Number.Value);
         BinaryPrimitives.WriteInt32BigEndian(number[8..], part);
         BinaryPrimitives.WriteInt32BigEndian(number[12..], attempt);
         Span<byte> code = stackalloc byte[HmacSha256.Size];
-        HmacSha256.Compute(_key.Span, request.Instance.ToArray(), code, number);
+        HmacSha256.Compute(_key.Span, creationId.Instance.ToArray(), code, number);
         ulong handle = BinaryPrimitives.ReadUInt64BigEndian(code) & TokenMask;
-        return handle != 0 ? new ObjectHandle(handle) : ForToken(request, part, attempt + 1);
+        return handle != 0 ? new ObjectHandle(handle) : ForToken(creationId, part, attempt + 1);
     }
 
     /// <summary>

@@ -13,11 +13,11 @@ internal sealed class RecentCiphertexts
     // In the order of arrival. It is also the lock that guards itself.
     private readonly Queue<(CreationNumber Number, byte[] Ciphertext)> _newest = new();
 
-    public void Add(CreationNumber number, byte[] ciphertext)
+    public void Add(CreationNumber creation, byte[] ciphertext)
     {
         lock (_newest)
         {
-            _newest.Enqueue((number, ciphertext));
+            _newest.Enqueue((creation, ciphertext));
             if (_newest.Count > Kept)
             {
                 _newest.Dequeue();
@@ -25,11 +25,11 @@ internal sealed class RecentCiphertexts
         }
     }
 
-    public byte[]? Find(CreationNumber number)
+    public byte[]? Find(CreationNumber creation)
     {
         lock (_newest)
         {
-            return _newest.FirstOrDefault(one => one.Number == number).Ciphertext;
+            return _newest.FirstOrDefault(one => one.Number == creation).Ciphertext;
         }
     }
 }
