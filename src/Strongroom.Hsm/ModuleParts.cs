@@ -38,7 +38,7 @@ internal sealed class ModuleParts : IDisposable
         Sessions = new SessionTable(Logins, live.Forget);
         Creations = new AuditedCreations(Sessions, Journal);
         Instances = new Instances(options.BootClock, Sessions, Budget, live.Forget);
-        Tokens = new ApprovalTokens(options.Cluster, options.Hsm, Logins, options.BootClock);
+        Tokens = new QuorumTokens(options.Cluster, options.Hsm, Logins, options.BootClock);
         Gate = new QuorumGate(state, Logins, Tokens);
         Ring = new KeyRing(state.Objects, Logins, Gate, new TrustedWrapping(() => state.Settings), SealedKeys, live);
         Quorum = new QuorumKeeper(state, committer);
@@ -94,7 +94,7 @@ internal sealed class ModuleParts : IDisposable
 
     public Logins Logins { get; }
 
-    public ApprovalTokens Tokens { get; }
+    public QuorumTokens Tokens { get; }
 
     public QuorumGate Gate { get; }
 

@@ -14,7 +14,7 @@ namespace Strongroom.Hsm.Policy;
 /// Decides whether an operation has the approvals that it needs. It needs an approved token of the same login, for the same service and
 /// key. The signers are counted again, because users may have been deleted since.
 /// </summary>
-internal sealed class QuorumGate(ClusterView state, Logins logins, ApprovalTokens tokens)
+internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens tokens)
 {
     private const int MaxSignatures = 16;
 
@@ -144,7 +144,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, ApprovalToken
             return Refusals.QuorumOff;
         }
 
-        Outcome<ApprovalToken> token = tokens.Issue(caller, login!, service, key?.Handle ?? ObjectHandle.None, state.Quorum.GeneratedFor, operation);
+        Outcome<QuorumToken> token = tokens.Issue(caller, login!, service, key?.Handle ?? ObjectHandle.None, state.Quorum.GeneratedFor, operation);
         return token.IsOk ? (ReadOnlyMemory<byte>)token.Value.ApprovalData : token.Cause;
     }
 
@@ -213,7 +213,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, ApprovalToken
         };
 
     // Checks in the transaction whether a permission is still valid.
-    private Cause? Refuse(ISealedView view, Login login, QuorumService service, ObjectHandle handle, ApprovalToken? token)
+    private Cause? Refuse(ISealedView view, Login login, QuorumService service, ObjectHandle handle, QuorumToken? token)
     {
         view.Version(UserRecord.PathOf(login.Role, login.Name));
         if (!logins.IsGood(login))
@@ -250,6 +250,6 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, ApprovalToken
     private static bool MayApprove(UserRecord user, HsmObject? key) =>
         user.Approves && (key is null ? user.Role == Role.Admin : key.Owner == user.Id || key.SharedWith.Contains(user.Id));
 
-    private int CountGood(ApprovalToken token, HsmObject? key) =>
+    private int CountGood(QuorumToken token, HsmObject? key) =>
         token.Signers.Count(signer => state.Users.Find(signer.User) is { } user && MayApprove(user, key) && user.TokenKey.Span.SequenceEqual(signer.Key.Span));
 }

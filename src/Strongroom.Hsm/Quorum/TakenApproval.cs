@@ -6,10 +6,10 @@ namespace Strongroom.Hsm.Quorum;
 /// An approved token that an operation has taken. No other operation can take it until this one reports its result. If it never does, the
 /// token stays used up.
 /// </summary>
-internal sealed class TakenApproval(ApprovalTokens tokens, ApprovalToken token, int deletions)
+internal sealed class TakenApproval(QuorumTokens tokens, QuorumToken token, int deletions)
 {
     /// <summary>The approved token and its signers.</summary>
-    public ApprovalToken Token => token;
+    public QuorumToken Token => token;
 
     /// <summary>
     /// Reports the result of the operation. If the operation was refused, nothing has changed, so the token can be used again. If the

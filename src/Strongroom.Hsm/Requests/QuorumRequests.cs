@@ -23,7 +23,7 @@ public sealed class QuorumRequests
     private readonly Accounts _accounts;
     private readonly QuorumGate _gate;
     private readonly KeyRing _ring;
-    private readonly ApprovalTokens _tokens;
+    private readonly QuorumTokens _tokens;
     private readonly QuorumKeeper _quorum;
 
     internal QuorumRequests(
@@ -34,7 +34,7 @@ public sealed class QuorumRequests
         Accounts accounts,
         QuorumGate gate,
         KeyRing ring,
-        ApprovalTokens approvalTokens,
+        QuorumTokens quorumTokens,
         QuorumKeeper quorum
     )
     {
@@ -45,7 +45,7 @@ public sealed class QuorumRequests
         _accounts = accounts;
         _gate = gate;
         _ring = ring;
-        _tokens = approvalTokens;
+        _tokens = quorumTokens;
         _quorum = quorum;
     }
 
@@ -291,7 +291,7 @@ public sealed class QuorumRequests
         }
     }
 
-    private int RequiredFor(ApprovalToken token)
+    private int RequiredFor(QuorumToken token)
     {
         HsmObject? key = null;
         return token.Key != ObjectHandle.None && !_state.Objects.TryGet(token.Key, out key) ? 0 : _gate.Required(token.Service, key);

@@ -44,8 +44,8 @@ internal sealed partial record Mutant(string File, int Line, int Start, int End,
         "Policy/TrustedWrapping.cs",
         "Policy/OracleGuard.cs",
         "Quorum/TakenApproval.cs",
-        "Quorum/ApprovalToken.cs",
-        "Quorum/ApprovalTokens.cs",
+        "Quorum/QuorumToken.cs",
+        "Quorum/QuorumTokens.cs",
     ];
     private static readonly string[] Tables = ["Policy/Permissions.Table.cs", "Policy/UseRules.Table.cs"];
 

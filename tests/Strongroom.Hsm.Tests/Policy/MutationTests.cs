@@ -15,7 +15,7 @@ public sealed class MutationTests
     // Fast test classes run first. The slower ones run only if no fast one has failed for the disabled check.
     private static readonly string[][] QuickJudges =
     [
-        ["Policy.UseTableTests", "Policy.ExportTableTests", "Policy.QuorumGateTests", "Policy.TrustedWrappingTests", "Quorum.ApprovalTokensTests"],
+        ["Policy.UseTableTests", "Policy.ExportTableTests", "Policy.QuorumGateTests", "Policy.TrustedWrappingTests", "Quorum.QuorumTokensTests"],
         ["Policy.ClosedWorldTests"],
     ];
     private static readonly string[][] AllJudges = [.. QuickJudges, ["Policy.OracleGuardTests"], ["Objects.SharingTests", "Quorum.QuorumTests"]];

@@ -36,7 +36,7 @@ internal sealed class PolicyWorld : IDisposable
         _state = new ClusterView(new Clock(TimeProvider.System, BootClock));
         (_users, _objects) = (_state.Users, _state.Objects);
         Logins = new Logins(_state, new Clock(TimeProvider.System, BootClock), _live.Forget, _ => { });
-        Tokens = new ApprovalTokens(TestHsm.ClusterName, TestHsm.HsmName, Logins, BootClock);
+        Tokens = new QuorumTokens(TestHsm.ClusterName, TestHsm.HsmName, Logins, BootClock);
         Gate = new QuorumGate(_state, Logins, Tokens);
         Ring = new KeyRing(_objects, Logins, Gate, new TrustedWrapping(() => Settings), _sealed, _live);
         _callers["nobody"] = new CallingInstance(default, new Budget());
@@ -57,7 +57,7 @@ internal sealed class PolicyWorld : IDisposable
 
     public QuorumGate Gate { get; }
 
-    public ApprovalTokens Tokens { get; }
+    public QuorumTokens Tokens { get; }
 
     public Logins Logins { get; }
 

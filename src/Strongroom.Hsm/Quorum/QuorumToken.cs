@@ -6,9 +6,9 @@ namespace Strongroom.Hsm.Quorum;
 
 /// <summary>
 /// A quorum token that has not expired, with its purpose, the login that requested it, and the users who have approved it.
-/// <see cref="ApprovalTokens"/> changes it and holds its lock meanwhile.
+/// <see cref="QuorumTokens"/> changes it and holds its lock meanwhile.
 /// </summary>
-internal sealed class ApprovalToken(
+internal sealed class QuorumToken(
     CallingInstance caller,
     Login login,
     QuorumService service,

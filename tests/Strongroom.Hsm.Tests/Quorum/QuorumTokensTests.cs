@@ -8,7 +8,7 @@ using Strongroom.Hsm.Tests.Policy;
 namespace Strongroom.Hsm.Tests.Quorum;
 
 /// <summary>What happens to an approval token while an operation uses it, and afterwards.</summary>
-public sealed class ApprovalTokensTests
+public sealed class QuorumTokensTests
 {
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
 
@@ -53,12 +53,12 @@ public sealed class ApprovalTokensTests
     {
         using var world = new PolicyWorld();
         Issue(world);
-        for (int i = 0; i < ApprovalTokens.MostTries; i++)
+        for (int i = 0; i < QuorumTokens.MostTries; i++)
         {
             Take(world)!.End(Refusals.UserExists);
         }
 
-        Assert.Equal(5, ApprovalTokens.MostTries);
+        Assert.Equal(5, QuorumTokens.MostTries);
         Assert.Null(Take(world));
     }
 
@@ -67,7 +67,7 @@ public sealed class ApprovalTokensTests
     {
         using var world = new PolicyWorld();
         (CallingInstance owner, CallingInstance shared, ObjectHandle key) = (world["owner"], world["shared"], new ObjectHandle(1));
-        ApprovalToken token = world.Tokens.Issue(owner, owner.Login!, QuorumService.KeyUsage, key, Lifetime).Value;
+        QuorumToken token = world.Tokens.Issue(owner, owner.Login!, QuorumService.KeyUsage, key, Lifetime).Value;
         world.Tokens.Note(token, [(new UserId(3), default)], isEnough: false, Lifetime);
         Assert.False(Take(owner, owner.Login, QuorumService.KeyUsage, key, isGood: true));
         world.Tokens.Note(token, [(new UserId(3), default)], isEnough: true, Lifetime);
@@ -109,7 +109,7 @@ public sealed class ApprovalTokensTests
     {
         using var world = new PolicyWorld();
         Issue(world);
-        ApprovalToken token = Assert.Single(world.Tokens.List()).Token;
+        QuorumToken token = Assert.Single(world.Tokens.List()).Token;
         world.BootClock.Uptime += Lifetime - TimeSpan.FromSeconds(1);
         world.Tokens.Note(token, [], isEnough: true, Lifetime);
         Assert.Single(world.Tokens.List());

@@ -13,7 +13,7 @@ namespace Strongroom.Hsm.Quorum;
 /// The quorum tokens of this HSM. They are only in memory. A token ends when it is used, when it expires (by the boot clock, which nobody can change), when the
 /// login that requested it ends, and when the process ends.
 /// </summary>
-internal sealed class ApprovalTokens(string cluster, string hsm, Logins logins, BootClock clock)
+internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, BootClock clock)
 {
     /// <summary>Maximum number of tokens of one HSM. This is CloudHSM's limit.</summary>
     public const int Most = 1024;
@@ -31,7 +31,7 @@ internal sealed class ApprovalTokens(string cluster, string hsm, Logins logins, 
 
     // Guards the dictionary and the tokens in it. Held only for accesses to the dictionary.
     private readonly Lock _lock = new();
-    private readonly Dictionary<TokenName, ApprovalToken> _tokens = [];
+    private readonly Dictionary<TokenName, QuorumToken> _tokens = [];
     private int _deletions; // guarded by _lock
 
     /// <summary>Creates a token.</summary>
@@ -41,7 +41,7 @@ internal sealed class ApprovalTokens(string cluster, string hsm, Logins logins, 
     /// <param name="key">None for the admins' services.</param>
     /// <param name="lifetime">How long the token may wait for its approvals.</param>
     /// <param name="operation">The only operation that may use the token. Null: any operation of the service.</param>
-    public Outcome<ApprovalToken> Issue(
+    public Outcome<QuorumToken> Issue(
         CallingInstance caller,
         Login login,
         QuorumService service,
@@ -65,24 +65,24 @@ internal sealed class ApprovalTokens(string cluster, string hsm, Logins logins, 
                 return Refusals.TooManyQuorumTokens;
             }
 
-            var fresh = new ApprovalToken(caller, login, service, key, operation, data, clock.Now + lifetime);
+            var fresh = new QuorumToken(caller, login, service, key, operation, data, clock.Now + lifetime);
             _tokens.Add(TokenName.Of(data), fresh);
             return fresh;
         }
     }
 
     /// <summary>Returns the token of this login with this approval data; null if it has expired, was used, or belongs to another login.</summary>
-    public ApprovalToken? Find(CallingInstance caller, Login login, ReadOnlySpan<byte> approvalData)
+    public QuorumToken? Find(CallingInstance caller, Login login, ReadOnlySpan<byte> approvalData)
     {
         lock (_lock)
         {
             Sweep();
-            return _tokens.TryGetValue(TokenName.Of(approvalData), out ApprovalToken? token) && token.IsFor(caller, login) ? token : null;
+            return _tokens.TryGetValue(TokenName.Of(approvalData), out QuorumToken? token) && token.IsFor(caller, login) ? token : null;
         }
     }
 
     /// <summary>Adds the valid signers. If there are enough, the time limit for using the token starts.</summary>
-    public void Note(ApprovalToken token, IReadOnlyList<(UserId User, ReadOnlyMemory<byte> Key)> signers, bool isEnough, TimeSpan approvedFor)
+    public void Note(QuorumToken token, IReadOnlyList<(UserId User, ReadOnlyMemory<byte> Key)> signers, bool isEnough, TimeSpan approvedFor)
     {
         lock (_lock)
         {
@@ -104,7 +104,7 @@ internal sealed class ApprovalTokens(string cluster, string hsm, Logins logins, 
         Login? login,
         QuorumService service,
         ObjectHandle key,
-        Func<ApprovalToken, bool> isGood,
+        Func<QuorumToken, bool> isGood,
         bool judgeOnly,
         out TakenApproval? approval,
         NamedOperation? operation = null
@@ -114,7 +114,7 @@ internal sealed class ApprovalTokens(string cluster, string hsm, Logins logins, 
         lock (_lock)
         {
             Sweep();
-            foreach ((TokenName name, ApprovalToken token) in _tokens)
+            foreach ((TokenName name, QuorumToken token) in _tokens)
             {
                 if (
                     token.IsApproved
@@ -143,7 +143,7 @@ internal sealed class ApprovalTokens(string cluster, string hsm, Logins logins, 
     /// Returns the token of a refused operation, so that it can be used again. This does not happen if tokens were deleted meanwhile, or if
     /// its attempts are used up.
     /// </summary>
-    public void GiveBack(ApprovalToken token, int deletions)
+    public void GiveBack(QuorumToken token, int deletions)
     {
         lock (_lock)
         {
@@ -155,7 +155,7 @@ internal sealed class ApprovalTokens(string cluster, string hsm, Logins logins, 
     }
 
     /// <summary>Returns all valid tokens, with the time until they expire.</summary>
-    public IReadOnlyList<(ApprovalToken Token, int Signers, TimeSpan Left)> List()
+    public IReadOnlyList<(QuorumToken Token, int Signers, TimeSpan Left)> List()
     {
         lock (_lock)
         {
@@ -172,7 +172,7 @@ internal sealed class ApprovalTokens(string cluster, string hsm, Logins logins, 
         lock (_lock)
         {
             _deletions++;
-            foreach ((TokenName name, ApprovalToken token) in _tokens)
+            foreach ((TokenName name, QuorumToken token) in _tokens)
             {
                 if (user is null || token.Login.User == user)
                 {
@@ -186,7 +186,7 @@ internal sealed class ApprovalTokens(string cluster, string hsm, Logins logins, 
     private void Sweep()
     {
         TimeSpan now = clock.Now;
-        foreach ((TokenName name, ApprovalToken token) in _tokens)
+        foreach ((TokenName name, QuorumToken token) in _tokens)
         {
             if (token.Expires <= now || !ReferenceEquals(token.Caller.Login, token.Login) || !logins.IsGood(token.Login))
             {
