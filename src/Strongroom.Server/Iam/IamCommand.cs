@@ -34,7 +34,7 @@ internal static class IamCommand
             new Command("iam", "Manage who may call AWS's APIs here: accounts, users, access keys, roles, groups, policies.")
             {
                 AccountCommands.Create(),
-                UserCommands.Create(),
+                IamUserCommands.Create(),
                 KeyCommands.Create(),
                 RoleCommands.Create(),
                 GroupCommands.Create(),

@@ -20,7 +20,7 @@ namespace Strongroom.Server.Terminal;
 [JsonSerializable(typeof(string[]))]
 [JsonSerializable(typeof(PriceList))]
 [JsonSerializable(typeof(UsageCommand.PrintedUsage[]))]
-[JsonSerializable(typeof(UserCommands.PrintedUser[]))]
+[JsonSerializable(typeof(IamUserCommands.PrintedUser[]))]
 [JsonSerializable(typeof(KeyCommands.PrintedNewKey))]
 [JsonSerializable(typeof(KeyCommands.PrintedKey[]))]
 [JsonSerializable(typeof(PolicyCommands.PrintedPolicy[]))]

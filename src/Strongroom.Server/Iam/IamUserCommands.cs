@@ -7,7 +7,7 @@ using Strongroom.Server.Terminal;
 namespace Strongroom.Server.Iam;
 
 /// <summary><c>strongroom iam user</c> manages the users who may call the deployment's AWS APIs.</summary>
-internal static class UserCommands
+internal static class IamUserCommands
 {
     /// <summary>One user, as <c>--json</c> prints it.</summary>
     public sealed record PrintedUser(string Account, string User, string Arn, string UserId, DateTimeOffset Created, string[] AccessKeys, string[] Policies);
