@@ -32,6 +32,9 @@ public sealed class Layout
 
     public string SupervisorLog => Path.Combine(Root, "supervisor.log");
 
+    /// <summary>All commands that <c>strongroom quickstart</c> has run, and their results.</summary>
+    public string QuickstartLog => Path.Combine(Root, "quickstart.log");
+
     public string SupervisorSocket => Path.Combine(Root, "supervisor.sock");
 
     /// <summary>The log of <c>strongroom serve</c>.</summary>

@@ -1,5 +1,7 @@
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Endpoint;
+using Strongroom.ControlPlane.Status;
+using Strongroom.Files;
 using Strongroom.Server.Terminal;
 
 namespace Strongroom.Server.Quickstart;
@@ -8,20 +10,22 @@ namespace Strongroom.Server.Quickstart;
 internal sealed class FirstEncryption(Layout layout)
 {
     private const string Text = "Encrypted by a key that only the HSM has.\n";
+    private static readonly TimeSpan KmsServesWithin = TimeSpan.FromSeconds(60);
 
     private string Folder => Path.Combine(layout.Customer, "first-encryption");
 
-    public async Task ShowAsync(CancellationToken cancel)
+    public async Task ShowAsync(Transcript transcript, CancellationToken cancel)
     {
         Screen.Line();
         Screen.Heading("The unmodified AWS CLI encrypts with a KMS key");
         var wrapper = Path.Combine(layout.Programs, "aws");
         if (!IsInstalled())
         {
-            Screen.Warning("The AWS CLI is not installed (Debian's package awscli), so this was left out.");
+            Screen.Warning("The AWS CLI is not installed (Debian's package awscli), so the first encryption with a KMS key was skipped.");
             return;
         }
 
+        await WaitForKmsAsync(cancel).ConfigureAwait(false);
         Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
         var environment = EndpointEnvironment.Variables(layout);
         var keyFile = Path.Combine(Folder, "key-id");
@@ -41,13 +45,24 @@ internal sealed class FirstEncryption(Layout layout)
             throw new RefusalException($"The decrypted text differs from the original: {opened}");
         }
 
-        Screen.Done($"decrypted as it was  (files in {Folder})");
+        Screen.Line($"    the files are in {Folder}");
+        transcript.Finish("the AWS CLI encrypted a text with a KMS key, and decrypted it");
 
         // The wrapper script passes the endpoint to versions of the AWS CLI that do not know AWS_ENDPOINT_URL.
         async Task<string> AwsAsync(string command)
         {
             Screen.Command($"aws {command}");
             return await Tool.RunAsync(Folder, command, environment, cancel, program: wrapper).ConfigureAwait(false);
+        }
+    }
+
+    // If the KMS does not serve in time, the AWS CLI's error names the cause.
+    private async Task WaitForKmsAsync(CancellationToken cancel)
+    {
+        var (reader, patience) = (new StatusReader(layout), new Patience(KmsServesWithin));
+        while ((await reader.ReadAsync(cancel).ConfigureAwait(false)).Kms is { IsServing: false } && !patience.IsOver)
+        {
+            await patience.PauseAsync(cancel).ConfigureAwait(false);
         }
     }
 

@@ -11,7 +11,7 @@ internal sealed class FirstSignature(Layout layout, IReadOnlyDictionary<string, 
 
     private string Folder => Path.Combine(layout.Customer, "first-signature");
 
-    public async Task ShowAsync(CancellationToken cancel)
+    public async Task ShowAsync(Transcript transcript, CancellationToken cancel)
     {
         Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
         Screen.Line();
@@ -39,7 +39,8 @@ internal sealed class FirstSignature(Layout layout, IReadOnlyDictionary<string, 
             throw new RefusalException($"OpenSSL did not verify the signature: {verdict}");
         }
 
-        Screen.Done($"OpenSSL says: {verdict}  (files in {Folder})");
+        Screen.Line($"    the files are in {Folder}");
+        transcript.Finish($"a key in the HSM signed, and OpenSSL says: {verdict}");
     }
 
     private Task<string> ToolAsync(string command, CancellationToken cancel) => Tool.ShowAsync(Folder, command, environment, cancel);

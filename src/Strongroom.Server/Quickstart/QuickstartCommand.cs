@@ -36,6 +36,11 @@ internal static class QuickstartCommand
         DefaultValueFactory = _ => 1,
     };
 
+    private static readonly Option<bool> Verbose = new("--verbose", "-v")
+    {
+        Description = "show every command that runs; DIR/quickstart.log always contains them",
+    };
+
     public static Command Create() =>
         CommandLineOptions.Command(
             Name,
@@ -45,7 +50,8 @@ internal static class QuickstartCommand
             CommandLineOptions.Directory,
             Mode,
             Hsms,
-            StoreOption.Store
+            StoreOption.Store,
+            Verbose
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
@@ -57,12 +63,26 @@ internal static class QuickstartCommand
             throw new RefusalException($"A cluster has 1 to {HsmJoining.Most} HSMs, not {wanted}.");
         }
 
-        var clusters = new ClusterControl(layout);
         layout.Create();
         Screen.Heading($"Strongroom in {layout.Root}");
         using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
-        DevelopmentCeremony.Hold(layout);
+        using (var transcript = new Transcript(layout.QuickstartLog, parsed.GetValue(Verbose)))
+        {
+            var pin = await SetUpAsync(parsed, layout, transcript, cancel).ConfigureAwait(false);
+            await new FirstSignature(layout, ToolEnvironment.For(layout, ClientFiles.TokenLabel, pin)).ShowAsync(transcript, cancel).ConfigureAwait(false);
+            await EndpointStart.ShowAsync(layout, cancel).ConfigureAwait(false);
+            await new FirstEncryption(layout).ShowAsync(transcript, cancel).ConfigureAwait(false);
+        }
 
+        ShowNext(layout);
+        return 0;
+    }
+
+    // Returns the PIN of the crypto user.
+    private static async Task<string> SetUpAsync(ParseResult parsed, Layout layout, Transcript transcript, CancellationToken cancel)
+    {
+        DevelopmentCeremony.Hold(layout);
+        var clusters = new ClusterControl(layout);
         var cluster = DeploymentFile.Read(layout).Clusters is [var first, ..] ? first : ClusterControl.New(parsed.GetValue(Mode)!);
         cluster = await StoreAsync(parsed, layout, cluster, cancel).ConfigureAwait(false);
         var steps = HsmBirth.Steps(layout);
@@ -109,20 +129,11 @@ internal static class QuickstartCommand
 
         await customer.EnrolKmsAsync(clusters, cancel).ConfigureAwait(false);
         await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
-        await AddHsmsAsync(layout, clusters, cluster, customer, wanted, cancel).ConfigureAwait(false);
+        await AddHsmsAsync(layout, clusters, cluster, customer, parsed.GetValue(Hsms), cancel).ConfigureAwait(false);
         await ClientFiles.WriteAsync(layout, cluster, pin, cancel).ConfigureAwait(false);
         Screen.Done($"wrote {layout.EnvironmentFile}");
-        var environment = ToolEnvironment.For(layout, ClientFiles.TokenLabel, pin);
-        await new FirstSignature(layout, environment).ShowAsync(cancel).ConfigureAwait(false);
-        await EndpointStart.ShowAsync(layout, cancel).ConfigureAwait(false);
-        await new FirstEncryption(layout).ShowAsync(cancel).ConfigureAwait(false);
-        if (console.Read() is { } settings)
-        {
-            Screen.Done($"the web console is at {settings.PublicAddress}");
-        }
-
-        ShowNext(layout, console.Exist);
-        return 0;
+        transcript.Finish($"{cluster.Cluster} is active, with an admin, a crypto user and a KMS");
+        return pin;
     }
 
     // A new etcd is created before the cluster, because it stores the cluster's first records. Later it starts together with the HSMs.
@@ -185,17 +196,22 @@ internal static class QuickstartCommand
         }
     }
 
-    private static void ShowNext(Layout layout, bool hasConsole)
+    private static void ShowNext(Layout layout)
     {
+        var console = new ConsoleFiles(layout).Read();
+        if (console is not null)
+        {
+            Screen.Done($"the web console is at {console.PublicAddress}");
+        }
+
         Screen.Line();
         Screen.Heading("Next");
         Screen.Command($". {ShellEnvironment.Quote(layout.EnvironmentFile)}");
         Screen.Command("pkcs11-tool --module \"$STRONGROOM_PKCS11_MODULE\" --login --pin env:STRONGROOM_PIN --list-objects");
-        Screen.Command("aws kms list-keys");
-        Screen.Command(OwnCommand.In(layout, hasConsole ? "console" : "console enable"));
-        Screen.Command(OwnCommand.In(layout, "status"));
-        Screen.Command(OwnCommand.In(layout, "stop"));
+        Screen.Command(OwnCommand.In(layout, console is null ? "console enable" : "console"));
         Screen.Line();
+        Screen.Line($"The passwords are in {layout.Customer}. The commands that ran are in {layout.QuickstartLog}.");
+        Screen.Line($"To stop everything, run: {OwnCommand.In(layout, "stop")}");
         Screen.Warning(
             "This is a development set-up: the roots, your CA and all passwords are stored on this machine, and the HSM unseals itself from a file beside its data."
         );

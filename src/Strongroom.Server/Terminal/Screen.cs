@@ -19,43 +19,23 @@ internal static class Screen
     /// <summary>The number of columns of the terminal. Null in a pipe.</summary>
     public static int? Width => IsTerminal ? AnsiConsole.Profile.Width : null;
 
-    public static void Line(string text = "") => Console.Out.WriteLine(text);
+    public static void Line(string text = "") => Detail(text, null);
 
-    public static void Heading(string text)
-    {
-        if (IsTerminal)
-        {
-            Results.MarkupLineInterpolated($"[bold]{text}[/]");
-        }
-        else
-        {
-            Line(text);
-        }
-    }
+    public static void Heading(string text) => Detail(text, $"[bold]{text}[/]");
 
     /// <summary>Prints a command as a person would type it.</summary>
-    public static void Command(string text)
-    {
-        if (IsTerminal)
-        {
-            Results.MarkupLineInterpolated($"  [dim]$[/] [cyan]{text}[/]");
-        }
-        else
-        {
-            Line($"  $ {text}");
-        }
-    }
+    public static void Command(string text) => Detail($"  $ {text}", $"  [dim]$[/] [cyan]{text}[/]");
 
-    public static void Done(string text)
+    public static void Done(string text) => Detail($"ok  {text}", $"[green]✓[/] {text}");
+
+    /// <summary>Prints the result of a step and how long the step took. A <see cref="Transcript"/> does not hide this line.</summary>
+    /// <param name="result">What is done.</param>
+    /// <param name="began">The timestamp of the step's start.</param>
+    public static void Step(string result, long began)
     {
-        if (IsTerminal)
-        {
-            Results.MarkupLineInterpolated($"[green]✓[/] {text}");
-        }
-        else
-        {
-            Line($"ok  {text}");
-        }
+        var text = $"{result} ({TimeProvider.System.GetElapsedTime(began).TotalSeconds:0.0} s)";
+        Transcript.Current?.KeepStep($"ok  {text}");
+        Print($"ok  {text}", $"[green]✓[/] {text}");
     }
 
     /// <summary>Prints what a person at the terminal should know before typing. It is not part of the result.</summary>
@@ -81,7 +61,7 @@ internal static class Screen
         var result = IsTerminal
             ? await AnsiConsole.Status().StartAsync(Markup.Escape(doing), _ => work()).ConfigureAwait(false)
             : await work().ConfigureAwait(false);
-        Done($"{done(result)} ({TimeProvider.System.GetElapsedTime(began).TotalSeconds:0.0} s)");
+        Step(done(result), began);
         return result;
     }
 
@@ -93,7 +73,7 @@ internal static class Screen
         var result = IsTerminal
             ? await AnsiConsole.Status().StartAsync(Markup.Escape(doing), status => work(text => status.Status = Markup.Escape(text))).ConfigureAwait(false)
             : await work(_ => { }).ConfigureAwait(false);
-        Done($"{done(result)} ({TimeProvider.System.GetElapsedTime(began).TotalSeconds:0.0} s)");
+        Step(done(result), began);
         return result;
     }
 
@@ -129,6 +109,26 @@ internal static class Screen
         }
 
         AnsiConsole.Write(table);
+    }
+
+    private static void Detail(string plain, FormattableString? coloured)
+    {
+        if (Transcript.Current?.Hides(plain) != true)
+        {
+            Print(plain, coloured);
+        }
+    }
+
+    private static void Print(string plain, FormattableString? coloured)
+    {
+        if (IsTerminal && coloured is not null)
+        {
+            Results.MarkupLineInterpolated(coloured);
+        }
+        else
+        {
+            Console.Out.WriteLine(plain);
+        }
     }
 
     // The spinner hides the cursor. Without this handler, Ctrl-C would end the process before the cursor is visible again.
@@ -167,6 +167,7 @@ internal static class Screen
 
     private static void ToErrors(string text, string colour)
     {
+        Transcript.Current?.Keep(text);
         if (Console.IsErrorRedirected)
         {
             Console.Error.WriteLine(text);

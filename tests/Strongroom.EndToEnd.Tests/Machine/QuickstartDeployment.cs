@@ -17,6 +17,7 @@ public class QuickstartDeployment : Deployment
         {
             fill(Dir);
             Quickstart = Strongroom(["quickstart", .. options]).MustSucceed();
+            WaitForKms();
             Variables = ReadVariables();
 
             // The shared deployment gets a key of each kind, so that programs are also tested with kinds that they don't know.

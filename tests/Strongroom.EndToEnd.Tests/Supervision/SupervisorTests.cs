@@ -49,8 +49,9 @@ public sealed class SupervisorTests(SupervisorTests.Own own) : IClassFixture<Sup
         var cluster = own.OnlyHsm().GetProperty("cluster").GetString();
         var pin = own.Pin;
 
-        var again = own.Strongroom("quickstart").MustSucceed();
+        var again = own.Strongroom("quickstart", "--verbose").MustSucceed();
 
+        Assert.Contains("$ openssl dgst -sha256 -verify", again.Output, StringComparison.Ordinal);
         Assert.Contains("Verified OK", again.Output, StringComparison.Ordinal);
         Assert.Equal(cluster, own.OnlyHsm().GetProperty("cluster").GetString());
         Assert.Contains(pin, File.ReadAllText(Path.Combine(own.Dir, "env")), StringComparison.Ordinal);
@@ -120,7 +121,7 @@ public sealed class SupervisorTests(SupervisorTests.Own own) : IClassFixture<Sup
 
         (await signing).MustSucceed();
         Assert.Equal(hsm, own.HsmPid());
-        own.Strongroom("status").MustSucceed();
+        own.WaitUntilServing();
     }
 
     [Fact]
@@ -153,12 +154,13 @@ public sealed class SupervisorTests(SupervisorTests.Own own) : IClassFixture<Sup
         }
 
         own.Strongroom("up").MustSucceed();
-        own.Strongroom("status").MustSucceed();
+        own.WaitUntilServing();
     }
 
     [Fact]
     public void Status_for_programs_says_what_status_for_people_says()
     {
+        own.WaitUntilServing();
         var hsm = own.OnlyHsm();
         var text = own.Strongroom("status").MustSucceed().Output;
 
