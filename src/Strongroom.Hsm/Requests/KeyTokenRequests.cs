@@ -24,11 +24,9 @@ namespace Strongroom.Hsm.Requests;
 /// All requests that enrolled KMS servers can make. They create keys, which are returned as encrypted tokens, and use the keys of tokens.
 /// The HSM stores nothing about these keys except the ids of keys that are scheduled for deletion.
 /// </summary>
-public sealed class KeyTokenRequests
+public sealed partial class KeyTokenRequests
 {
     private const int LongestDraw = 1024;
-    private const int ShortestWait = 7,
-        LongestWait = 30;
 
     private static readonly TokenUse Sealing = new(AuditOperation.SealData, Mechanisms.Use.Encrypt, KeyAlgorithm.Symmetric),
         Opening = new(AuditOperation.OpenData, Mechanisms.Use.Decrypt, KeyAlgorithm.Symmetric);
@@ -278,76 +276,6 @@ public sealed class KeyTokenRequests
         }
 
         return done.IsOk ? _state.Kms.SealingEpoch : done.Cause;
-    }
-
-    /// <summary>
-    /// Schedules or cancels the deletion of a key. While it is scheduled, the key's tokens are refused; after the given days they are
-    /// refused permanently. If several messages arrive in any order, the one with the highest version takes effect.
-    /// </summary>
-    /// <param name="caller">A KMS server.</param>
-    /// <param name="call">The key and the request.</param>
-    /// <param name="days">The waiting period in days; 0 cancels the deletion.</param>
-    /// <param name="version">Version of the message; null for a server of an earlier release, whose messages have no version.</param>
-    /// <param name="cancel">Cancels the request.</param>
-    public async ValueTask<Outcome> SetEndAsync(CallingInstance caller, KmsCall call, int days, ulong? version, CancellationToken cancel)
-    {
-        Outcome done = days is not 0 and (< ShortestWait or > LongestWait) ? Refusals.KmsWait : _ring.Admit(caller);
-        if (done.IsOk)
-        {
-            done = await _committer.TryAsync(view => Judge(view, call.Key, days, version), cancel).ConfigureAwait(false);
-        }
-
-        NoteManagement(caller, days == 0 ? AuditOperation.CancelKeyEnd : AuditOperation.ScheduleKeyEnd, call, done.Rv);
-        return done;
-    }
-
-    /// <summary>Schedules the deletion of a key, for servers of earlier releases. A second call changes nothing.</summary>
-    /// <returns>When the key is deleted.</returns>
-    public async ValueTask<Outcome<DateTimeOffset>> ScheduleEndAsync(CallingInstance caller, KmsCall call, int days, CancellationToken cancel)
-    {
-        Outcome done = await SetEndAsync(caller, call, days == 0 ? -1 : days, null, cancel).ConfigureAwait(false);
-        return done.IsOk ? _ring.EndOf(call.Key) ?? _clock.Wall : done.Cause;
-    }
-
-    /// <summary>Cancels the deletion of a key, for servers of earlier releases.</summary>
-    public ValueTask<Outcome> CancelEndAsync(CallingInstance caller, KmsCall call, CancellationToken cancel) => SetEndAsync(caller, call, 0, null, cancel);
-
-    /// <summary>Returns the newest message about each key whose deletion was requested, ordered by key id.</summary>
-    /// <param name="caller">A KMS server.</param>
-    /// <param name="after">The last key of the previous page.</param>
-    /// <param name="most">The maximum number of keys.</param>
-    public Outcome<IReadOnlyList<(string Key, bool IsEnding, ulong Version)>> ListEnds(CallingInstance caller, string after, int most)
-    {
-        Outcome permitted = _ring.Admit(caller);
-        return permitted.IsOk
-            ? _state
-                .Kms.LastWords.Values.Where(word => string.CompareOrdinal(word.Key, after) > 0)
-                .OrderBy(word => word.Key, StringComparer.Ordinal)
-                .Take(most)
-                .Select(word => (word.Key, !word.IsCancelled, word.Version))
-                .ToArray()
-            : permitted.Cause;
-    }
-
-    private Proposal<Outcome> Judge(ISealedView view, KmsKeyId key, int days, ulong? version)
-    {
-        string path = KmsRecords.PathOfEnd(key.ToString());
-        KeyEnd? known = view.Version(path) is null ? null : _state.Kms.LastWords.GetValueOrDefault(key.ToString());
-        bool isEnding = known is { IsCancelled: false };
-        if (version is null ? isEnding == days > 0 : version <= known?.Version)
-        {
-            return Proposal.Refuse(Outcome.Ok); // already known, or outdated
-        }
-
-        if (isEnding && _ring.HasEnded(key))
-        {
-            return Proposal.Refuse<Outcome>(days == 0 ? Refusals.KmsKeyEnded : Outcome.Ok);
-        }
-
-        var word = new KeyEnd(key.ToString(), _ring.EndIn(TimeSpan.FromDays(days)), version ?? known?.Version ?? 0, IsCancelled: days == 0);
-        return _state.Membership.WrittenForm >= KmsRecords.FormOfOrderedEnds ? Proposal.Write(Outcome.Ok, Change.Put(path, KmsRecords.Write(word)))
-            : isEnding == days > 0 ? Proposal.Refuse(Outcome.Ok)
-            : Proposal.Write(Outcome.Ok, days == 0 ? Change.Delete(path) : Change.Put(path, KmsRecords.WriteUnordered(word)));
     }
 
     private static bool IsSymmetric(KeyToken key) => key.Key is SecretKey;

@@ -17,7 +17,7 @@ namespace Strongroom.Hsm.Requests;
 /// The HSMs of the cluster, its certificate and its epoch keys. They are records in the store, so every HSM gets them. This class decides
 /// who can join. The caller must verify the identity of an HSM.
 /// </summary>
-public sealed class MembershipRequests
+public sealed partial class MembershipRequests
 {
     /// <summary>Maximum number of HSMs of a cluster. This is CloudHSM's limit.</summary>
     public const int MaxMembers = 28;
@@ -60,9 +60,6 @@ public sealed class MembershipRequests
     /// </summary>
     public IReadOnlyList<(string Hsm, DateTimeOffset At)> Unerased => [.. _membership.Unerased.Select(lost => (lost.Hsm, lost.At)).OrderBy(lost => lost.At)];
 
-    /// <summary>The certificate that all HSMs present to clients. Null in the same case in which <see cref="Members"/> is empty.</summary>
-    public ClusterCertificate? Certificate => _membership.Certificate;
-
     /// <summary>The newest record format that the cluster writes. All its HSMs can read it.</summary>
     public int WrittenForm => _membership.WrittenForm;
 
@@ -102,72 +99,6 @@ public sealed class MembershipRequests
                 .ConfigureAwait(false)
         );
 
-    /// <summary>The cluster's next TLS key, encrypted like <see cref="ClusterCertificate.SealedKey"/>; null if none was generated.</summary>
-    public ReadOnlyMemory<byte>? NextKey => _membership.NextKey?.SealedKey;
-
-    /// <summary>Stores a new key pair as the cluster's next TLS key, unless there is already one.</summary>
-    /// <returns>The stored key.</returns>
-    public async ValueTask<Outcome<ReadOnlyMemory<byte>>> KeepNextKeyAsync(Mandate mandate, ReadOnlyMemory<byte> drawn, CancellationToken cancel)
-    {
-        Outcome done = await _committer
-            .TryAsync(
-                mandate,
-                _ =>
-                    _membership.NextKey is null
-                        ? Proposal.Write(Outcome.Ok, Change.Put(NextKeyRecord.Path, new NextKeyRecord(drawn).Write()))
-                        : Proposal.Refuse(Outcome.Ok),
-                cancel
-            )
-            .ConfigureAwait(false);
-        if (!done.IsOk)
-        {
-            return done.Cause;
-        }
-
-        return NextKey is { } kept ? kept : (Outcome<ReadOnlyMemory<byte>>)Refusals.HsmsChanged;
-    }
-
-    /// <summary>Replaces the certificate of all HSMs.</summary>
-    /// <param name="mandate">Permission for this change. Null while the cluster is being initialized and has no admin yet.</param>
-    /// <param name="certificate">PEM.</param>
-    /// <param name="customerCa">PEM of the CA that signed it.</param>
-    /// <param name="nextKey">The cluster's next key, if the certificate is for that key. It then replaces the present key.</param>
-    /// <param name="cancel">Cancels the change.</param>
-    public async ValueTask<Outcome> ReplaceCertificateAsync(
-        Mandate? mandate,
-        string certificate,
-        string customerCa,
-        ReadOnlyMemory<byte>? nextKey,
-        CancellationToken cancel
-    ) =>
-        await _committer
-            .TryAsync(
-                mandate ?? new Mandate(_ => _state.Users.IsActive ? Refusals.AdminsDecide : null),
-                _ =>
-                {
-                    ClusterCertificate present = _membership.Certificate!;
-                    if (nextKey is not { } next)
-                    {
-                        return Proposal.Write(
-                            Outcome.Ok,
-                            Change.Put(CertificateRecord.Path, CertificateRecord.Write(present with { Certificate = certificate, CustomerCa = customerCa }))
-                        );
-                    }
-
-                    return _membership.NextKey is { } kept && kept.SealedKey.Span.SequenceEqual(next.Span)
-                        ? Proposal.Write(
-                            Outcome.Ok,
-                            [
-                                Change.Put(CertificateRecord.Path, CertificateRecord.Write(new ClusterCertificate(next, certificate, customerCa))),
-                                Change.Delete(NextKeyRecord.Path),
-                            ]
-                        )
-                        : Proposal.Refuse<Outcome>(Refusals.HsmsChanged);
-                },
-                cancel
-            )
-            .ConfigureAwait(false);
-
     /// <summary>
     /// Admits an HSM. Admins must approve this, unless the setting auto-join is on. An HSM that is already a member can be admitted again,
     /// so that an interrupted joining can continue.
@@ -195,127 +126,6 @@ public sealed class MembershipRequests
         return done;
     }
 
-    /// <summary>
-    /// Agrees to the removal of another HSM. This is the first step of a removal; after it, the other HSM may destroy its keys. Admins must
-    /// approve this, unless the setting auto-join is on. This HSM then stays in the cluster, even if it was to be removed too. So if
-    /// several removals run at the same time, there is always one HSM that keeps the cluster's keys.
-    /// </summary>
-    /// <param name="hsm">Id of the HSM to remove.</param>
-    /// <param name="words">The admins' credentials.</param>
-    /// <param name="cancel">Cancels the request.</param>
-    public async ValueTask<Outcome> ReleaseAsync(string hsm, IReadOnlyList<AdminWord> words, CancellationToken cancel)
-    {
-        if (IsGone(hsm))
-        {
-            return Outcome.Ok;
-        }
-
-        Outcome<Mandate> allowed = await PermitAsync(words, isSilent: true, Withdrawal(hsm), cancel).ConfigureAwait(false);
-        Outcome done = !allowed.IsOk
-            ? allowed.Cause
-            : await DecideAsync(
-                    allowed.Value,
-                    view =>
-                        JudgeLeaving(view, hsm) is { } refusal ? Proposal.Refuse<Outcome>(refusal) : Proposal.Write(Outcome.Ok, [Leaving(hsm), .. Stay(view)]),
-                    cancel
-                )
-                .ConfigureAwait(false);
-        await RecordAsync(AuditOperation.WithdrawHsm, $"{hsm} may leave", words, done).ConfigureAwait(false);
-        return done;
-    }
-
-    /// <summary>States that this HSM wants to destroy its keys. From now on no other HSM relies on it, unless this is refused.</summary>
-    /// <returns>The HSMs that stay and have all keys. One of them must answer before anything is destroyed.</returns>
-    public async ValueTask<Outcome<IReadOnlyList<Member>>> LeaveAsync(CancellationToken cancel)
-    {
-        Member[] staying = [];
-        Outcome done = await DecideAsync(
-                Nobody,
-                view =>
-                {
-                    if (JudgeLeaving(view, _options.Hsm) is { } refusal)
-                    {
-                        return Proposal.Refuse<Outcome>(refusal);
-                    }
-
-                    staying = [.. Staying(_options.Hsm).Where(HasTokenKeys)];
-                    return Proposal.Write(Outcome.Ok, Leaving(_options.Hsm));
-                },
-                cancel
-            )
-            .ConfigureAwait(false);
-        return done.IsOk ? staying : done.Cause;
-    }
-
-    /// <summary>States that this HSM has destroyed nothing after <see cref="LeaveAsync"/>. Other HSMs can rely on it again.</summary>
-    public async ValueTask<Outcome> StayAsync(CancellationToken cancel) =>
-        await DecideAsync(Nobody, view => Stay(view) is { Length: > 0 } changes ? Proposal.Write(Outcome.Ok, changes) : Proposal.Refuse(Outcome.Ok), cancel)
-            .ConfigureAwait(false);
-
-    /// <summary>
-    /// Removes an HSM from the cluster. Admins must approve this. If the setting auto-join is on, no approval is needed for an HSM that has
-    /// proved that it was erased, because it has already lost its keys. An HSM that was already removed can be removed again, so that an
-    /// interrupted removal can continue.
-    /// </summary>
-    /// <param name="hsm">Id of the HSM to remove.</param>
-    /// <param name="words">The admins' credentials.</param>
-    /// <param name="key">The key of a new epoch for all other HSMs; null if the HSM has proved that it was erased.</param>
-    /// <param name="cancel">Cancels the request.</param>
-    public async ValueTask<Outcome> WithdrawAsync(string hsm, IReadOnlyList<AdminWord> words, EpochKey? key, CancellationToken cancel)
-    {
-        if (IsGone(hsm))
-        {
-            return Outcome.Ok;
-        }
-
-        Outcome<Mandate> allowed = !_membership.Members.TryGetValue(hsm, out Member? member)
-            ? Refusals.HsmUnknown
-            : await PermitAsync(words, isSilent: key is null, Withdrawal(hsm), cancel).ConfigureAwait(false);
-        Outcome done = allowed.WithoutValue();
-        if (allowed.IsOk)
-        {
-            var withdrawn = new WithdrawnRecord(WithdrawnRecord.PathOf(member!.IdentityKey), hsm, _options.Clock.GetUtcNow(), IsErased: key is null);
-            done = await DecideAsync(
-                    allowed.Value,
-                    view =>
-                        JudgeLeaving(view, hsm) is { } refusal && (key is not null || refusal != Refusals.LastHolder) ? Proposal.Refuse<Outcome>(refusal)
-                        : key is not null && !key.Envelopes.Keys.ToHashSet().SetEquals(_membership.Members.Keys.Where(other => other != hsm))
-                            ? Proposal.Refuse<Outcome>(Refusals.HsmsChanged)
-                        : Proposal.Write(
-                            Outcome.Ok,
-                            [
-                                Change.Delete(MemberRecord.PathOf(hsm)),
-                                .. view.Version(KmsRecords.PathOfHolder(hsm)) is null ? [] : (Change[])[Change.Delete(KmsRecords.PathOfHolder(hsm))],
-                                Change.Put(withdrawn.Path, withdrawn.Write()),
-                                .. Stay(view),
-                                .. RaiseForm(Others(hsm)),
-                                .. key is null ? [] : (Change[])[Put(key, view.Position.Epoch), .. DropNextKey()],
-                            ]
-                        ),
-                    cancel
-                )
-                .ConfigureAwait(false);
-        }
-
-        await RecordAsync(AuditOperation.WithdrawHsm, hsm, words, done).ConfigureAwait(false);
-        if (done.IsOk && key is not null)
-        {
-            await SealUnderNewEpochAsync().ConfigureAwait(false);
-        }
-
-        return done;
-    }
-
-    // Writes the cluster's record without changes. The commit creates a head that is encrypted under the key of the new epoch.
-    private async ValueTask SealUnderNewEpochAsync()
-    {
-        CommitResult<bool> begun = await _committer
-            .CommitAsync(_ => Proposal.Write(true, Change.Put(BirthRecord.Path, _state.Cluster!.Write())))
-            .ConfigureAwait(false);
-        Require(begun);
-        await _journal.RecordAsync(AuditOperation.AdvanceEpoch, $"epoch {begun.Position.Epoch}").ConfigureAwait(false);
-    }
-
     private Cause? Judge(Member wanted)
     {
         if (_membership.IsWithdrawn(wanted.IdentityKey))
@@ -336,17 +146,12 @@ public sealed class MembershipRequests
             : null;
     }
 
-    // Whether an HSM is already removed. Then an interrupted removal only has to delete its files.
-    private bool IsGone(string hsm) => !_membership.Members.ContainsKey(hsm) && _membership.IsWithdrawn(hsm);
-
     // Reads the latest state before the decision. A refusal writes nothing, so the store would not notice that it is based on outdated
     // data.
     private async ValueTask<Outcome> DecideAsync(Mandate mandate, Func<ISealedView, Proposal<Outcome>> change, CancellationToken cancel) =>
         await _committer.TryLookAsync(cancel).ConfigureAwait(false) is { IsOk: false } away
             ? away
             : await _committer.TryAsync(mandate, change, cancel).ConfigureAwait(false);
-
-    private string Withdrawal(string hsm) => $"withdraw {hsm} from {_options.Cluster}";
 
     // Checks the admins' approvals. Needs none if they are optional and the setting auto-join is on.
     private async ValueTask<Outcome<Mandate>> PermitAsync(IReadOnlyList<AdminWord> words, bool isSilent, string statement, CancellationToken cancel) =>
@@ -357,42 +162,6 @@ public sealed class MembershipRequests
                 return _state.Settings.AutoJoin ? null : Refusals.AdminsDecide;
             })
             : await _words.ProveAsync(words, statement, cancel).ConfigureAwait(false);
-
-    // Returns why an HSM can't leave: no other HSM that stays would have the cluster's keys, or those of its KMS. It is evaluated in the
-    // change that lets the HSM leave. That change therefore depends on the record of every member.
-    internal Cause? JudgeLeaving(ISealedView view, string hsm)
-    {
-        foreach (Member member in _membership.Members.Values)
-        {
-            view.Version(MemberRecord.PathOf(member.Hsm));
-            view.Version(WithdrawnRecord.PathOf(member.IdentityKey));
-            view.Version(KmsRecords.PathOfHolder(member.Hsm));
-        }
-
-        return !_membership.Members.ContainsKey(hsm) ? Refusals.HsmUnknown
-            : !_membership.Members.ContainsKey(_options.Hsm) || !Staying(hsm).Any() ? Refusals.LastHsm
-            : !Staying(hsm).Any(HasTokenKeys) ? Refusals.LastHolder
-            : null;
-    }
-
-    // Returns the members that have the cluster's keys after this one is removed. An HSM that agrees to the removal of another one stays
-    // itself.
-    private IEnumerable<Member> Staying(string without) => Others(without).Where(member => member.Hsm == _options.Hsm || !_membership.IsLeaving(member));
-
-    private bool HasTokenKeys(Member member) =>
-        _state.Kms.Epochs.IsEmpty || _state.Kms.Holders.GetValueOrDefault(member.Hsm)?.Newest >= _state.Kms.SealingEpoch;
-
-    // Writes the record of the removal in addition to that of the member, because released HSMs read both.
-    private Change Leaving(string hsm)
-    {
-        var leaving = new WithdrawnRecord(WithdrawnRecord.PathOf(_membership.Members[hsm].IdentityKey), hsm, _options.Clock.GetUtcNow(), IsErased: false);
-        return Change.Put(leaving.Path, leaving.Write());
-    }
-
-    private Change[] Stay(ISealedView view) =>
-        _membership.Members.TryGetValue(_options.Hsm, out Member? own) && WithdrawnRecord.PathOf(own.IdentityKey) is var path && view.Version(path) is not null
-            ? [Change.Delete(path)]
-            : [];
 
     private async ValueTask RecordAsync(AuditOperation operation, string hsm, IReadOnlyList<AdminWord> words, Outcome done)
     {
@@ -408,9 +177,6 @@ public sealed class MembershipRequests
         members.Min(member => member.RecordForm) is var common && common > _membership.WrittenForm
             ? [Change.Put(FormRecord.Path, new FormRecord(common).Write())]
             : [];
-
-    // Deletes the next TLS key, because an HSM that left without being erased also knows it.
-    private Change[] DropNextKey() => _membership.NextKey is null ? [] : [Change.Delete(NextKeyRecord.Path)];
 
     private static Change Put(Member member) => Change.Put(MemberRecord.PathOf(member.Hsm), MemberRecord.Write(member));
 

@@ -1,0 +1,102 @@
+using System.Globalization;
+using Strongroom.Aws;
+using Strongroom.Aws.Serving;
+using Strongroom.Client;
+using Strongroom.Crypto;
+using Strongroom.Kms.Records;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Kms.Fleet;
+
+// Translates the HSMs' failures into the errors that clients get.
+internal sealed partial class KeyFleet
+{
+    // If the HSMs refuse an address or a parcel, clients get the HSMs' reason. An admin may have to allow the exchange first.
+    private async Task<TReply> ExchangeAsync<TRequest, TReply>(TRequest request, CancellationToken cancel)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : IWireFields<TReply>
+    {
+        try
+        {
+            return await hsms.CallAsync<TRequest, TReply>(request, cancel).ConfigureAwait(false);
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.ArgumentsBad or Ckr.ActionProhibited or Ckr.PinExpired or Ckr.WrappedKeyInvalid)
+        {
+            throw KmsErrors.Invalid(Sentence(refusal.Cause));
+        }
+        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        {
+            throw error;
+        }
+    }
+
+    private async Task<TReply> AskAsync<TRequest, TReply>(TRequest request, CancellationToken cancel)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : IWireFields<TReply>
+    {
+        try
+        {
+            return await hsms.CallAsync<TRequest, TReply>(request, cancel).ConfigureAwait(false);
+        }
+        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        {
+            throw error;
+        }
+    }
+
+    private AwsException? ErrorOf(Exception failed) =>
+        failed switch
+        {
+            HsmRefusedException { Rv: Ckr.EncryptedDataInvalid or Ckr.EncryptedDataLenRange } => KmsErrors.InvalidCiphertext,
+            HsmRefusedException { Rv: Ckr.KeyHandleInvalid } refusal => new AwsException("KMSInvalidStateException", Sentence(refusal.Cause)),
+            HsmRefusedException { Rv: Ckr.KeyTypeInconsistent } refusal => KmsErrors.Unsupported(Sentence(refusal.Cause)),
+            HsmRefusedException refusal => Fail(refusal),
+            HsmUnreachableException unreachable => Miss(unreachable),
+            HsmNotTrustedException foreign => Distrust(foreign),
+            _ => null,
+        };
+
+    private AwsException Fail(HsmRefusedException refusal)
+    {
+        _hadNoRoom |= refusal.Rv == Ckr.DeviceMemory;
+        return KmsErrors.Internal(refusal.Cause);
+    }
+
+    private AwsException Miss(HsmUnreachableException unreachable)
+    {
+        if (areOthers is not null && Interlocked.Exchange(ref _searching, 1) == 0)
+        {
+            _ = SearchAsync(areOthers);
+        }
+
+        return KmsErrors.Unavailable(unreachable.Message);
+    }
+
+    private async Task SearchAsync(Func<Task<bool>> find)
+    {
+        try
+        {
+            if (await find().ConfigureAwait(false))
+            {
+                _unknown.TrySetResult();
+            }
+        }
+#pragma warning disable CA1031 // The next call that finds no HSM checks again.
+        catch (Exception)
+#pragma warning restore CA1031
+        { }
+        finally
+        {
+            Volatile.Write(ref _searching, 0);
+        }
+    }
+
+    private AwsException Distrust(HsmNotTrustedException foreign)
+    {
+        _unknown.TrySetResult();
+        return KmsErrors.Unavailable(foreign.Message);
+    }
+
+    private static string Sentence(string cause) => string.Create(CultureInfo.InvariantCulture, $"{char.ToUpperInvariant(cause[0])}{cause[1..]}.");
+}

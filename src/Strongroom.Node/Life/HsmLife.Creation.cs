@@ -1,0 +1,127 @@
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+using Strongroom.Audit;
+using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Metrics;
+using Strongroom.Node.Backups;
+using Strongroom.Node.Birth;
+using Strongroom.Node.Data;
+using Strongroom.Node.Membership;
+using Strongroom.Node.Metrics;
+using Strongroom.Node.State;
+using Strongroom.Node.Trust;
+using Strongroom.Store.Anchors;
+using Strongroom.Wire;
+
+namespace Strongroom.Node.Life;
+
+// The steps from a blank HSM to an initialized cluster.
+internal sealed partial class HsmLife
+{
+    /// <summary>Returns the certificate request of the hardware identity in PEM.</summary>
+    public Task<string> GetIdentityRequestAsync(CancellationToken cancel) => StepAsync(() => Task.FromResult(Unsealed().Request), cancel);
+
+    /// <summary>Installs the certificates from the hardware ceremony.</summary>
+    public Task InstallIdentityAsync(string owner, string manufacturer, CancellationToken cancel) =>
+        StepAsync(
+            () =>
+            {
+                Unsealed().Install(owner, manufacturer, _clock.GetUtcNow());
+                return Task.CompletedTask;
+            },
+            cancel
+        );
+
+    /// <summary>Creates a cluster.</summary>
+    /// <returns>The one-time activation code.</returns>
+    public Task<string> CreateClusterAsync(string cluster, string mode, CancellationToken cancel) =>
+        StepAsync(
+            async () =>
+            {
+                var identity = Unsealed();
+                var root = _root!;
+                if (_cluster is not null || _unaccepted is not null)
+                {
+                    throw new NotNowException($"this HSM is a member of {_cluster?.Identity.Cluster.ToString() ?? "a cluster"} already");
+                }
+
+                var clusterMode = mode switch
+                {
+                    "FIPS" => ClusterMode.Fips,
+                    "NON_FIPS" when _state.Hsm.Fips is not null => throw new BirthException(
+                        $"{OpenCluster.OnlyForFipsMode}. Delete this cluster, and create one with --mode FIPS"
+                    ),
+                    "NON_FIPS" => ClusterMode.NonFips,
+                    _ => throw new BirthException($"{mode} is not a mode: FIPS or NON_FIPS"),
+                };
+                await RequireNoStoreAsync("the cluster's creation was interrupted before it showed the activation code", cancel).ConfigureAwait(false);
+
+                ClusterIdentity.Discard(_state);
+                var drawn = ClusterIdentity.Draw(_state, root, identity, cluster, mode, _clock.GetUtcNow());
+                var (born, code) = await OpenCluster.CreateAsync(_state, root, identity, drawn, clusterMode, _clock, NoticeAudit, cancel).ConfigureAwait(false);
+                drawn.Complete();
+                Keep(born);
+                Log.Born(_logger, cluster, mode);
+                return code;
+            },
+            cancel
+        );
+
+    /// <summary>Returns all certificates that already exist.</summary>
+    public Task<GetCertificatesReply> GetCertificatesAsync(CancellationToken cancel) =>
+        StepAsync(
+            () =>
+            {
+                var identity = Unsealed();
+                return Task.FromResult(
+                    _cluster is { Identity: var cluster }
+                        ? new GetCertificatesReply(
+                            cluster.Csr,
+                            cluster.HsmCertificate,
+                            identity.OwnerCertificate,
+                            identity.ManufacturerCertificate,
+                            cluster.Certificate,
+                            cluster.Anchor
+                        )
+                        : new GetCertificatesReply(
+                            "",
+                            "",
+                            identity.OwnerCertificate,
+                            identity.ManufacturerCertificate,
+                            "",
+                            _state.ReadText(ClusterIdentity.AnchorItem)
+                        )
+                );
+            },
+            cancel
+        );
+
+    /// <summary>Installs the cluster's certificate and the customer's CA. From then on, the HSM serves applications.</summary>
+    public Task InitializeAsync(string signedCert, string trustAnchor, CancellationToken cancel) =>
+        StepAsync(
+            async () =>
+            {
+                _ = Unsealed();
+                var cluster = _cluster ?? throw new NotNowException("this HSM has no cluster yet");
+                if (cluster.Identity.IsInitialized)
+                {
+                    throw new BirthException("this cluster is already initialized");
+                }
+
+                var installed = await cluster
+                    .Identity.InstallAsync(signedCert, trustAnchor, null, _identity!, _clock.GetUtcNow(), (certificate, anchor, _) =>
+                        cluster.Module.Membership.ReplaceCertificateAsync(null, certificate, anchor, null, cancel)
+                    )
+                    .ConfigureAwait(false);
+                if (!installed.IsOk)
+                {
+                    throw new NotNowException(installed.Cause.ToString());
+                }
+
+                await cluster.Module.Audit.RecordAsync(AuditOperation.InitializeCluster, null).ConfigureAwait(false);
+                await ServeAsync(cluster).ConfigureAwait(false);
+            },
+            cancel
+        );
+}
