@@ -16,8 +16,8 @@ public sealed record ProxyNetwork(IReadOnlyDictionary<string, IPEndPoint> Addres
     /// </summary>
     public (string Certificate, string Key)? Client { get; init; }
 
-    /// <summary>The time limit for a request, from the connection to the answer. AWS KMS has the same limit.</summary>
-    internal TimeSpan AnswerWithin { get; init; } = TimeSpan.FromMilliseconds(250);
+    /// <summary>The time limit for a request, from the connection to the answer. The default is the limit of AWS KMS.</summary>
+    public TimeSpan AnswerWithin { get; init; } = TimeSpan.FromMilliseconds(250);
 
     internal SocketsHttpHandler CreateHandler()
     {

@@ -113,16 +113,17 @@ internal static class KmsCommand
             Seed = KmsSeedCommand.Plan(layout, made),
             Quotas = made.Quotas ?? [],
             AttestationAuthorities = made.AttestationAuthorities,
-            Proxies = new ProxyNetwork(
-                (made.ProxyAddresses ?? []).ToDictionary(host => host.Key, host => System.Net.IPEndPoint.Parse(host.Value)),
-                made.ProxyAuthorities
-            )
-            {
-                Client = made is { ProxyClientCertificate: { } certificate, ProxyClientKey: { } key } ? (certificate, key) : null,
-            },
+            Proxies = ProxiesOf(made),
             TrailMost = (long)(made.TrailGigabytes ?? 16) << 30,
         };
     }
+
+    internal static ProxyNetwork ProxiesOf(KmsRecord kms) =>
+        new((kms.ProxyAddresses ?? []).ToDictionary(host => host.Key, host => System.Net.IPEndPoint.Parse(host.Value)), kms.ProxyAuthorities)
+        {
+            Client = kms is { ProxyClientCertificate: { } certificate, ProxyClientKey: { } key } ? (certificate, key) : null,
+            AnswerWithin = kms.ProxyTimeoutMs is { } limit ? TimeSpan.FromMilliseconds(limit) : ProxyNetwork.Usual.AnswerWithin,
+        };
 
     private static SharedRecords Shared(Layout layout, DeployedCluster cluster)
     {

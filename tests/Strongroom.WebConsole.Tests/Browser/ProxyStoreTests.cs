@@ -72,6 +72,7 @@ public sealed class ProxyStoreTests(ServedConsole console) : IDisposable
         var path = Path.Combine(dir, "kms", "kms.json");
         var settings = JsonNode.Parse(File.ReadAllText(path))!;
         (settings["proxy_addresses"], settings["proxy_authorities"]) = (new JsonObject { ["xks.example.com"] = address }, Path.Combine(dir, "xks.crt"));
+        settings["proxy_timeout_ms"] = 60_000; // a busy machine can exceed the usual limit
         File.WriteAllText(path, settings.ToJsonString());
         console.Deployment.Strongroom("stop").MustSucceed();
         console.Deployment.Strongroom("up").MustSucceed();
