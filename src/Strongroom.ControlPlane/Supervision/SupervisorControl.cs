@@ -8,13 +8,14 @@ namespace Strongroom.ControlPlane.Supervision;
 /// <summary>Starts and stops the supervisor of a DIR from another process.</summary>
 public sealed class SupervisorControl(Layout layout)
 {
-    private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(15);
+    // A supervisor that fails ends at once, so only a very busy machine needs this long.
+    private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(60);
 
     // HSMs end first, then their etcd.
     private static readonly TimeSpan StopWithin = (2 * SupervisedProcess.StopWithin) + TimeSpan.FromSeconds(5);
 
     /// <summary>Ensures that a supervisor runs and has applied strongroom.json. If one already runs, it continues.</summary>
-    /// <exception cref="ControlPlaneException">The supervisor did not start within 15 s. The message contains the end of its log.</exception>
+    /// <exception cref="ControlPlaneException">The supervisor did not start within a minute. The message contains the end of its log.</exception>
     public async Task<ChildReport[]> StartAsync(CancellationToken cancel)
     {
         if (OwnEtcd.Of(layout, DeploymentFile.Read(layout)).Any())

@@ -9,7 +9,7 @@ namespace Strongroom.Server.Endpoint;
 /// <summary>Waits until the endpoint serves, and shows its address. The endpoint serves before the HSMs do.</summary>
 internal static class EndpointStart
 {
-    private static readonly TimeSpan Within = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan Within = TimeSpan.FromSeconds(60);
 
     public static async Task ShowAsync(Layout layout, CancellationToken cancel)
     {
