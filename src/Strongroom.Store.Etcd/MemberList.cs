@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Strongroom.Files;
 using Strongroom.Store.Etcd.Protocol;
 
 namespace Strongroom.Store.Etcd;
@@ -28,7 +29,7 @@ internal sealed class MemberList : IDisposable
     public MemberList(MemberRing ring, LastSeen seen, EtcdLocation location, TimeProvider clock, string? file)
     {
         (_ring, _seen, _location, _keys, _file) = (ring, seen, location, new(location.Name), file);
-        _ = Task.Run(() => RunAsync(clock, _stop.Token));
+        _ = Task.Run(() => Background.RepeatAsync(Interval, clock, CheckAsync, _stop.Token));
     }
 
     /// <summary>The state of each member at the last check.</summary>
@@ -37,18 +38,10 @@ internal sealed class MemberList : IDisposable
     /// <summary>Does not wait for the loop, because the loop may be waiting for an answer.</summary>
     public void Dispose() => _stop.Cancel();
 
-    private async Task RunAsync(TimeProvider clock, CancellationToken stop)
+    private async Task CheckAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(Interval, clock);
-        try
-        {
-            do
-            {
-                await FollowAsync(stop).ConfigureAwait(false);
-                States = await Task.WhenAll(_listed.Select(member => FindStateAsync(member, stop))).ConfigureAwait(false);
-            } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested) { }
+        await FollowAsync(stop).ConfigureAwait(false);
+        States = await Task.WhenAll(_listed.Select(member => FindStateAsync(member, stop))).ConfigureAwait(false);
     }
 
     // If etcd's own access control refuses to show the list, the members from the configuration stay in use.

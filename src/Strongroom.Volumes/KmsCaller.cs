@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
+using Strongroom.Files;
 
 namespace Strongroom.Volumes;
 
@@ -12,6 +13,7 @@ public sealed class KmsCaller(KmsAccess access) : IDisposable
 {
     // As in the standard retry mode of AWS's SDKs.
     private const int Attempts = 3;
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(20);
     private readonly KmsConnection _kms = new(access);
 
     /// <summary>The longest pause before the second attempt. It doubles for each further attempt.</summary>
@@ -97,7 +99,7 @@ public sealed class KmsCaller(KmsAccess access) : IDisposable
     // All requests of this class can be repeated safely. The pauses are random, so that machines that start together do not retry together.
     private async Task<byte[]> CallAsync(string operation, JsonObject input, CancellationToken cancel)
     {
-        for (var attempt = 1; ; attempt++)
+        for (var (attempt, pause) = (1, new RetryPause(FirstPause, LongestPause)); ; attempt++, pause = pause.Next)
         {
             try
             {
@@ -105,7 +107,7 @@ public sealed class KmsCaller(KmsAccess access) : IDisposable
             }
             catch (KmsClientException failed) when (failed.IsTransient && attempt < Attempts)
             {
-                await Task.Delay(FirstPause * (1 << (attempt - 1)) * (RandomNumberGenerator.GetInt32(50, 101) / 100.0), cancel).ConfigureAwait(false);
+                await Task.Delay(pause.Length * (RandomNumberGenerator.GetInt32(50, 101) / 100.0), cancel).ConfigureAwait(false);
             }
         }
     }

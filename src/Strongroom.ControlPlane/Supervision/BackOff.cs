@@ -1,3 +1,5 @@
+using Strongroom.Files;
+
 namespace Strongroom.ControlPlane.Supervision;
 
 /// <summary>
@@ -12,12 +14,14 @@ public sealed class BackOff
     /// <summary>A program that has run this long is healthy. Its next end counts as the first one.</summary>
     public static readonly TimeSpan Healthy = TimeSpan.FromSeconds(30);
 
-    private int _deaths;
+    // Null until the program has ended for the first time.
+    private RetryPause? _next;
 
     /// <summary>Returns the wait after the end of a program that has run for <paramref name="lifetime"/>.</summary>
     public TimeSpan After(TimeSpan lifetime)
     {
-        _deaths = lifetime >= Healthy ? 1 : _deaths + 1;
-        return _deaths == 1 ? TimeSpan.Zero : TimeSpan.FromTicks(Math.Min(Longest.Ticks, First.Ticks << Math.Min(_deaths - 2, 20)));
+        var pause = lifetime >= Healthy ? null : _next;
+        _next = pause?.Next ?? new RetryPause(First, Longest);
+        return pause?.Length ?? TimeSpan.Zero;
     }
 }

@@ -19,21 +19,21 @@ internal sealed class StillWriters(Layout layout, TimeProvider time, ILogger log
     /// <param name="clusters">Returns the clusters that have several HSMs on this machine.</param>
     /// <param name="children">Returns the process ids of the supervisor's HSMs. No other process is ended.</param>
     /// <param name="stop">Stops the checks.</param>
-    public async Task RunAsync(Func<IReadOnlyList<ClusterId>> clusters, Func<IReadOnlyCollection<int>> children, CancellationToken stop)
-    {
-        using var timer = new PeriodicTimer(Interval, time);
-        try
-        {
-            while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+    public Task RunAsync(Func<IReadOnlyList<ClusterId>> clusters, Func<IReadOnlyCollection<int>> children, CancellationToken stop) =>
+        Background.RepeatAfterPauseAsync(
+            Interval,
+            time,
+            _ =>
             {
                 foreach (var cluster in clusters())
                 {
                     Look(cluster, children);
                 }
-            }
-        }
-        catch (OperationCanceledException) { }
-    }
+
+                return Task.CompletedTask;
+            },
+            stop
+        );
 
     private void Look(ClusterId cluster, Func<IReadOnlyCollection<int>> children)
     {

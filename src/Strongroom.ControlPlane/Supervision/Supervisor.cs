@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Etcd;
+using Strongroom.Files;
 
 namespace Strongroom.ControlPlane.Supervision;
 
@@ -61,14 +62,22 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         var serving = socket.ServeAsync(stop.Token);
         var other = beside is null ? Task.CompletedTask : Task.Run(() => beside(stop.Token), CancellationToken.None);
         var looking = new StillWriters(layout, time, log).RunAsync(() => _shared, () => [.. Children().Select(child => child.Process.Report.Pid)], stop.Token);
-        while (!stop.IsCancellationRequested)
+        await Background.RepeatAfterPauseAsync(Interval, time, MaintainAsync, stop.Token).ConfigureAwait(false);
+        log.SupervisorStops(cause);
+        await Task.WhenAll([serving, looking, other, .. Children().Where(child => !child.IsEtcd).Select(child => child.Run)]).ConfigureAwait(false);
+
+        // HSMs write until they end, so their etcd must end after them.
+        await stopEtcd.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAll(Children().Select(child => child.Run)).ConfigureAwait(false);
+        return true;
+
+        async Task MaintainAsync(CancellationToken cancel)
         {
-            await Task.Delay(Interval, time, stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!pidFile.IsInPlace())
             {
                 cause = $"{layout.Root} was removed";
                 await stop.CancelAsync().ConfigureAwait(false);
-                break;
+                return;
             }
 
             _ownLog.Rotate();
@@ -82,14 +91,6 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
                 Reload(ends);
             }
         }
-
-        log.SupervisorStops(cause);
-        await Task.WhenAll([serving, looking, other, .. Children().Where(child => !child.IsEtcd).Select(child => child.Run)]).ConfigureAwait(false);
-
-        // HSMs write until they end, so their etcd must end after them.
-        await stopEtcd.CancelAsync().ConfigureAwait(false);
-        await Task.WhenAll(Children().Select(child => child.Run)).ConfigureAwait(false);
-        return true;
     }
 
     private Child[] Children()

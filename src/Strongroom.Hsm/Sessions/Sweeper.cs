@@ -1,3 +1,4 @@
+using Strongroom.Files;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Store.Commits;
@@ -10,19 +11,12 @@ internal sealed class Sweeper(Instances instances, ClusterView state, Committer 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
     /// <summary>Runs until it is cancelled, or the store has stopped.</summary>
-    public async Task RunAsync(CancellationToken cancel)
-    {
-        using var timer = new PeriodicTimer(Interval, clock);
-        while (await timer.WaitForNextTickAsync(cancel).ConfigureAwait(false))
-        {
-            instances.Sweep();
-            await RemoveRequestsAsync(cancel).ConfigureAwait(false);
-        }
-    }
+    public Task RunAsync(CancellationToken cancel) => Background.RepeatAfterPauseAsync(Interval, clock, SweepAsync, cancel);
 
-    // After a temporary failure, such as a full disk, this is tried again at the next sweep.
-    private async ValueTask RemoveRequestsAsync(CancellationToken cancel)
+    // After a temporary failure, such as a full disk, the next sweep removes the remaining records.
+    private async Task SweepAsync(CancellationToken cancel)
     {
+        instances.Sweep();
         Outcome removed = Outcome.Ok;
         while (removed.IsOk && state.ExpiredRequests(Committer.ChangesPerProposal) is { Count: > 0 } expired)
         {

@@ -25,16 +25,16 @@ internal sealed class Seeding(RecordStore records, KmsState state, KeyFleet flee
         var result = SeedPlan.ResultOf(plan.File);
         var isDone = File.Exists(result) && await File.ReadAllTextAsync(result, stop).ConfigureAwait(false) == SeedPlan.Done;
         var (done, again) = (isDone ? File.GetLastWriteTimeUtc(plan.File) : DateTime.MinValue, long.MaxValue);
-        while (!stop.IsCancellationRequested)
+        await Background.RepeatAsync(Interval, TimeProvider.System, SeedIfDueAsync, stop).ConfigureAwait(false);
+
+        async Task SeedIfDueAsync(CancellationToken cancel)
         {
             var written = File.GetLastWriteTimeUtc(plan.File);
             if ((written != done || Environment.TickCount64 >= again) && File.Exists(plan.File))
             {
                 done = written;
-                again = await SeedAsync(stop).ConfigureAwait(false) ? long.MaxValue : Environment.TickCount64 + (long)TryAgainAfter.TotalMilliseconds;
+                again = await SeedAsync(cancel).ConfigureAwait(false) ? long.MaxValue : Environment.TickCount64 + (long)TryAgainAfter.TotalMilliseconds;
             }
-
-            await Task.Delay(Interval, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -42,12 +42,7 @@ internal sealed class KmsWork(
 
     public async Task RunAsync(CancellationToken stop)
     {
-        while (!stop.IsCancellationRequested)
-        {
-            await DoDueAsync(stop).ConfigureAwait(false);
-            await Task.Delay(Every, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
+        await Background.RepeatAsync(Every, time, DoDueAsync, stop).ConfigureAwait(false);
         await TryAsync("last uses", () => uses.WriteAsync(records, CancellationToken.None)).ConfigureAwait(false);
     }
 

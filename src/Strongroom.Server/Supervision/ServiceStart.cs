@@ -5,6 +5,7 @@ using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Status;
 using Strongroom.ControlPlane.Supervision;
+using Strongroom.Files;
 
 namespace Strongroom.Server.Supervision;
 
@@ -19,8 +20,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
 
     // The pause after the first refusal, which may have a temporary cause. Later pauses are longer, because a wrong passphrase stays wrong, and because each
     // wrong passphrase also delays a person who types the right one.
-    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(10);
+    private static readonly RetryPause FirstPause = new(TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(10));
 
     // After this time, the service reports that it is ready in any case. The unit's TimeoutStartSec is much longer.
     private static readonly TimeSpan TriedWithin = TimeSpan.FromMinutes(1);
@@ -53,44 +53,35 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
         var reader = new StatusReader(layout);
         var credential = systemd.Credential(Passphrase);
         var (began, told) = (Environment.TickCount64, "");
-        while (!stop.IsCancellationRequested && (systemd.Listens || credential is not null))
+        if (systemd.Listens || credential is not null)
         {
-            try
-            {
-                var status = await reader.ReadHsmsAsync(stop).ConfigureAwait(false);
-                foreach (var hsm in status.Hsms.Where(hsm => credential is not null && hsm.State == "sealed" && MayTry(hsm)))
-                {
-                    // Not awaited: an HSM delays its answer to a wrong passphrase, and the other HSMs need their passphrases meanwhile.
-                    var pause = _attempts.TryGetValue(hsm.Hsm, out var last) && last.Pid == hsm.Pid ? 4 * last.Pause : FirstPause;
-                    _attempts[hsm.Hsm] = new Attempt(
-                        UnsealAsync(hsm.Hsm, credential!, stop),
-                        hsm.Pid,
-                        pause < LongestPause ? pause : LongestPause,
-                        Environment.TickCount64,
-                        WasRefused(hsm)
-                    );
-                }
+            // The supervisor must keep the HSMs running, whatever fails here.
+            await Background.RepeatAsync(Interval, TimeProvider.System, CheckAsync, _ => true, cause => LookFailed(log, cause), stop).ConfigureAwait(false);
+        }
 
-                // The service is ready after it has tried to start each HSM. If one HSM can't start, systemd must not end the others.
-                var text = string.Join(", ", status.Hsms.Select(Describe));
-                if (text != told && (told.Length > 0 || status.Hsms.All(IsTried) || Environment.TickCount64 - began > TriedWithin.TotalMilliseconds))
-                {
-                    systemd.NotifyReady(text);
-                    told = text;
-                }
-            }
-            catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        async Task CheckAsync(CancellationToken cancel)
+        {
+            var status = await reader.ReadHsmsAsync(cancel).ConfigureAwait(false);
+            foreach (var hsm in status.Hsms.Where(hsm => credential is not null && hsm.State == "sealed" && MayTry(hsm)))
             {
-                return;
-            }
-#pragma warning disable CA1031 // The supervisor must keep the HSMs running, whatever fails here.
-            catch (Exception error)
-#pragma warning restore CA1031
-            {
-                LookFailed(log, error.Message);
+                // Not awaited: an HSM delays its answer to a wrong passphrase, and the other HSMs need their passphrases meanwhile.
+                var pause = _attempts.TryGetValue(hsm.Hsm, out var last) && last.Pid == hsm.Pid ? last.Pause.Next.Next : FirstPause;
+                _attempts[hsm.Hsm] = new Attempt(
+                    UnsealAsync(hsm.Hsm, credential!, cancel),
+                    hsm.Pid,
+                    pause,
+                    Environment.TickCount64,
+                    WasRefused(hsm)
+                );
             }
 
-            await Task.Delay(Interval, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            // The service is ready after it has tried to start each HSM. If one HSM can't start, systemd must not end the others.
+            var text = string.Join(", ", status.Hsms.Select(Describe));
+            if (text != told && (told.Length > 0 || status.Hsms.All(IsTried) || Environment.TickCount64 - began > TriedWithin.TotalMilliseconds))
+            {
+                systemd.NotifyReady(text);
+                told = text;
+            }
         }
 
         bool IsTried(HsmStatus hsm) =>
@@ -106,7 +97,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     // If an HSM was restarted after the last attempt, it can be tried again immediately.
     private bool MayTry(HsmStatus hsm) =>
         !_attempts.TryGetValue(hsm.Hsm, out var last)
-        || (last.Unsealed.IsCompleted && (last.Pid != hsm.Pid || Environment.TickCount64 - last.Began > last.Pause.TotalMilliseconds));
+        || (last.Unsealed.IsCompleted && (last.Pid != hsm.Pid || Environment.TickCount64 - last.Began > last.Pause.Length.TotalMilliseconds));
 
     private bool WasRefused(HsmStatus hsm) =>
         _attempts.TryGetValue(hsm.Hsm, out var last)
@@ -148,5 +139,5 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     /// <param name="Pause">The time until the next attempt.</param>
     /// <param name="Began">When the attempt began, from Environment.TickCount64.</param>
     /// <param name="IsRepeated">Whether the HSM refused an earlier attempt.</param>
-    private sealed record Attempt(Task<bool> Unsealed, int Pid, TimeSpan Pause, long Began, bool IsRepeated);
+    private sealed record Attempt(Task<bool> Unsealed, int Pid, RetryPause Pause, long Began, bool IsRepeated);
 }

@@ -4,6 +4,7 @@ using Strongroom.Aws.Serving;
 using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Status;
+using Strongroom.Files;
 
 namespace Strongroom.Server.WebConsole;
 
@@ -15,24 +16,7 @@ internal sealed class LoadHistory(Layout layout, CallCounters calls, TimeProvide
     // Oldest first. Only RunAsync writes this, and replaces the array as a whole.
     private volatile Sample[] _samples = [new(0, 0, null)];
 
-    public async Task RunAsync(CancellationToken stop)
-    {
-        while (true)
-        {
-            await Task.Delay(TimeSpan.FromMinutes(1), time, stop).ConfigureAwait(false);
-            HsmStatus[] hsms = [];
-            try
-            {
-                hsms = (await new StatusReader(layout).ReadHsmsAsync(stop).ConfigureAwait(false)).Hsms;
-            }
-            catch (Exception unreadable) when (unreadable is ControlPlaneException or IOException or UnauthorizedAccessException)
-            {
-                // The overview shows the cause.
-            }
-
-            _samples = [.. _samples.TakeLast(Minutes - 1), Take(hsms)];
-        }
-    }
+    public Task RunAsync(CancellationToken stop) => Background.RepeatAfterPauseAsync(TimeSpan.FromMinutes(1), time, AddSampleAsync, stop);
 
     /// <summary>Returns one item for each minute. The last one is the minute that has begun.</summary>
     public JsonArray Write(HsmStatus[] hsms)
@@ -44,6 +28,21 @@ internal sealed class LoadHistory(Layout layout, CallCounters calls, TimeProvide
                     ["Milliseconds"] = after.Calls == before.Calls ? 0 : 1000 * (after.Seconds - before.Seconds) / (after.Calls - before.Calls),
                     ["Operations"] = after.Hsms!.Sum(hsm => Added(before, hsm.Key, hsm.Value)),
                 }));
+    }
+
+    private async Task AddSampleAsync(CancellationToken stop)
+    {
+        HsmStatus[] hsms = [];
+        try
+        {
+            hsms = (await new StatusReader(layout).ReadHsmsAsync(stop).ConfigureAwait(false)).Hsms;
+        }
+        catch (Exception unreadable) when (unreadable is ControlPlaneException or IOException or UnauthorizedAccessException)
+        {
+            // The overview shows the cause.
+        }
+
+        _samples = [.. _samples.TakeLast(Minutes - 1), Take(hsms)];
     }
 
     // An HSM counts from its start. If it is not known what it had counted before this minute, its count is used only if it started in this minute.

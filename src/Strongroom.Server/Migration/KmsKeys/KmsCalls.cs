@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
+using Strongroom.Files;
 
 namespace Strongroom.Server.Migration.KmsKeys;
 
@@ -9,12 +10,13 @@ namespace Strongroom.Server.Migration.KmsKeys;
 internal sealed class KmsCalls(KmsAccess access, CancellationToken cancel) : IDisposable
 {
     private const int Attempts = 8;
+    private static readonly RetryPause FirstPause = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(20));
     private readonly KmsConnection _connection = new(access);
 
     /// <exception cref="KmsClientException">The KMS refused the call or did not answer.</exception>
     public async Task<JsonObject> CallAsync(string operation, JsonObject input)
     {
-        for (var attempt = 1; ; attempt++)
+        for (var (attempt, pause) = (1, FirstPause); ; attempt++, pause = pause.Next)
         {
             try
             {
@@ -23,7 +25,7 @@ internal sealed class KmsCalls(KmsAccess access, CancellationToken cancel) : IDi
             }
             catch (KmsClientException refused) when (attempt < Attempts && refused.Message.Contains("ThrottlingException", StringComparison.Ordinal))
             {
-                await Task.Delay(TimeSpan.FromMilliseconds(100 << attempt), cancel).ConfigureAwait(false);
+                await Task.Delay(pause.Length, cancel).ConfigureAwait(false);
             }
             catch (JsonException)
             {
