@@ -5,7 +5,10 @@ using System.Text;
 
 namespace Strongroom.Server.Migration.KeyFiles;
 
-/// <summary>Reads a keystore of the type JKS, as OpenJDK's classes JavaKeyStore and KeyProtector write it.</summary>
+/// <summary>
+/// Reads a keystore of the type JKS, as OpenJDK's classes JavaKeyStore and KeyProtector write it. Bouncy Castle's JksStore returns
+/// private keys only as objects whose memory can't be cleared.
+/// </summary>
 internal sealed class JavaKeystore
 {
     private const int PrivateKeyTag = 1;
