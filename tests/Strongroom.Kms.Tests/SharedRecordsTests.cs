@@ -38,6 +38,7 @@ public sealed class SharedRecordsTests(KmsWorld world) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Time", "real")]
     public async Task What_one_server_does_holds_on_the_other_and_either_may_be_lost()
     {
         var (first, second) = (_servers[0], _servers[1]);
@@ -70,6 +71,7 @@ public sealed class SharedRecordsTests(KmsWorld world) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Time", "real")]
     public async Task A_custom_key_store_that_one_server_connects_is_used_by_all()
     {
         var (first, second) = (_servers[0], _servers[1]);

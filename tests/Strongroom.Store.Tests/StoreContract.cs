@@ -174,6 +174,7 @@ public abstract class StoreContract : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Time", "real")]
     public async Task Watch_wakes_only_for_commits_of_others()
     {
         await using var watch = Store.Watch("", await PutAsync("a", "1"));
@@ -225,6 +226,7 @@ public abstract class StoreContract : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Time", "real")]
     public async Task Turn_blocks_other_writers_until_it_ends()
     {
         var turn = await Store.TakeTurnAsync(Cancel);

@@ -110,6 +110,7 @@ public sealed class TamperingWhileRunningTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Time", "real")]
     public async Task Read_marks_in_the_shared_memory_do_not_stop_the_store()
     {
         for (var i = 0; i < 50; i++)

@@ -17,6 +17,7 @@ public sealed class LostFileTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _log.DisposeAsync();
 
     [Fact]
+    [Trait("Time", "real")]
     public async Task Unchanged_log_continues_in_new_segments()
     {
         _log.Sign(1, count: 45_000);

@@ -24,6 +24,7 @@ public sealed class RevocationTests(ThreeHsms hsms)
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Time", "real")]
     public async Task An_HSM_that_stood_still_while_a_key_was_deleted_makes_no_signature_with_it()
     {
         var stopped = hsms.Cluster.Nodes[1];
@@ -46,6 +47,7 @@ public sealed class RevocationTests(ThreeHsms hsms)
     }
 
     [Fact]
+    [Trait("Time", "real")]
     public async Task An_HSM_that_runs_but_applies_no_changes_makes_no_signature_with_a_deleted_key()
     {
         var held = hsms.Cluster.Nodes[1];

@@ -14,6 +14,7 @@ public sealed class EtcdClusterTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Time", "real")]
     public async Task Writes_are_neither_lost_nor_repeated_when_the_leader_fails()
     {
         await using var etcd = await EtcdServers.StartAsync(3, SharedEtcd.RareElections);

@@ -32,6 +32,7 @@ public sealed class OversightTests(ServedConsole console)
     }
 
     [Fact]
+    [Trait("Time", "real")]
     public async Task Overview_shows_the_cost_when_there_is_a_price_list()
     {
         var prices = Path.Combine(console.Deployment.Dir, "prices.json");
