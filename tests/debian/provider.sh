@@ -68,23 +68,64 @@ authority() { # `openssl ca` and a timestamp, signed by the key
         default ts -verify -data message -in reply -CAfile "$1.pem"
 }
 
-serve() { # serve KEY VERSION…: a TLS server, and clients with and without the provider
-    local key=$1 server port='' result=0 option
-    shift
+start_server() { # start_server OPTION…: sets the caller's $server and $port
     : >server.log # The background process empties it too, but the loop below may read the previous port before that.
-    openssl s_server -accept 127.0.0.1:0 -www -cert "$key.pem" -key "$key.key" >server.log 2>&1 </dev/null &
+    openssl s_server -accept 127.0.0.1:0 -www "$@" >server.log 2>&1 </dev/null &
     server=$!
     for _ in $(seq 1800); do port=$(sed -n 's/^ACCEPT .*:\([0-9]*\)$/\1/p' server.log); [ -n "$port" ] && break; sleep 0.1; done
+}
+
+stop_server() { # stop_server RESULT: returns the result, and prints the server's log after a failure
+    kill "$server" && wait "$server" 2>/dev/null
+    [ "$1" -eq 0 ] || cat server.log
+    return "$1"
+}
+
+serve() { # serve KEY VERSION…: a TLS server, and clients with and without the provider
+    local key=$1 server port result=0 option
+    shift
+    start_server -cert "$key.pem" -key "$key.key"
     for option; do
         for client in openssl default; do
             printf 'GET / HTTP/1.0\r\n\r\n' | $client s_client -connect "127.0.0.1:$port" "-$option" -CAfile "$key.pem" -verify_return_error -ign_eof | grep 'HTTP/1.0 200 ok' >/dev/null || result=1
         done
     done
     [ "$key" != provider-rsa ] || printf 'GET / HTTP/1.0\r\n\r\n' | default s_client -connect "127.0.0.1:$port" -tls1_2 -cipher AES128-GCM-SHA256 -CAfile "$key.pem" -ign_eof | grep 'HTTP/1.0 200 ok' >/dev/null || result=1
-    kill "$server" && wait "$server" 2>/dev/null
-    [ "$result" -eq 0 ] || cat server.log
-    return "$result"
+    stop_server "$result"
 }
+
+with_curl() { curl --silent --show-error --noproxy '*' --cacert server.pem --cert "$1.pem" --key "$1.key" "https://localhost:$port/"; }
+
+with_python() {
+    python3 - "$1" "$port" <<'END'
+import socket, ssl, sys
+context = ssl.create_default_context(cafile="server.pem")
+context.load_cert_chain(sys.argv[1] + ".pem", sys.argv[1] + ".key")
+with context.wrap_socket(socket.create_connection(("127.0.0.1", int(sys.argv[2]))), server_hostname="localhost") as tls:
+    tls.sendall(b"GET / HTTP/1.0\r\n\r\n")
+    print(tls.makefile().read())
+END
+}
+
+authenticate() { # authenticate CLIENT KEY: a server that requires the key's certificate shows it on its page
+    local server port
+    default req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout server.key -subj /CN=localhost -addext subjectAltName=DNS:localhost -out server.pem || return 1
+    start_server -cert server.pem -key server.key -Verify 1 -verify_return_error -CAfile "$2.pem"
+    "$1" "$2" >page && sed -n '/^-----BEGIN CERTIFICATE/,/^-----END CERTIFICATE/p' page | grep -F "$(sed -n 2p "$2.pem")" >/dev/null
+    stop_server $?
+}
+
+sign_module() { # sign_module KEY NAME: Linux's sign-file appends a signature by the key with this file name or URI
+    local programs=(/usr/lib/linux-kbuild-*/scripts/sign-file)
+    rm -f driver.ko.p7s && cp message driver.ko && "${programs[-1]}" -p sha256 "$2" "$1.pem" driver.ko && tail -c 28 driver.ko | grep '~Module signature appended~' &&
+        default cms -verify -binary -inform DER -in driver.ko.p7s -content message -certfile "$1.pem" -CAfile "$1.pem" -purpose any -out /dev/null
+}
+
+sign_module_by_uri() ( # sign-file loads the provider `pkcs11` itself, so it works with and without openssl.cnf
+    local uri="pkcs11:object=$1;type=private"
+    mkdir -p modules && ln -sf "$OPENSSL_MODULES/cloudhsm.so" modules && ln -sf cloudhsm.so modules/pkcs11.so && OPENSSL_MODULES=$work/modules &&
+        sign_module "$1" "$uri" && unset OPENSSL_CONF && sign_module "$1" "$uri"
+)
 
 pss() {
     for length in digest max 20; do
@@ -116,7 +157,7 @@ ordinary_keys() { # they stay in software, and work as without the provider
     local options
     for options in "RSA" "EC -pkeyopt ec_paramgen_curve:P-384" ED25519 X25519; do
         openssl genpkey -algorithm $options -out own.key && default pkey -in own.key -pubout -out own.pub && openssl pkey -in own.key -check -noout &&
-            { [ "$version" -gt 305 ] || openssl pkey -in own.key -text -noout | grep '^priv' >/dev/null; } || return 1
+            openssl pkey -in own.key -text -noout | grep '^priv' >/dev/null || return 1
         case $options in
             X25519) openssl pkeyutl -derive -inkey own.key -peerkey own.pub -out one ;;
             ED25519) openssl pkeyutl -sign -rawin -inkey own.key -in message -out signature && default pkeyutl -verify -rawin -pubin -inkey own.pub -in message -sigfile signature ;;
@@ -145,7 +186,7 @@ for order in "default cloudhsm" "cloudhsm default"; do
     for key in "${keys[@]}"; do
         check "$order: $key certifies itself" certify "$key"
         check "$order: $key keeps its private half" keep_private "$key"
-        [ "$version" -gt 305 ] || check "$order: $key is printed as text" print_text "$key"
+        check "$order: $key is printed as text" print_text "$key"
         check "$order: $key signs" sign_message "$key"
         # Older versions can't sign CMS with Ed25519.
         case $key in *ed25519 | *ml-dsa) [ "$version" -ge 305 ] ;; esac && check "$order: $key signs CMS" sign_cms "$key"
@@ -157,10 +198,20 @@ for order in "default cloudhsm" "cloudhsm default"; do
     done
     check "$order: RSA-PSS" pss
     check "$order: RSA decryption" decrypt_rsa
-    [ "$version" -gt 305 ] || check "$order: keys work with the default property fips=yes" sign_with_fips_property
+    check "$order: keys work with the default property fips=yes" sign_with_fips_property
     check "$order: ECDH" agree
     check "$order: keys in files" ordinary_keys
     check "$order: PKCS#11 URIs" uris
     check "$order: a key loads while the HSM is down" start_without_hsm
+    # system.sh installs these programs in only one system.
+    [ -e /etc/apt/sources.list.d/experimental.list ] || continue
+    for key in "${keys[@]}"; do
+        check "$order: $key is curl's client key" authenticate with_curl "$key"
+        check "$order: $key is Python's client key" authenticate with_python "$key"
+    done
+    for key in provider-p384 provider-rsa; do
+        check "$order: $key signs a kernel module" sign_module "$key" "$key.key"
+        check "$order: $key signs a kernel module by its URI" sign_module_by_uri "$key"
+    done
 done
 finish

@@ -44,17 +44,21 @@ add_arm64() {
 # install_system RELEASE: once; the system is in artifacts/RELEASE/root
 install_system() (
     [ "$1" != bookworm-arm64 ] || { add_arm64; return; }
-    system=$root/artifacts/$1
+    system=$root/artifacts/$1 programs=()
     case $1 in
         trixie) packages=$(printf '%s\n' "${to_build[@]##*=}" "${to_link[@]##*=}" "${to_show[@]##*=}" openssl-provider-fips | sort -u | paste -sd,) ;; # as ./strongroom quickstart, and for fips.sh
         bookworm) packages=systemd,systemd-sysv,dbus,systemd-container,procps,iproute2,openssl,opensc ;; # boots in boot.sh
-        sid | experimental) packages=openssl ;; # experimental: sid, with OpenSSL from experimental
+        sid) packages=openssl ;;
+        # Sid, with OpenSSL from experimental. The programs are for provider.sh. The name of sign-file's package changes with each kernel, so apt must find
+        # it, and only this system fetches apt's lists anyway.
+        experimental) packages=openssl programs=(curl python3-minimal '?name(^linux-kbuild-)?archive(unstable)') ;;
         *) packages=opensc,openssl ;; # what users of an old system have
     esac
     mkdir -p "$root/artifacts"
     exec 9>"$system.lock"
     flock 9
-    [ "$(cat "$system/packages" 2>/dev/null)" != "$packages" ] || return 0
+    contents=$(echo "$packages" "${programs[@]}")
+    [ "$(cat "$system/packages" 2>/dev/null)" != "$contents" ] || return 0
     mirror=$(apt-get indextargets --format '$(LABEL) $(REPO_URI)' 'Identifier: Packages' | sed -n 's/^Debian //p' | head -n 1)
     [ -n "$mirror" ] || skip "apt is configured with no mirror of Debian"
     rm -rf "$system" && mkdir -p "$system"
@@ -62,7 +66,8 @@ install_system() (
     if [ "$1" = experimental ]; then
         echo "deb $mirror experimental main" >"$system/root/etc/apt/sources.list.d/experimental.list"
         apt_in "$system/root" install --target-release experimental openssl
+        apt_in "$system/root" install "${programs[@]}"
     fi
     rm -rf "$system"/root/var/{cache/apt,lib/apt/lists}/*
-    echo "$packages" >"$system/packages"
+    echo "$contents" >"$system/packages"
 )
