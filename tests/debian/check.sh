@@ -18,6 +18,13 @@ commands() {
         found && code' "$(dirname "${BASH_SOURCE[0]}")/../../docs/$1.md" | grep . || { echo "docs/$1.md has no block $3 of commands below \"$2\"" >&2; return 1; }
 }
 
+# none_runs PATTERN [PREFIX…]: no process runs a program whose path matches. PREFIX is a command that enters another system.
+none_runs() {
+    local programs
+    # readlink fails whenever a process ends meanwhile. So the list counts if it contains the shell that made it.
+    programs=$("${@:2}" bash -c 'readlink /proc/[0-9]*/exe; true') && grep -q '/bash$' <<<"$programs" && ! grep -- "$1" <<<"$programs"
+}
+
 finish() {
     echo "$passed passed, $failed failed"
     [ "$failed" -eq 0 ]

@@ -31,7 +31,7 @@ removed() {
     [ ! -s /tmp/left ] || { cat /tmp/left; return 1; }
 }
 
-ended() { ! readlink /proc/[0-9]*/exe | grep /usr/lib/strongroom/; }
+ended() { none_runs /usr/lib/strongroom/; }
 
 from_repository() { (cd "$1" && bash -euxc "$(commands installing "Install from an apt repository" 1)"); }
 

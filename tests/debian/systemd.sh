@@ -20,6 +20,7 @@ until_true() { local ends=$((SECONDS + 300)); until "$@"; do [ "$SECONDS" -lt "$
 says() { local said; said=$("${@:2}" 2>&1); echo "$said"; grep -qE -- "$1" <<<"$said"; }
 refuses() { ! "${@:2}" >"$scratch/refusal" 2>&1 && { cat "$scratch/refusal"; grep -qE -- "$1" "$scratch/refusal"; }; }
 property() { inside systemctl show --value --property "$1" strongroom; }
+is_active() { inside systemctl is-active strongroom; }
 state() { property StatusText; }
 restarted() { [ "$(property MainPID)" != "$1" ] && [ "$(property ActiveState)" = active ]; } # restarted OLD_PID
 hsms() { inside ls "$dir/hsms"; }
@@ -57,7 +58,7 @@ second_hsm() { # with a passphrase of its own, which the service's credential do
 }
 
 start() {
-    typing "$secret" "$(commands installing "Run it as a service" 2)" && says active inside systemctl is-active strongroom &&
+    typing "$secret" "$(commands installing "Run it as a service" 2)" && is_active &&
         until_true says "$first is active" state && sign
 }
 
@@ -71,7 +72,7 @@ one_refuses() { # $first is unsealed although $second refuses the service's pass
 
 broken() {
     inside mv "$dir/hsms/$second/hsm.json" "$dir/hsms/$second/away" && inside systemctl restart strongroom && until_true says "$second is down" state && until_true sign || return
-    inside mv "$dir/hsms/$second/away" "$dir/hsms/$second/hsm.json" && until_true says "$second is sealed" state && says active inside systemctl is-active strongroom
+    inside mv "$dir/hsms/$second/away" "$dir/hsms/$second/hsm.json" && until_true says "$second is sealed" state && is_active
 }
 
 upgrade() {
@@ -99,7 +100,7 @@ upgrade() {
     inside touch /tmp/enough
     wait $load
     inside wc -l /tmp/times
-    ! inside cat /tmp/failed && [ "$before" != "$(pids)" ] && ! inside readlink /proc/[0-9]*/exe | grep deleted
+    ! inside cat /tmp/failed && [ "$before" != "$(pids)" ] && none_runs '(deleted)$' inside
 }
 
 by_hand() { # commands leave the HSMs to the service
@@ -113,8 +114,8 @@ taken_over() { # a service that starts beside a deployment that was started by h
     local before
     inside systemctl disable strongroom && strongroom up || return
     ! typing "$secret" "strongroom unseal --dir $dir" && until_true sign && before=$(pids) || return # $second refuses it
-    inside systemctl enable --now strongroom && says "^$before\$" pids && says "supervisor $(property MainPID)\$" strongroom status
-    says active inside systemctl is-active strongroom && sign
+    inside systemctl enable --now strongroom && says "^$before\$" pids && until_true says "supervisor $(property MainPID)\$" strongroom status &&
+        is_active && sign
 }
 
 backups() {
@@ -130,7 +131,7 @@ backups() {
     strongroom backup --region xx-central-1 && until_true says '^backup-' inside ls /mnt/backups
 }
 
-ended() { ! inside readlink /proc/[0-9]*/exe | grep /usr/lib/strongroom/; }
+ended() { none_runs /usr/lib/strongroom/ inside; }
 
 put "$made"
 check "installing.md: a cluster is created" create
