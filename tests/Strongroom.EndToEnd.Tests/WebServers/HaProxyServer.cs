@@ -29,7 +29,7 @@ internal sealed class HaProxyServer : WebServer
                 user www-data
                 group www-data
                 tune.ssl.cachesize 0
-                {(keys is CloudHsmProviderKeys ? "ssl-provider default\n    ssl-provider cloudhsm" : "")}
+                {(keys is CloudHsmProviderKeys ? "ssl-provider cloudhsm" : "")}
                 ssl-default-bind-options ssl-min-ver TLSv1.2 no-tls-tickets
 
             defaults

@@ -48,7 +48,7 @@ internal sealed class HandshakeClient(int port, SslProtocols version, byte[] cer
                 RemoteCertificateValidationCallback = (_, presented, _, _) => presented is not null && presented.GetRawCertData().SequenceEqual(certificate),
             }
         );
-        await tls.WriteAsync(Encoding.ASCII.GetBytes("GET / HTTP/1.0\r\nHost: localhost\r\n\r\n"));
+        await tls.WriteAsync(Encoding.ASCII.GetBytes("GET /index.html HTTP/1.0\r\nHost: localhost\r\n\r\n"));
         using var reader = new StreamReader(tls, Encoding.ASCII);
         var reply = await reader.ReadToEndAsync();
         if (tls.SslProtocol != version || !reply.StartsWith("HTTP/1.1 200", StringComparison.Ordinal) || !reply.EndsWith(answer, StringComparison.Ordinal))

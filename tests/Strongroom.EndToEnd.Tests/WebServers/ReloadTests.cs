@@ -49,12 +49,7 @@ public sealed class ReloadTests(QuickstartDeployment deployment)
 
     private async Task ReloadUnderLoadAsync(ServerKeys keys, string kind)
     {
-        using WebServer server = kind switch
-        {
-            "nginx" => new NginxServer(keys),
-            "HAProxy" => new HaProxyServer(keys),
-            _ => new ApacheServer(keys, kind),
-        };
+        using var server = WebServer.Start(kind, keys);
         await ReloadUnderLoadAsync(server, kind);
     }
 

@@ -18,6 +18,15 @@ internal abstract class WebServer(ServerKeys keys) : IDisposable
 
     protected Scratch Scratch { get; } = new();
 
+    /// <summary>Starts "nginx", "HAProxy", or Apache with the module "prefork" or "event".</summary>
+    public static WebServer Start(string kind, ServerKeys keys) =>
+        kind switch
+        {
+            "nginx" => new NginxServer(keys),
+            "HAProxy" => new HaProxyServer(keys),
+            _ => new ApacheServer(keys, kind),
+        };
+
     /// <summary>Makes the server reload its configuration, as an administrator does. Returns when new workers have taken over.</summary>
     public abstract void Reload();
 

@@ -5,9 +5,9 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.WebServers;
 
-/// <summary>nginx serves TLS with keys of the HSM; its clients count as many handshakes as the HSM counts signatures.</summary>
+/// <summary>Web servers serve TLS with keys of the HSM. No handshake fails during a reload, or when the HSM is killed.</summary>
 [Collection(typeof(SharedDeployment))]
-public sealed class NginxTests(QuickstartDeployment deployment)
+public sealed class HandshakeTests(QuickstartDeployment deployment)
 {
     private const int Rounds = 25;
 
@@ -33,22 +33,25 @@ public sealed class NginxTests(QuickstartDeployment deployment)
     public async Task No_handshake_fails_when_the_HSM_is_killed_under_way()
     {
         using var keys = new Pkcs11EngineKeys(deployment);
-        await KillHsmAsync(keys, keys.Environment["STRONGROOM_PKCS11_CONFIG"]);
+        await KillHsmAsync(keys, keys.Environment["STRONGROOM_PKCS11_CONFIG"], "nginx");
     }
 
-    [Fact]
-    public async Task No_handshake_through_the_cloudhsm_provider_fails_when_the_HSM_is_killed_under_way()
+    [Theory]
+    [InlineData("nginx")]
+    [InlineData("event")]
+    [InlineData("HAProxy")]
+    public async Task No_handshake_through_the_cloudhsm_provider_fails_when_the_HSM_is_killed_under_way(string server)
     {
         using var keys = new CloudHsmProviderKeys(deployment);
-        await KillHsmAsync(keys, keys.OwnSettings());
+        await KillHsmAsync(keys, keys.OwnSettings(), server);
     }
 
-    private async Task KillHsmAsync(ServerKeys keys, string settings)
+    private async Task KillHsmAsync(ServerKeys keys, string settings, string kind)
     {
         // On a busy machine the HSM may need longer to come back than the default ten seconds.
         SavedDeployment.Change(settings, configuration => configuration["retry_seconds"] = 40);
-        using var nginx = new NginxServer(keys);
-        var clients = Clients(nginx, keys);
+        using var server = WebServer.Start(kind, keys);
+        var clients = Clients(server, keys);
         var killed = deployment.HsmPid();
 
         var underWay = Task.WhenAll(clients.Select(client => Task.Run(() => client.RunAsync(2 * Rounds))));
@@ -58,7 +61,7 @@ public sealed class NginxTests(QuickstartDeployment deployment)
 
         // All these connections may have ended before the HSM was killed, so each client makes one more.
         await Task.WhenAll(clients.Select(client => Task.Run(() => client.RunAsync(1))));
-        AssertSucceeded(clients, (2 * Rounds) + 1, nginx);
+        AssertSucceeded(clients, (2 * Rounds) + 1, server);
         Assert.NotEqual(killed, deployment.HsmPid());
         Assert.True(deployment.Signatures() > 0, "the HSM that came back has signed nothing");
 
@@ -66,18 +69,18 @@ public sealed class NginxTests(QuickstartDeployment deployment)
         deployment.WaitForKms();
     }
 
-    private static HandshakeClient[] Clients(NginxServer nginx, ServerKeys keys) =>
+    private static HandshakeClient[] Clients(WebServer server, ServerKeys keys) =>
         [
             .. from version in new[] { SslProtocols.Tls12, SslProtocols.Tls13 }
-            from server in new[] { (Port: nginx.EcPort, Label: ServerKeys.Ec), (Port: nginx.RsaPort, Label: ServerKeys.Rsa) }
-            select new HandshakeClient(server.Port, version, keys.CertificateOf(server.Label), server.Label),
+            from site in new[] { (Port: server.EcPort, Label: ServerKeys.Ec), (Port: server.RsaPort, Label: ServerKeys.Rsa) }
+            select new HandshakeClient(site.Port, version, keys.CertificateOf(site.Label), site.Label),
         ];
 
-    private static void AssertSucceeded(HandshakeClient[] clients, int each, NginxServer nginx)
+    private static void AssertSucceeded(HandshakeClient[] clients, int each, WebServer server)
     {
         Assert.True(
             clients.All(client => client.Failures.Count == 0),
-            string.Join('\n', clients.SelectMany(client => client.Failures)) + "\n" + nginx.ErrorLog
+            string.Join('\n', clients.SelectMany(client => client.Failures)) + "\n" + server.ErrorLog
         );
         Assert.Equal(Enumerable.Repeat(each, clients.Length), clients.Select(client => client.Succeeded));
     }
