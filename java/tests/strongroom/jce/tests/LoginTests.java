@@ -14,10 +14,14 @@ import com.amazonaws.cloudhsm.jce.jni.exception.AuthenticationException;
 import com.amazonaws.cloudhsm.jce.jni.exception.AuthenticationExceptionCause;
 import com.amazonaws.cloudhsm.jce.jni.exception.FailedLoginException;
 import com.amazonaws.cloudhsm.jce.jni.exception.ProviderInitializationException;
+import com.amazonaws.cloudhsm.jce.provider.CloudHsmCluster;
 import com.amazonaws.cloudhsm.jce.provider.CloudHsmProvider;
+import com.amazonaws.cloudhsm.jce.provider.CloudHsmServer;
 import com.amazonaws.cloudhsm.jce.provider.OptionalParameters;
 import com.amazonaws.cloudhsm.jce.provider.attributes.KeyAttribute;
 import com.amazonaws.cloudhsm.jce.provider.authentication.AuthenticationStrategyCallback;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Paths;
 import java.security.InvalidKeyException;
@@ -78,6 +82,29 @@ final class LoginTests {
         refused(ProviderInitializationException.class, "key", () -> Hsm.provider(Hsm.FIRST.cluster("x").withClusterKeySha256(Bytes.toHex(bytes(32)))));
     }
 
+    public static void WithPort_names_the_port_that_the_provider_connects_to() throws Exception {
+        String address = Hsm.FIRST.address();
+        try (Socket unused = new Socket()) {
+            // The port is reserved, but refuses connections.
+            unused.bind(new InetSocketAddress(address, 0));
+            refused(ProviderInitializationException.class, "port " + unused.getLocalPort(), () -> Hsm.provider(clusterAt(address, unused.getLocalPort())));
+        }
+        Hsm.provider(clusterAt(address, 2223)).login(null, Hsm.pin(Hsm.user, Hsm.PASSWORD));
+    }
+
+    public static void Cluster_type_and_availability_check_have_no_effect_on_keys() throws Exception {
+        for (String type : new String[] {"hsm1", "hsm2m"}) {
+            CloudHsmProvider provider = Hsm.provider(Hsm.FIRST.cluster(type).withClusterType(type).withOptions(OptionalParameters.KEY_AVAILABILITY_CHECK, true));
+            provider.login(null, Hsm.pin(Hsm.user, Hsm.PASSWORD));
+            // CloudHSM's check would refuse this key, because only one HSM has it.
+            Mac mac = Mac.getInstance("HmacSHA256", provider);
+            mac.init(Hsm.secret(provider, "HmacSHA256", KeyAttribute.TOKEN, true));
+            same(32, mac.doFinal().length);
+            provider.logout();
+        }
+        refused(IllegalArgumentException.class, "hsm1, hsm2m", () -> CloudHsmCluster.builder().withClusterType("hsm3"));
+    }
+
     public static void A_constructor_that_failed_can_be_repeated_without_limit() throws Exception {
         Files.write(Paths.get("later.cfg"), "{\"clusters\":[]}".getBytes(UTF_8));
         for (int i = 0; i < 110; i++) {
@@ -131,5 +158,9 @@ final class LoginTests {
         } finally {
             Security.removeProvider("second");
         }
+    }
+
+    private static CloudHsmCluster.CloudHsmClusterBuilder clusterAt(String address, int port) throws Exception {
+        return CloudHsmCluster.builder().withHsmCAFilePath(Hsm.FIRST.caFile()).withServer(CloudHsmServer.builder().withHostIP(address).withPort(port).build());
     }
 }

@@ -10,8 +10,10 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.Paths;
 import java.security.Security;
+import java.util.Arrays;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 
@@ -50,6 +52,20 @@ final class ToolTests {
         for (String expected : new String[] {"jar verified", "Signed by \"CN=Signer\"", "Signed by \"CN=Curve\"", "Timestamped by \"CN=TSA\""}) {
             check(verified.contains(expected), expected + " in " + verified);
         }
+    }
+
+    public static void HsmCredentials_properties_logs_in_unless_the_environment_does() throws Exception {
+        String generate = "STRONGROOM_PKCS11_CONFIG=$1 \"$2/bin/keytool\" -J-XX:TieredStopAtLevel=1 -providerpath \"$3:login\" -providerclass "
+                + CloudHsmProvider.class.getName() + " -storetype CLOUDHSM -keystore login.store -storepass changeit -genseckey -keyalg AES -keysize 256 -alias $4 </dev/null";
+        String jdk = System.getProperty("tested.jdk");
+        String jar = System.getProperty("tested.jar");
+        Path file = Files.createDirectory(Paths.get("login")).resolve("HsmCredentials.properties");
+        Files.write(file, Arrays.asList("HSM_PARTITION = PARTITION_1", "HSM_USER = " + Hsm.user, "HSM_PASSWORD = " + Hsm.PASSWORD));
+        Hsm.FIRST.shell(generate, Hsm.CONFIGURATION, jdk, jar, "by-file");
+        check(Hsm.store().getKey("by-file", null) != null, "a key of the user that the file names");
+
+        Files.write(file, Arrays.asList("HSM_USER = nobody", "HSM_PASSWORD = wrong-password"));
+        Hsm.FIRST.shell("HSM_USER=$5 HSM_PASSWORD=$6 " + generate, Hsm.CONFIGURATION, jdk, jar, "by-environment", Hsm.user, Hsm.PASSWORD);
     }
 
     private static String tool(String command) throws Exception {

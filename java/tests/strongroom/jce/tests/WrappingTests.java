@@ -7,7 +7,9 @@ import static strongroom.jce.tests.Checks.same;
 import com.amazonaws.cloudhsm.jce.provider.attributes.EcParams;
 import com.amazonaws.cloudhsm.jce.provider.attributes.KeyAttribute;
 import com.amazonaws.cloudhsm.jce.provider.spec.GCMUnwrapKeySpec;
+import com.amazonaws.cloudhsm.jce.provider.spec.IvUnwrapKeySpec;
 import com.amazonaws.cloudhsm.jce.provider.spec.OAEPUnwrapKeySpec;
+import java.security.InvalidAlgorithmParameterException;
 import java.security.InvalidKeyException;
 import java.security.Key;
 import java.security.KeyPair;
@@ -15,6 +17,7 @@ import java.security.PrivateKey;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.OAEPParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import javax.security.auth.Destroyable;
@@ -53,6 +56,13 @@ final class WrappingTests {
         Hsm.checkPair("SHA384withECDSA", unwrapped, pair.getPublic());
         refused(InvalidKeyException.class, "CKA_EXTRACTABLE", () -> wrapping.wrap(unwrapped));
         refused(UnsupportedOperationException.class, "AESWrap", () -> CipherTests.cipher("AES/CBC/NoPadding", Hsm.NAME, Cipher.UNWRAP_MODE, aes, null));
+    }
+
+    public static void IvUnwrapKeySpec_is_refused_because_only_CBC_would_take_it() throws Exception {
+        SecretKey aes = Hsm.secret("AES");
+        IvUnwrapKeySpec spec = new IvUnwrapKeySpec(new IvParameterSpec(bytes(16)), Hsm.attributes(KeyAttribute.LABEL, "by CBC"));
+        refused(UnsupportedOperationException.class, "Use AESWrap", () -> CipherTests.cipher("AES/CBC/NoPadding", Hsm.NAME, Cipher.UNWRAP_MODE, aes, spec));
+        refused(InvalidAlgorithmParameterException.class, "no parameters", () -> CipherTests.cipher("AESWrap/ECB/NoPadding", Hsm.NAME, Cipher.UNWRAP_MODE, aes, spec));
     }
 
     public static void A_key_that_the_JDK_wraps_gets_the_given_attributes() throws Exception {

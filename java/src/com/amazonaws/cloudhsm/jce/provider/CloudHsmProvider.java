@@ -38,12 +38,12 @@ public final class CloudHsmProvider extends AuthProvider {
         Connection open() throws IOException;
     }
 
-    /** Uses the file that configure-jce has written. Logs in if HSM_USER and HSM_PASSWORD are set. */
+    /** Uses the file that configure-jce has written. Logs in if HSM_USER and HSM_PASSWORD are set, or are in HsmCredentials.properties. */
     public CloudHsmProvider() throws IOException, ProviderInitializationException, LoginException {
         this(configurationFile());
     }
 
-    /** Logs in if HSM_USER and HSM_PASSWORD are set. */
+    /** Logs in if HSM_USER and HSM_PASSWORD are set, or are in HsmCredentials.properties. */
     public CloudHsmProvider(CloudHsmProviderConfig config) throws IOException, ProviderInitializationException, LoginException {
         this(config.providerName, config.text, () -> Connection.open(config.text));
     }
