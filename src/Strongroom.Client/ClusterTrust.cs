@@ -86,12 +86,13 @@ public sealed class ClusterTrust
         }
 
         var key = KeySha256(certificate);
+        var configuredKeys = _nextKeySha256 is null ? _keySha256 : $"{_keySha256} and {_nextKeySha256}";
         return
             _keySha256 is null
             || string.Equals(key, _keySha256, StringComparison.OrdinalIgnoreCase)
             || string.Equals(key, _nextKeySha256, StringComparison.OrdinalIgnoreCase)
             ? null
-            : $"its certificate is valid under the customer CA, but belongs to another server or cluster: key SHA-256 {key}, configured {_keySha256}{(_nextKeySha256 is null ? "" : $" and {_nextKeySha256}")}";
+            : $"its certificate is valid under the customer CA, but belongs to another server or cluster: key SHA-256 {key}, configured {configuredKeys}";
     }
 
     private static X509Certificate2Collection ReadAnchors(string caFile)

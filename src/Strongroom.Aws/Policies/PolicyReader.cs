@@ -112,9 +112,10 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
     private Dictionary<string, JsonElement> Members(JsonElement value, string what, string[] known)
     {
         var members = Object(value, what).ToDictionary(member => member.Name, member => member.Value, StringComparer.Ordinal);
+        var policyKind = isOfResource ? "resource" : "user";
         return members.Keys.FirstOrDefault(name => !known.Contains(name)) is { } unknown
             ? throw new PolicyException(
-                $"{what} in the policy of a {(isOfResource ? "resource" : "user")} can't have the member {unknown}. Possible members: {string.Join(", ", known)}."
+                $"{what} in the policy of a {policyKind} can't have the member {unknown}. Possible members: {string.Join(", ", known)}."
             )
             : members;
     }

@@ -136,8 +136,9 @@ internal static class ClusterDirectory
         }
 
         var names = string.Join(';', headers.Keys);
-        var canonical =
-            $"POST\n{(url.AbsolutePath.Length > 0 ? url.AbsolutePath : "/")}\n\n{string.Concat(headers.Select(header => $"{header.Key}:{header.Value}\n"))}\n{names}\n{Hash(body)}";
+        var canonicalPath = url.AbsolutePath.Length > 0 ? url.AbsolutePath : "/";
+        var canonicalHeaders = string.Concat(headers.Select(header => $"{header.Key}:{header.Value}\n"));
+        var canonical = $"POST\n{canonicalPath}\n\n{canonicalHeaders}\n{names}\n{Hash(body)}";
         var scope = $"{day}/{region}/{Service}/aws4_request";
         var key = Mac(Mac(Mac(Mac(Encoding.UTF8.GetBytes("AWS4" + secret), day), region), Service), "aws4_request");
         var signature = Convert.ToHexStringLower(Mac(key, $"AWS4-HMAC-SHA256\n{time}\n{scope}\n{Hash(Encoding.UTF8.GetBytes(canonical))}"));

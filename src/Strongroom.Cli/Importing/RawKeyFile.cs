@@ -31,9 +31,8 @@ internal static class RawKeyFile
 
         if (!lengths.Contains(file.Length))
         {
-            throw new CommandRefusedException(
-                $"{path} has {file.Length} bytes; a key of the class {kind} has {string.Join(", ", lengths[..^1])}{(lengths.Length > 1 ? " or " : "")}{lengths[^1]}"
-            );
+            var allowedLengths = lengths.Length > 1 ? $"{string.Join(", ", lengths[..^1])} or {lengths[^1]}" : $"{lengths[^1]}";
+            throw new CommandRefusedException($"{path} has {file.Length} bytes; a key of the class {kind} has {allowedLengths}");
         }
     }
 }

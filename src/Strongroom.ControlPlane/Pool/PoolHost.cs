@@ -50,11 +50,14 @@ public sealed record PoolHost(string Address, string Zone, string[] Reach, strin
                 var errors = process.StandardError.ReadToEndAsync(deadline.Token);
                 await SendAsync(process, input, deadline.Token).ConfigureAwait(false);
                 await process.WaitForExitAsync(deadline.Token).ConfigureAwait(false);
-                return process.ExitCode == 0
-                    ? await output.ConfigureAwait(false)
-                    : throw new ControlPlaneException(
-                        $"{Address}: {((await errors.ConfigureAwait(false)).Trim() is { Length: > 0 } cause ? cause : $"{Reach[0]} failed with exit code {process.ExitCode} and said nothing.")}"
-                    );
+                if (process.ExitCode == 0)
+                {
+                    return await output.ConfigureAwait(false);
+                }
+
+                var errorText = (await errors.ConfigureAwait(false)).Trim();
+                var cause = errorText.Length > 0 ? errorText : $"{Reach[0]} failed with exit code {process.ExitCode} and said nothing.";
+                throw new ControlPlaneException($"{Address}: {cause}");
             }
             catch (IOException closed)
             {

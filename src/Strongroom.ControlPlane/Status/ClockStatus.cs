@@ -1,4 +1,3 @@
-using System.Globalization;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.Files;
 
@@ -14,11 +13,15 @@ public sealed record ClockStatus(TimeSpan Late, DateTimeOffset? Jumped)
         Least = TimeSpan.FromHours(1);
 
     /// <summary>An explanation for people.</summary>
-    public string Text =>
-        string.Create(
-            CultureInfo.InvariantCulture,
-            $"{(Jumped is { } when ? $"the machine's clock jumped ahead on {when.UtcDateTime:yyyy-MM-dd}" : "the machine was off")}, so what is to be deleted waits up to {(Late < TimeSpan.FromDays(2) ? $"{Math.Ceiling(Late.TotalHours)} hours" : $"{Math.Ceiling(Late.TotalDays)} days")} longer than its date says: KMS keys, imported key material, backups"
-        );
+    public string Text
+    {
+        get
+        {
+            var cause = Jumped is { } jump ? $"the machine's clock jumped ahead on {jump.UtcDateTime:yyyy-MM-dd}" : "the machine was off";
+            var delay = Late < TimeSpan.FromDays(2) ? $"{Math.Ceiling(Late.TotalHours)} hours" : $"{Math.Ceiling(Late.TotalDays)} days";
+            return $"{cause}, so what is to be deleted waits up to {delay} longer than its date says: KMS keys, imported key material, backups";
+        }
+    }
 
     /// <returns>Null if no deletion is delayed.</returns>
     public static ClockStatus? Read(Layout layout)

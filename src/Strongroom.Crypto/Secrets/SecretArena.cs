@@ -193,9 +193,13 @@ public static unsafe partial class SecretArena
     {
         const int Memlock = 8;
         var limit = stackalloc ulong[2];
-        return getrlimit(Memlock, limit) == 0
-            ? $"RLIMIT_MEMLOCK is {(limit[0] == ulong.MaxValue ? "unlimited" : $"{limit[0] >> 10} KiB")}; it must be at least {Size >> 10} KiB (ulimit -l, or LimitMEMLOCK= of the service)."
-            : "RLIMIT_MEMLOCK could not be read.";
+        if (getrlimit(Memlock, limit) != 0)
+        {
+            return "RLIMIT_MEMLOCK could not be read.";
+        }
+
+        var softLimit = limit[0] == ulong.MaxValue ? "unlimited" : $"{limit[0] >> 10} KiB";
+        return $"RLIMIT_MEMLOCK is {softLimit}; it must be at least {Size >> 10} KiB (ulimit -l, or LimitMEMLOCK= of the service).";
     }
 
     [LibraryImport("libc", SetLastError = true)]

@@ -34,7 +34,8 @@ public sealed class DamagedRecords(string folder)
     {
         string[] paths = [.. Acceptance.OfDamage(records).DamagedPaths];
         var names = string.Join(", ", paths);
-        return $"{what} {(names.Length <= LongestStatement - 200 ? names : $"{paths.Length} records")}, SHA-256 {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(records)))}";
+        var namesOrCount = names.Length <= LongestStatement - 200 ? names : $"{paths.Length} records";
+        return $"{what} {namesOrCount}, SHA-256 {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(records)))}";
     }
 
     /// <summary>Returns the statement that admins approve so that the KMS continues without these records.</summary>

@@ -253,9 +253,8 @@ internal sealed partial class HsmLife
             }
 
             var isBack = _cluster is null || (await _cluster.Module.Membership.StayAsync(cancel).ConfigureAwait(false)).IsOk;
-            throw new NotNowException(
-                $"{PassingFault.Describe(failed)}. Nothing was erased, {(isBack ? "and this HSM serves as before" : "but the other HSMs do not rely on this one until it is erased")}. When the cause is removed, erase it again"
-            );
+            var consequence = isBack ? "and this HSM serves as before" : "but the other HSMs do not rely on this one until it is erased";
+            throw new NotNowException($"{PassingFault.Describe(failed)}. Nothing was erased, {consequence}. When the cause is removed, erase it again");
         }
     }
 

@@ -29,8 +29,9 @@ internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? D
         set ??= kind.HasShares() ? existing?.Shares?.Set : null;
         if (kind.HasShares() && set is null)
         {
+            var neededShares = kind.HasTpm() ? "recovery shares, because a TPM can fail" : "shares";
             throw new StateException(
-                $"the root of trust {kind.Name()} needs {(kind.HasTpm() ? "recovery shares, because a TPM can fail" : "shares")}. Create them with `strongroom ceremony shares`, and add --share-set FOLDER"
+                $"the root of trust {kind.Name()} needs {neededShares}. Create them with `strongroom ceremony shares`, and add --share-set FOLDER"
             );
         }
 

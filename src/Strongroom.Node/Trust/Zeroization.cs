@@ -24,8 +24,11 @@ internal static class Zeroization
     public static bool HasBegun(string directory) => File.Exists(Path.Combine(directory, MarkItem));
 
     /// <summary>Returns the message with which a zeroized HSM refuses to run.</summary>
-    public static string Describe(string directory) =>
-        $"this HSM was zeroized{(HasBegun(directory) ? $" {File.ReadLines(Path.Combine(directory, MarkItem)).FirstOrDefault()}" : "")}. Remove it from its cluster, or restore a backup";
+    public static string Describe(string directory)
+    {
+        var details = HasBegun(directory) ? $" {File.ReadLines(Path.Combine(directory, MarkItem)).FirstOrDefault()}" : "";
+        return $"this HSM was zeroized{details}. Remove it from its cluster, or restore a backup";
+    }
 
     /// <summary>Zeroizes an HSM. A mark in the directory makes the next start complete an interrupted zeroization.</summary>
     /// <returns>Null, or the cause why the TPM's part could not be removed.</returns>

@@ -54,8 +54,9 @@ internal sealed class DeploymentPlan(Layout layout, string folder, IReadOnlyColl
         }
 
         var address = wanted.Address is null ? null : Address(wanted.Address);
+        var formerPlace = made is null ? "" : $" no longer at {made.Url}, region {made.Region}, but";
         yield return new PlannedStep(
-            $"{(made is null ? "serve AWS's clients" : $"serve AWS's clients no longer at {made.Url}, region {made.Region}, but")} at {wanted.Address ?? "a loopback address"}, port {wanted.Port}, region {wanted.Region}",
+            $"serve AWS's clients{formerPlace} at {wanted.Address ?? "a loopback address"}, port {wanted.Port}, region {wanted.Region}",
             async cancel =>
             {
                 files.Delete();
@@ -167,9 +168,11 @@ internal sealed class DeploymentPlan(Layout layout, string folder, IReadOnlyColl
 
         foreach (var hsm in missing)
         {
-            yield return new PlannedStep(
-                $"add an HSM in zone {hsm.Zone}{(hsm.Address is null ? "" : $" at {hsm.Address}")} to {cluster.Cluster}{(hsm.RootOfTrust is { } chosen && chosen != own ? $", unsealed by a {chosen}, though the cluster's other HSMs are unsealed by a {own}" : "")}",
-                cancel => AddAsync(cluster, hsm, cancel)
+            var atAddress = hsm.Address is null ? "" : $" at {hsm.Address}";
+            var rootWarning =
+                hsm.RootOfTrust is { } chosen && chosen != own ? $", unsealed by a {chosen}, though the cluster's other HSMs are unsealed by a {own}" : "";
+            yield return new PlannedStep($"add an HSM in zone {hsm.Zone}{atAddress} to {cluster.Cluster}{rootWarning}", cancel =>
+                AddAsync(cluster, hsm, cancel)
             );
         }
 

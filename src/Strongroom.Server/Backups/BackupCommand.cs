@@ -93,11 +93,13 @@ internal static class BackupCommand
 
         var made = await Screen
             .ProgressAsync("backing up", MakeAsync, backup =>
-                string.Create(
+            {
+                var kmsRecords = backup.KmsRecords is { } kms ? $", and {kms} of the KMS" : "";
+                return string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{backup.File}: {backup.Records} records up to epoch {backup.Epoch}, sequence {backup.Sequence}{(backup.KmsRecords is { } kms ? $", and {kms} of the KMS" : "")}, {backup.Bytes / 1024} KiB, verified"
-                )
-            )
+                    $"{backup.File}: {backup.Records} records up to epoch {backup.Epoch}, sequence {backup.Sequence}{kmsRecords}, {backup.Bytes / 1024} KiB, verified"
+                );
+            })
             .ConfigureAwait(false);
         if (region is not null)
         {

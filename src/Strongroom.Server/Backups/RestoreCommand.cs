@@ -179,9 +179,8 @@ internal static class RestoreCommand
         if (new KmsInBackups(layout).Install(cluster, address, TimeProvider.System) is var (endpoint, isWhereItWas))
         {
             await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
-            Screen.Done(
-                $"AWS's clients will reach its KMS at {endpoint.Url}{(isWhereItWas ? ", as before" : $"; they reached it elsewhere before, so give them {layout.EnvironmentFile}")}"
-            );
+            var addressNote = isWhereItWas ? ", as before" : $"; they reached it elsewhere before, so give them {layout.EnvironmentFile}";
+            Screen.Done($"AWS's clients will reach its KMS at {endpoint.Url}{addressNote}");
         }
 
         Screen.Line("It serves once an admin of the cluster has accepted it:");

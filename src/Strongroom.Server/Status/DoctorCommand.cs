@@ -151,10 +151,11 @@ internal static class DoctorCommand
 
         foreach (var member in status.Etcd)
         {
+            var cause = member.Cause.Length > 0 ? $": {member.Cause}" : "";
             yield return member.State == EtcdStatus.Healthy
                 ? new DoctorFinding($"{member.Name} of etcd answers at {member.Address}")
                 : new DoctorFinding(
-                    $"{member.Name} of etcd is {member.State}{(member.Cause.Length > 0 ? $": {member.Cause}" : "")}. Changes are refused if a majority of the members fails",
+                    $"{member.Name} of etcd is {member.State}{cause}. Changes are refused if a majority of the members fails",
                     member.IsOwn ? OwnCommand.Of("logs", "--dir", status.Directory, "--hsm", member.Name) : "Start it, or replace it as docs/etcd.md describes."
                 );
         }

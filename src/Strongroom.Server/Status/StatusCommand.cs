@@ -32,9 +32,9 @@ internal static class StatusCommand
     public static void Show(DeploymentStatus status)
     {
         var goesOn = status.Hsms.Any(hsm => hsm.State != "down");
-        Screen.Line(
-            $"{status.Directory}: {(status.SupervisorPid != 0 ? $"supervisor {status.SupervisorPid}" : goesOn ? "no supervisor runs. The HSMs go on, but nothing starts them again when they fail. Next:" : "not running")}"
-        );
+        var withoutSupervisor = goesOn ? "no supervisor runs. The HSMs go on, but nothing starts them again when they fail. Next:" : "not running";
+        var supervision = status.SupervisorPid != 0 ? $"supervisor {status.SupervisorPid}" : withoutSupervisor;
+        Screen.Line($"{status.Directory}: {supervision}");
         if (status.SupervisorPid == 0 && goesOn)
         {
             Screen.Command(OwnService.StartCommand(status.Directory));
@@ -42,12 +42,10 @@ internal static class StatusCommand
 
         if (status.Endpoint is { } endpoint)
         {
-            Screen.Line(
-                $"AWS endpoint: {(endpoint.Url.Length > 0 ? $"{endpoint.Url}, region {endpoint.Region}; " : "")}{(endpoint.IsServing ? "" : endpoint.Cause.Length > 0 ? $"not serving: {endpoint.Cause}" : "starting")}".TrimEnd(
-                    ' ',
-                    ';'
-                )
-            );
+            var location = endpoint.Url.Length > 0 ? $"{endpoint.Url}, region {endpoint.Region}; " : "";
+            var whyNotServing = endpoint.Cause.Length > 0 ? $"not serving: {endpoint.Cause}" : "starting";
+            var endpointState = endpoint.IsServing ? "" : whyNotServing;
+            Screen.Line($"AWS endpoint: {location}{endpointState}".TrimEnd(' ', ';'));
         }
 
         if (status.Kms is { } kms)
@@ -169,14 +167,16 @@ internal static class StatusCommand
         return status is { IsServing: true, ServersServe: true, SupervisorPid: not 0 } ? 0 : 1;
     }
 
-    private static string Describe(HsmStatus hsm, ulong behind) =>
-        hsm switch
+    private static string Describe(HsmStatus hsm, ulong behind)
+    {
+        var lag = behind > 0 ? string.Create(CultureInfo.InvariantCulture, $". It is {behind} commits behind") : "";
+        return hsm switch
         {
             { Cause: "" } => $"{hsm.Hsm} is {hsm.State}",
-            { State: HsmStatus.Serving } =>
-                $"{hsm.Hsm} is {hsm.State}, but {hsm.Cause}{(behind > 0 ? string.Create(CultureInfo.InvariantCulture, $". It is {behind} commits behind") : "")}",
+            { State: HsmStatus.Serving } => $"{hsm.Hsm} is {hsm.State}, but {hsm.Cause}{lag}",
             _ => $"{hsm.Hsm} is {hsm.State}: {hsm.Cause}",
         };
+    }
 
     private static Cell[] ServiceRow(HsmStatus hsm) =>
         [

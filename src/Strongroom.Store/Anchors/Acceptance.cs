@@ -57,8 +57,12 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
     }
 
     /// <summary>The line whose SHA-256 an admin with a second factor signs. No other signed data has this form.</summary>
-    public string Statement(StoreClusterId cluster) =>
-        $"accept store of {cluster.Value}: {Head}, head {Hex(HeadHash)}, after {(IsOfBackup ? "a restored backup" : $"{Anchor}, head {Hex(AnchorHash)}")}{(Damaged.Length == 0 ? "" : $", without {DamagedPaths.Count} damaged records, SHA-256 {Hex(HeadHash.Of(Encoding.UTF8.GetBytes(Damaged)))}")}";
+    public string Statement(StoreClusterId cluster)
+    {
+        var previous = IsOfBackup ? "a restored backup" : $"{Anchor}, head {Hex(AnchorHash)}";
+        var damage = Damaged.Length == 0 ? "" : $", without {DamagedPaths.Count} damaged records, SHA-256 {Hex(HeadHash.Of(Encoding.UTF8.GetBytes(Damaged)))}";
+        return $"accept store of {cluster.Value}: {Head}, head {Hex(HeadHash)}, after {previous}{damage}";
+    }
 
     public byte[] Encode()
     {

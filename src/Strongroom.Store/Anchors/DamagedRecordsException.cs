@@ -6,6 +6,10 @@ namespace Strongroom.Store.Anchors;
 /// </summary>
 public sealed class DamagedRecordsException(Acceptance acceptable) : UnacceptedStoreException(Describe(acceptable.DamagedPaths), acceptable)
 {
-    private static string Describe(IReadOnlyList<string> paths) =>
-        $"{(paths is [var only] ? $"The record '{only}' is damaged" : $"{paths.Count} records are damaged: '{string.Join("', '", paths)}'")}. Admins can decide to go on without {(paths.Count == 1 ? "it" : "them")}. It can't be checked then whether all other records are the newest ones.";
+    private static string Describe(IReadOnlyList<string> paths)
+    {
+        var damage = paths is [var only] ? $"The record '{only}' is damaged" : $"{paths.Count} records are damaged: '{string.Join("', '", paths)}'";
+        var pronoun = paths.Count == 1 ? "it" : "them";
+        return $"{damage}. Admins can decide to go on without {pronoun}. It can't be checked then whether all other records are the newest ones.";
+    }
 }

@@ -114,9 +114,10 @@ internal static class Parts
         $"""<a href="{address}"{When(isCurrent, $" aria-current=\"page\"")}>{text}</a>""";
 
     /// <summary>Links to the first and the next page of a list. Either may be null.</summary>
-    public static Html? Pager(string? first, string? next) =>
-        When(
-            first is not null || next is not null,
-            $"""<div class="actions pager">{(first is null ? null : LinkButton(first, "First page"))}{(next is null ? null : LinkButton(next, "Next page"))}</div>"""
-        );
+    public static Html? Pager(string? first, string? next)
+    {
+        var firstLink = first is null ? null : LinkButton(first, "First page");
+        var nextLink = next is null ? null : LinkButton(next, "Next page");
+        return When(first is not null || next is not null, $"""<div class="actions pager">{firstLink}{nextLink}</div>""");
+    }
 }

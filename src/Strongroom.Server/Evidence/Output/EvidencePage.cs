@@ -66,9 +66,8 @@ internal static class EvidencePage
         foreach (var (index, section) in report.Sections.Index())
         {
             var marked = section.Statements.Count(statement => statement.NeedsAttention);
-            page.WriteLine(
-                $"<tr><td>{index + 1}<td><a href=\"#{section.Name}\">{section.Title}</a><td>{section.Statements.Count}<td>{(marked > 0 ? $"<strong>{marked}</strong>" : "0")}"
-            );
+            var markedCell = marked > 0 ? $"<strong>{marked}</strong>" : "0";
+            page.WriteLine($"<tr><td>{index + 1}<td><a href=\"#{section.Name}\">{section.Title}</a><td>{section.Statements.Count}<td>{markedCell}");
         }
 
         page.WriteLine("</table>");

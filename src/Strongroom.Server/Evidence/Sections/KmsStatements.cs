@@ -107,9 +107,10 @@ internal static class KmsStatements
     {
         var key = (string?)(call["resources"]?[0]?["ARN"] ?? call["requestParameters"]?["keyId"]);
         var error = (string?)call["errorCode"];
+        var forKey = key is null ? "" : $" for {key}";
+        var refusal = error is null ? "" : $" The KMS refused it with {error}.";
         return new EvidenceStatement(
-            $"{Period.Text(TimeOf(call)!.Value)}: {(string?)call["userIdentity"]?["arn"]} called {(string?)call["eventName"]}{(key is null ? "" : $" for {key}")}."
-                + (error is null ? "" : $" The KMS refused it with {error}."),
+            $"{Period.Text(TimeOf(call)!.Value)}: {(string?)call["userIdentity"]?["arn"]} called {(string?)call["eventName"]}{forKey}.{refusal}",
             EvidenceStatement.KmsLogged,
             call,
             entries
