@@ -41,7 +41,7 @@ internal static partial class Log
     [LoggerMessage(1004, LogLevel.Warning, "a wrong passphrase was given, {Times} in a row")]
     public static partial void WrongPassphrase(ILogger logger, int times);
 
-    [LoggerMessage(1005, LogLevel.Information, "cluster {Cluster} was born in {Mode} mode")]
+    [LoggerMessage(1005, LogLevel.Information, "cluster {Cluster} was created in {Mode} mode")]
     public static partial void Born(ILogger logger, string cluster, string mode);
 
     [LoggerMessage(1006, LogLevel.Information, "cluster {Cluster} was opened at epoch {Epoch}, sequence {Sequence}, in {Milliseconds} ms")]

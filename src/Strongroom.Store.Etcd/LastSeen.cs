@@ -40,7 +40,7 @@ internal sealed class LastSeen(EtcdLocation location)
             }
             if (header.Revision < before)
             {
-                _putBack ??= PutBack($"it stands at revision {header.Revision}, after it had reached {before}");
+                _putBack ??= PutBack($"it is at revision {header.Revision}, after it had reached {before}");
             }
             if (_putBack is not null)
             {

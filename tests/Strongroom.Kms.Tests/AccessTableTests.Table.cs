@@ -4,19 +4,18 @@ public sealed partial class AccessTableTests
 {
     // Written by hand from AWS's rules.
     //
-    // caller own policies: "may" allows all of KMS, "none" has none, "never" denies all of it, "red" allows it with the encryption context team=red; "role" and
-    // "norole" are sessions of roles;
-    //              "foreign" (allowed everything) and "noforeign" (without policies) are users of another account
-    // key policy whom it allows all of KMS: the account, the caller by name, the caller's account, the caller with team=red; "nobody" is only the test's own
-    // admin.
-    //              "denied": the account, but it denies the caller
-    // grant what is granted, and with which constraint: =red for exactly team=red, +red for at least that; "other:" to somebody else, "account:" to the
-    // caller's account
-    // context      of the data
+    // caller       The caller's own policies: "may" allows all of KMS, "none" has no policies, "never" denies all of KMS, and "red" allows it with the
+    //              encryption context team=red. "role" and "norole" are sessions of roles.
+    //              "foreign" (allowed everything) and "noforeign" (without policies) are users of another account.
+    // key policy   The principal that may use all of KMS: the account, the caller by name, the caller's account, or the caller with team=red.
+    //              "nobody" allows only the test's own admin. "denied" allows the account, but denies the caller.
+    // grant        The granted operations and their constraint: =red for exactly team=red, +red for at least that.
+    //              "other:" grants them to another principal, "account:" to the caller's account.
+    // context      The encryption context of the data.
     private const string Table = """
         caller     operation            key policy       grant                       context     result
 
-        # An account that may use a key leaves it to its users' own policies.
+        # If the key policy allows the account, the users' own policies decide.
         may        Encrypt              account          -                           -           yes
         none       Encrypt              account          -                           -           no
         never      Encrypt              account          -                           -           no
@@ -27,7 +26,7 @@ public sealed partial class AccessTableTests
         red        Encrypt              account          -                           -           no
         foreign    Encrypt              account          -                           -           no
 
-        # Whom the key's policy names needs nothing else, in the key's account.
+        # In the key's account, a principal that the key policy names needs no other permission.
         may        Encrypt              caller           -                           -           yes
         none       Encrypt              caller           -                           -           yes
         never      Encrypt              caller           -                           -           no
@@ -54,7 +53,7 @@ public sealed partial class AccessTableTests
         noforeign  Encrypt              callers-account  -                           -           no
         foreign    Encrypt              nobody           -                           -           no
 
-        # Some operations are for the key's own account alone.
+        # Only the key's own account can use some operations.
         foreign    Decrypt              caller           -                           -           yes
         foreign    GenerateDataKey      caller           -                           -           yes
         foreign    DescribeKey          caller           -                           -           yes
@@ -74,7 +73,7 @@ public sealed partial class AccessTableTests
         foreign    GetKeyLastUsage      caller           -                           -           no
         foreign    CreateAlias          caller           -                           -           no
 
-        # The aliases of a key are listed by the caller's own policies alone.
+        # Only the caller's own policies decide whether it can list the aliases of a key.
         may        ListAliases          account          -                           -           yes
         may        ListAliases          nobody           -                           -           yes
         may        ListAliases          denied           -                           -           yes
@@ -82,7 +81,7 @@ public sealed partial class AccessTableTests
         never      ListAliases          caller           -                           -           no
         foreign    ListAliases          caller           -                           -           no
 
-        # A grant allows what it names, to whom it names.
+        # A grant allows only its operations, and only to its grantee.
         none       Encrypt              nobody           Encrypt                     -           yes
         none       Decrypt              nobody           Encrypt                     -           no
         none       GenerateDataKey      nobody           Encrypt                     -           no
@@ -100,7 +99,7 @@ public sealed partial class AccessTableTests
         none       ReEncrypt to         nobody           ReEncryptTo                 -           yes
         none       ReEncrypt to         nobody           ReEncryptFrom               -           no
 
-        # Constraints of grants look at the encryption context, where an operation has one.
+        # Constraints of grants apply to the encryption context, if the operation has one.
         none       Encrypt              nobody           Encrypt=red                 red         yes
         none       Encrypt              nobody           Encrypt=red                 red,x       no
         none       Encrypt              nobody           Encrypt=red                 blue        no
@@ -115,7 +114,7 @@ public sealed partial class AccessTableTests
         none       GenerateDataKey      nobody           GenerateDataKey=red         blue        no
         none       DescribeKey          nobody           DescribeKey=red             -           yes
 
-        # By a grant alone nobody passes on more than it allows. (CreateGrant asks for a grant of Encrypt.)
+        # A caller who has only a grant can't delegate more than the grant allows. (CreateGrant asks for a grant of Encrypt.)
         none       CreateGrant          nobody           Encrypt                     -           no
         none       CreateGrant          nobody           CreateGrant                 -           no
         none       CreateGrant          nobody           CreateGrant,Encrypt         -           yes
@@ -126,7 +125,7 @@ public sealed partial class AccessTableTests
         none       RetireGrant          nobody           Encrypt,RetireGrant         -           yes
         none       RevokeGrant          nobody           Encrypt,RetireGrant         -           no
 
-        # Of two keys in one request neither is judged by what the other is.
+        # If a request has two keys, the properties of one key do not affect access to the other.
         # (The other key, which everybody may use, has an alias and the tag team=red; the data are moved from or into the context team=red.)
         none       ReEncrypt            caller-if-red    -                           red         yes
         none       ReEncrypt            caller-if-red    -                           -           no

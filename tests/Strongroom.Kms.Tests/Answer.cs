@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>What a client got.</summary>
+/// <summary>The response that a client got.</summary>
 internal sealed record Answer(int Status, JsonObject Body)
 {
     public string Code => Body["__type"]?.GetValue<string>() ?? "";

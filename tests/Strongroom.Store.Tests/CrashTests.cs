@@ -54,7 +54,7 @@ public sealed class CrashTests : IDisposable
             acknowledged.AddRange(paths);
             using (var anchor = _cluster.OpenAnchor())
             {
-                Assert.True(anchor.Position.Sequence >= sequence, $"the anchor stands at {anchor.Position}, but {sequence} was acknowledged");
+                Assert.True(anchor.Position.Sequence >= sequence, $"the anchor is at {anchor.Position}, but {sequence} was acknowledged");
             }
             await AllThereAsync(acknowledged);
         }
@@ -80,7 +80,7 @@ public sealed class CrashTests : IDisposable
         Assert.True(anchor.Position.Sequence < sequence);
     }
 
-    // Runs a writer on a disk that keeps only fsynced data, kills it, and replaces its files by what the disk has kept.
+    // Runs a writer on a disk that keeps only fsynced data, kills it, and replaces its files with the data that the disk has kept.
     private async Task<(List<string> Paths, ulong Sequence)> LosePowerAsync(string? ignore)
     {
         var library = await LibraryAsync();

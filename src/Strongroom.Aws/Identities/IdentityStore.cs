@@ -21,7 +21,7 @@ public sealed class IdentityStore(string folder) : IDisposable
     private readonly string _file = Path.Combine(folder, "identities.sealed");
     private readonly ServerRoot _root = ServerRoot.OpenOrCreate(Path.Combine(folder, "root.key"));
 
-    // If the file's last write is longer ago than this, any later write has another time. Then the time alone shows whether the file was
+    // If the file's last write is longer ago than this, any later write has another time. Then the time is enough to show whether the file was
     // replaced.
     private static readonly TimeSpan Settled = TimeSpan.FromSeconds(1);
 

@@ -6,7 +6,7 @@ using Strongroom.Wire;
 namespace Strongroom.Client.Keys;
 
 /// <summary>
-/// Finds and creates a user's keys by their labels. A label alone does not identify a key: HSMs accept any number of keys with the same
+/// Finds and creates a user's keys by their labels. A label is not enough to identify a key: HSMs accept any number of keys with the same
 /// label, every crypto user sees all public keys, and any owner can share a key with the user.
 /// </summary>
 internal sealed class LabelledKeys(StandingLogin login)

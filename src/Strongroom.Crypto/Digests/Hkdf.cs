@@ -13,7 +13,7 @@ public static unsafe class Hkdf
     /// <param name="info">The purpose of the derived key, for example with epoch and writer.</param>
     /// <param name="output">Receives 1 to 255 times as many bytes as the hash has.</param>
     /// <param name="algorithm">The hash function; SHA-256 if it is null.</param>
-    /// <param name="steps">The steps to run. Extraction alone returns exactly as many bytes as the hash has.</param>
+    /// <param name="steps">The steps to run. Extraction without expansion returns exactly as many bytes as the hash has.</param>
     public static void Derive(
         ReadOnlySpan<byte> key,
         ReadOnlySpan<byte> salt,

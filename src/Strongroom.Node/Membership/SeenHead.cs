@@ -68,7 +68,7 @@ internal sealed record SeenHead(string Cluster, string From, string To, ReadOnly
                 ReadHash(reader.ReadByteString()),
                 reader.ReadBoolean()
             );
-            SignedStatement.Require((keyOf(head.From) ?? throw new BirthException($"{head.From} is no HSM of {cluster}")).Span, Kind, content, signature);
+            SignedStatement.Require((keyOf(head.From) ?? throw new BirthException($"{head.From} is not an HSM of {cluster}")).Span, Kind, content, signature);
             return head.Cluster == cluster && head.To == to ? head : throw new BirthException($"the head is meant for {head.To} in {head.Cluster}");
         }
         catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException)

@@ -88,7 +88,7 @@ internal static class CreateClusterCommand
             return 0;
         }
 
-        Screen.Done($"{birth.Cluster} is born in {birth.Hsm}");
+        Screen.Done($"{birth.Cluster} is created in {birth.Hsm}");
         Screen.Line($"Activation code, shown this once: {birth.ActivationCode}");
         Screen.Line("Next, have your CA sign the cluster's request:");
         Screen.Command(OwnCommand.In(layout, "cluster csr", "--cluster", birth.Cluster, "--out", "cluster.csr"));

@@ -6,14 +6,14 @@ namespace Strongroom.Store.Anchors;
 public sealed class RollbackException : UnacceptedStoreException
 {
     public RollbackException(HeadPosition anchor, HeadPosition store, string found)
-        : base($"The store was rolled back: this HSM's anchor stands at {anchor}, the store at {store}; {found}.", null) => (Anchor, Store) = (anchor, store);
+        : base($"The store was rolled back: this HSM's anchor is at {anchor}, the store is at {store}; {found}.", null) => (Anchor, Store) = (anchor, store);
 
     /// <summary>For a store that is consistent, so that admins may accept it.</summary>
     public RollbackException(Acceptance acceptable, string found)
         : base(
             acceptable.IsOfBackup
                 ? $"The store was restored from a backup that ends at {acceptable.Head}. Later changes are not in it. It is served once an admin has accepted it."
-                : $"The store was rolled back: this HSM's anchor stands at {acceptable.Anchor}, the store at {acceptable.Head}; {found}.",
+                : $"The store was rolled back: this HSM's anchor is at {acceptable.Anchor}, the store is at {acceptable.Head}; {found}.",
             acceptable
         ) => (Anchor, Store) = (acceptable.Anchor, acceptable.Head);
 

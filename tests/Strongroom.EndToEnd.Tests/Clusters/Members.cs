@@ -73,7 +73,7 @@ public sealed class Members() : QuickstartDeployment("--hsms", "3")
                 Signal(pid, "-CONT");
                 return false;
             },
-            $"{member.Hsm} stands still outside its turn"
+            $"{member.Hsm} is stopped outside its turn"
         );
 
     /// <summary>Runs an action while an HSM is suspended.</summary>

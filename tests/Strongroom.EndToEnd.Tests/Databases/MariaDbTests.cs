@@ -18,7 +18,7 @@ public sealed class MariaDbTests(QuickstartDeployment deployment) : IDisposable
         user = $(id -un)
         !include $PWD/encryption.cnf
         END
-        # As Vault's clients do, it asks at its start: the side door must be open by then.
+        # Like other Vault clients, MariaDB asks for its key when it starts. The Vault API must be serving by then.
         for try in $(seq 500); do curl --silent --cacert "$AWS_CA_BUNDLE" "${AWS_ENDPOINT_URL%:*}:8200/v1/sys/health" >/dev/null && break; sleep 0.2; done
         mariadb-install-db --no-defaults --datadir="$PWD/data" --user="$(id -un)" --auth-root-authentication-method=normal >install.log 2>&1
         start() {
@@ -30,7 +30,7 @@ public sealed class MariaDbTests(QuickstartDeployment deployment) : IDisposable
         id=$(aws kms describe-key --key-id alias/databases --query KeyMetadata.KeyId --output text)
 
         start
-        # What was there before is encrypted in the background.
+        # Existing data is encrypted in the background.
         until mariadb -S sock -Ne "SELECT MIN_KEY_VERSION > 0 AND NOT ROTATING_OR_FLUSHING FROM information_schema.INNODB_TABLESPACES_ENCRYPTION WHERE NAME = 'innodb_system'" | grep -q 1; do sleep 0.2; done
         mariadb -S sock -e "CREATE DATABASE d; CREATE TABLE d.t (x VARCHAR(100)); INSERT INTO d.t VALUES ('for your eyes only'); UPDATE d.t SET x = 'for our eyes only'"
         # By default MariaDB asks for the key's version each minute, and crashes if the key is disabled.
@@ -55,7 +55,10 @@ public sealed class MariaDbTests(QuickstartDeployment deployment) : IDisposable
     public void Tables_are_ciphertext_and_the_database_starts_only_while_the_KMS_key_is_enabled()
     {
         var manual = string.Concat(
-            ManualPage.Examples("encryption-at-rest.md", "MariaDB").Where(example => example.Language == "sh").Select(example => example.Text)
+            ManualPage
+                .Examples("encryption-at-rest.md", "Encrypt a MariaDB database")
+                .Where(example => example.Language == "sh")
+                .Select(example => example.Text)
         );
         var run = Programs.Run(
             "bash",

@@ -32,7 +32,7 @@ internal sealed class ForgetfulDisk : IDisposable
 
     private string Shadow => Path.Combine(_folder, "shadow");
 
-    /// <summary>Replaces the written files by what the disk has kept. Kill the HSM first.</summary>
+    /// <summary>Replaces the written files with the data that the disk has kept. Kill the HSM first.</summary>
     public void LosePower() => SavedDeployment.Copy(Shadow, _deployment.Dir);
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);

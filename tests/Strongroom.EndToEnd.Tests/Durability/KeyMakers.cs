@@ -26,7 +26,7 @@ internal sealed class KeyMakers
     /// <summary>Starts the threads.</summary>
     /// <param name="token">A token on which the user is logged in.</param>
     /// <param name="mark">The CKA_ID of all keys that they make.</param>
-    /// <param name="log">The library's log file, which tells why a call failed.</param>
+    /// <param name="log">The library's log file, which shows why a call failed.</param>
     public KeyMakers(Token token, string mark, string? log = null)
     {
         (_token, _mark, _log) = (token, Encoding.ASCII.GetBytes(mark), log);

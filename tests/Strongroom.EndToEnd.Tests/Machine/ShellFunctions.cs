@@ -1,6 +1,6 @@
 namespace Strongroom.EndToEnd.Tests.Machine;
 
-/// <summary>What the shell scripts of tests share.</summary>
+/// <summary>Functions that the shell scripts of tests share.</summary>
 internal static class ShellFunctions
 {
     /// <summary><c>fails COMMAND…</c> ends the script if the command succeeds. <c>! COMMAND</c> does not: bash -e ignores its status.</summary>

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Strongroom.EndToEnd.Tests.Machine;
 
-/// <summary>Waits for what other processes do.</summary>
+/// <summary>Waits for the actions of other processes.</summary>
 public static class Waiting
 {
     /// <summary>Polls until the condition is true. Fails the test after <paramref name="within"/>.</summary>

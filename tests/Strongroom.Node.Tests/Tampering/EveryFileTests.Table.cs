@@ -12,12 +12,12 @@ public sealed partial class EveryFileTests
 
     private static readonly FileChange[] AllChanges = [Removed, Cut, OneBit, Exchanged, Overwritten];
 
-    // For files that never change after the cluster's creation. Yesterday's copy is the same, so exchanging them is no change.
+    // For files that never change after the cluster's creation. Yesterday's copy is the same, so exchanging them changes nothing.
     private static readonly FileChange[] OfWhatIsFixed = [Removed, Cut, OneBit];
     private static readonly FileChange[] OfWhatIsMadeAgain = [Removed, Cut, OneBit];
     private static readonly FileChange[] OfWhatIsEmpty = [Removed];
 
-    private static readonly Verdict ReadAtTheStart = Unused("it is read at the start alone");
+    private static readonly Verdict ReadAtTheStart = Unused("it is read only at the start");
 
     private static readonly FileRow[] Table =
     [
@@ -37,17 +37,17 @@ public sealed partial class EveryFileTests
         new(
             "store.db-shm",
             AllChanges,
-            _ => Unused("whoever opens the database alone makes it anew from the WAL"),
+            _ => Unused("the first process that opens the database rebuilds it from the WAL"),
             change => Refuses(change == Overwritten ? "store.db" : "store.db-shm") with { MayDie = change is Cut or Overwritten }
         ),
         new(
             "store.db-lock",
             AllChanges,
-            _ => Unused("what it notes is for those who have the database open, and nobody has"),
+            _ => Unused("only processes that have the database open use its content, and there are none"),
             change =>
                 change switch
                 {
-                    Cut => Unused("without a whole note there is nothing to compare with until the next commit writes one"),
+                    Cut => Unused("without a complete entry there is nothing to compare with until the next commit writes one"),
                     Removed or Exchanged => Refuses("store.db-lock"),
                     _ => Refuses("store.db"),
                 }
@@ -57,10 +57,10 @@ public sealed partial class EveryFileTests
             AllChanges,
             change =>
                 change is Exchanged or Overwritten
-                    ? Unused("a store that is newer than the anchor is what a death between commit and anchor leaves")
+                    ? Unused("a crash between the commit and the write of the anchor also leaves a store that is newer than the anchor")
                     : Refuses("anchor"),
             change =>
-                change is Removed or Exchanged ? Refuses("anchor") : Unused("the HSM has it in memory, and the next two commits write both of its places anew")
+                change is Removed or Exchanged ? Refuses("anchor") : Unused("the HSM has it in memory, and the next two commits overwrite both of its slots")
         ),
         new("root.key", OfWhatIsFixed, change => Refuses(change == OneBit ? "root of trust" : "root.key"), _ => ReadAtTheStart),
         new("hsm.json", OfWhatIsFixed, _ => Refuses("hsm.json"), _ => ReadAtTheStart),
@@ -89,7 +89,7 @@ public sealed partial class EveryFileTests
         new("wrapping-key.sealed", OfWhatIsMadeAgain, _ => Unused("no other HSM sends keys"), _ => Unused("no other HSM sends keys")),
         new("time.json", OfWhatIsMadeAgain, _ => Unused("it only delays the end of token epochs"), _ => Unused("the HSM has it in memory and writes it again")),
         new("lock", OfWhatIsEmpty, _ => Unused("it is locked, never read"), _ => Unused("it is locked, never read")),
-        new("control.sock", OfWhatIsEmpty, _ => Unused("it is made at each start"), _ => Unused("applications come by another way")),
+        new("control.sock", OfWhatIsEmpty, _ => Unused("it is made at each start"), _ => Unused("applications do not connect through it")),
         new("audit/lock", OfWhatIsEmpty, _ => Unused("it is locked, never read"), _ => Unused("it is locked, never read")),
         new(
             "audit/hsm.crt",

@@ -1,6 +1,6 @@
 namespace Strongroom.Node.Tampering;
 
-/// <summary>What is done to a file.</summary>
+/// <summary>A kind of change to a file.</summary>
 public enum FileChange
 {
     Removed,

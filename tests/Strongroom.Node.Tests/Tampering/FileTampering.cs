@@ -1,6 +1,6 @@
 namespace Strongroom.Node.Tampering;
 
-/// <summary>What somebody with access to the disk does to a file.</summary>
+/// <summary>Changes a file as an attacker with access to the disk could.</summary>
 internal static class FileTampering
 {
     public static void Flip(string path, long at, int bit)

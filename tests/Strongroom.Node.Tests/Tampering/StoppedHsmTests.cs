@@ -56,7 +56,7 @@ public sealed class StoppedHsmTests : IClassFixture<KeptHsm>
     {
         var seed = Environment.TickCount;
         Console.WriteLine($"{nameof(Any_bit_of_any_file_is_refused_or_was_provably_unused)}: seed {seed}");
-#pragma warning disable CA5394 // which bit is no secret
+#pragma warning disable CA5394 // the choice of the bit is not a secret
         var random = new Random(seed);
         for (var round = 0; round < 200; round++)
         {

@@ -8,7 +8,7 @@ internal sealed record Verdict(bool Serves, string Says)
     /// <summary>Whether the process may also be ended by the kernel, before it could say anything.</summary>
     public bool MayDie { get; init; }
 
-    /// <summary>Whether the HSM may also serve, because the changed bit lies in a page that is read later, or never.</summary>
+    /// <summary>Whether the HSM may also serve, because the changed bit is in a page that is read later, or never.</summary>
     public bool OrUnused { get; init; }
 
     /// <summary>Whether the verification of the audit log must name the file.</summary>
@@ -18,5 +18,5 @@ internal sealed record Verdict(bool Serves, string Says)
 
     public static Verdict Unused(string why) => new(true, why);
 
-    public static Verdict Verified { get; } = Unused("the HSM reads no segment back: whoever verifies the log is told") with { IsOfTheLog = true };
+    public static Verdict Verified { get; } = Unused("the HSM does not read segments back; verifying the log reports the change") with { IsOfTheLog = true };
 }

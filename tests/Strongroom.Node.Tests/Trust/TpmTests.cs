@@ -94,7 +94,7 @@ public sealed class TpmTests : IAsyncDisposable
 
         // With the current counter file on the old disk, the anchor refuses the old store.
         File.Copy(_hsm.Folder.File("counter"), counter, overwrite: true);
-        Assert.Contains("anchor stands at", (await _hsm.RestartAsync()).Cause, StringComparison.Ordinal);
+        Assert.Contains("anchor is at", (await _hsm.RestartAsync()).Cause, StringComparison.Ordinal);
         await _hsm.Process.WaitForAsync(_hsm.State, hsm => hsm.State == (ulong)HsmState.Unaccepted);
     }
 
