@@ -1,4 +1,7 @@
-/* Stands for foreign code that is loaded into a process, by LD_PRELOAD or as an OpenSSL engine or provider that a configuration names. It writes the process id into the file MARKER, and removes LD_PRELOAD from the environment to hide itself. */
+/*
+ * Stands for foreign code that is loaded into a process, by LD_PRELOAD or as an OpenSSL engine or provider that a configuration names. It writes the process id
+ * into the file MARKER, and removes LD_PRELOAD from the environment to hide itself.
+ */
 #define _GNU_SOURCE
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,9 +1,11 @@
 /*
- * Tries the ways in which a program of the same user could get at the memory of a process that holds keys. It prints a line for each: "NAME in" if it works, or "NAME refused: ERROR".
+ * Tries the ways in which a program of the same user could get at the memory of a process that holds keys. It prints a line for each: "NAME in" if it works, or
+ * "NAME refused: ERROR".
  *
  *   same_user try PID                attacks a process
  *   same_user control                attacks a child process without protection, to show that the attacks work
- *   same_user dump SIGNAL PROG ARG…  runs a program with the largest core limit allowed, waits for a line on standard input, ends the program by the signal, and prints "core" or "no core"
+ *   same_user dump SIGNAL PROG ARG…  runs a program with the largest core limit allowed, waits for a line on standard input, ends the program by the signal,
+ *                                    and prints "core" or "no core"
  */
 #define _GNU_SOURCE
 #include <dirent.h>

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# container.sh REPOSITORY: runs what the container image has as an engine runs it: its files, its settings (packaging/container.json), and its program as process 1.
+# container.sh REPOSITORY: runs what the container image has as an engine runs it: its files, its settings (packaging/container.json), and its program as
+# process 1.
 set -u
 . "$1/tests/debian/check.sh"
 dir=/var/lib/strongroom

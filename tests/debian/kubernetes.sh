@@ -10,7 +10,8 @@ user=$(sed -n 's/ *runAsUser: //p' "$example"/*.yaml | sort -u)
 as_pod=(setpriv --reuid "$user" --regid "$user" --clear-groups --no-new-privs env -i -C /var/lib/strongroom PATH=/usr/bin:/bin HOME=/var/lib/strongroom "STRONGROOM_DIR=$dir")
 address=''
 
-listed() { sed -n "s/.* $1: \[\(.*\)\].*/\1/p" "$example/strongroom.yaml" | sort -u | tr -d '",' | sed "s/\$(POD_IP)/$address/"; } # listed KEY: the words of a list
+# listed KEY: the words of a list
+listed() { sed -n "s/.* $1: \[\(.*\)\].*/\1/p" "$example/strongroom.yaml" | sort -u | tr -d '",' | sed "s/\$(POD_IP)/$address/"; }
 
 new_pod() { # new_pod ADDRESS
     [ -z "$address" ] || ip address delete "$address/32" dev lo

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# provider.sh REPOSITORY DOTNET DIR: the openssl program of this system uses keys of the HSM through the provider `cloudhsm`, and its own default provider checks
-# the results. DIR has an `env` that is sourced, and in keys/ what provider-keys.sh wrote.
+# provider.sh REPOSITORY DOTNET DIR: the openssl program of this system uses keys of the HSM through the provider `cloudhsm`, and its own default provider
+# checks the results. DIR has an `env` that is sourced, and in keys/ what provider-keys.sh wrote.
 set -uo pipefail
 repository=$1 dir=$3
 . "$repository/tests/debian/check.sh"

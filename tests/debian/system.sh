@@ -46,7 +46,8 @@ install_system() (
     [ "$1" != bookworm-arm64 ] || { add_arm64; return; }
     system=$root/artifacts/$1 programs=()
     case $1 in
-        trixie) packages=$(printf '%s\n' "${to_build[@]##*=}" "${to_link[@]##*=}" "${to_show[@]##*=}" openssl-provider-fips | sort -u | paste -sd,) ;; # as ./strongroom quickstart, and for fips.sh
+        # trixie gets the same packages as for ./strongroom quickstart, and one for fips.sh.
+        trixie) packages=$(printf '%s\n' "${to_build[@]##*=}" "${to_link[@]##*=}" "${to_show[@]##*=}" openssl-provider-fips | sort -u | paste -sd,) ;;
         bookworm) packages=systemd,systemd-sysv,dbus,systemd-container,procps,iproute2,openssl,opensc ;; # boots in boot.sh
         sid) packages=openssl ;;
         # Sid, with OpenSSL from experimental. The programs are for provider.sh. The name of sign-file's package changes with each kernel, so apt must find

@@ -1,8 +1,9 @@
 /*
- * failing: a disk on which one fsync fails. A test writes a part of a path into the file FAILING_ONCE. The next fsync or fdatasync of a file or directory whose path contains that text fails with EIO,
- * and the file FAILING_ONCE is removed. As on Linux, the fsync after it succeeds.
+ * failing: a disk on which one fsync fails. A test writes a part of a path into the file FAILING_ONCE. The next fsync or fdatasync of a file or directory whose
+ * path contains that text fails with EIO, and the file FAILING_ONCE is removed. As on Linux, the fsync after it succeeds.
  *
- * It is preloaded, with the path of FAILING_ONCE in the environment; or linked into the program that hosts an HSM (host.c), with the path given to the compiler.
+ * It is preloaded, with the path of FAILING_ONCE in the environment; or linked into the program that hosts an HSM (host.c), with the path given to the
+ * compiler.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>

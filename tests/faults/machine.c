@@ -1,5 +1,6 @@
 /*
- * machine: a machine of its own. Its wall clock is as many seconds ahead as the file CLOCK_AHEAD says (a negative number: behind), and its boot id is what the file BOOT_ID says.
+ * machine: a machine of its own. Its wall clock is as many seconds ahead as the file CLOCK_AHEAD says (a negative number: behind), and its boot id is what the
+ * file BOOT_ID says.
  * With TIME_PASSES defined, its boot clock is ahead too: so much time has passed.
  * So HSMs of one machine take each other for HSMs of different machines, whose clocks need not agree.
  * Linked into the program that hosts an HSM (host.c), with both paths given to the compiler.

@@ -1,5 +1,6 @@
 /*
- * quota: a disk whose quota is used up while the file QUOTA exists. Under QUOTA_ROOT, writes that would make a file longer fail with EDQUOT, and so does reserving room with fallocate.
+ * quota: a disk whose quota is used up while the file QUOTA exists. Under QUOTA_ROOT, writes that would make a file longer fail with EDQUOT, and so does
+ * reserving room with fallocate.
  * Data that a file has already can be overwritten. Both paths are given to the compiler.
  * Linked into the program that hosts an HSM (host.c).
  */

@@ -1,13 +1,15 @@
 /*
- * unsynced.so: a disk that loses all data that was not synced. Preloaded into a process, it keeps a copy of a directory tree (the shadow) with only what is durable:
- * the bytes that a file had at its last fsync or fdatasync, and renames and unlinks only after an fsync of their directory.
+ * unsynced.so: a disk that loses all data that was not synced. Preloaded into a process, it keeps a copy of a directory tree (the shadow) with only what is
+ * durable: the bytes that a file had at its last fsync or fdatasync, and renames and unlinks only after an fsync of their directory.
  * After kill -9 the test replaces the real tree by the shadow, which is the least that a power cut would have left.
  *
  *   UNSYNCED_ROOT    the tree that is watched (absolute path)
  *   UNSYNCED_SHADOW  the shadow tree; the test fills it with a copy of the root before the start
- *   UNSYNCED_IGNORE  optional: files whose syncs have no effect on the shadow (their paths end with one of these, separated by colons). With it a test shows that it would notice a missing fsync
+ *   UNSYNCED_IGNORE  optional: files whose syncs have no effect on the shadow (their paths end with one of these, separated by colons). With it a test shows
+ *                    that it would notice a missing fsync
  *
- * For a program that refuses LD_PRELOAD it is linked into the program that hosts it (host.c), with these three given to the compiler (-DUNSYNCED_ROOT='"/..."').
+ * For a program that refuses LD_PRELOAD it is linked into the program that hosts it (host.c), with these three given to the compiler
+ * (-DUNSYNCED_ROOT='"/..."').
  * Each sync copies the whole file, which is fast enough for tests only.
  */
 #define _GNU_SOURCE

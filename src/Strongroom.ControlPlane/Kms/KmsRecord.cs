@@ -34,7 +34,9 @@ public sealed record KmsRecord(
     /// <summary>The time limit for a request to a proxy, in milliseconds. Null for the limit of AWS KMS.</summary>
     public int? ProxyTimeoutMs { get; init; }
 
-    /// <summary>A PEM file with the client certificate for the clusters of custom key stores. Null: the certificate of this machine's clients, if any.</summary>
+    /// <summary>
+    /// A PEM file with the client certificate for the clusters of custom key stores. Null: the certificate of this machine's clients, if any.
+    /// </summary>
     public string? ClusterClientCertificate { get; init; }
 
     /// <summary>A PEM file with the private key of this certificate.</summary>

@@ -127,7 +127,8 @@ internal sealed partial class Accounts
             changes.Add(Change.Delete(current.Path));
         }
 
-        return changes.Count > 0 ? Proposal.Write<Outcome<(int, bool)>>((count, isLast), changes) : Proposal.Refuse<Outcome<(int, bool)>>((0, false)); // something was created since: look again
+        // Without changes, something was created meanwhile, so the caller looks again.
+        return changes.Count > 0 ? Proposal.Write<Outcome<(int, bool)>>((count, isLast), changes) : Proposal.Refuse<Outcome<(int, bool)>>((0, false));
     }
 
     // Returns the object with its new owner, whose share is no longer needed. As many users as before must be able to approve its use.

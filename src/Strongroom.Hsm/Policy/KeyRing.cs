@@ -69,7 +69,9 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
         return Lease(item, caller, approval);
     }
 
-    /// <summary>Returns the time since this HSM last used a key from <see cref="Describe"/>. Returns null if it has not used the key since it started.</summary>
+    /// <summary>
+    /// Returns the time since this HSM last used a key from <see cref="Describe"/>. Returns null if it has not used the key since it started.
+    /// </summary>
     public TimeSpan? UnusedFor(HsmObject key) => tokenObjects.LastUses.Since(key.Handle);
 
     /// <summary>

@@ -14,7 +14,9 @@ using Strongroom.WebConsole.Logins;
 
 namespace Strongroom.Server.WebConsole;
 
-/// <summary>Answers the console's calls in the process of the APIs. The KMS logs its calls itself. This class logs all other calls that change something.</summary>
+/// <summary>
+/// Answers the console's calls in the process of the APIs. The KMS logs its calls itself. This class logs all other calls that change something.
+/// </summary>
 /// <param name="layout">The deployment's paths.</param>
 /// <param name="served">Returns the APIs that the endpoint serves now.</param>
 /// <param name="calls">The counters of all servers' calls.</param>

@@ -34,7 +34,9 @@ internal static class Totp
         return ((BinaryPrimitives.ReadInt32BigEndian(mac.AsSpan(mac[^1] & 15)) & int.MaxValue) % 1_000_000).ToString("D6", CultureInfo.InvariantCulture);
     }
 
-    /// <summary>Returns the time step of a code, or 0 if the code is wrong. The steps before and after the current one are accepted too (RFC 6238 5.2).</summary>
+    /// <summary>
+    /// Returns the time step of a code, or 0 if the code is wrong. The steps before and after the current one are accepted too (RFC 6238 5.2).
+    /// </summary>
     public static long Check(byte[] key, string code, DateTimeOffset now)
     {
         var typed = Encoding.UTF8.GetBytes(code.Replace(" ", "", StringComparison.Ordinal));

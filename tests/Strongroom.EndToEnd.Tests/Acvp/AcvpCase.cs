@@ -11,7 +11,9 @@ internal sealed class AcvpCase(JsonElement group, JsonElement test)
 
     public byte[] this[string name] => Convert.FromHexString(Text(name));
 
-    /// <summary>Runs every test of a file. Fails with the numbers of the tests for which <paramref name="passes"/> differs from <see cref="MustPass"/>.</summary>
+    /// <summary>
+    /// Runs every test of a file. Fails with the numbers of the tests for which <paramref name="passes"/> differs from <see cref="MustPass"/>.
+    /// </summary>
     public static void Run(string name, Func<AcvpCase, bool> passes)
     {
         using var file = new VectorFile(name);

@@ -215,7 +215,9 @@ public sealed class CreationTests
         var clock = new Clock(wall, boot);
         var view = new ClusterView(clock);
         var follower = new RecordFollower(view, live, clock);
-        var done = new DoneRequest(new CreationId(new TestInstance().Key, new CreationNumber(1)), new ObjectHandle(1), wall.Now.AddHours(-1)); // from an HSM whose clock is wrong
+
+        // This record comes from an HSM whose clock is wrong.
+        var done = new DoneRequest(new CreationId(new TestInstance().Key, new CreationNumber(1)), new ObjectHandle(1), wall.Now.AddHours(-1));
         follower.Apply([new(done.Path, 1, done.Write(), follower.Prepare(done.Path, done.Write()))], default);
         wall.Now += TimeSpan.FromHours(1);
         Assert.Empty(view.ExpiredRequests(10));

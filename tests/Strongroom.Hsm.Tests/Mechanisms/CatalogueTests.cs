@@ -203,7 +203,8 @@ public sealed partial class CatalogueTests
         Assert.Equal(Outcome.Ok, operation.Finish(signature, output));
         if (use == Use.Sign && TestKeys.For(mechanism, use) is not SecretKey)
         {
-            TestKeys.Must(mechanism, Use.Verify, call, TestKeys.For(mechanism, Use.Verify), data, output.WrittenSpan.ToArray()); // PSS and ECDSA are randomised, so compare by verifying
+            // PSS and ECDSA are randomised, so compare by verifying.
+            TestKeys.Must(mechanism, Use.Verify, call, TestKeys.For(mechanism, Use.Verify), data, output.WrittenSpan.ToArray());
         }
         else if (use == Use.Encrypt && mechanism is CloudHsmAesGcm)
         {

@@ -57,7 +57,9 @@ public sealed class OracleGuardTests
         Assert.Equal(Refusals.TooManyFailures, hsm.Perform(alice, Use.Decrypt, Pkcs1, pair.Private, bad).Cause);
         Assert.Equal(Refusals.TooManyFailures, hsm.Perform(alice, Use.Decrypt, Pkcs1, pair.Private, good).Cause);
         Assert.Equal(Refusals.TooManyFailures, hsm.Module.Crypto.Prepare(alice.Caller, alice.ReadWrite, Use.Decrypt, Pkcs1, pair.Private).Cause);
-        Assert.Equal(Refusals.TooManyFailures, hsm.Perform(await hsm.UserAsync("alice"), Use.Decrypt, Pkcs1, pair.Private, good).Cause); // another instance of the same user
+
+        // Another instance of the same user.
+        Assert.Equal(Refusals.TooManyFailures, hsm.Perform(await hsm.UserAsync("alice"), Use.Decrypt, Pkcs1, pair.Private, good).Cause);
         Assert.Equal(Rv.EncryptedDataInvalid, hsm.Perform(bob, Use.Decrypt, Pkcs1, others.Private, bad).Rv);
         Assert.Equal(Rv.Ok, hsm.Perform(alice, Use.Decrypt, Raw, pair.Private, good).Rv);
 

@@ -28,7 +28,9 @@ internal static class BrokenBuild
             var type = metadata
                 .TypeDefinitions.Select(metadata.GetTypeDefinition)
                 .Single(definition => metadata.GetString(definition.Name) == nameof(PairwiseConsistency));
-            var methods = type.GetMethods().Select(metadata.GetMethodDefinition).Where(method => method.GetParameters().Count == 2); // Test(EvpKey, EvpKey), not that of ML-DSA and ML-KEM
+
+            // Selects Test(EvpKey, EvpKey), not the overload for ML-DSA and ML-KEM.
+            var methods = type.GetMethods().Select(metadata.GetMethodDefinition).Where(method => method.GetParameters().Count == 2);
             var bodies = methods.Select(method => image.GetMethodBody(method.RelativeVirtualAddress).GetILBytes()!);
             var body = bodies.Single(bytes => bytes.Contains((byte)ILOpCode.Throw));
             return code.AsSpan().IndexOf(body) + Array.LastIndexOf(body, (byte)ILOpCode.Brtrue_s);

@@ -45,7 +45,9 @@ internal sealed class LogHistory
     /// <summary>Returns the entries of a topic, oldest first. For HSMs, users, rules and backups this includes entries outside the period.</summary>
     public IEnumerable<AuditEntry> Ever(Topic topic) => _kept.Where(kept => kept.Topic == topic).Select(kept => kept.Entry).OrderBy(entry => entry.Event.Time);
 
-    /// <summary>Returns the entries that show the age of a key: first the creation of its material, then each copy. Empty if the creation is not logged.</summary>
+    /// <summary>
+    /// Returns the entries that show the age of a key: first the creation of its material, then each copy. Empty if the creation is not logged.
+    /// </summary>
     public IReadOnlyList<AuditEntry> OriginOf(ulong key)
     {
         var steps = new List<AuditEntry>();

@@ -20,7 +20,9 @@ internal sealed partial class Pkcs11Token
         return found;
     }
 
-    /// <summary>Returns those of the attributes that the object has. Each is read by itself, because some tokens stop at the first one that they lack.</summary>
+    /// <summary>
+    /// Returns those of the attributes that the object has. Each is read by itself, because some tokens stop at the first one that they lack.
+    /// </summary>
     public ObjectAttributes Read(ulong handle, params IEnumerable<Ck.Attribute> names)
     {
         using var memory = new NativeArguments();
