@@ -57,7 +57,7 @@ static void Slow_operation_does_not_change_the_HSM(void) {
 }
 
 // Simulates a busy machine, where a Hello takes as long as any other request. Changing to another HSM would not help.
-static void Slow_HSMs_are_not_left_when_all_are_slow(void) {
+static void Client_keeps_its_HSM_when_all_HSMs_are_slow(void) {
   initialize_cluster();
   CK_SESSION_HANDLE h = open_and_log_in();
   int home = home_of(h);
@@ -106,7 +106,7 @@ int main(void) {
   RUN(New_HSMs_are_used_and_removed_HSMs_are_left);
   RUN(The_configured_HSM_is_used_when_no_listed_one_answers);
   RUN(Slow_operation_does_not_change_the_HSM);
-  RUN(Slow_HSMs_are_not_left_when_all_are_slow);
+  RUN(Client_keeps_its_HSM_when_all_HSMs_are_slow);
   RUN(Fast_call_does_not_wait_for_a_slow_one_on_its_link);
   stop_hsms();
   return CHECK_END();

@@ -132,7 +132,7 @@ static void Session_keys_and_multi_part_operations_end_with_their_HSM(void) {
 
 // The first HSM may still have sessions of this instance, and a login of a user who has since logged out at the other
 // HSM. So the library must close all sessions there before it uses that HSM again.
-static void Former_home_starts_with_closed_sessions_when_it_is_home_again(void) {
+static void Former_home_HSM_has_no_open_sessions_when_the_client_returns_to_it(void) {
   initialize_cluster();
   list((const struct mock_hsm *const[]){&hsms[0], &hsms[1]}, 2);
   CK_SESSION_HANDLE h = open_and_log_in();
@@ -194,7 +194,7 @@ int main(void) {
   RUN(Repeated_change_at_another_HSM_keeps_its_id);
   RUN(Repeated_login_keeps_its_id_when_the_reply_was_lost);
   RUN(Session_keys_and_multi_part_operations_end_with_their_HSM);
-  RUN(Former_home_starts_with_closed_sessions_when_it_is_home_again);
+  RUN(Former_home_HSM_has_no_open_sessions_when_the_client_returns_to_it);
   RUN(No_call_of_many_threads_fails_while_HSMs_stop_in_turn);
   stop_hsms();
   return CHECK_END();

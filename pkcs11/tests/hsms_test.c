@@ -76,7 +76,7 @@ static void Address_at_which_an_HSM_answers_is_kept(void) {
   CHECK_EQUAL(hsms.count, 2);
 }
 
-static void Home_is_in_the_preferred_zone(void) {
+static void Home_HSM_is_in_the_preferred_zone(void) {
   strcpy(config.zone, "y");
   for (uint64_t i = 1; i <= 50; i++) {
     configure(3, i);
@@ -136,7 +136,7 @@ int main(void) {
   RUN(Instances_are_distributed_among_the_HSMs_in_the_file);
   RUN(List_adds_new_HSMs_and_removes_old_ones);
   RUN(Address_at_which_an_HSM_answers_is_kept);
-  RUN(Home_is_in_the_preferred_zone);
+  RUN(Home_HSM_is_in_the_preferred_zone);
   RUN(Lost_HSM_is_avoided_for_longer_each_time);
   RUN(Every_HSM_is_tried_once_and_the_home_first);
   RUN(Former_home_is_remembered);

@@ -9,7 +9,7 @@ public sealed class AuditOperationsTests
     private static readonly string Page = File.ReadAllText(Path.Combine(Repository.Folder, "docs", "audit-format.md"));
 
     [Fact]
-    public void Every_operation_of_the_audit_log_is_in_its_pages_table() =>
+    public void Manual_lists_every_operation_of_the_audit_log() =>
         Assert.All(Enum.GetValues<AuditOperation>().Where(operation => operation != AuditOperation.None), operation =>
             Assert.Contains(string.Create(CultureInfo.InvariantCulture, $" {(int)operation} {operation}"), Page, StringComparison.Ordinal)
         );

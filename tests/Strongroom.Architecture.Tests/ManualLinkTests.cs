@@ -6,7 +6,7 @@ namespace Strongroom.Architecture.Tests;
 public sealed partial class ManualLinkTests
 {
     [Fact]
-    public void Every_link_leads_somewhere()
+    public void Every_link_has_an_existing_target()
     {
         string[] pages =
         [

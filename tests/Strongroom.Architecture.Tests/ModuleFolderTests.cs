@@ -36,14 +36,14 @@ public sealed partial class ModuleFolderTests
     ];
 
     [Fact]
-    public void Every_folder_has_its_place_in_the_order() =>
+    public void Every_folder_is_listed_in_the_dependency_order() =>
         Assert.Equal(
             Order.Order(StringComparer.Ordinal),
             Directory.EnumerateDirectories(Module).Select(folder => Path.GetFileName(folder)!).Except(["bin", "obj"]).Append("").Order(StringComparer.Ordinal)
         );
 
     [Fact]
-    public void No_folder_uses_a_type_of_one_that_stands_after_it()
+    public void No_folder_uses_a_type_of_a_later_folder()
     {
         var files = Directory
             .EnumerateFiles(Module, "*.cs", SearchOption.AllDirectories)

@@ -98,14 +98,14 @@ public sealed class ReferenceTests
     [InlineData("Strongroom.Crypto")]
     [InlineData("Strongroom.Store")]
     [InlineData("Strongroom.Hsm")]
-    public void The_module_knows_no_network_and_no_web_framework(string assembly) =>
+    public void HSM_module_references_no_network_library_and_no_web_framework(string assembly) =>
         Assert.DoesNotContain(References(assembly), name =>
             name.StartsWith("Microsoft.AspNetCore", StringComparison.Ordinal) || name is "System.Net.Sockets" or "System.Net.Http"
         );
 
     /// <summary>A service, which has no terminal and no shell variables, must be able to use it too.</summary>
     [Fact]
-    public void The_control_plane_knows_no_command_line()
+    public void Control_plane_references_no_command_line_library()
     {
         Assert.DoesNotContain(References("Strongroom.ControlPlane"), name => name is "System.Console" or "System.CommandLine" or "Spectre.Console");
         Assert.DoesNotContain(Calls("Strongroom.ControlPlane"), call => call is "Environment.GetEnvironmentVariable" or "Environment.GetEnvironmentVariables");
@@ -116,7 +116,7 @@ public sealed class ReferenceTests
         Assert.Equal(["Strongroom.Store"], Allowed.Keys.Where(a => References(a).Any(r => r.StartsWith("Microsoft.Data.Sqlite", StringComparison.Ordinal))));
 
     [Fact]
-    public void Only_the_store_in_etcd_speaks_gRPC() =>
+    public void Only_the_etcd_store_uses_gRPC() =>
         Assert.Equal(
             ["Strongroom.Store.Etcd"],
             Allowed.Keys.Where(a => References(a).Any(r => r.StartsWith("Grpc.", StringComparison.Ordinal) || r == "Google.Protobuf"))
@@ -124,7 +124,7 @@ public sealed class ReferenceTests
 
     /// <summary>.NET 10.0.12 reports no failed fsync; Strongroom.Files.DiskSync does.</summary>
     [Fact]
-    public void Nothing_syncs_by_a_call_that_hides_a_failure() =>
+    public void No_code_uses_a_sync_call_that_hides_failures() =>
         Assert.Empty(
             Allowed.Keys.SelectMany(assembly =>
                 Calls(assembly).Where(call => call is "RandomAccess.FlushToDisk" or "FileStream.Flush(Boolean)").Select(call => $"{assembly}: {call}")
@@ -141,7 +141,9 @@ public sealed class ReferenceTests
         {
             var type = metadata.GetTypeReference((TypeReferenceHandle)member.Parent);
             var name = $"{metadata.GetString(type.Name)}.{metadata.GetString(member.Name)}";
-            calls.Add(name == "FileStream.Flush" && metadata.GetBlobBytes(member.Signature) is [_, 1, ..] ? name + "(Boolean)" : name); // a signature: calling convention, number of parameters, types (ECMA-335 II.23.2.2)
+
+            // A signature: calling convention, number of parameters, types (ECMA-335 II.23.2.2).
+            calls.Add(name == "FileStream.Flush" && metadata.GetBlobBytes(member.Signature) is [_, 1, ..] ? name + "(Boolean)" : name);
         }
 
         return calls;

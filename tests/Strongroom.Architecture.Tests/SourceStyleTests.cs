@@ -20,7 +20,7 @@ public sealed class SourceStyleTests
     [InlineData("using System;\nusing System.Text;\nusing Aaa;\nusing static Aaa.Bbb;", true)]
     [InlineData("using Xunit;\nusing System.Text;", false)]
     [InlineData("using Xunit.Sdk;\nusing Xunit;", false)]
-    public void Order_is_told(string source, bool isInOrder) => Assert.Equal(isInOrder, IsInOrder(source.Split('\n')));
+    public void Order_check_detects_unsorted_usings(string source, bool isInOrder) => Assert.Equal(isInOrder, IsInOrder(source.Split('\n')));
 
     /// <summary>Code that is generated for several classes has no fixed order, but two builds must be identical.</summary>
     [Fact]

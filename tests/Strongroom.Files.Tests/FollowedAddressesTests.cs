@@ -20,7 +20,7 @@ public sealed class FollowedAddressesTests : IDisposable
     }
 
     [Fact]
-    public void Kept_members_count_until_the_configuration_is_edited()
+    public void Saved_members_are_used_until_the_configuration_is_edited()
     {
         FollowedAddresses.Read(Kept, Configured).Follow(Configured).Follow(["d:1", "e:1", "f:1"]).Write(Kept);
         Assert.Equal(["d:1", "e:1", "f:1"], FollowedAddresses.Read(Kept, Configured).Current);

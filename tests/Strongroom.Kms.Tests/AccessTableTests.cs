@@ -11,7 +11,7 @@ public sealed partial class AccessTableTests(KmsWorld world)
     private static readonly JsonObject Red = new() { ["team"] = "red" };
 
     [Fact]
-    public async Task Every_row_of_the_table_holds()
+    public async Task Access_matches_every_row_of_the_table()
     {
         var callers = await MakeCallersAsync();
         var other = await OtherKeyAsync();

@@ -13,7 +13,7 @@ public sealed partial class AccessTests
     [InlineData("EncryptionContextSubset", "blue", false)]
     [InlineData("EncryptionContextEquals", "red", true)]
     [InlineData("EncryptionContextEquals", "blue", false)]
-    public async Task A_grant_lets_its_grantee_do_what_it_names_until_it_is_revoked(string? constraint, string team, bool isAllowed)
+    public async Task Grant_allows_its_operations_to_its_grantee_until_it_is_revoked(string? constraint, string team, bool isAllowed)
     {
         var key = await KeyAsync("Allow", _world.UserArn("admin"), "kms:*");
         var request = new JsonObject
@@ -63,7 +63,7 @@ public sealed partial class AccessTests
     }
 
     [Fact]
-    public async Task By_a_grant_alone_nobody_passes_on_more_than_it_allows()
+    public async Task Grantee_cannot_delegate_more_than_the_grant_allows()
     {
         var key = await KeyAsync("Allow", _world.UserArn("admin"), "kms:*");
         await GrantAsync(_world.Admin, key, "nothing", "CreateGrant", "Encrypt");
@@ -72,7 +72,7 @@ public sealed partial class AccessTests
     }
 
     [Fact]
-    public async Task By_a_grant_nobody_passes_on_what_it_can_not_do_itself()
+    public async Task Grantee_cannot_delegate_operations_that_it_may_not_use()
     {
         // The grant is for the whole account, whose own policies decide: this user may not decrypt.
         var key = await KeyAsync("Allow", _world.UserArn("admin"), "kms:*");
@@ -94,7 +94,7 @@ public sealed partial class AccessTests
     }
 
     [Fact]
-    public async Task A_grant_that_is_asked_for_several_times_at_once_is_one()
+    public async Task Concurrent_identical_requests_create_one_grant()
     {
         for (var turn = 0; turn < 5; turn++)
         {
@@ -121,7 +121,7 @@ public sealed partial class AccessTests
     }
 
     [Fact]
-    public async Task A_grant_is_retired_by_whom_it_names()
+    public async Task Grant_can_be_retired_by_the_principals_that_it_names()
     {
         var key = await KeyAsync("Allow", _world.UserArn("admin"), "kms:*");
         var grant = (

@@ -52,7 +52,7 @@ public sealed partial class AccessTests : IClassFixture<AccessTests.Callers>
     [InlineData("everybody", "Allow", "nothing", true)]
     [InlineData("everybody", "Allow", "stranger", true)]
     [InlineData("everybody", "Deny", "allowed", false)]
-    public async Task A_key_is_used_by_whom_its_policy_and_theirs_allow(string principal, string effect, string caller, bool isAllowed)
+    public async Task Key_use_depends_on_the_key_policy_and_the_policies_of_the_caller(string principal, string effect, string caller, bool isAllowed)
     {
         var named = principal switch
         {
@@ -75,7 +75,7 @@ public sealed partial class AccessTests : IClassFixture<AccessTests.Callers>
     [InlineData("""{"StringEquals":{"kms:ViaService":"s3.us-east-1.amazonaws.com"}}""", "blue", false)]
     [InlineData("""{"StringEquals":{"aws:ResourceTag/team":"red"}}""", "blue", true)]
     [InlineData("""{"StringLike":{"kms:RequestAlias":"alias/*"}}""", "blue", false)]
-    public async Task Conditions_look_at_request_and_key(string condition, string team, bool isAllowed)
+    public async Task Conditions_evaluate_the_request_and_the_key(string condition, string team, bool isAllowed)
     {
         var key = await KeyAsync("Allow", _world.UserArn("nothing"), "kms:Encrypt", condition);
         Assert.Equal(isAllowed ? "OK" : "AccessDeniedException", (await EncryptAsync(_callers["nothing"], key, team)).Result);
@@ -91,7 +91,7 @@ public sealed partial class AccessTests : IClassFixture<AccessTests.Callers>
     [InlineData("CreateGrant", "kms:EncryptionContextKeys", "team", """{"Operations":["Encrypt"],"Constraints":{"EncryptionContextEquals":{"team":"red"}}}""")]
     [InlineData("DescribeCustomKeyStores", "kms:CallerAccount", "", null)]
     [InlineData("ListAliases", "kms:CallerAccount", "", null)]
-    public async Task A_denial_applies_to_what_a_request_means_without_saying_it(string operation, string condition, string value, string? input)
+    public async Task Denial_applies_to_implicit_values_of_a_request(string operation, string condition, string value, string? input)
     {
         value = condition == "kms:CallerAccount" ? _world.Account : value;
         var user = _world.AddUser(
@@ -120,7 +120,7 @@ public sealed partial class AccessTests : IClassFixture<AccessTests.Callers>
     [InlineData("Allow", "StringEquals", "red", "blue", false)]
     [InlineData("Allow", "StringEquals", "blue", "red", false)]
     [InlineData("Allow", "StringEquals", "red", "red", true)]
-    public async Task Every_value_counts_of_names_that_differ_only_in_case(string effect, string comparison, string first, string second, bool isAllowed)
+    public async Task Conditions_check_all_values_when_names_differ_only_in_case(string effect, string comparison, string first, string second, bool isAllowed)
     {
         var context = new JsonObject { ["team"] = first, ["Team"] = second };
         var policy = JsonNode.Parse(
@@ -164,7 +164,7 @@ public sealed partial class AccessTests : IClassFixture<AccessTests.Callers>
     }
 
     [Fact]
-    public async Task Of_aliases_that_are_made_at_once_under_one_name_one_is_there()
+    public async Task Concurrent_requests_for_one_alias_name_create_one_alias()
     {
         string[] keys = [.. await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => _world.KeyAsync()))];
         var made = await Task.WhenAll(
@@ -206,7 +206,7 @@ public sealed partial class AccessTests : IClassFixture<AccessTests.Callers>
     }
 
     [Fact]
-    public async Task The_log_of_calls_says_who_took_on_a_role()
+    public async Task Call_log_names_the_user_who_assumed_a_role()
     {
         var session = await _world.AddRoleAsync("logged", """{"Statement":{"Effect":"Allow","Action":"kms:GenerateRandom","Resource":"*"}}""");
         Assert.Equal("OK", (await _world.CallAsync(session, "GenerateRandom", new JsonObject { ["NumberOfBytes"] = 1 })).Result);
@@ -219,7 +219,7 @@ public sealed partial class AccessTests : IClassFixture<AccessTests.Callers>
     }
 
     [Fact]
-    public async Task Nobody_is_locked_out_by_mistake()
+    public async Task Policy_that_locks_out_the_caller_by_mistake_is_refused()
     {
         var key = await _world.KeyAsync();
         var policy = Policy("Allow", _world.UserArn("nothing"), "kms:*");
@@ -259,7 +259,7 @@ public sealed partial class AccessTests : IClassFixture<AccessTests.Callers>
     }
 
     [Fact]
-    public async Task A_caller_without_permission_learns_nothing_of_a_keys_state()
+    public async Task Caller_without_permission_learns_nothing_about_the_key_state()
     {
         var key = await _world.KeyAsync();
         var before = await EncryptAsync(_callers["nothing"], key);

@@ -20,7 +20,7 @@ public sealed class AlgorithmTests(KmsWorld world)
     [InlineData("ECC_NIST_P384", "ECDSA_SHA_384")]
     [InlineData("ECC_NIST_P521", "ECDSA_SHA_512")]
     [InlineData("ECC_SECG_P256K1", "ECDSA_SHA_256")]
-    public async Task Signatures_of_messages_and_of_digests_verify_outside(string spec, string algorithm)
+    public async Task Signatures_of_messages_and_digests_verify_outside_the_KMS(string spec, string algorithm)
     {
         var key = await world.KeyAsync(spec, "SIGN_VERIFY");
         var hash = new HashAlgorithmName("SHA" + algorithm[^3..]);
@@ -50,7 +50,7 @@ public sealed class AlgorithmTests(KmsWorld world)
     [InlineData("ECC_NIST_EDWARDS25519", "ED25519_PH_SHA_512", "DIGEST", 64)]
     [InlineData("ML_DSA_44", "ML_DSA_SHAKE_256", "RAW", 9)]
     [InlineData("ML_DSA_65", "ML_DSA_SHAKE_256", "EXTERNAL_MU", 64)]
-    public async Task Newer_signatures_verify_and_changed_ones_do_not(string spec, string algorithm, string type, int length)
+    public async Task Signatures_of_newer_algorithms_verify_unless_changed(string spec, string algorithm, string type, int length)
     {
         var request = new JsonObject
         {
@@ -70,7 +70,7 @@ public sealed class AlgorithmTests(KmsWorld world)
     [InlineData("HMAC_256", "HMAC_SHA_256", 32)]
     [InlineData("HMAC_384", "HMAC_SHA_384", 48)]
     [InlineData("HMAC_512", "HMAC_SHA_512", 64)]
-    public async Task Codes_verify_and_changed_ones_do_not(string spec, string algorithm, int length)
+    public async Task MACs_verify_unless_changed(string spec, string algorithm, int length)
     {
         var request = new JsonObject
         {
@@ -95,7 +95,7 @@ public sealed class AlgorithmTests(KmsWorld world)
     [Theory]
     [InlineData("RSAES_OAEP_SHA_1")]
     [InlineData("RSAES_OAEP_SHA_256")]
-    public async Task An_RSA_key_opens_what_was_encrypted_outside(string algorithm)
+    public async Task RSA_key_decrypts_data_that_was_encrypted_outside_the_KMS(string algorithm)
     {
         var key = await world.KeyAsync("RSA_2048", "ENCRYPT_DECRYPT");
         using var rsa = RSA.Create();
@@ -164,7 +164,7 @@ public sealed class AlgorithmTests(KmsWorld world)
     [InlineData("ML_KEM_512", 768)]
     [InlineData("ML_KEM_768", 1088)]
     [InlineData("ML_KEM_1024", 1568)]
-    public async Task An_encapsulated_secret_is_found_again(string spec, int length)
+    public async Task Decapsulation_returns_the_encapsulated_secret(string spec, int length)
     {
         var request = new JsonObject { ["KeyId"] = await world.KeyAsync(spec, "ENCAPSULATE_DECAPSULATE"), ["EncapsulationAlgorithm"] = "ML_KEM" };
         var made = (await world.CallAsync("Encapsulate", request)).Ok;
@@ -181,7 +181,7 @@ public sealed class AlgorithmTests(KmsWorld world)
     [InlineData("ECC_SECG_P256K1")]
     [InlineData("ECC_NIST_EDWARDS25519")]
     [InlineData("ML_KEM_768")]
-    public async Task A_data_key_pair_comes_back_from_its_ciphertext(string spec)
+    public async Task Data_key_pair_is_recovered_from_its_ciphertext(string spec)
     {
         var made = (await world.CallAsync("GenerateDataKeyPair", new JsonObject { ["KeyId"] = await world.KeyAsync(), ["KeyPairSpec"] = spec })).Ok;
         Assert.Equal(

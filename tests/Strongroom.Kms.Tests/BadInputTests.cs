@@ -12,7 +12,7 @@ public sealed class BadInputTests(KmsWorld world)
 
     [Theory]
     [MemberData(nameof(Operations))]
-    public async Task A_wrong_value_anywhere_is_refused_by_AWSs_error(string operation)
+    public async Task Wrong_value_in_any_member_is_refused_with_the_error_of_AWS(string operation)
     {
         var key = await world.KeyAsync();
         foreach (var (name, shape) in ServiceModel.Kms.Operations[operation].Input.Members)

@@ -16,7 +16,7 @@ public sealed class ClockTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _world.DisposeAsync();
 
     [Fact]
-    public async Task Keys_rotate_expire_and_end_when_they_are_due()
+    public async Task Keys_rotate_expire_and_are_deleted_when_due()
     {
         var (rotating, ending, kept, imported) = (
             await _world.KeyAsync(),
@@ -111,7 +111,7 @@ public sealed class ClockTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_replica_that_comes_back_has_nothing_of_the_deleted_one()
+    public async Task Recreated_replica_inherits_nothing_from_the_deleted_one()
     {
         const string There = "yy-north-1";
         var key = await _world.KeyAsync(more: new JsonObject { ["MultiRegion"] = true });
@@ -146,7 +146,7 @@ public sealed class ClockTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_key_that_was_not_finished_goes_from_the_customers_cluster()
+    public async Task Unfinished_key_is_removed_from_the_cluster_of_the_customer()
     {
         const string Cluster = "cluster-halfdonekey";
         var cancel = TestContext.Current.CancellationToken;

@@ -14,7 +14,7 @@ namespace Strongroom.Kms.Tests;
 public sealed partial class ClusterStoreTests
 {
     [Fact]
-    public async Task A_store_that_can_not_be_connected_says_why()
+    public async Task Store_reports_why_it_cannot_be_connected()
     {
         var cluster = Cluster();
         await SetPasswordAsync();
@@ -60,7 +60,7 @@ public sealed partial class ClusterStoreTests
     }
 
     [Fact]
-    public async Task The_status_names_a_connected_store_whose_keys_cant_be_used()
+    public async Task Status_names_a_connected_store_with_unusable_keys()
     {
         await SetPasswordAsync();
         var store = (await CreateAsync(Cluster())).Ok["CustomKeyStoreId"]!.GetValue<string>();
@@ -81,7 +81,7 @@ public sealed partial class ClusterStoreTests
 
     /// <summary>The KMS's log warns administrators before programs fail. Programs may not ask for their keys until their next start.</summary>
     [Fact]
-    public async Task The_KMS_notices_that_kmsuser_has_got_another_password()
+    public async Task KMS_detects_a_changed_password_of_kmsuser()
     {
         var cancel = TestContext.Current.CancellationToken;
         await SetPasswordAsync();
@@ -94,7 +94,7 @@ public sealed partial class ClusterStoreTests
     }
 
     [Fact]
-    public async Task A_new_password_is_written_down_before_it_is_set_and_an_interrupted_change_is_finished()
+    public async Task New_password_is_saved_before_it_is_set_and_an_interrupted_change_is_finished()
     {
         var cancel = TestContext.Current.CancellationToken;
         await SetPasswordAsync();
@@ -128,7 +128,7 @@ public sealed partial class ClusterStoreTests
     [InlineData("cluster-nowherenowh", null, null, "CloudHsmClusterNotFoundException")]
     [InlineData(null, "-----BEGIN CERTIFICATE-----", null, "IncorrectTrustAnchorException")]
     [InlineData(null, null, "twice", "CustomKeyStoreNameInUseException")]
-    public async Task A_store_is_checked_before_it_is_made(string? cluster, string? anchor, string? name, string error)
+    public async Task Store_is_validated_before_it_is_created(string? cluster, string? anchor, string? name, string error)
     {
         var known = Cluster();
         if (name is not null && (await world.CallAsync("DescribeCustomKeyStores", new JsonObject { ["CustomKeyStoreName"] = name })).Result != "OK")
@@ -140,7 +140,7 @@ public sealed partial class ClusterStoreTests
     }
 
     [Fact]
-    public async Task A_store_and_its_keys_are_made_with_HSMs_in_two_zones_and_used_with_one()
+    public async Task Creating_a_store_or_key_needs_HSMs_in_two_zones_and_using_it_needs_one()
     {
         const string Refused = "CloudHsmClusterInvalidConfigurationException";
         await SetPasswordAsync();

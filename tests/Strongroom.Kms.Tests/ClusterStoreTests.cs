@@ -17,7 +17,7 @@ public sealed partial class ClusterStoreTests(KmsWorld world, TestHsm customer) 
     private static int _clusters;
 
     [Fact]
-    public async Task Keys_live_in_the_customers_cluster_and_work_while_the_store_is_connected()
+    public async Task Keys_are_stored_in_the_cluster_of_the_customer_and_work_while_the_store_is_connected()
     {
         var store = await StoreAsync();
         Assert.Equal("DISCONNECTED", (await DescribeAsync(store))["ConnectionState"]!.GetValue<string>());
@@ -113,7 +113,7 @@ public sealed partial class ClusterStoreTests(KmsWorld world, TestHsm customer) 
     }
 
     [Fact]
-    public async Task What_the_customer_does_in_the_cluster_shows_in_the_KMS()
+    public async Task KMS_reflects_changes_that_the_customer_makes_in_the_cluster()
     {
         var store = await StoreAsync();
         await ConnectAsync(store);
@@ -169,7 +169,7 @@ public sealed partial class ClusterStoreTests(KmsWorld world, TestHsm customer) 
     }
 
     [Fact]
-    public async Task A_key_that_another_user_shares_with_kmsuser_takes_no_KMS_keys_place()
+    public async Task Key_shared_with_kmsuser_cannot_replace_a_KMS_key()
     {
         var cancel = TestContext.Current.CancellationToken;
         var store = await StoreAsync();
@@ -223,7 +223,7 @@ public sealed partial class ClusterStoreTests(KmsWorld world, TestHsm customer) 
 
     /// <summary>The cluster is identified by its TLS key, which can be replaced.</summary>
     [Fact]
-    public async Task A_cluster_with_another_key_is_the_same()
+    public async Task Cluster_is_recognised_after_its_key_has_changed()
     {
         var cluster = Cluster();
         var store = (await CreateAsync(cluster)).Ok["CustomKeyStoreId"]!.GetValue<string>();
@@ -237,10 +237,11 @@ public sealed partial class ClusterStoreTests(KmsWorld world, TestHsm customer) 
 
     /// <summary>AWS's clients wait for a minute.</summary>
     [Fact]
-    public void Clients_hear_of_a_cluster_that_hangs() => Assert.True(KmsUserLogin.Options(customer.Options).AnswerWithin <= TimeSpan.FromSeconds(10));
+    public void Hanging_cluster_times_out_before_clients_give_up() =>
+        Assert.True(KmsUserLogin.Options(customer.Options).AnswerWithin <= TimeSpan.FromSeconds(10));
 
     [Fact]
-    public async Task A_clone_of_a_lost_cluster_takes_its_place()
+    public async Task Clone_replaces_a_lost_cluster()
     {
         var cancel = TestContext.Current.CancellationToken;
         var (lost, stranger) = (Cluster(), Cluster());

@@ -7,7 +7,7 @@ namespace Strongroom.Kms.Tests;
 public sealed class DotNetClientTests(KmsWorld world)
 {
     [Fact]
-    public async Task It_encrypts_signs_pages_and_knows_the_errors()
+    public async Task Dotnet_SDK_encrypts_signs_paginates_and_recognises_the_errors()
     {
         var cancel = TestContext.Current.CancellationToken;
         using var kms = new AmazonKeyManagementServiceClient(

@@ -13,7 +13,7 @@ public sealed class DryRunTests(KmsWorld world)
 
     [Theory]
     [MemberData(nameof(Operations))]
-    public async Task An_operation_says_whether_it_would_succeed(string operation)
+    public async Task Dry_run_reports_whether_an_operation_would_succeed(string operation)
     {
         var key = await KeyRequests.KeyForAsync(world, operation);
         var request = await KeyRequests.MakeAsync(world, operation, key);
@@ -31,7 +31,7 @@ public sealed class DryRunTests(KmsWorld world)
     [InlineData("ReEncrypt", "CiphertextBlob", "InvalidCiphertextException")]
     [InlineData("Verify", "Signature", "KMSInvalidSignatureException")]
     [InlineData("VerifyMac", "Mac", "KMSInvalidMacException")]
-    public async Task What_is_wrong_with_the_data_is_told_too(string operation, string member, string error)
+    public async Task Dry_run_also_reports_invalid_data(string operation, string member, string error)
     {
         var request = await KeyRequests.MakeAsync(world, operation, await KeyRequests.KeyForAsync(world, operation));
         var data = Convert.FromBase64String(request[member]!.GetValue<string>());
@@ -43,7 +43,7 @@ public sealed class DryRunTests(KmsWorld world)
     [Theory]
     [InlineData("Decrypt", "KeyId")]
     [InlineData("ReEncrypt", "SourceKeyId")]
-    public async Task Permissions_can_be_asked_for_without_a_ciphertext(string operation, string member)
+    public async Task Dry_run_checks_permissions_without_a_ciphertext(string operation, string member)
     {
         var key = await world.KeyAsync();
         var request = await KeyRequests.MakeAsync(world, operation, key);

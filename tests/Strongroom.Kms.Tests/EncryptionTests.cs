@@ -8,7 +8,7 @@ public sealed class EncryptionTests(KmsWorld world)
     private static readonly string Plaintext = Convert.ToBase64String("hello"u8);
 
     [Fact]
-    public async Task What_was_encrypted_opens_with_the_same_context_alone()
+    public async Task Decrypt_needs_the_same_encryption_context()
     {
         var key = await world.KeyAsync();
         var context = new JsonObject { ["b"] = "2", ["a"] = "1" };
@@ -82,7 +82,7 @@ public sealed class EncryptionTests(KmsWorld world)
     }
 
     [Fact]
-    public async Task A_data_key_comes_back_from_its_ciphertext()
+    public async Task Data_key_is_recovered_from_its_ciphertext()
     {
         var key = await world.KeyAsync();
         foreach (
@@ -111,7 +111,7 @@ public sealed class EncryptionTests(KmsWorld world)
     }
 
     [Fact]
-    public async Task A_ciphertext_moves_to_another_key_and_context_and_does_not_open_as_before()
+    public async Task ReEncrypt_changes_key_and_context_so_that_the_old_ones_fail()
     {
         var (from, to) = (await world.KeyAsync(), await world.KeyAsync());
         var blob = (await world.CallAsync("Encrypt", new JsonObject { ["KeyId"] = from, ["Plaintext"] = Plaintext })).Ok["CiphertextBlob"]!;
@@ -161,7 +161,7 @@ public sealed class EncryptionTests(KmsWorld world)
     }
 
     [Fact]
-    public async Task After_rotations_old_ciphertexts_open_and_new_ones_name_the_new_material()
+    public async Task Old_ciphertexts_decrypt_after_rotations_and_new_ones_name_the_new_material()
     {
         var key = await world.KeyAsync();
         var old = (await world.CallAsync("GenerateDataKey", new JsonObject { ["KeyId"] = key, ["KeySpec"] = "AES_256" })).Ok;

@@ -22,7 +22,7 @@ public sealed class EpochTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task After_the_retention_no_copy_of_the_records_opens_a_deleted_key()
+    public async Task No_copy_of_the_records_reveals_a_deleted_key_after_the_retention_period()
     {
         await PassAsync(0);
         _world.Hsm.Program = HostProgram.Build(

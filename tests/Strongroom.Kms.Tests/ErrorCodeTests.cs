@@ -125,7 +125,7 @@ public sealed class ErrorCodeTests(KmsWorld world)
     }
 
     [Fact]
-    public async Task Lists_refuse_a_marker_that_was_never_given_out()
+    public async Task Lists_refuse_a_marker_that_was_never_issued()
     {
         var marker = (string)(await world.CallAsync("ListAliases", new JsonObject { ["Limit"] = 1 })).Ok["NextMarker"]!;
         Assert.Equal("OK", (await world.CallAsync("ListAliases", new JsonObject { ["Marker"] = marker })).Result);

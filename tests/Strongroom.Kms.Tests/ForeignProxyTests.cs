@@ -7,7 +7,7 @@ using Strongroom.Node;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>External key stores behind somebody else's proxy, in an account of their own.</summary>
+/// <summary>External key stores behind a third-party proxy, in an account of their own.</summary>
 public sealed class ForeignProxyTests(KmsWorld world) : IAsyncLifetime
 {
     private const string FirstCredential = "AKIAFIRSTFIRSTFIRST2",
@@ -48,7 +48,7 @@ public sealed class ForeignProxyTests(KmsWorld world) : IAsyncLifetime
     public ValueTask DisposeAsync() => _proxy.DisposeAsync();
 
     [Fact]
-    public async Task Each_error_of_a_proxy_becomes_what_AWS_makes_of_it()
+    public async Task Each_proxy_error_is_mapped_to_the_error_of_AWS()
     {
         var (used, other) = (await ConnectedAsync("used"), Id(await CreateAsync("other", "/other/kms/xks/v1")));
         var key = (await CreateKeyAsync(used, "known")).Ok["KeyMetadata"]!["KeyId"]!.GetValue<string>();
@@ -94,7 +94,7 @@ public sealed class ForeignProxyTests(KmsWorld world) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_connected_store_gets_another_credential_and_path_without_a_failed_call()
+    public async Task Connected_store_changes_its_credential_and_path_without_a_failed_call()
     {
         var store = await ConnectedAsync("changed");
         var key = (await CreateKeyAsync(store, "key")).Ok["KeyMetadata"]!["KeyId"]!.GetValue<string>();
@@ -127,7 +127,7 @@ public sealed class ForeignProxyTests(KmsWorld world) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Of_many_who_ask_at_once_for_the_same_name_or_external_key_one_gets_it()
+    public async Task Only_one_concurrent_request_gets_the_same_name_or_external_key()
     {
         var stores = await Task.WhenAll(Enumerable.Range(0, 6).Select(number => CreateAsync("same", $"/{number}/kms/xks/v1")));
         var store = Id(Assert.Single(stores, made => made.Result == "OK"));
@@ -139,7 +139,7 @@ public sealed class ForeignProxyTests(KmsWorld world) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_VPC_endpoint_service_is_for_one_key_store_and_reached_when_that_is_connected()
+    public async Task VPC_endpoint_service_belongs_to_one_key_store_and_is_contacted_on_connect()
     {
         const string Service = "com.amazonaws.vpce.us-east-1.vpce-svc-0123456789abcdef0";
         var nobody = new IPEndPoint(_proxy.EndPoint.Address, 1);

@@ -63,7 +63,7 @@ public sealed class ImportTests(KmsWorld world)
     [InlineData("RSAES_OAEP_SHA_256")]
     [InlineData("RSA_AES_KEY_WRAP_SHA_1")]
     [InlineData("RSA_AES_KEY_WRAP_SHA_256")]
-    public async Task An_imported_HMAC_key_is_the_customers(string algorithm)
+    public async Task Imported_HMAC_key_uses_the_material_of_the_customer(string algorithm)
     {
         var material = RandomNumberGenerator.GetBytes(32);
         var key = await world.KeyAsync("HMAC_256", "GENERATE_VERIFY_MAC", new JsonObject { ["Origin"] = "EXTERNAL" });
@@ -83,7 +83,7 @@ public sealed class ImportTests(KmsWorld world)
     }
 
     [Fact]
-    public async Task An_imported_private_key_signs_and_must_be_of_the_keys_spec()
+    public async Task Imported_private_key_signs_and_must_match_the_key_spec()
     {
         using var pair = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using var other = ECDsa.Create(ECCurve.NamedCurves.nistP384);
@@ -107,7 +107,7 @@ public sealed class ImportTests(KmsWorld world)
     }
 
     [Fact]
-    public async Task Deleted_and_expired_material_comes_back_as_it_was_and_as_nothing_else()
+    public async Task Deleted_or_expired_material_can_be_replaced_only_by_the_same_material()
     {
         var material = RandomNumberGenerator.GetBytes(32);
         var key = await world.KeyAsync(more: new JsonObject { ["Origin"] = "EXTERNAL" });
@@ -170,7 +170,7 @@ public sealed class ImportTests(KmsWorld world)
         Assert.Equal("OK", (await world.CallAsync("RotateKeyOnDemand", new JsonObject { ["KeyId"] = key })).Result);
         Assert.Equal("OK", await OpenThereAsync());
 
-        // What is deleted in one region stays in the others.
+        // Material that is deleted in one region stays in the others.
         Assert.Equal("OK", (await world.CallAsync("DeleteImportedKeyMaterial", new JsonObject { ["KeyId"] = key }, Other)).Result);
         Assert.Equal("KMSInvalidStateException", await OpenThereAsync());
         Assert.Equal("Enabled", await StateAsync(key));
@@ -180,7 +180,7 @@ public sealed class ImportTests(KmsWorld world)
     }
 
     [Fact]
-    public async Task An_import_token_is_for_its_own_key()
+    public async Task Import_token_works_only_for_its_own_key()
     {
         var (one, other) = (
             await world.KeyAsync(more: new JsonObject { ["Origin"] = "EXTERNAL" }),

@@ -21,7 +21,7 @@ public sealed class KeyEndTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _world.DisposeAsync();
 
     [Fact]
-    public async Task Records_and_HSMs_agree_again_whatever_was_lost_between_them()
+    public async Task Records_and_HSMs_are_reconciled_after_any_lost_message()
     {
         var (kept, ending) = (await _world.KeyAsync(), await _world.KeyAsync());
         var encrypt = new JsonObject { ["KeyId"] = kept, ["Plaintext"] = "aGk=" };

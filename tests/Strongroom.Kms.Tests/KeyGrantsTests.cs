@@ -10,7 +10,7 @@ public sealed class KeyGrantsTests
         Blue = new() { ["team"] = "blue" };
 
     [Fact]
-    public void A_request_meets_the_grants_for_its_encryption_context_and_those_for_any()
+    public void Request_matches_grants_for_its_encryption_context_and_grants_for_any_context()
     {
         GrantRecord[] all =
         [

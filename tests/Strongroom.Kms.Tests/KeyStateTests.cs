@@ -77,7 +77,7 @@ public sealed class KeyStateTests(KmsWorld world)
 
     [Theory]
     [MemberData(nameof(Operations))]
-    public async Task An_operation_works_in_the_states_that_AWS_says(string operation)
+    public async Task Operations_work_in_the_key_states_that_AWS_documents(string operation)
     {
         var (_, enabled, disabled, ending, empty, _) = Rows.Single(row => row.Operation == operation);
         Assert.Equal(
@@ -115,7 +115,7 @@ public sealed class KeyStateTests(KmsWorld world)
     }
 
     [Fact]
-    public void A_key_that_its_cluster_has_not_made_yet_is_only_looked_at()
+    public void Key_can_only_be_read_until_its_cluster_has_created_it()
     {
         var key = new KeyRecord
         {
@@ -134,7 +134,7 @@ public sealed class KeyStateTests(KmsWorld world)
     }
 
     [Fact]
-    public async Task Material_that_was_imported_comes_and_goes_in_the_states_that_AWS_says()
+    public async Task Material_is_imported_and_deleted_in_the_key_states_that_AWS_documents()
     {
         var material = RandomNumberGenerator.GetBytes(32);
         var key = await world.KeyAsync(more: new JsonObject { ["Origin"] = "EXTERNAL" });
@@ -160,7 +160,7 @@ public sealed class KeyStateTests(KmsWorld world)
     }
 
     [Fact]
-    public async Task What_a_disabled_key_has_encrypted_opens_once_it_is_enabled_again()
+    public async Task Disabled_key_decrypts_its_ciphertexts_after_it_is_enabled_again()
     {
         var key = await world.KeyAsync();
         var blob = (await world.CallAsync("Encrypt", new JsonObject { ["KeyId"] = key, ["Plaintext"] = "aGk=" })).Ok["CiphertextBlob"]!;

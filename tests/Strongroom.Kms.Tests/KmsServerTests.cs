@@ -7,7 +7,7 @@ namespace Strongroom.Kms.Tests;
 public sealed class KmsServerTests
 {
     [Fact]
-    public async Task HSMs_that_are_just_starting_are_no_failure()
+    public async Task Starting_HSMs_are_not_reported_as_a_failure()
     {
         var (tries, tried) = (0, new TaskCompletionSource());
         using var stop = new CancellationTokenSource();

@@ -6,7 +6,7 @@ namespace Strongroom.Kms.Tests;
 public sealed class LastUsageTests(KmsWorld world)
 {
     [Fact]
-    public async Task Only_a_use_that_succeeds_counts()
+    public async Task Only_successful_uses_are_recorded()
     {
         var key = await world.KeyAsync(more: new JsonObject { ["MultiRegion"] = true });
         Assert.Equal("OK", (await world.CallAsync("ReplicateKey", new JsonObject { ["KeyId"] = key, ["ReplicaRegion"] = KeyRequests.OtherRegion })).Result);

@@ -59,7 +59,7 @@ public sealed class NamesTests(KmsWorld world)
     }
 
     [Fact]
-    public async Task A_service_has_its_key_once_somebody_asks_for_it()
+    public async Task Service_key_is_created_on_first_request()
     {
         const string Quiet = "zz-west-4"; // where no other test makes keys
         var listed = (await world.CallAsync("ListAliases", new JsonObject { ["Limit"] = 100 }, Quiet)).Ok["Aliases"]!.AsArray();
@@ -96,7 +96,7 @@ public sealed class NamesTests(KmsWorld world)
     }
 
     [Fact]
-    public async Task Each_region_of_a_key_opens_what_another_has_encrypted()
+    public async Task Replicas_decrypt_ciphertexts_of_other_regions()
     {
         var key = await world.KeyAsync(more: new JsonObject { ["MultiRegion"] = true });
         Assert.Equal("OK", (await world.CallAsync("ReplicateKey", new JsonObject { ["KeyId"] = key, ["ReplicaRegion"] = "yy-north-1" })).Result);

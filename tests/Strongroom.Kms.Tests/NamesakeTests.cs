@@ -6,7 +6,7 @@ namespace Strongroom.Kms.Tests;
 public sealed class NamesakeTests(KmsWorld world)
 {
     [Fact]
-    public async Task A_later_user_of_the_same_name_has_neither_the_policies_nor_the_grants_of_the_first()
+    public async Task Later_user_with_the_same_name_inherits_no_policies_or_grants()
     {
         var first = world.AddUser("namesake", null);
         var policy = JsonNode

@@ -17,7 +17,7 @@ public sealed partial class ObservedErrorsTests(KmsWorld world)
 
     [Theory]
     [MemberData(nameof(All))]
-    public async Task Each_error_is_as_AWS_has_it(int row)
+    public async Task Each_error_matches_the_one_observed_at_AWS(int row)
     {
         var (code, message) = (Rows[row]!["code"]!.GetValue<string>(), Rows[row]!["message"]!.GetValue<string>());
         var answer = await ProvokeAsync(code, message);

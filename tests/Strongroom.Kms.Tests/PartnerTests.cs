@@ -14,7 +14,7 @@ public sealed class PartnerTests(KmsWorld here, PartnerTests.Partner partner) : 
     private readonly KmsWorld _there = partner.World;
 
     [Fact]
-    public async Task Both_deployments_open_what_either_has_encrypted()
+    public async Task Both_deployments_decrypt_the_ciphertexts_of_either()
     {
         var key = await KeyAsync();
         var before = await EncryptAsync(here, key, KmsWorld.Region);
@@ -40,7 +40,7 @@ public sealed class PartnerTests(KmsWorld here, PartnerTests.Partner partner) : 
     }
 
     [Fact]
-    public async Task A_key_ends_with_its_last_region_there_and_goes_on_here()
+    public async Task Deleting_the_last_region_of_a_key_in_one_deployment_keeps_the_key_in_the_other()
     {
         var key = await KeyAsync();
         var parcel = await SendAsync(key);
@@ -90,7 +90,7 @@ public sealed class PartnerTests(KmsWorld here, PartnerTests.Partner partner) : 
     }
 
     [Fact]
-    public async Task Sending_takes_the_permission_to_replicate_and_receiving_the_one_to_create()
+    public async Task Sending_needs_ReplicateKey_and_receiving_needs_CreateKey()
     {
         var key = await KeyAsync();
         var parcel = await SendAsync(key);
@@ -123,7 +123,7 @@ public sealed class PartnerTests(KmsWorld here, PartnerTests.Partner partner) : 
     }
 
     [Fact]
-    public async Task Keys_that_can_not_be_sent_are_refused()
+    public async Task Keys_that_cannot_be_sent_are_refused()
     {
         var address = await AddressAsync();
         Assert.Equal("UnsupportedOperationException", (await here.CallAsync("SendKey", Addressed(await here.KeyAsync(), address))).Result);
@@ -150,7 +150,7 @@ public sealed class PartnerTests(KmsWorld here, PartnerTests.Partner partner) : 
     }
 
     [Fact]
-    public async Task The_other_KMS_does_not_decide_what_a_key_is_here()
+    public async Task Partner_KMS_cannot_change_the_properties_of_a_local_key()
     {
         await using var server = new HsmClient(here.ServerOptions);
         var key = $"mrk-{Guid.NewGuid():N}";

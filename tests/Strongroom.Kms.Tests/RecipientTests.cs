@@ -41,7 +41,7 @@ public sealed class RecipientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_answer_has_the_plaintext_for_the_program_alone()
+    public async Task Only_the_attested_program_can_read_the_plaintext_in_the_response()
     {
         var key = await _world.KeyAsync();
         var made = (
@@ -86,7 +86,7 @@ public sealed class RecipientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_policy_can_ask_for_the_programs_measurement()
+    public async Task Policy_can_require_the_measurement_of_the_program()
     {
         var user = _world.AddUser("enclave", null);
         var key = await _world.KeyAsync(
@@ -109,7 +109,7 @@ public sealed class RecipientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Documents_that_prove_nothing_are_refused()
+    public async Task Invalid_attestation_documents_are_refused()
     {
         var good = Document();
         await RefusedAsync("signature is wrong", [.. good[..^1], (byte)(good[^1] ^ 1)]);
@@ -132,7 +132,7 @@ public sealed class RecipientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Permission_comes_before_the_document_and_nothing_is_downloaded_for_it()
+    public async Task Permission_is_checked_before_the_document_and_the_document_causes_no_download()
     {
         var key = await _world.KeyAsync();
         foreach (

@@ -9,7 +9,7 @@ public sealed class RepeatedTextTests
     [InlineData(0)]
     [InlineData(100)]
     [InlineData(30_000)]
-    public void What_many_keys_have_in_common_is_read_as_it_was_written_and_kept_once(int length)
+    public void Text_shared_by_many_keys_is_read_unchanged_and_stored_once(int length)
     {
         var policy = $$"""{"Sid":"\"é\\ \u20ac {{new string('x', length)}}"}""" + "\n€";
         var (one, other) = (Read(policy), Read(policy));

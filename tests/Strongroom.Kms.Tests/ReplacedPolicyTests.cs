@@ -45,7 +45,7 @@ public sealed class ReplacedPolicyTests(KmsWorld world)
     }
 
     [Fact]
-    public async Task Only_who_may_replace_policies_learns_what_admins_must_approve()
+    public async Task Only_callers_who_may_replace_policies_see_the_statement_to_approve()
     {
         var request = new JsonObject { ["KeyId"] = await LockedAsync() };
         var user = world.AddUser("may-put", """{"Statement":{"Effect":"Allow","Action":["kms:PutKeyPolicy","kms:GetKeyPolicy"],"Resource":"*"}}""");

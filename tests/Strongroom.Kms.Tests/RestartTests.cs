@@ -17,7 +17,7 @@ public sealed class RestartTests : IAsyncLifetime
     private Task<Trouble?> FindTroubleAsync() => _world.Kms.FindTroubleAsync(TestContext.Current.CancellationToken);
 
     [Fact]
-    public async Task While_calls_cant_be_logged_they_fail_and_the_status_says_why()
+    public async Task Calls_fail_and_the_status_gives_the_reason_while_the_call_log_is_unwritable()
     {
         // Dangling links block the creation of tomorrow's file, even if midnight passes during the test.
         _world.Clock.Ahead = TimeSpan.FromDays(1);
@@ -37,7 +37,7 @@ public sealed class RestartTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_uses_the_HSMs_of_a_restored_cluster_when_all_that_it_knew_are_gone()
+    public async Task KMS_uses_the_HSMs_of_a_restored_cluster_when_all_known_HSMs_are_gone()
     {
         var gone = new NetworkPath(_world.Hsm.Options.Hsms[0]);
         _world.PathToHsm = gone.EndPoint;
@@ -51,7 +51,7 @@ public sealed class RestartTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_goes_on_with_what_it_had_and_refuses_yesterdays_records()
+    public async Task Restart_keeps_the_state_and_refuses_outdated_records()
     {
         var key = await _world.KeyAsync();
         var blob = (await _world.CallAsync("Encrypt", new JsonObject { ["KeyId"] = key, ["Plaintext"] = "aGk=" })).Ok["CiphertextBlob"]!;

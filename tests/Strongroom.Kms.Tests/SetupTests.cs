@@ -23,7 +23,7 @@ public sealed class SetupTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _world.DisposeAsync();
 
     [Fact]
-    public async Task A_seed_file_gives_keys_with_known_ids_and_material()
+    public async Task Seed_file_creates_keys_with_known_ids_and_material()
     {
         using var pair = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var seed = new JsonObject
@@ -105,7 +105,7 @@ public sealed class SetupTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_restart_does_not_undo_what_was_changed_since_the_seed()
+    public async Task Restart_keeps_changes_made_after_seeding()
     {
         static string Seed(string id, string alias) => $$"""{"keys":[{"id":"{{id}}","material":"{{new string('a', 64)}}","aliases":["{{alias}}"]}]}""";
         Assert.Equal("ok", await SeedAsync(Seed(Secret, "alias/moved")));
@@ -130,7 +130,7 @@ public sealed class SetupTests : IAsyncLifetime
     [InlineData("""{"keys":[{"id":"11111111-2222-4333-8444-555555555555","material":"00","size":5}]}""", "size")]
     [InlineData("""{"keys":[{"id":"11111111-2222-4333-8444-555555555555","material":"00","account":"1"}]}""", "12 digits")]
     [InlineData("""{"keys":[{"id":"11111111-2222-4333-8444-555555555555","material":"00","region":"here"}]}""", "eu-west-1")]
-    public void A_wrong_seed_file_says_what_is_wrong(string json, string cause) =>
+    public void Invalid_seed_file_is_refused_with_the_cause(string json, string cause) =>
         Assert.Contains(cause, Assert.Throws<FormatException>(() => SeedFile.Parse(json)).Message, StringComparison.Ordinal);
 
     [Fact]

@@ -39,7 +39,7 @@ public sealed class SharedRecordsTests(KmsWorld world) : IAsyncLifetime
 
     [Fact]
     [Trait("Time", "real")]
-    public async Task What_one_server_does_holds_on_the_other_and_either_may_be_lost()
+    public async Task Changes_on_one_server_apply_on_the_other_and_either_server_may_fail()
     {
         var (first, second) = (_servers[0], _servers[1]);
 

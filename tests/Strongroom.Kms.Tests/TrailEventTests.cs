@@ -46,7 +46,7 @@ public sealed class TrailEventTests
     }
 
     [Fact]
-    public void The_operator_is_told_of_credentials_that_an_earlier_release_logged()
+    public void Operator_is_warned_about_credentials_that_an_earlier_release_logged()
     {
         const string Earlier =
             """{"account":"000000000001","region":"xx-central-1","id":"cks-1","name":"vault","created":"2026-01-01T00:00:00Z","format":1,"proxy":{"endpoint":"https://xks.example","path":"/kms/xks/v1","access_key_id":"A","secret":"s","connectivity":"PUBLIC_ENDPOINT"} }""";

@@ -14,7 +14,7 @@ public sealed class TrailTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public void A_long_log_goes_on_in_another_part_and_another_day()
+    public void Long_log_continues_in_a_new_part_and_on_a_new_day()
     {
         Write(0, 20);
         _time.Ahead += TimeSpan.FromHours(2);
@@ -32,7 +32,7 @@ public sealed class TrailTests : IDisposable
     }
 
     [Fact]
-    public void A_line_that_is_being_written_or_was_cut_off_by_a_crash_is_not_there()
+    public void Incomplete_last_line_is_ignored()
     {
         Write(0, 3);
         File.AppendAllText(Path.Combine(_folder, Names()[0]), """{"event":"cut o""");
@@ -42,7 +42,7 @@ public sealed class TrailTests : IDisposable
     }
 
     [Fact]
-    public void When_the_next_part_cant_be_made_calls_fail_until_it_can()
+    public void Calls_fail_until_the_next_part_can_be_created()
     {
         using (var log = new TrailLog(_folder, LongestPart, _time))
         {
@@ -78,7 +78,7 @@ public sealed class TrailTests : IDisposable
     [Theory]
     [InlineData("3", "4")] // changed
     [InlineData("{\"event\":3", null)] // removed
-    public void A_changed_log_is_not_whole(string from, string? to)
+    public void Changed_log_fails_verification(string from, string? to)
     {
         Write(0, 6);
         var file = Path.Combine(_folder, Names()[0]);
@@ -94,7 +94,7 @@ public sealed class TrailTests : IDisposable
     }
 
     [Fact]
-    public void Finished_parts_are_compressed_and_the_oldest_go_when_they_are_too_many()
+    public void Finished_parts_are_compressed_and_the_oldest_are_deleted_above_the_limit()
     {
         Write(0, 40);
         new TrailKeeping(_folder, long.MaxValue, NullLogger.Instance).Run();
@@ -112,7 +112,7 @@ public sealed class TrailTests : IDisposable
     }
 
     [Fact]
-    public void A_part_that_is_deleted_while_the_log_is_read_is_no_damage()
+    public void Part_that_is_deleted_during_a_read_is_not_reported_as_damage()
     {
         Write(0, 40);
 
@@ -160,7 +160,7 @@ public sealed class TrailTests : IDisposable
     }
 
     [Fact]
-    public void Reading_the_newest_calls_takes_as_much_memory_in_a_log_ten_times_as_long()
+    public void Reading_the_newest_calls_takes_the_same_memory_in_a_log_ten_times_as_long()
     {
         Assert.Equal(Enumerable.Range(990, 10).Select(Event), Read(1_000, out var few));
         Assert.Equal(Enumerable.Range(9_990, 10).Select(Event), Read(10_000, out var many));
@@ -185,7 +185,7 @@ public sealed class TrailTests : IDisposable
     }
 
     [Fact]
-    public void An_event_whose_place_was_set_aside_is_written_when_others_cant_be()
+    public void Event_with_reserved_space_is_written_when_others_cannot_be()
     {
         using (var log = new TrailLog(_folder, LongestPart, _time))
         {
@@ -203,7 +203,7 @@ public sealed class TrailTests : IDisposable
     }
 
     [Fact]
-    public async Task Calls_that_end_together_are_all_in_the_log_or_fail()
+    public async Task Concurrent_calls_are_all_logged_or_fail()
     {
         const int Threads = 8,
             Each = 200;

@@ -15,7 +15,7 @@ public sealed partial class TransitTests(VaultWorld vault) : IClassFixture<Vault
     [InlineData("""{"b":"1","a":"2"}""", null, """{"a":"2","b":"1"}""", null)]
     [InlineData("alice", null, null, "alice")]
     [InlineData("alice", null, null, null)]
-    public async Task Another_context_does_not_open_a_ciphertext(string? context, string? data, string? otherContext, string? otherData)
+    public async Task Decrypt_refuses_another_context(string? context, string? data, string? otherContext, string? otherData)
     {
         var made = await AskAsync("encrypt/store", Bound("plaintext", "c2VjcmV0", context, data));
         var ciphertext = Text(made.Data["ciphertext"]);
@@ -30,7 +30,7 @@ public sealed partial class TransitTests(VaultWorld vault) : IClassFixture<Vault
     [InlineData("""{"tenant":"alice"}""", "x", """{"tenant":"alice","associated_data":"eA=="}""")]
     [InlineData("""{ "tenant": "alice", "app": "\u0061" }""", null, """{"tenant":"alice","app":"a"}""")]
     [InlineData("""{"tenant":5}""", null, """{"context":"eyJ0ZW5hbnQiOjV9"}""")]
-    public async Task Ciphertexts_of_earlier_releases_open(string context, string? data, string encryptionContext)
+    public async Task Ciphertexts_of_earlier_releases_can_be_decrypted(string context, string? data, string encryptionContext)
     {
         var made = await vault.Kms.CallAsync(
             "Encrypt",
@@ -48,7 +48,7 @@ public sealed partial class TransitTests(VaultWorld vault) : IClassFixture<Vault
     }
 
     [Fact]
-    public async Task A_derived_key_demands_a_context()
+    public async Task Derived_key_requires_a_context()
     {
         Assert.Equal(204, (await vault.SendAsync("owner", "POST", "transit/keys/derived", """{"derived":"true"}""")).Status);
         Assert.Equal(204, (await vault.SendAsync("owner", "POST", "transit/keys/derived", """{"derived":true}""")).Status);
@@ -92,7 +92,7 @@ public sealed partial class TransitTests(VaultWorld vault) : IClassFixture<Vault
     [InlineData("X-Vault-Namespace", "root/", 200)]
     [InlineData("X-Vault-MFA", "method:123456", 400)]
     [InlineData("X-Vault-Request", "true", 200)]
-    public async Task A_header_that_asks_for_what_is_not_done_is_refused(string name, string value, int status)
+    public async Task Header_for_an_unsupported_feature_is_refused(string name, string value, int status)
     {
         var (answered, answer) = await vault.SendAsync("store", "POST", "transit/datakey/plaintext/store", "{}", header: (name, value));
         Assert.Equal(status, answered);
@@ -114,7 +114,7 @@ public sealed partial class TransitTests(VaultWorld vault) : IClassFixture<Vault
     [InlineData("decrypt/store", "nonce", "\"eA==\"")]
     [InlineData("rewrap/store", "nonce", "\"eA==\"")]
     [InlineData("rewrap/store", "key_version", "2")]
-    public async Task A_parameter_that_asks_for_what_is_not_done_is_refused(string path, string name, string value)
+    public async Task Parameter_for_an_unsupported_feature_is_refused(string path, string name, string value)
     {
         var ciphertext = Text(
             (
@@ -166,7 +166,7 @@ public sealed partial class TransitTests(VaultWorld vault) : IClassFixture<Vault
     }
 
     [Fact]
-    public async Task A_context_beside_a_batch_is_refused() =>
+    public async Task Context_outside_the_items_of_a_batch_is_refused() =>
         Assert.Equal(
             400,
             (
@@ -182,7 +182,7 @@ public sealed partial class TransitTests(VaultWorld vault) : IClassFixture<Vault
     [InlineData(4096)]
     [InlineData(4097)]
     [InlineData(300_000)]
-    public async Task Values_have_any_length_up_to_that_of_a_request(int length)
+    public async Task Values_can_have_any_length_up_to_the_request_limit(int length)
     {
         var plaintext = Convert.ToBase64String(new byte[length]);
         var request = Bound("plaintext", plaintext, "alice", null);
@@ -198,7 +198,7 @@ public sealed partial class TransitTests(VaultWorld vault) : IClassFixture<Vault
     }
 
     [Fact]
-    public async Task A_key_has_any_name_that_an_alias_can_have()
+    public async Task Every_valid_alias_name_is_a_valid_key_name()
     {
         foreach (var name in (string[])[Guid.NewGuid().ToString(), "mrk-tenant", $"mrk-{Guid.NewGuid():N}"])
         {
@@ -209,7 +209,7 @@ public sealed partial class TransitTests(VaultWorld vault) : IClassFixture<Vault
     }
 
     [Fact]
-    public async Task Programs_that_make_sure_of_a_key_at_once_get_one_key()
+    public async Task Programs_that_create_the_same_key_concurrently_get_one_key()
     {
         var before = (await vault.Kms.CallAsync("ListKeys", new JsonObject { ["Limit"] = 1000 })).Ok["Keys"]!.AsArray().Count;
         var made = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => vault.SendAsync("owner", "POST", "transit/keys/at-once", "{}")));

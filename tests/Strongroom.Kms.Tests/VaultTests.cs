@@ -190,7 +190,7 @@ public sealed class VaultTests(VaultWorld vault) : IClassFixture<VaultWorld>
     }
 
     [Fact]
-    public async Task It_is_sealed_while_the_KMS_cant_use_keys()
+    public async Task Vault_API_reports_sealed_while_the_KMS_cannot_use_keys()
     {
         Assert.Equal(204, (await vault.SendAsync("", "GET", "sys/health?activecode=204", null)).Status);
         Assert.Equal(400, (await vault.SendAsync("", "GET", "sys/health?activecode=much", null)).Status);

@@ -87,7 +87,7 @@ public sealed class FullLogTests
     }
 
     [Fact]
-    public async Task Operations_continue_without_being_logged_and_are_counted_with_the_setting_continue()
+    public async Task Setting_continue_allows_unlogged_operations_and_counts_them()
     {
         var clock = new SteppedClock();
         await using var test = Small(AuditFull.Continue, clock, keep: TimeSpan.FromDays(30));

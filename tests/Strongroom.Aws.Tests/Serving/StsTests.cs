@@ -25,7 +25,7 @@ public sealed class StsTests(ServedApi api)
     }
 
     [Fact]
-    public async Task Client_of_another_service_is_told_that_this_is_Strongroom()
+    public async Task Client_of_another_service_gets_an_error_that_names_Strongroom()
     {
         var request = TestRequest.Sts(api.Admin, "ListUsers");
         request.Service = "iam";

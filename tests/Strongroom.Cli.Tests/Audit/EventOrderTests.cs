@@ -6,7 +6,7 @@ namespace Strongroom.Cli.Tests.Audit;
 public sealed class EventOrderTests
 {
     [Fact]
-    public async Task Events_of_several_HSMs_are_in_the_order_of_their_time_and_at_the_same_time_of_the_HSMs_ids()
+    public async Task Events_of_several_HSMs_are_ordered_by_time_and_then_by_HSM_id()
     {
         AuditEntry[] a = [Events.Of("hsm-a", 1, 10), Events.Of("hsm-a", 2, 12), Events.Of("hsm-a", 3, 15)];
         AuditEntry[] b = [Events.Of("hsm-b", 7, 11), Events.Of("hsm-b", 8, 12), Events.Of("hsm-b", 9, 20)];

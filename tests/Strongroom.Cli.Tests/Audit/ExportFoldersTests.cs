@@ -10,14 +10,14 @@ public sealed class ExportFoldersTests : IDisposable
     public void Dispose() => Directory.Delete(_export, recursive: true);
 
     [Fact]
-    public void The_only_HSM_is_exported_into_the_folder_itself_and_each_of_several_into_one_of_its_own()
+    public void Export_uses_subfolders_only_when_there_are_several_HSMs()
     {
         Assert.Equal(_export, ExportFolders.Of(_export, "hsm-a", isOnly: true));
         Assert.Equal(Own("hsm-a"), ExportFolders.Of(_export, "hsm-a", isOnly: false));
     }
 
     [Fact]
-    public void An_earlier_export_goes_on_where_it_is_when_HSMs_have_joined_or_left()
+    public void Export_continues_in_its_existing_folders_when_HSMs_have_joined_or_left()
     {
         Export(_export, "hsm-a");
         Assert.Equal(_export, ExportFolders.Of(_export, "hsm-a", isOnly: false));

@@ -7,7 +7,7 @@ namespace Strongroom.Cli.Tests.Audit;
 public sealed class ListPositionTests
 {
     [Fact]
-    public void Of_one_HSM_it_is_the_number_of_the_next_event_as_in_the_first_release()
+    public void Token_for_one_HSM_is_the_next_event_number_as_in_the_first_release()
     {
         var position = new ListPosition("17", ["hsm-a"]);
         Assert.Equal(17UL, position.Of("hsm-a"));
@@ -17,7 +17,7 @@ public sealed class ListPositionTests
     }
 
     [Fact]
-    public void Of_several_HSMs_it_names_the_next_event_of_each()
+    public void Token_for_several_HSMs_names_the_next_event_of_each()
     {
         string[] hsms = ["hsm-b", "hsm-a", "hsm-c"];
         var first = new ListPosition(null, hsms);
@@ -31,7 +31,7 @@ public sealed class ListPositionTests
     }
 
     [Fact]
-    public void HSMs_that_joined_or_left_between_two_pages_do_no_harm()
+    public void Paging_continues_when_HSMs_join_or_leave_between_two_pages()
     {
         var position = new ListPosition("hsm-a=9,hsm-gone=5", ["hsm-a", "hsm-new"]);
         Assert.Equal((9UL, 0UL), (position.Of("hsm-a"), position.Of("hsm-new")));
@@ -44,6 +44,6 @@ public sealed class ListPositionTests
     [InlineData("hsm-a=", "hsm-a")]
     [InlineData("hsm-a=1=2", "hsm-a")]
     [InlineData("17", "hsm-a", "hsm-b")]
-    public void What_is_no_token_is_refused(string token, params string[] hsms) =>
+    public void Invalid_token_is_refused(string token, params string[] hsms) =>
         Assert.Contains("--starting-token", Assert.Throws<CommandRefusedException>(() => new ListPosition(token, hsms)).Message, StringComparison.Ordinal);
 }

@@ -10,7 +10,7 @@ public sealed class HostAndPortTests
     private static readonly HostAndPort Gone = new("gone..example", HostAndPort.UsualPort);
 
     [Fact]
-    public void An_HSM_whose_name_does_not_resolve_is_left_out_if_there_is_another_one()
+    public void HSM_with_an_unresolvable_name_is_skipped_when_there_is_another_HSM()
     {
         Assert.Equal([new IPEndPoint(IPAddress.Loopback, 2223)], HostAndPort.ResolveAny([Gone, new HostAndPort("127.0.0.1", 2223)]));
         Assert.Contains("gone..example", Assert.Throws<CommandRefusedException>(() => HostAndPort.ResolveAny([Gone])).Message, StringComparison.Ordinal);

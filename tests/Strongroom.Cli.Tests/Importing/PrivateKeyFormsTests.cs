@@ -56,7 +56,7 @@ public sealed class PrivateKeyFormsTests : IDisposable
 
     /// <summary>With this password, the decrypted data has valid padding and begins like a key, by chance.</summary>
     [Fact]
-    public void A_wrong_password_is_wrong_also_if_it_decrypts_something_like_a_key()
+    public void Wrong_password_is_refused_even_when_the_decrypted_data_looks_like_a_key()
     {
         File.WriteAllText(
             Made,
@@ -79,7 +79,7 @@ public sealed class PrivateKeyFormsTests : IDisposable
     [Theory]
     [InlineData("pkcs8 -topk8 -scrypt -passout pass:secret1", "scrypt")]
     [InlineData("rsa -traditional -camellia256 -passout pass:secret1", "CAMELLIA-256-CBC")]
-    public void A_rarer_encryption_is_refused_with_the_command_that_converts_it(string command, string cause)
+    public void Unsupported_encryption_is_refused_with_the_command_that_converts_it(string command, string cause)
     {
         using var rsa = RSA.Create(1024);
         Make(command, rsa);

@@ -11,7 +11,7 @@ public sealed class RawKeyFileTests
     [InlineData("aes", "00112233445566778899AABBCCDDEEFF", "hexadecimal digits")]
     [InlineData("aes", "seventeen letters", "has 17 bytes; a key of the class aes has 16, 24 or 32")]
     [InlineData("des3", "sixteen letters!", "has 16 bytes; a key of the class des3 has 24")]
-    public void A_file_that_can_not_be_the_key_is_refused(string kind, string file, string cause) =>
+    public void File_that_cannot_be_the_raw_key_is_refused(string kind, string file, string cause) =>
         Assert.Contains(
             cause,
             Assert.Throws<CommandRefusedException>(() => RawKeyFile.Check("key", Encoding.ASCII.GetBytes(file), kind)).Message,

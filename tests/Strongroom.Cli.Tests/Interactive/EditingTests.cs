@@ -7,7 +7,7 @@ namespace Strongroom.Cli.Tests.Interactive;
 public sealed class EditingTests
 {
     [Fact]
-    public void Keys_edit_and_the_history_comes_back()
+    public void Keystrokes_edit_the_line_and_recall_the_history()
     {
         var history = new History();
         history.Add("user list");
@@ -36,7 +36,7 @@ public sealed class EditingTests
     [InlineData("user create --username a --role admin --password secret-1")]
     [InlineData("login --password=secret-1")]
     [InlineData("cluster activate --activation-code ABCD")]
-    public void Secrets_are_not_kept(string line)
+    public void History_does_not_store_secrets(string line)
     {
         var history = new History();
         history.Add(line);

@@ -21,7 +21,7 @@ public sealed class ConditionTests
     [InlineData("key-length-bytes >= 16", "Present Below Not And")]
     [InlineData("end-date<2027-01-01", "Below")]
     [InlineData("label like \"it''s \"\"x\"\"*\"", "Like")]
-    public void Filter_text_is_compiled_to_these_steps(string text, string steps) =>
+    public void Filter_text_is_compiled_to_the_expected_steps(string text, string steps) =>
         Assert.Equal(steps, string.Join(' ', SearchCondition.Parse(text).ToArray().Select(step => ((QueryOperator)step.Operator).ToString())));
 
     [Theory]

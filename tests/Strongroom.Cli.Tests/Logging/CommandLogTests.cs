@@ -31,7 +31,7 @@ public sealed class CommandLogTests : IDisposable
         "warn use --password: incomplete, because an HSM did not answer (",
         "error use --password: failed: no such key ("
     )]
-    public async Task Each_level_logs_more_and_never_what_was_typed(string level, params string[] lines)
+    public async Task Each_level_logs_more_but_never_the_typed_input(string level, params string[] lines)
     {
         await RunAsync(level, "file");
         var logged = File.ReadAllLines(Log);

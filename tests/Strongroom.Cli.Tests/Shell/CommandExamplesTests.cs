@@ -16,7 +16,7 @@ public sealed class CommandExamplesTests
 
     [Theory]
     [MemberData(nameof(Table))]
-    public void Each_commands_example_parses_as_that_command(string name, string example)
+    public void Example_of_each_command_parses_as_that_command(string name, string example)
     {
         Assert.Equal(name, string.Join(' ', WordSplitter.Split(example).Take(name.Split(' ').Length)));
         var parsed = Root.Parse([.. WordSplitter.Split(example)]);
@@ -25,7 +25,8 @@ public sealed class CommandExamplesTests
     }
 
     [Fact]
-    public void Every_command_has_one() => Assert.All(Leaves(Root), command => Assert.Contains("Example: ", command.Description, StringComparison.Ordinal));
+    public void Every_command_has_an_example() =>
+        Assert.All(Leaves(Root), command => Assert.Contains("Example: ", command.Description, StringComparison.Ordinal));
 
     private static IEnumerable<Command> Leaves(Command command) =>
         [.. command is RootCommand || command.Action is null ? [] : new[] { command }, .. command.Subcommands.SelectMany(Leaves)];

@@ -44,7 +44,7 @@ public sealed class CloudHsmApiTests : IDisposable
     private readonly Scratch _scratch = new();
 
     [Fact]
-    public void The_AWS_CLI_leads_from_nothing_to_a_signature_and_a_cluster_comes_back_from_its_backup()
+    public void AWS_CLI_creates_a_cluster_that_signs_and_restores_it_from_its_backup()
     {
         _deployment.Strongroom("endpoint", "create").MustSucceed();
         var manual = string.Concat(

@@ -8,7 +8,7 @@ namespace Strongroom.EndToEnd.Tests.AwsClients;
 public sealed class EndpointTests(QuickstartDeployment deployment)
 {
     [Fact]
-    public void After_sourcing_env_the_AWS_CLI_uses_this_deployment_whatever_service_it_calls()
+    public void AWS_CLI_uses_this_deployment_for_every_service_after_sourcing_env()
     {
         deployment.WaitForKms();
         var status = deployment.Status().GetProperty("endpoint");
@@ -24,7 +24,7 @@ public sealed class EndpointTests(QuickstartDeployment deployment)
     }
 
     [Fact]
-    public void A_users_access_key_works_until_it_is_deleted()
+    public void Access_key_works_until_it_is_deleted()
     {
         deployment.Strongroom("iam", "user", "create", "--user", "app").MustSucceed();
         var key = JsonDocument.Parse(deployment.Strongroom("iam", "key", "create", "--user", "app", "--json").MustSucceed().Output).RootElement;

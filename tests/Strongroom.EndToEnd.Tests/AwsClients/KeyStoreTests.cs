@@ -10,10 +10,10 @@ public sealed class KeyStoreTests(QuickstartDeployment deployment) : IDisposable
 
     // Most of this test's time is spent on the S3 server.
     [Fact(Explicit = true)]
-    public void The_example_encrypts_an_object_too() => Assert.Contains("an object in the bucket", RunExample(withoutS3: "").Output, StringComparison.Ordinal);
+    public void Example_also_encrypts_an_object() => Assert.Contains("an object in the bucket", RunExample(withoutS3: "").Output, StringComparison.Ordinal);
 
     [Fact]
-    public void The_example_goes_from_nothing_to_data_that_are_read_only_while_the_store_is_connected()
+    public void Example_data_is_readable_only_while_the_key_store_is_connected()
     {
         var run = RunExample(withoutS3: "1");
         Assert.EndsWith("\n== Done\n", run.Output, StringComparison.Ordinal);

@@ -32,7 +32,7 @@ public sealed class KmsTests(QuickstartDeployment deployment) : IDisposable
     private readonly Scratch _scratch = new();
 
     [Fact]
-    public void The_AWS_CLI_does_what_the_manual_says_and_the_log_of_calls_holds()
+    public void AWS_CLI_runs_the_commands_of_the_manual_and_the_call_log_verifies()
     {
         var manual = string.Concat(ManualPage.Examples("kms.md", "From a key to a data key").Select(example => example.Text))
             .Replace(". .strongroom/env\n", "", StringComparison.Ordinal);
@@ -44,11 +44,11 @@ public sealed class KmsTests(QuickstartDeployment deployment) : IDisposable
     }
 
     [Fact]
-    public void Boto3_pages_and_knows_the_errors() =>
+    public void Boto3_paginates_and_recognises_the_errors() =>
         Assert.Contains("is disabled", Run($"/usr/bin/python3 - <<'END'\n{Boto3}\nEND\n").MustSucceed().Output, StringComparison.Ordinal);
 
     [Fact]
-    public void Keys_of_a_seed_file_are_there_and_calls_can_be_followed()
+    public void Seed_file_creates_keys_and_the_call_log_can_be_followed()
     {
         _scratch.Write(
             "keys.json",

@@ -39,7 +39,7 @@ public sealed class PartnerTests(QuickstartDeployment deployment)
         """;
 
     [Fact]
-    public void It_opens_there_what_was_encrypted_here()
+    public void Partner_deployment_decrypts_ciphertexts_of_this_deployment()
     {
         using var files = new Scratch();
         using var other = ReleasedDeployment.Of(5);

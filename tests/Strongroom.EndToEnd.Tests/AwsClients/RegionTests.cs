@@ -27,7 +27,7 @@ public sealed class RegionTests(QuickstartDeployment lost) : IDisposable
     private readonly Scratch _scratch = new();
 
     [Fact]
-    public void A_cluster_comes_back_on_another_machine_by_the_commands_of_the_manual()
+    public void Commands_of_the_manual_restore_a_cluster_on_another_machine()
     {
         var commands = ManualPage
             .Examples("cloudhsm-api.md", "Restore a cluster after the loss")

@@ -13,7 +13,7 @@ public sealed class DrillTests : IDisposable
     private readonly Scratch _safe = new();
 
     [Fact]
-    public void A_new_host_serves_the_lost_hosts_keys()
+    public void New_host_serves_the_keys_of_the_lost_host()
     {
         var hsm = _old.OnlyHsm().GetProperty("hsm").GetString()!;
         using (var token = Token.Of(_old))

@@ -3,7 +3,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.CloudHsmCli;
 
-/// <summary>key attest: verified offline by openssl alone and by key attest verify.</summary>
+/// <summary>key attest: statements are verified offline, both with plain openssl and with key attest verify.</summary>
 [Collection(typeof(SharedDeployment))]
 public sealed class AttestationTests : IDisposable
 {
@@ -45,7 +45,7 @@ public sealed class AttestationTests : IDisposable
     }
 
     [Fact]
-    public void Openssl_alone_verifies_both_signatures_and_both_chains_and_the_statement_says_what_the_key_is()
+    public void OpenSSL_verifies_both_signatures_and_chains_and_the_statement_describes_the_key()
     {
         foreach (var (who, hash) in new[] { ("hsm", "-sha384"), ("cluster", "-sha256") })
         {
@@ -75,7 +75,7 @@ public sealed class AttestationTests : IDisposable
     [Theory]
     [InlineData("owner-root.crt")]
     [InlineData("manufacturer-root.crt")]
-    public void Our_own_verification_agrees_under_either_root_without_the_HSM(string root)
+    public void Verify_command_accepts_either_root_without_the_HSM(string root)
     {
         var verified = Verify(root);
         Assert.Equal("Attestation verified successfully", verified.GetProperty("message").GetString());
@@ -96,7 +96,7 @@ public sealed class AttestationTests : IDisposable
     }
 
     [Fact]
-    public void An_admin_who_may_not_read_keys_gets_no_statement() =>
+    public void Admin_without_permission_to_read_keys_gets_no_statement() =>
         _cli.Refused(["key", "attest", "--filter", "attr.label=" + _label, "attr.class=private-key", "--path", _scratch["x"]], "admin", _cli.AdminPin);
 
     private string[] Arguments(string root, string nonce) =>

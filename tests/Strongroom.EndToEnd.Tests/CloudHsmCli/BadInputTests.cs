@@ -117,7 +117,7 @@ public sealed class BadInputTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_unknown_option_a_superfluous_word_and_a_missing_option_are_named()
+    public async Task Errors_name_unknown_options_extra_arguments_and_missing_options()
     {
         foreach (var (name, command) in CommandWalk.All)
         {
@@ -134,7 +134,7 @@ public sealed class BadInputTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_value_that_is_none_of_those_possible_is_refused()
+    public async Task Value_outside_the_allowed_choices_is_refused()
     {
         foreach (var (name, command) in CommandWalk.All)
         {
@@ -160,7 +160,7 @@ public sealed class BadInputTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Without_a_login_only_what_anyone_may_is_done()
+    public async Task Only_public_commands_work_without_a_login()
     {
         foreach (var (name, command) in CommandWalk.All.Where(leaf => !WithoutLogin.Contains(leaf.Name)))
         {
@@ -169,7 +169,7 @@ public sealed class BadInputTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Each_role_is_refused_the_other_roles_operations()
+    public async Task Each_role_is_refused_the_operations_of_the_other_role()
     {
         string[] ofUsers = ["key ", "crypto "],
             ofAdmins = ["user create", "user delete", "audit list", "audit follow", "audit export", "cluster certificate", "quorum token-sign set-"];
@@ -238,7 +238,7 @@ public sealed class BadInputTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_missing_file_and_one_with_something_else_in_it_are_named()
+    public async Task Errors_name_a_missing_file_and_a_file_with_wrong_content()
     {
         var garbage = _scratch.Write("garbage", "-----BEGIN NOTHING-----\nAAAA\n-----END NOTHING-----\n");
         foreach (var (name, command) in CommandWalk.All.Where(leaf => leaf.Name is not ("key attest verify" or "audit verify" or "cluster quote verify")))
@@ -262,7 +262,7 @@ public sealed class BadInputTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Without_an_HSM_each_command_says_so_and_ends()
+    public async Task Each_command_reports_an_unreachable_HSM_and_exits()
     {
         var nowhere = new Dictionary<string, string>(_user)
         {
@@ -293,7 +293,7 @@ public sealed class BadInputTests : IAsyncLifetime
     }
 
     [Fact]
-    public void The_real_process_answers_in_the_same_way()
+    public void Real_process_gives_the_same_errors()
     {
         var garbage = _scratch.Write("garbage", "-----BEGIN NOTHING-----\nAAAA\n-----END NOTHING-----\n");
         var nowhere = _scratch.Write(

@@ -23,7 +23,7 @@ public sealed class CertificateTests : IDisposable
     }
 
     [Fact]
-    public void A_certificate_is_renewed_and_moves_to_another_CA_without_a_new_birth()
+    public void Certificate_is_renewed_and_moves_to_another_CA_without_recreating_the_cluster()
     {
         _cli.AsAdmin("cluster", "certificate", "request", "--path", _scratch["cluster.csr"]);
         Assert.Equal("ok", Health().GetProperty("status").GetString());
@@ -65,7 +65,7 @@ public sealed class CertificateTests : IDisposable
     }
 
     [Fact]
-    public void The_clusters_key_is_exchanged_while_clients_accept_the_present_and_the_next_one()
+    public void Cluster_key_is_replaced_while_clients_accept_the_current_and_the_next_key()
     {
         var told = Configuration("told.cfg", OldCa);
         var untold = Configuration("untold.cfg", OldCa);

@@ -25,7 +25,7 @@ public sealed class ConfigureTests(QuickstartDeployment deployment) : IDisposabl
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public void The_program_and_the_library_work_with_what_is_written_and_the_key_is_pinned()
+    public void CLI_and_library_work_with_the_written_configuration_and_the_key_is_pinned()
     {
         Configure("configure-cli", "-a", deployment.Address(), "--hsm-ca-cert", Ca).MustSucceed();
         Assert.Equal(64, ((string)Cluster()["cluster_key_sha256"]!).Length);
@@ -50,7 +50,7 @@ public sealed class ConfigureTests(QuickstartDeployment deployment) : IDisposabl
 
     /// <summary>All kinds of client programs read that file.</summary>
     [Fact]
-    public void The_deployments_own_file_keeps_its_form()
+    public void Configuration_file_of_the_deployment_keeps_its_format()
     {
         File.Copy(deployment.Variables["STRONGROOM_PKCS11_CONFIG"], Written);
         Configure("configure-cli", "-a", deployment.Address()).MustSucceed();
@@ -72,7 +72,7 @@ public sealed class ConfigureTests(QuickstartDeployment deployment) : IDisposabl
     }
 
     [Fact]
-    public void The_OpenSSL_engine_works_with_what_is_written()
+    public void OpenSSL_engine_works_with_the_written_configuration()
     {
         Configure("configure-dyn", "-a", deployment.Address(), "--hsm-ca-cert", Ca).MustSucceed();
         Assert.Equal("term", (string?)JsonNode.Parse(File.ReadAllText(Written))!["logging"]!["log_type"]);
@@ -86,7 +86,7 @@ public sealed class ConfigureTests(QuickstartDeployment deployment) : IDisposabl
     }
 
     [Fact]
-    public void The_OpenSSL_provider_works_with_what_is_written()
+    public void OpenSSL_provider_works_with_the_written_configuration()
     {
         const string tool = "configure-openssl-provider";
         Configure(tool, "-a", deployment.Address(), "--hsm-ca-cert", Ca, "--disable-key-availability-check", "--default-retry-mode", "off").MustSucceed();
@@ -103,7 +103,7 @@ public sealed class ConfigureTests(QuickstartDeployment deployment) : IDisposabl
     }
 
     [Fact]
-    public void Settings_change_one_by_one_and_the_rest_of_the_file_stays()
+    public void Changing_one_setting_keeps_the_rest_of_the_file()
     {
         Configure("configure-cli", "--log-level", "debug").MustFail("-a ADDRESS");
         Configure("configure-cli", "-a", deployment.Address(), "--hsm-ca-cert", Ca).MustSucceed();
@@ -169,7 +169,7 @@ public sealed class ConfigureTests(QuickstartDeployment deployment) : IDisposabl
 
     // The file from CloudHSM's client packages. It has one cluster, without an id.
     [Fact]
-    public void CloudHSMs_own_file_works_as_it_is_and_stays_one_cluster_when_it_is_configured()
+    public void CloudHSM_configuration_file_works_unchanged_and_keeps_a_single_cluster_after_configure()
     {
         var own = $$"""
             { "clusters": [{ "type": "hsm1", "cluster": { "hsm_ca_file": "{{Ca}}", "servers": [{ "hostname": "{{deployment.Address()}}", "port": "2223", "enable": true }], "options": { "kept": 1 } } }],
@@ -220,7 +220,7 @@ public sealed class ConfigureTests(QuickstartDeployment deployment) : IDisposabl
     }
 
     [Fact]
-    public async Task Configure_asks_the_CloudHSM_API_for_a_clusters_addresses()
+    public async Task Configure_gets_the_cluster_addresses_from_the_CloudHSM_API()
     {
         Configure("configure-cli", "-a", deployment.Address(), "--hsm-ca-cert", Ca).MustSucceed();
         var id = (string)Cluster()["cluster_id"]!;

@@ -83,7 +83,7 @@ public sealed class DocumentationQuorumScriptTests : IDisposable
     }
 
     [Fact]
-    public void Three_admins_of_whom_two_approve()
+    public void Script_works_with_approvals_by_two_of_three_admins()
     {
         var environment = new Dictionary<string, string>(_deployment.Variables)
         {

@@ -54,7 +54,7 @@ public sealed class DocumentationScriptTests(QuickstartDeployment deployment) : 
         as bob
         cloudhsm-cli key unwrap rsa-aes --key-type-class aes --label aes-unwrapped --filter attr.label=bob-unwrap --hash-function sha256 --mgf mgf1-sha256 --data "$(sed -n 's/.*"wrapped-key-data": "\(.*\)".*/\1/p' wrap)" >unwrap
 
-        # Trusted keys: the wrapping key, the admin's trust, a key that leaves under trusted keys alone
+        # Trusted keys: the wrapping key, the admin's trust, a key that only trusted keys can wrap
         as alice
         cloudhsm-cli key generate-symmetric aes --label trusted-wrapping --key-length-bytes 32 --attributes wrap=true unwrap=true extractable=false >generate-trusted
         cloudhsm-cli key set-attribute --filter attr.label=trusted-wrapping --name unwrap-template --value "wrap-with-trusted=true extractable=true" >set-template
@@ -89,7 +89,7 @@ public sealed class DocumentationScriptTests(QuickstartDeployment deployment) : 
     }
 
     [Fact]
-    public void It_runs_unchanged_and_gives_the_documented_json()
+    public void Script_runs_unchanged_and_prints_the_documented_JSON()
     {
         var environment = new Dictionary<string, string>(deployment.Variables)
         {

@@ -38,7 +38,7 @@ public sealed class EveryHsmTests(Members deployment) : IClassFixture<Members>, 
     }
 
     [Fact]
-    public void The_logs_of_all_HSMs_are_listed_as_one_in_the_order_of_time_page_by_page()
+    public void List_merges_the_logs_of_all_HSMs_by_time_across_pages()
     {
         var ids = deployment.Ids();
         _cli.AsAdmin("audit", "list", "--max-items", "1"); // leaves an event in each log
@@ -77,7 +77,7 @@ public sealed class EveryHsmTests(Members deployment) : IClassFixture<Members>, 
     }
 
     [Fact]
-    public void Events_are_listed_and_followed_without_an_HSM_that_does_not_answer_and_it_is_named()
+    public void List_and_follow_skip_and_name_an_HSM_that_does_not_answer()
     {
         var stopped = deployment.Ids()[0];
         deployment.WhileStopped(stopped, () =>
@@ -93,7 +93,7 @@ public sealed class EveryHsmTests(Members deployment) : IClassFixture<Members>, 
     }
 
     [Fact]
-    public void An_export_has_a_folder_for_each_HSM_that_verifies_offline_and_shows_which_log_was_changed()
+    public void Export_has_a_verifiable_folder_for_each_HSM_and_names_the_changed_log()
     {
         var ids = deployment.Ids();
         var exported = _cli.AsAdmin("audit", "export", "--path", Export, "--text", "json");

@@ -35,7 +35,7 @@ public sealed class ImportExportTests : IDisposable
     [InlineData("-algorithm RSA -pkeyopt rsa_keygen_bits:2048", "rsa-pkcs --hash-function sha256", "PEM")]
     [InlineData("-algorithm EC -pkeyopt ec_paramgen_curve:P-384", "ecdsa --hash-function sha384", "DER")]
     [InlineData("-algorithm ED25519", "ed25519", "PEM")]
-    public void A_private_key_in_pkcs8_comes_in_and_signs(string kind, string algorithm, string form)
+    public void Imported_Pkcs8_private_key_signs(string kind, string algorithm, string form)
     {
         var pem = Generate(kind);
         var file = form == "PEM" ? pem : _scratch["key.der"];
@@ -60,7 +60,7 @@ public sealed class ImportExportTests : IDisposable
     }
 
     [Fact]
-    public void Encrypted_pkcs8_older_pem_pkcs12_and_jwk_come_in_too()
+    public void Import_accepts_encrypted_Pkcs8_traditional_PEM_Pkcs12_and_JWK()
     {
         var pem = Generate("-algorithm EC -pkeyopt ec_paramgen_curve:P-256");
         OpenSslCommand
@@ -112,7 +112,7 @@ public sealed class ImportExportTests : IDisposable
 
     // PrivateKeyFormsTests cover the other forms of private keys.
     [Fact]
-    public void A_private_key_with_a_compressed_point_comes_in_and_signs()
+    public void Imported_private_key_with_a_compressed_point_signs()
     {
         var pem = Generate("-algorithm EC -pkeyopt ec_paramgen_curve:secp256k1");
         OpenSslCommand.Run("ec", "-in", pem, "-conv_form", "compressed", "-out", _scratch["compressed.pem"]).MustSucceed();
@@ -121,7 +121,7 @@ public sealed class ImportExportTests : IDisposable
     }
 
     [Fact]
-    public void A_public_key_with_a_compressed_point_comes_in()
+    public void Import_accepts_a_public_key_with_a_compressed_point()
     {
         var pem = Generate("-algorithm EC -pkeyopt ec_paramgen_curve:P-256");
         OpenSslCommand.Run("ec", "-in", pem, "-pubout", "-conv_form", "compressed", "-out", _scratch["compressed.pub"]).MustSucceed();
@@ -131,7 +131,7 @@ public sealed class ImportExportTests : IDisposable
     }
 
     [Fact]
-    public void The_only_key_of_a_jwk_set_comes_in()
+    public void Import_accepts_a_JWK_set_with_one_key()
     {
         const string Key = """{"kty":"oct","key_ops":["encrypt"],"k":"AAECAwQFBgcICQoLDA0ODw"}""";
         foreach (var text in new[] { Key, $$"""{"keys":[{{Key}}]}""", $$"""{"of":{"keys":1},"keys":[{{Key}}],"more":["x"]}""" })
@@ -147,7 +147,7 @@ public sealed class ImportExportTests : IDisposable
     }
 
     [Fact]
-    public void A_secret_key_comes_in_raw_and_as_jwk_and_is_the_same_key()
+    public void Secret_key_is_the_same_when_imported_raw_or_as_JWK()
     {
         var bytes = RandomNumberGenerator.GetBytes(32);
         var raw = _cli.AsUser("key", "import", "raw", "--path", _scratch.Write("key.bin", bytes), "--label", _label, "--key-type-class", "aes");
@@ -170,7 +170,7 @@ public sealed class ImportExportTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_imported_is_in_no_frame_in_the_clear()
+    public async Task Imported_keys_are_never_sent_unencrypted()
     {
         var secret = RandomNumberGenerator.GetBytes(32);
         using var rsa = RSA.Create(2048);
@@ -212,7 +212,7 @@ public sealed class ImportExportTests : IDisposable
     }
 
     [Fact]
-    public void A_key_wrapped_under_a_public_key_opens_only_with_its_private_key()
+    public void Key_wrapped_under_a_public_key_unwraps_only_with_its_private_key()
     {
         var pem = Generate("-algorithm RSA -pkeyopt rsa_keygen_bits:3072");
         OpenSslCommand.Run("pkey", "-in", pem, "-pubout", "-out", _scratch["recipient.pub"]).MustSucceed();
@@ -274,7 +274,7 @@ public sealed class ImportExportTests : IDisposable
     [InlineData("jwk", "{\"kty\":\"oct\",\"k\":\"*\"}")]
     [InlineData("jwk", "{\"kty\":\"RSA\",\"n\":\"\",\"e\":\"\",\"d\":\"\",\"p\":\"\",\"q\":\"\",\"dp\":\"\",\"dq\":\"\",\"qi\":\"\"}")]
     [InlineData("jwk", "[")]
-    public void A_file_that_holds_no_key_is_refused_by_name(string command, string content)
+    public void Import_refuses_and_names_a_file_without_a_key(string command, string content)
     {
         var file = _scratch.Write("broken", content);
         Assert.Contains(

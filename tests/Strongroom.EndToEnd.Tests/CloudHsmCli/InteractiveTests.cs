@@ -15,7 +15,7 @@ public sealed class InteractiveTests(QuickstartDeployment deployment) : IDisposa
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public void Words_are_completed_lines_come_back_passwords_stay_hidden_and_help_helps()
+    public void Shell_has_completion_history_hidden_passwords_and_help()
     {
         using var terminal = new PseudoTerminal($"{CommandLine.Executable} interactive", deployment.Variables);
         terminal.Await("aws-cloudhsm > ");
@@ -46,7 +46,7 @@ public sealed class InteractiveTests(QuickstartDeployment deployment) : IDisposa
     }
 
     [Fact]
-    public void A_line_that_ends_in_a_backslash_goes_on_and_comes_back_whole()
+    public void Line_continues_after_a_backslash_and_is_one_history_entry()
     {
         using var terminal = new PseudoTerminal($"{CommandLine.Executable} interactive", deployment.Variables);
         terminal.Await("aws-cloudhsm > ");
@@ -72,7 +72,7 @@ public sealed class InteractiveTests(QuickstartDeployment deployment) : IDisposa
     }
 
     [Fact]
-    public void With_several_clusters_the_prompt_names_the_one_and_who_is_logged_in()
+    public void Prompt_names_the_cluster_and_the_user_when_there_are_several_clusters()
     {
         var document = JsonNode.Parse(File.ReadAllText(deployment.Variables["STRONGROOM_CLI_CONFIG"]))!;
         var first = document["clusters"]![0]!;
@@ -99,7 +99,7 @@ public sealed class InteractiveTests(QuickstartDeployment deployment) : IDisposa
     }
 
     [Fact]
-    public void Lines_and_answers_come_through_a_pipe_too_and_the_last_status_is_the_exit_status()
+    public void Shell_reads_commands_and_answers_from_a_pipe_and_exits_with_the_last_status()
     {
         var good = Programs.Run(
             CommandLine.Executable,
@@ -113,7 +113,7 @@ public sealed class InteractiveTests(QuickstartDeployment deployment) : IDisposa
     }
 
     [Fact]
-    public void Who_logs_in_while_another_user_is_logged_in_is_told_to_log_out_first()
+    public void Login_asks_for_a_logout_first_when_another_user_is_logged_in()
     {
         var admin = File.ReadAllText(Path.Combine(deployment.Dir, "customer", "admin.password")).Trim();
         var logins = $"login --username crypto_user --role crypto-user\n{Password}\nlogin --username admin --role admin\n{admin}\n";
@@ -121,7 +121,7 @@ public sealed class InteractiveTests(QuickstartDeployment deployment) : IDisposa
     }
 
     [Fact]
-    public void A_table_is_for_people_and_an_error_stays_json()
+    public void Errors_are_JSON_even_with_table_output()
     {
         var table = Programs.Run(CommandLine.Executable, ["user", "list", "--output", "table"], deployment.Variables).MustSucceed().Output;
         Assert.Contains("username", table, StringComparison.Ordinal);

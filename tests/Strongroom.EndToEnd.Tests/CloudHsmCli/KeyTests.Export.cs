@@ -8,7 +8,7 @@ namespace Strongroom.EndToEnd.Tests.CloudHsmCli;
 public sealed partial class KeyTests
 {
     [Fact]
-    public void What_an_unwrapping_key_prescribes_holds_for_every_key_that_it_unwraps()
+    public void Unwrap_template_applies_to_every_unwrapped_key()
     {
         Aes(_label, "wrap=true", "unwrap=true");
         Aes(_label + "-p");
@@ -59,7 +59,7 @@ public sealed partial class KeyTests
     }
 
     [Fact]
-    public void A_reference_names_the_private_key_for_openssl()
+    public void Reference_file_identifies_the_private_key_for_OpenSSL()
     {
         Pair("ec --curve secp256r1", "sign=true", "verify=true");
         _cli.AsUser(
@@ -184,7 +184,7 @@ public sealed partial class KeyTests
     }
 
     [Fact]
-    public void A_public_key_goes_out_as_pem_for_openssl_and_comes_in_again()
+    public void Public_key_is_exported_as_PEM_for_OpenSSL_and_imported_again()
     {
         Pair("ec --curve secp384r1", "sign=true", "verify=true");
         _cli.AsUser("key", "generate-file", "--encoding", "pem", "--path", _scratch["key.pem"], "--filter", Filter, "attr.class=public-key");

@@ -47,7 +47,7 @@ public sealed partial class KeyTests : IDisposable
     private string Filter => "attr.label=" + _label;
 
     [Fact]
-    public void A_secret_key_has_the_documented_form_is_listed_changed_and_deleted()
+    public void Secret_key_has_the_documented_form_and_can_be_listed_changed_and_deleted()
     {
         var key = Aes(_label, "encrypt=true", "decrypt=true");
         Assert.Matches("^0x[0-9a-f]{16}$", key.GetProperty("key-reference").GetString());
@@ -223,7 +223,7 @@ public sealed partial class KeyTests : IDisposable
     }
 
     [Fact]
-    public void Keys_are_found_by_any_condition_as_they_are_printed()
+    public void Filters_find_keys_by_any_attribute_in_its_printed_form()
     {
         Pair("ec --curve secp256r1", "sign=true", "verify=true");
         Aes(_label + "-a", "encrypt=true", "extractable=false");

@@ -16,7 +16,7 @@ public sealed class MfaTests : IDisposable
     [Theory]
     [InlineData("crypto-user")]
     [InlineData("admin")]
-    public void A_user_turns_it_on_logs_in_by_it_and_turns_it_off(string role)
+    public void User_enables_MFA_logs_in_with_it_and_disables_it(string role)
     {
         var (name, password) = ("mfa_" + role[..5], "mfa-password-1");
         var pin = $"{name}:{password}";

@@ -12,7 +12,7 @@ public sealed class MtlsTests(QuickstartDeployment deployment) : IClassFixture<Q
     private readonly CommandLine _cli = new(deployment);
 
     [Fact]
-    public void A_cluster_that_enforces_mtls_serves_programs_that_are_configured_with_a_certificate_and_no_others()
+    public void Enforced_mTLS_admits_only_programs_with_a_configured_certificate()
     {
         using var scratch = new Scratch();
         Client(scratch, "client", Anchor(scratch, "ca", 2));
@@ -67,7 +67,7 @@ public sealed class MtlsTests(QuickstartDeployment deployment) : IClassFixture<Q
     }
 
     [Fact]
-    public void Programs_that_were_connected_before_mtls_was_switched_on_go_on_with_their_certificates()
+    public void Connected_programs_with_certificates_continue_when_mTLS_is_enabled()
     {
         using var scratch = new Scratch();
         Client(scratch, "client", Anchor(scratch, "ca", 2));
@@ -86,7 +86,7 @@ public sealed class MtlsTests(QuickstartDeployment deployment) : IClassFixture<Q
     }
 
     [Fact]
-    public void The_deployments_own_services_show_the_certificate_that_its_programs_are_configured_with()
+    public void Services_of_the_deployment_present_the_configured_client_certificate()
     {
         using var scratch = new Scratch();
         Client(scratch, "client", Anchor(scratch, "ca", 2));
@@ -105,7 +105,7 @@ public sealed class MtlsTests(QuickstartDeployment deployment) : IClassFixture<Q
     }
 
     [Fact]
-    public void A_client_moves_to_another_certificate_and_to_another_anchor_while_the_cluster_goes_on()
+    public void Client_changes_its_certificate_and_anchor_while_the_cluster_keeps_serving()
     {
         using var scratch = new Scratch();
         var first = Client(scratch, "first", Anchor(scratch, "old", 2));
@@ -180,7 +180,7 @@ public sealed class MtlsTests(QuickstartDeployment deployment) : IClassFixture<Q
     [InlineData(29, 30)]
     [InlineData(59, 60)]
     [InlineData(61, 0)]
-    public void An_anchor_that_ends_soon_is_warned_of(int days, int within)
+    public void Anchor_that_expires_soon_causes_a_warning(int days, int within)
     {
         using var scratch = new Scratch();
         var reference = _cli.AsAdmin("cluster", "mtls", "register-trust-anchor", "--path", Anchor(scratch, "ca", days) + ".crt")

@@ -20,7 +20,7 @@ public sealed class QuorumTests : IDisposable
     public QuorumTests(QuickstartDeployment deployment) => (_deployment, _cli) = (deployment, new CommandLine(deployment));
 
     [Fact]
-    public void Users_change_by_two_of_three_admins()
+    public void User_changes_need_approvals_by_two_of_three_admins()
     {
         using var admin = Shell("admin", _cli.AdminPin);
         var signers = new Dictionary<string, OpenSslSigner>();
@@ -96,7 +96,7 @@ public sealed class QuorumTests : IDisposable
     }
 
     [Fact]
-    public void A_key_signs_and_is_managed_by_two_of_its_users_and_not_through_a_library()
+    public void Key_with_a_quorum_needs_two_approvals_to_sign_or_change_and_is_refused_to_libraries()
     {
         var user = _deployment.Pin[.._deployment.Pin.IndexOf(':', StringComparison.Ordinal)];
         _cli.AsAdmin("user", "create", "--username", "q_bob", "--role", "crypto-user", "--password", "bob-password-1");

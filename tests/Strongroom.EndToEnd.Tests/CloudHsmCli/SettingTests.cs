@@ -12,7 +12,7 @@ public sealed class SettingTests(QuickstartDeployment deployment) : Suite(deploy
     private readonly CommandLine _cli = new(deployment);
 
     [Fact]
-    public void An_admin_switches_decryption_by_pkcs1_off_and_on()
+    public void Admin_disables_and_enables_Pkcs1_decryption()
     {
         var (rv, publicKey, privateKey) = Token.GeneratePair(
             new Mechanism(0),
@@ -32,7 +32,9 @@ public sealed class SettingTests(QuickstartDeployment deployment) : Suite(deploy
         try
         {
             Assert.Equal("off", _cli.AsUser("cluster", "setting", "list").GetProperty("pkcs1-decryption").GetString());
-            Assert.Equal(0x06UL, Token.Decrypt(pkcs1, privateKey, ciphertext).Rv); // CKR_FUNCTION_FAILED: the cached C_DecryptInit still succeeds, and C_Decrypt has no code for the reason
+
+            // CKR_FUNCTION_FAILED: the cached C_DecryptInit still succeeds, and C_Decrypt has no code for the reason.
+            Assert.Equal(0x06UL, Token.Decrypt(pkcs1, privateKey, ciphertext).Rv);
             Assert.Equal(MechanismInvalid, Token.Decrypt(pkcs1, privateKey, ciphertext).Rv);
             Assert.Equal(Ck.Ok, Token.Encrypt(pkcs1, publicKey, [1]).Rv);
         }
@@ -46,7 +48,7 @@ public sealed class SettingTests(QuickstartDeployment deployment) : Suite(deploy
     }
 
     [Fact]
-    public void An_admin_lets_sensitive_keys_leave_under_trusted_keys_only()
+    public void Admin_restricts_wrapping_of_sensitive_keys_to_trusted_keys()
     {
         var (secret, own) = (Aes(), Aes());
         Assert.Equal(Ck.Ok, Token.Wrap(new Mechanism(Ckm.AesKeyWrap), own, secret).Rv);
@@ -68,7 +70,7 @@ public sealed class SettingTests(QuickstartDeployment deployment) : Suite(deploy
     }
 
     [Fact]
-    public void A_logins_age_is_set_and_the_other_settings_stay()
+    public void Setting_the_login_age_keeps_the_other_settings()
     {
         try
         {

@@ -26,7 +26,7 @@ public sealed class SharingTests : IDisposable
     }
 
     [Fact]
-    public void A_program_uses_a_shared_key_until_the_owner_takes_it_back()
+    public void Program_uses_a_shared_key_until_the_owner_unshares_it()
     {
         var reference = Pair();
         string[] filter = ["--filter", "key-reference=" + reference],
@@ -51,13 +51,15 @@ public sealed class SharingTests : IDisposable
         Assert.Equal(Ck.Ok, token.Sign(Ecdsa, handle, new byte[32]).Rv);
         Assert.Equal(Ck.Ok, token.Sign(Ecdsa, handle, new byte[32]).Rv);
         Assert.Equal("Key unshared successfully", AsOwner(["key", "unshare", .. filter, .. user]).GetProperty("message").GetString());
-        Assert.Equal(FunctionFailed, token.Sign(Ecdsa, handle, new byte[32]).Rv); // the cached C_SignInit still succeeds, and C_Sign has no code for a key that is gone
+
+        // The cached C_SignInit still succeeds, and C_Sign has no code for a key that is gone.
+        Assert.Equal(FunctionFailed, token.Sign(Ecdsa, handle, new byte[32]).Rv);
         Assert.Equal(KeyHandleInvalid, token.Sign(Ecdsa, handle, new byte[32]).Rv);
         Assert.Equal(0, _cli.AsUser(["key", "list", .. filter]).GetProperty("total_key_count").GetInt32());
     }
 
     [Fact]
-    public void A_key_is_shared_when_it_is_made_and_its_owner_is_not_deleted()
+    public void Key_can_be_shared_at_creation_and_its_owner_cannot_be_deleted()
     {
         var key = AsOwner(
                 "key",

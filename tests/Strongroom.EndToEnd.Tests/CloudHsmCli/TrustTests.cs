@@ -7,7 +7,7 @@ namespace Strongroom.EndToEnd.Tests.CloudHsmCli;
 public sealed class TrustTests(QuickstartDeployment deployment)
 {
     [Fact]
-    public void The_program_does_not_even_read_the_roots_of_the_machine()
+    public void CLI_does_not_read_the_root_certificates_of_the_system()
     {
         using var scratch = new Scratch();
         var folder = Directory.CreateDirectory(scratch["roots"]).FullName;

@@ -10,7 +10,7 @@ public sealed class UserTests(QuickstartDeployment deployment)
     private readonly CommandLine _cli = new(deployment);
 
     [Fact]
-    public void A_user_is_created_listed_logs_in_gets_another_password_and_is_deleted()
+    public void User_is_created_and_listed_then_logs_in_gets_a_new_password_and_is_deleted()
     {
         var created = _cli.AsAdmin("user", "create", "--username", "cli_alice", "--role", "crypto-user", "--password", "alice-password-1");
         Assert.Equal(("cli_alice", "crypto-user"), (created.GetProperty("username").GetString(), created.GetProperty("role").GetString()));
@@ -75,7 +75,7 @@ public sealed class UserTests(QuickstartDeployment deployment)
     }
 
     [Fact]
-    public void The_hsm_tells_about_itself_without_a_login()
+    public void HSM_info_needs_no_login()
     {
         var hsm = Assert.Single(_cli.AsUser("cluster", "hsm-info").GetProperty("hsms").EnumerateArray());
         string[] names =
@@ -124,7 +124,7 @@ public sealed class UserTests(QuickstartDeployment deployment)
     public void Every_mistake_gives_one_JSON_error_with_exit_status_1(string command) => Assert.NotEmpty(_cli.Refused(command.Split(' ')));
 
     [Fact]
-    public void What_a_role_may_not_do_is_refused_and_changes_nothing()
+    public void Operation_outside_the_role_is_refused_and_changes_nothing()
     {
         Assert.NotEmpty(_cli.Refused(["user", "create", "--username", "cli_eve", "--role", "crypto-user", "--password", "eve-password-1"]));
         Assert.NotEmpty(_cli.Refused(["key", "generate-symmetric", "aes", "--label", "cli-admins-key", "--key-length-bytes", "32"], "admin", _cli.AdminPin));

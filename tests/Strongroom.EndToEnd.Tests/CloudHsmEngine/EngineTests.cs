@@ -19,7 +19,7 @@ public sealed class EngineTests : IDisposable
     }
 
     [Fact]
-    public void The_engine_loads_logs_in_on_request_and_reports_why_it_can_not()
+    public void Engine_loads_logs_in_on_request_and_reports_why_a_login_fails()
     {
         Assert.Contains("[ available ]", _engine.OpenSsl("engine", "-t", "cloudhsm").MustSucceed().Output, StringComparison.Ordinal);
         Assert.Contains("[Success]: LOGIN", Login(), StringComparison.Ordinal);
@@ -188,7 +188,7 @@ public sealed class EngineTests : IDisposable
     }
 
     [Fact]
-    public void A_reference_with_another_keys_public_half_or_of_a_deleted_key_signs_nothing()
+    public void Reference_cannot_sign_when_its_public_key_is_wrong_or_its_key_was_deleted()
     {
         var one = Reference("EC:prime256v1", "cloudhsm-p256", "c1e1");
         var other = Reference("EC:prime256v1", "cloudhsm-gone", "c1e5");

@@ -9,7 +9,7 @@ public sealed class ApplyTests : IDisposable
     private readonly Scratch _scratch = new();
 
     [Fact]
-    public void A_file_is_shown_as_steps_and_then_done()
+    public void Apply_shows_the_steps_of_a_file_and_then_runs_them()
     {
         var file = _scratch["deployment.json"];
         Directory.CreateDirectory(_scratch["backups"]);

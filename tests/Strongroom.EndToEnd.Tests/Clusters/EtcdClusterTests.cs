@@ -68,7 +68,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
     }
 
     [Fact]
-    public void Killed_members_come_back_and_keys_are_used_meanwhile()
+    public void Keys_stay_usable_while_killed_members_restart()
     {
         Waiting.Until(() => own.IsHealthy, "all members are healthy");
         var killed = own.Members[0];
@@ -85,7 +85,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
     }
 
     [Fact]
-    public void Stop_ends_the_members_too_and_quickstart_again_keeps_everything()
+    public void Stop_also_ends_the_members_and_a_second_quickstart_keeps_everything()
     {
         var cluster = own.Cluster;
         own.Strongroom("stop").MustSucceed();
@@ -97,7 +97,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
     }
 
     [Fact]
-    public void A_cluster_is_made_in_an_etcd_that_somebody_else_runs_and_an_outage_only_delays_it()
+    public void Cluster_uses_an_external_etcd_and_an_outage_only_delays_it()
     {
         using var other = new Deployment();
         using var scratch = new Scratch();
@@ -164,7 +164,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
     }
 
     [Fact]
-    public void An_HSM_on_a_machine_of_its_own_joins_by_two_files_and_leaves()
+    public void HSM_on_its_own_machine_joins_with_two_files_and_leaves()
     {
         using var other = new Deployment();
         using var scratch = new Scratch();
@@ -263,7 +263,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
     }
 
     [Fact]
-    public void The_CloudHSM_API_makes_an_HSM_on_another_machine_and_deletes_it()
+    public void CloudHSM_API_creates_and_deletes_an_HSM_on_another_machine()
     {
         using var other = new Deployment();
         using var scratch = new Scratch();

@@ -14,7 +14,7 @@ public sealed class ManyHsmsTests(Members own) : IClassFixture<Members>
     private static readonly Mechanism Ecdsa = new(Ckm.EcdsaWith("SHA-256"));
 
     [Fact]
-    public void Signatures_go_on_while_HSMs_are_killed_and_stopped()
+    public void Signing_continues_while_HSMs_are_killed_and_stopped()
     {
         using var token = Token.Of(own);
         var signers = new Signers(token, Key);
@@ -36,7 +36,7 @@ public sealed class ManyHsmsTests(Members own) : IClassFixture<Members>
     }
 
     [Fact]
-    public void Signatures_go_on_while_the_HSMs_are_restarted_one_after_the_other()
+    public void Signing_continues_during_a_rolling_restart()
     {
         using var token = Token.Of(own);
         var signers = new Signers(token, Key);
@@ -53,7 +53,7 @@ public sealed class ManyHsmsTests(Members own) : IClassFixture<Members>
     }
 
     [Fact]
-    public void Calls_to_the_KMS_go_on_while_its_HSMs_are_killed_one_after_the_other_and_all_at_once()
+    public void KMS_calls_continue_while_HSMs_are_killed_in_turn_and_all_at_once()
     {
         using var callers = new KmsCallers(own);
         callers.WaitForMore();
@@ -69,7 +69,7 @@ public sealed class ManyHsmsTests(Members own) : IClassFixture<Members>
     }
 
     [Fact]
-    public void What_only_the_lost_HSM_had_ends_with_the_codes_of_the_manual()
+    public void State_that_only_the_lost_HSM_had_fails_with_the_documented_codes()
     {
         using var token = Token.Of(own);
         var key = Assert.Single(token.Find(CkAttribute.Of(Cka.Class, Ck.PrivateKey), CkAttribute.Of(Cka.Label, Encoding.ASCII.GetBytes(Key))));
@@ -104,7 +104,7 @@ public sealed class ManyHsmsTests(Members own) : IClassFixture<Members>
     }
 
     [Fact]
-    public void An_HSM_that_is_stopped_in_its_turn_to_write_is_ended_and_the_others_write_on()
+    public void HSM_that_is_stopped_during_its_write_turn_is_terminated_and_the_others_keep_writing()
     {
         using var token = Token.Of(own);
         var makers = new KeyMakers(token, "stopped in its turn");
@@ -148,7 +148,7 @@ public sealed class ManyHsmsTests(Members own) : IClassFixture<Members>
     }
 
     [Fact]
-    public async Task An_HSM_with_every_key_is_left_when_all_are_removed_at_once()
+    public async Task One_HSM_with_all_keys_remains_when_all_are_removed_at_once()
     {
         var members = own.List();
         string[] admin = ["--as-password-file", Path.Combine(own.Dir, "customer", "admin.password")];

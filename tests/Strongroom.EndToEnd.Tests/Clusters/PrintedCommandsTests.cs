@@ -32,7 +32,7 @@ public sealed class PrintedCommandsTests : IDisposable
     }
 
     [Fact]
-    public void From_the_ceremony_to_a_key_and_from_its_backup_to_the_same_key()
+    public void Printed_commands_lead_from_the_ceremony_to_a_key_and_restore_it_from_a_backup()
     {
         var create = Only(Run($"{Script} ceremony create --out roots", RootsPassphrase));
         Run(create, "a wrong one").MustFail("can't be opened");
@@ -100,7 +100,7 @@ public sealed class PrintedCommandsTests : IDisposable
     }
 
     [Fact]
-    public void On_a_terminal_a_mistyped_passphrase_leaves_nothing_and_a_deletion_is_confirmed()
+    public void Mistyped_passphrase_on_a_terminal_creates_nothing_and_deletion_needs_confirmation()
     {
         Run($"{Script} ceremony create --no-passphrase --out roots").MustSucceed();
         var create = $"{Script} cluster create --root-of-trust passphrase --ceremony {_scratch["roots"]}";

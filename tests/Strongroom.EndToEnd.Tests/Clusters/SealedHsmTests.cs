@@ -14,7 +14,7 @@ public sealed class SealedHsmTests : IDisposable
     private string _first = "";
 
     [Fact]
-    public void It_is_sealed_after_every_start_until_the_HSM_itself_is_given_the_passphrase()
+    public void HSM_is_sealed_after_every_start_until_it_receives_the_passphrase_directly()
     {
         var code = Bear();
         Claim();

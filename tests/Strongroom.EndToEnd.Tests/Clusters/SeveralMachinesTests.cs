@@ -7,8 +7,8 @@ using Strongroom.Faults;
 namespace Strongroom.EndToEnd.Tests.Clusters;
 
 /// <summary>
-/// A cluster on two machines. Its administrator types a few commands, and runs every command that is printed as the next step unchanged, on the machine for which
-/// it is printed. The folders of the deployments differ.
+/// A cluster on two machines. Its administrator types a few commands, and runs every command that is printed as the next step unchanged, on the machine for
+/// which it is printed. The folders of the deployments differ.
 /// </summary>
 public sealed class SeveralMachinesTests : IDisposable
 {
@@ -59,7 +59,7 @@ public sealed class SeveralMachinesTests : IDisposable
     }
 
     [Fact]
-    public void Printed_commands_are_right_on_each_machine_and_a_sealed_HSM_shows_on_the_other_one()
+    public void Printed_commands_work_on_each_machine_and_each_machine_reports_a_sealed_HSM_of_the_other()
     {
         var environment = CreateCluster();
         var here = _first.Run($"{environment} && strongroom status --json").MustSucceed();

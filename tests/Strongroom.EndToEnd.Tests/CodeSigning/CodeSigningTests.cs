@@ -74,7 +74,7 @@ public sealed class CodeSigningTests : IDisposable
     [Theory]
     [InlineData("pkcs1")]
     [InlineData("oaep")]
-    public void Cms_envelopes_are_opened_by_the_HSM(string padding)
+    public void HSM_decrypts_Cms_envelopes(string padding)
     {
         OpenSslCommand
             .Run(

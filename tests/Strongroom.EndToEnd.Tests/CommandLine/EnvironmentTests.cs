@@ -31,7 +31,7 @@ public sealed class EnvironmentTests(QuickstartDeployment deployment)
     }
 
     [Fact]
-    public void The_env_for_applications_has_all_they_need_but_a_secret()
+    public void Env_for_applications_has_all_settings_and_no_secret()
     {
         var file = Path.Combine(deployment.Dir, "client", "env");
         Assert.True(File.GetUnixFileMode(file).HasFlag(UnixFileMode.OtherRead));

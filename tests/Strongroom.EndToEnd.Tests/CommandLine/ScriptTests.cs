@@ -58,7 +58,7 @@ public sealed class ScriptTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Commands))]
-    public void Help_ends_with_an_example_of_that_very_command(string command)
+    public void Help_ends_with_an_example_of_the_same_command(string command)
     {
         var help = Run([.. command.Split(' ', StringSplitOptions.RemoveEmptyEntries), "--help"]).MustSucceed().Output;
 
@@ -66,7 +66,7 @@ public sealed class ScriptTests : IDisposable
     }
 
     [Fact]
-    public void Passwords_can_not_be_given_as_arguments()
+    public void Passwords_cannot_be_given_as_arguments()
     {
         foreach (var command in Commands.Select(row => row.Data))
         {
@@ -81,7 +81,7 @@ public sealed class ScriptTests : IDisposable
     public void An_unknown_command_is_an_error() => Run("frobnicate").MustFail("frobnicate");
 
     [Fact]
-    public void A_directory_that_is_no_deployment_is_named_and_not_created()
+    public void Directory_that_is_not_a_deployment_is_named_and_not_created()
     {
         var missing = _scratch["nothing"];
 
@@ -90,7 +90,7 @@ public sealed class ScriptTests : IDisposable
     }
 
     [Fact]
-    public void Without_the_SDK_it_says_where_to_get_it()
+    public void Script_says_where_to_get_the_SDK_when_it_is_missing()
     {
         foreach (var tool in (string[])["bash", "dirname", "readlink", "env", "tr"])
         {
@@ -104,7 +104,7 @@ public sealed class ScriptTests : IDisposable
     }
 
     [Fact]
-    public void When_nothing_changed_it_does_not_build()
+    public void Script_does_not_build_when_nothing_changed()
     {
         Run("--version").MustSucceed();
         var built = LastBuilt();
@@ -116,7 +116,7 @@ public sealed class ScriptTests : IDisposable
     }
 
     [Fact]
-    public void Compiler_server_that_a_build_leaves_running_does_not_keep_the_builds_lock()
+    public void Compiler_server_does_not_hold_the_build_lock_after_the_build()
     {
         var build = $$"""
             root='{{_scratch.Folder}}'; . '{{Programs.Repository}}/tools/build.sh'

@@ -9,7 +9,7 @@ public sealed class DnssecTests(QuickstartDeployment deployment) : IDisposable
     private readonly Scratch _scratch = new();
 
     [Fact]
-    public void Knot_makes_a_zone_key_in_the_HSM()
+    public void Knot_generates_a_zone_key_in_the_HSM()
     {
         var configuration = _scratch.Write(
             "knot.conf",
@@ -42,7 +42,7 @@ public sealed class DnssecTests(QuickstartDeployment deployment) : IDisposable
     }
 
     [Fact]
-    public void OpenDNSSEC_s_test_of_a_repository_makes_signs_and_deletes()
+    public void OpenDNSSEC_repository_test_generates_signs_and_deletes()
     {
         var configuration = _scratch.Write(
             "conf.xml",

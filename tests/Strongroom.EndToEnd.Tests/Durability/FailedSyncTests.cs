@@ -69,7 +69,7 @@ public sealed class FailedSyncTests : IDisposable
     }
 
     [Fact]
-    public void A_state_directory_that_is_not_durable_is_not_made()
+    public void State_directory_is_not_created_when_its_sync_fails()
     {
         var program = HostProgram.Build(_scratch["host"], "failing.c", ("FAILING_ONCE", Order));
         _scratch.Write("fail-once", "hsm.json");
@@ -93,7 +93,7 @@ public sealed class FailedSyncTests : IDisposable
     }
 
     [Fact]
-    public void Exports_and_the_deployments_own_files_are_refused_too()
+    public void Exports_and_deployment_files_are_refused_when_their_sync_fails()
     {
         using var hsm = new OwnHsm(_own);
         hsm.WaitFor("active");

@@ -22,7 +22,7 @@ public sealed class FullDiskTests
     }
 
     [Fact]
-    public void On_a_full_store_writes_are_refused_with_that_reason_and_keys_are_used()
+    public void Full_store_refuses_writes_with_the_reason_and_keys_stay_usable()
     {
         using var disk = new SmallDisk(Path.Combine(_own.Dir, "clusters"), mebibytes: 8);
         using var hsm = new OwnHsm(_own);
@@ -63,7 +63,7 @@ public sealed class FullDiskTests
     }
 
     [Fact]
-    public void On_a_full_state_directory_keys_are_made_and_used_as_long_as_the_log_has_room_set_aside()
+    public void Keys_work_with_a_full_state_directory_while_the_log_has_reserved_space()
     {
         using var disk = new SmallDisk(Path.Combine(_own.Dir, "hsms"), mebibytes: 48);
         using var hsm = new OwnHsm(_own);
@@ -88,7 +88,7 @@ public sealed class FullDiskTests
     }
 
     [Fact]
-    public void On_a_full_store_users_log_in_wrong_passwords_are_counted_and_everybody_is_told()
+    public void Full_store_allows_logins_counts_wrong_passwords_and_is_reported_to_all_users()
     {
         using var disk = new SmallDisk(Path.Combine(_own.Dir, "clusters"), mebibytes: 8);
         using var hsm = new OwnHsm(_own);
@@ -123,7 +123,7 @@ public sealed class FullDiskTests
     [Theory]
     [InlineData("clusters")]
     [InlineData("hsms")]
-    public void A_used_up_quota_refuses_what_needs_room_and_nothing_else(string tree)
+    public void Exhausted_quota_refuses_only_operations_that_need_space(string tree)
     {
         using var scratch = new Scratch();
         using var hsm = new OwnHsm(

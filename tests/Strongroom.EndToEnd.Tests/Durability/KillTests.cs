@@ -15,7 +15,7 @@ public sealed class KillTests
     }
 
     [Fact]
-    public void An_HSM_killed_at_random_loses_and_duplicates_no_key_and_the_application_sees_no_error() => KillUnderLoad(rounds: 5);
+    public void Random_kills_lose_no_key_duplicate_no_key_and_cause_no_application_error() => KillUnderLoad(rounds: 5);
 
     [Fact(Explicit = true)]
     public void A_hundred_kills_lose_no_acknowledged_key() => KillUnderLoad(rounds: 100);

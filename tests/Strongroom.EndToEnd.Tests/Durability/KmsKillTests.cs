@@ -66,7 +66,7 @@ public sealed class KmsKillTests : IDisposable
     private readonly Scratch _scratch = new();
 
     [Fact]
-    public void A_killed_KMS_loses_no_key_and_leaves_none_half_made()
+    public void Killed_KMS_loses_no_key_and_leaves_no_incomplete_key()
     {
         _scratch.Write("maker.py", Maker);
         _scratch.Write("checker.py", Checker);

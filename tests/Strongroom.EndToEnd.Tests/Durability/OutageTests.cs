@@ -69,7 +69,7 @@ public sealed class OutageTests : IDisposable
     }
 
     [Fact]
-    public async Task Moved_to_another_address_it_is_found_by_the_configuration_while_calls_wait()
+    public async Task Waiting_calls_find_an_HSM_at_its_new_address_through_the_configuration()
     {
         using var hsm = new OwnHsm(_own);
         hsm.WaitFor("active");

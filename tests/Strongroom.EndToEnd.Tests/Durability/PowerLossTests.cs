@@ -18,13 +18,13 @@ public sealed class PowerLossTests
     }
 
     [Fact]
-    public void A_disk_that_forgets_what_was_not_fsynced_loses_no_acknowledged_key() => LosePowerUnderLoad(rounds: 3);
+    public void Loss_of_unsynced_data_loses_no_acknowledged_key() => LosePowerUnderLoad(rounds: 3);
 
     [Fact(Explicit = true)]
     public void A_hundred_power_losses_lose_no_acknowledged_key() => LosePowerUnderLoad(rounds: 100);
 
     [Fact]
-    public void With_synchronous_off_the_HSM_says_that_acknowledged_keys_are_lost()
+    public void HSM_reports_lost_acknowledged_keys_when_synchronous_is_off()
     {
         using var disk = new ForgetfulDisk(_own, "store.db", "store.db-wal");
         using var hsm = MakeKeysAndLosePower(disk, out _);
@@ -33,7 +33,7 @@ public sealed class PowerLossTests
     }
 
     [Fact]
-    public void A_fsynced_anchor_reveals_yesterdays_store()
+    public void Synced_anchor_detects_an_outdated_store()
     {
         using var disk = new ForgetfulDisk(_own);
         using var hsm = MakeKeysAndLosePower(disk, out _);
@@ -43,7 +43,7 @@ public sealed class PowerLossTests
     }
 
     [Fact]
-    public void Without_the_fsync_of_the_anchor_yesterdays_store_would_be_served()
+    public void Outdated_store_is_served_when_the_anchor_is_not_synced()
     {
         using var disk = new ForgetfulDisk(_own, "/anchor");
         using var hsm = MakeKeysAndLosePower(disk, out var mark);

@@ -21,7 +21,7 @@ public sealed class SlowDiskTests
     }
 
     [Fact]
-    public async Task While_fsync_hangs_keys_are_used_and_found_and_a_creation_ends_when_the_disk_answers()
+    public async Task Keys_stay_usable_while_fsync_hangs_and_a_creation_finishes_afterwards()
     {
         using var scratch = new Scratch();
         var gate = scratch["gate"];

@@ -21,7 +21,7 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
     }
 
     [Fact]
-    public void Statements_name_the_entries_of_what_happened()
+    public void Statements_cite_the_log_entries_of_their_events()
     {
         var evidence = Read("evidence");
 
@@ -84,7 +84,7 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
     public void Log_script_finds_a_change(string change, string message) => Changed(change, "python3 verify-logs.py").MustFail(message);
 
     [Fact]
-    public void Period_leaves_out_earlier_events_and_keeps_users_that_still_exist()
+    public void Period_omits_earlier_events_and_keeps_users_that_still_exist()
     {
         var first = Read("evidence");
         var result = deployment.Run($"evidence --out later --rules rules.json --since {first["until"]}");

@@ -23,7 +23,7 @@ public sealed class GnuTlsTests : IDisposable
     [Theory]
     [InlineData("rsa", "--bits=2048", "gnutls-rsa")]
     [InlineData("ecc", "--curve=secp256r1", "gnutls-ec")]
-    public void P11tool_makes_a_key_that_signs_and_certtool_certifies_it(string type, string size, string label)
+    public void P11tool_generates_a_signing_key_and_certtool_certifies_it(string type, string size, string label)
     {
         P11Tool("--login", $"--generate-privkey={type}", size, $"--label={label}", Token).MustSucceed();
         var key = $"{Token};object={label};type=private";

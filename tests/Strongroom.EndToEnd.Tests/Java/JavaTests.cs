@@ -20,7 +20,7 @@ public sealed class JavaTests : IDisposable
     }
 
     [Fact]
-    public void Keytool_makes_lists_and_deletes_keys_and_jarsigner_signs_with_them()
+    public void Keytool_generates_lists_and_deletes_keys_and_jarsigner_signs_with_them()
     {
         _java.MakeKey("java-rsa", "RSA", "2048");
         Assert.Contains("java-rsa, PrivateKeyEntry", _java.KeyTool("-list").MustSucceed().Output, StringComparison.Ordinal);
@@ -60,7 +60,7 @@ public sealed class JavaTests : IDisposable
     }
 
     [Fact]
-    public void A_program_signs_decrypts_unwraps_and_derives_with_keys_that_it_makes()
+    public void Program_signs_decrypts_unwraps_and_derives_with_keys_that_it_generates()
     {
         var output = Programs.Run("java", [_scratch.Write("Uses.java", JavaUses.Source), _java.File], _java.Variables).MustSucceed().Output;
         Assert.Equal(
@@ -70,7 +70,7 @@ public sealed class JavaTests : IDisposable
     }
 
     [Fact]
-    public void A_wrong_password_is_an_error_of_keytool()
+    public void Keytool_reports_a_wrong_password()
     {
         var wrong = _java.KeyStore.Select(word => word == _deployment.Pin ? "crypto_user:not-the-password" : word);
         Programs.Run("keytool", ["-list", .. wrong], _java.Variables).MustFail("load failed");

@@ -18,7 +18,7 @@ public sealed class BlockDerivationTests(QuickstartDeployment deployment) : Suit
     // The call of AWS's sample aes_cmac_kdf.c: label, counter, context and length, by the types 3, 1, 3 and 2. Expected: each block i by
     // printf '\x01\xab\xe1\x00\x00\x00\x0i\x0c\x09\x7e\x07\x00\x00\x01\x00' | openssl mac -cipher AES-256-CBC -macopt hexkey:0001…1f -in - CMAC
     [Fact]
-    public void CloudHsm_s_cmac_sample_derives_what_openssl_computes()
+    public void CloudHSM_cmac_sample_derives_the_same_key_as_OpenSSL()
     {
         var sample = new Mechanism(CloudHsmCounterKdf, m =>
             m.Words(
@@ -32,7 +32,7 @@ public sealed class BlockDerivationTests(QuickstartDeployment deployment) : Suit
 
     // The call of AWS's sample hmac_kdf.c, of the older types 4, 7, 5 and 6: openssl mac -digest SHA512 … HMAC over 00000001 01ABE1 00 0C097E07 00000100.
     [Fact]
-    public void CloudHsm_s_hmac_sample_derives_what_openssl_computes()
+    public void CloudHSM_hmac_sample_derives_the_same_key_as_OpenSSL()
     {
         var sample = new Mechanism(CloudHsmCounterKdf, m =>
             m.Words(

@@ -26,7 +26,7 @@ public sealed class DefaultUsesTests(QuickstartDeployment deployment) : IDisposa
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public void With_the_switch_new_keys_have_the_uses_that_SoftHSM_gives()
+    public void New_keys_have_the_default_uses_of_SoftHSM_when_the_switch_is_on()
     {
         Dictionary<string, string> theirs,
             ours;
@@ -45,14 +45,14 @@ public sealed class DefaultUsesTests(QuickstartDeployment deployment) : IDisposa
     }
 
     [Fact]
-    public void With_the_switch_a_key_of_each_kind_does_its_work()
+    public void Each_kind_of_key_works_when_the_switch_is_on()
     {
         using var token = WithSwitch();
         Assert.Equal([], Attempt(token).Where(use => use.Value != Ck.Ok));
     }
 
     [Fact]
-    public void Without_it_a_use_that_nobody_named_is_refused()
+    public void Use_that_the_template_omits_is_refused_when_the_switch_is_off()
     {
         using var token = Token.Of(deployment);
 
@@ -61,7 +61,7 @@ public sealed class DefaultUsesTests(QuickstartDeployment deployment) : IDisposa
     }
 
     [Fact]
-    public void What_a_template_says_holds_whatever_the_switch()
+    public void Template_values_apply_with_and_without_the_switch()
     {
         using var token = WithSwitch();
         var (rv, key) = token.Generate(

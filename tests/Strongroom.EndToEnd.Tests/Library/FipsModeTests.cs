@@ -76,7 +76,7 @@ public sealed class FipsModeTests : IClassFixture<FipsDeployment>, IDisposable
     }
 
     [Fact]
-    public void The_hsm_draws_the_iv_of_gcm_writes_it_back_and_takes_no_other()
+    public void HSM_generates_and_returns_the_GCM_IV_and_refuses_any_other()
     {
         var key = Aes(Cka.Encrypt, Cka.Decrypt, Cka.Wrap, Cka.Unwrap);
         var data = RandomNumberGenerator.GetBytes(100);
@@ -163,7 +163,7 @@ public sealed class FipsModeTests : IClassFixture<FipsDeployment>, IDisposable
     [Theory]
     [InlineData(0x1CUL)]
     [InlineData(0x8000001CUL)]
-    public void Ml_dsa_keys_are_made_and_used(ulong number)
+    public void Ml_dsa_keys_are_generated_and_used(ulong number)
     {
         var (publicKey, privateKey) = Pair(number, [CkAttribute.Of(Cka.ParameterSet, 1UL), CkAttribute.Of(Cka.Verify, true)], Cka.Sign);
         var signed = _token.Sign(new Mechanism(0x1D), privateKey, [1, 2, 3]);
@@ -173,7 +173,7 @@ public sealed class FipsModeTests : IClassFixture<FipsDeployment>, IDisposable
     }
 
     [Fact]
-    public void Weak_keys_and_curves_are_neither_made_nor_taken()
+    public void Weak_keys_and_curves_are_neither_generated_nor_imported()
     {
         byte[] koblitz = [0x06, 0x05, 0x2B, 0x81, 0x04, 0x00, 0x0A],
             x25519 = [0x06, 0x03, 0x2B, 0x65, 0x6E];

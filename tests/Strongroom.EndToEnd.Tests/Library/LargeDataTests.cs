@@ -34,7 +34,7 @@ public sealed class LargeDataTests(QuickstartDeployment deployment) : Suite(depl
     public void Encrypts_and_decrypts_64_mebibytes(string name) => EncryptAndDecrypt(name, 64 << 20);
 
     [Fact]
-    public void After_a_changed_bit_deep_inside_no_plaintext_is_released()
+    public void No_plaintext_is_returned_when_a_bit_in_a_long_ciphertext_was_changed()
     {
         var (data, key) = (RandomNumberGenerator.GetBytes(3_000_000), AesKey());
         var gcm = Ciphers["CKM_AES_GCM"];
@@ -116,7 +116,8 @@ public sealed class LargeDataTests(QuickstartDeployment deployment) : Suite(depl
         var parts = Made("C_Encrypt", mechanism, key, data);
         if (name != "CKM_CLOUDHSM_AES_GCM")
         {
-            Assert.True(parts.AsSpan().SequenceEqual(whole.Output), "parts give something else"); // CKM_CLOUDHSM_AES_GCM generates a random IV for each call, so its outputs differ
+            // CKM_CLOUDHSM_AES_GCM generates a random IV for each call, so its outputs differ.
+            Assert.True(parts.AsSpan().SequenceEqual(whole.Output), "parts give something else");
         }
 
         if (Reference(name, data) is { } reference)

@@ -42,7 +42,7 @@ public sealed class MechanismRefusalTests(QuickstartDeployment deployment) : Sui
     private static readonly Func<NativeMemory, byte[]> ThreeBytes = _ => [1, 2, 3];
 
     [Fact]
-    public void A_parameter_of_impossible_length_opens_no_operation()
+    public void Parameter_with_an_impossible_length_starts_no_operation()
     {
         var keys = MakeKeys(useful: true);
         var before = Token.CountObjects();
@@ -71,7 +71,7 @@ public sealed class MechanismRefusalTests(QuickstartDeployment deployment) : Sui
 
     // PowerDNS leaves the parameter's fields unset.
     [Fact]
-    public void A_mechanism_without_a_parameter_does_the_same_whatever_is_given()
+    public void Mechanism_without_a_parameter_ignores_a_given_parameter()
     {
         var keys = MakeKeys(useful: true);
         var wrong = new List<string>();
@@ -95,7 +95,7 @@ public sealed class MechanismRefusalTests(QuickstartDeployment deployment) : Sui
     }
 
     [Fact]
-    public void A_forbidden_use_of_a_key_does_not_open_an_operation()
+    public void Forbidden_use_of_a_key_starts_no_operation()
     {
         var keys = MakeKeys(useful: false);
         var wrong = new List<string>();
@@ -123,7 +123,7 @@ public sealed class MechanismRefusalTests(QuickstartDeployment deployment) : Sui
     }
 
     [Fact]
-    public void An_unknown_mechanism_opens_no_operation_and_makes_no_key()
+    public void Unknown_mechanism_starts_no_operation_and_creates_no_key()
     {
         var keys = MakeKeys(useful: true);
         var before = Token.CountObjects();
@@ -140,7 +140,7 @@ public sealed class MechanismRefusalTests(QuickstartDeployment deployment) : Sui
     }
 
     [Fact]
-    public void Mechanisms_that_make_keys_make_none_with_a_wrong_parameter_or_key()
+    public void No_key_is_created_with_a_wrong_parameter_or_base_key()
     {
         var useful = MakeKeys(useful: true);
         var useless = MakeKeys(useful: false);
@@ -252,7 +252,7 @@ public sealed class MechanismRefusalTests(QuickstartDeployment deployment) : Sui
 
     // Each mechanism that makes keys × each attribute that no template may have. The rest of the template is valid, so that only this attribute can be refused.
     [Fact]
-    public void An_impossible_template_makes_no_key_with_any_mechanism()
+    public void No_mechanism_creates_a_key_from_an_impossible_template()
     {
         var before = Token.CountObjects();
         (string What, CkAttribute[] More, ulong[] Codes)[] impossible =
@@ -293,7 +293,7 @@ public sealed class MechanismRefusalTests(QuickstartDeployment deployment) : Sui
     }
 
     [Fact]
-    public void Parameters_of_a_pair_out_of_range_make_none()
+    public void No_key_pair_is_created_with_parameters_out_of_range()
     {
         var before = Token.CountObjects();
         byte[] secp112r1 = [0x06, 0x05, 0x2B, 0x81, 0x04, 0x00, 0x06];

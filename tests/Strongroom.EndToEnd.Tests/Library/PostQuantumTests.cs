@@ -110,7 +110,7 @@ public sealed class PostQuantumTests(QuickstartDeployment deployment) : Suite(de
     }
 
     [Fact]
-    public void A_wrapped_private_key_signs_again()
+    public void Private_key_signs_after_wrapping_and_unwrapping()
     {
         var (publicKey, privateKey) = DsaPair(1);
         var (generated, wrapping) = Token.Generate(
@@ -139,7 +139,7 @@ public sealed class PostQuantumTests(QuickstartDeployment deployment) : Suite(de
     }
 
     [Fact]
-    public void An_unknown_parameter_set_makes_no_key()
+    public void Unknown_parameter_set_creates_no_key()
     {
         var before = Token.CountObjects();
         Assert.Equal(ParameterSetNotSupported, Token.GeneratePair(new Mechanism(0x1C), [CkAttribute.Of(Cka.ParameterSet, 4UL)], []).Rv);

@@ -39,7 +39,7 @@ public sealed class ZeroIvTests(QuickstartDeployment deployment) : IDisposable
     }
 
     [Fact]
-    public void With_the_option_the_zeros_are_the_iv()
+    public void Zeros_are_used_as_the_IV_when_the_option_is_set()
     {
         using var token = Token.Of(
             deployment.Module,
@@ -56,7 +56,7 @@ public sealed class ZeroIvTests(QuickstartDeployment deployment) : IDisposable
 
     // The manual's program, for data whose IV nobody read back.
     [Fact]
-    public void Lost_iv_is_found_by_the_manuals_program()
+    public void Program_in_the_manual_finds_a_lost_IV()
     {
         var (label, iv) = ($"lost-iv-{Guid.NewGuid():N}", Zeros());
         _scratch.Write("find_iv.py", ManualPage.Examples("aes-gcm.md", "Find a lost IV")[0].Text);

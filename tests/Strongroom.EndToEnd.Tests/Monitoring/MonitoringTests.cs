@@ -19,14 +19,14 @@ public sealed partial class MonitoringTests(QuickstartDeployment deployment) : I
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public void Rules_are_valid_and_alerts_fire_as_their_tests_say()
+    public void Rules_are_valid_and_alerts_fire_as_their_tests_expect()
     {
         Promtool("check", "rules", Monitoring("strongroom.rules.yml")).MustSucceed();
         Promtool("test", "rules", Monitoring("strongroom.rules.test.yml")).MustSucceed();
     }
 
     [Fact]
-    public void The_dashboards_queries_are_valid()
+    public void Dashboard_queries_are_valid()
     {
         var rules = Queries()
             .Select(
@@ -96,7 +96,7 @@ public sealed partial class MonitoringTests(QuickstartDeployment deployment) : I
     }
 
     [Fact]
-    public void Status_and_load_balancers_are_told_when_the_log_of_calls_cant_be_written()
+    public void Status_and_health_checks_report_an_unwritable_call_log()
     {
         deployment.WaitUntilServing();
         Waiting.Until(() => Get("/healthz") == "200 ok\n", "the server is healthy");

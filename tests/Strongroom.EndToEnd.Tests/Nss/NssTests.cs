@@ -14,7 +14,7 @@ public sealed class NssTests : IDisposable
     public NssTests(QuickstartDeployment deployment) => _deployment = deployment;
 
     [Fact]
-    public void Certutil_makes_a_key_and_a_certificate_on_the_token()
+    public void Certutil_creates_a_key_and_a_certificate_on_the_token()
     {
         var database = $"sql:{Directory.CreateDirectory(_scratch["nss"]).FullName}";
         var pin = _scratch.Write("pin", _deployment.Pin + "\n");

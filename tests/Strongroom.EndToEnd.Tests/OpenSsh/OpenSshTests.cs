@@ -38,7 +38,7 @@ public sealed class OpenSshTests : IDisposable
     [Theory]
     [InlineData("EC:prime256v1", "ssh-login-ec", "55e2")]
     [InlineData("rsa:2048", "ssh-login-rsa", "55a2")]
-    public void A_login_with_a_key_of_the_HSM(string type, string label, string id)
+    public void Ssh_logs_in_with_a_key_of_the_HSM(string type, string label, string id)
     {
         MakeKey(type, label, id);
         using var server = new SshServer(_scratch, PublicKeys().Single(key => key.EndsWith(" " + label, StringComparison.Ordinal)), null);
@@ -49,7 +49,7 @@ public sealed class OpenSshTests : IDisposable
     }
 
     [Fact]
-    public void A_CA_key_of_the_HSM_signs_user_certificates_that_sshd_takes()
+    public void Sshd_accepts_user_certificates_signed_by_a_CA_key_of_the_HSM()
     {
         MakeKey("EC:prime256v1", "ssh-ca", "55ca");
         _scratch.Write("ca.pub", PublicKeys().Single(key => key.EndsWith(" ssh-ca", StringComparison.Ordinal)) + "\n");
@@ -69,7 +69,7 @@ public sealed class OpenSshTests : IDisposable
     }
 
     [Fact]
-    public void An_agent_holds_the_token_logs_in_and_signs_certificates()
+    public void Agent_uses_the_token_to_log_in_and_to_sign_certificates()
     {
         MakeKey("EC:prime256v1", "ssh-agent", "55ae");
         var key = PublicKeys().Single(one => one.EndsWith(" ssh-agent", StringComparison.Ordinal));

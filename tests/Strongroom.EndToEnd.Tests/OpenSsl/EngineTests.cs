@@ -152,7 +152,7 @@ public sealed class EngineTests(QuickstartDeployment deployment) : IDisposable
     }
 
     [Fact]
-    public void Libp11_finds_no_key_at_all_beside_one_that_it_does_not_know_unless_it_is_not_shown_that_one()
+    public void Libp11_finds_no_key_unless_keys_of_unknown_types_are_hidden()
     {
         deployment.Pkcs11LoggedIn("--keypairgen", "--key-type", "EC:prime256v1", "--usage-sign", "--id", "51c1", "--label", "engine-beside").MustSucceed();
 

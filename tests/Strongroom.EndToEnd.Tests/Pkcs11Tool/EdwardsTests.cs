@@ -25,7 +25,7 @@ public sealed partial class EdwardsTests(QuickstartDeployment deployment) : IDis
     }
 
     [Fact]
-    public void OpenSSL_verifies_an_Ed25519_signature_and_another_users_engine_works_beside_the_key()
+    public void OpenSSL_verifies_an_Ed25519_signature_and_the_key_does_not_break_the_engine_of_another_user()
     {
         _cli.AsAdmin("user", "create", "--username", User, "--role", "crypto-user", "--password", Pin[(User.Length + 1)..]);
         var made = Tool("--keypairgen", "--key-type", "EC:edwards25519", "--usage-sign", "--id", "ed01", "--label", "edwards").MustSucceed().Output;

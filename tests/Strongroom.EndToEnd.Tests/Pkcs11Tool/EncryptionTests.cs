@@ -10,7 +10,7 @@ public sealed class EncryptionTests(QuickstartDeployment deployment) : IDisposab
     private readonly Scratch _scratch = new();
 
     [Fact]
-    public void AES_CBC_with_padding_gives_what_OpenSSL_gives_for_the_same_key()
+    public void AES_CBC_with_padding_gives_the_same_result_as_OpenSSL()
     {
         var key = Enumerable.Range(0, 32).Select(i => (byte)(i * 7)).ToArray();
         deployment
@@ -39,7 +39,7 @@ public sealed class EncryptionTests(QuickstartDeployment deployment) : IDisposab
     }
 
     [Fact]
-    public void What_a_generated_AES_key_encrypted_it_decrypts_and_another_key_does_not()
+    public void Only_the_generated_AES_key_decrypts_its_own_ciphertext()
     {
         foreach (var id in (string[])["e2", "e3"])
         {
@@ -62,7 +62,7 @@ public sealed class EncryptionTests(QuickstartDeployment deployment) : IDisposab
     }
 
     [Fact]
-    public void A_key_that_was_wrapped_and_unwrapped_does_the_same_work()
+    public void Key_gives_the_same_results_after_wrapping_and_unwrapping()
     {
         deployment.Pkcs11LoggedIn("--keygen", "--key-type", "AES:32", "--id", "f1", "--label", "wrapping", "--usage-wrap").MustSucceed();
         deployment.Pkcs11LoggedIn("--keygen", "--key-type", "AES:32", "--id", "f2", "--label", "wrapped", "--usage-decrypt", "--extractable").MustSucceed();
@@ -115,7 +115,7 @@ public sealed class EncryptionTests(QuickstartDeployment deployment) : IDisposab
     [Theory]
     [InlineData("SHA-1", "MGF1-SHA1", "sha1")]
     [InlineData("SHA256", "MGF1-SHA256", "sha256")]
-    public void It_decrypts_with_OAEP_what_OpenSSL_encrypted(string hash, string mgf, string digest)
+    public void Pkcs11_tool_decrypts_an_OAEP_ciphertext_of_OpenSSL(string hash, string mgf, string digest)
     {
         deployment
             .Pkcs11LoggedIn("--keypairgen", "--key-type", "rsa:2048", "--usage-decrypt", "--id", $"0ae{digest.Length}", "--label", $"oaep-{digest}")

@@ -10,7 +10,7 @@ public sealed class OwnTests(QuickstartDeployment deployment) : IDisposable
     private readonly Scratch _scratch = new();
 
     [Fact]
-    public void Threads_initialise_and_look_around_at_once()
+    public void Threads_initialise_and_query_the_token_concurrently()
     {
         // Each thread: C_Initialize with locking, C_GetInfo, C_GetSlotList, C_GetTokenInfo of the first slot.
         string[] threads = [.. Enumerable.Repeat((string[])["--test-threads", "ILGISLT0"], 4).SelectMany(words => words)];
@@ -24,7 +24,7 @@ public sealed class OwnTests(QuickstartDeployment deployment) : IDisposable
     [Theory]
     [InlineData("EC:prime256v1")]
     [InlineData("EC:secp521r1")]
-    public void Its_test_of_elliptic_curves_passes(string curve)
+    public void Elliptic_curve_test_of_pkcs11_tool_passes(string curve)
     {
         var test = deployment.Pkcs11LoggedIn("--session-rw", "--test-ec", "--key-type", curve, "--id", "7e57ec", "--label", "test-ec").MustSucceed();
 

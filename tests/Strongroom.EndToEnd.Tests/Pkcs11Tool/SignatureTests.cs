@@ -15,7 +15,7 @@ public sealed class SignatureTests(QuickstartDeployment deployment) : IDisposabl
     [InlineData("rsa:2048", "a4", "SHA256-RSA-PKCS-PSS", "sha256", "rsa_padding_mode:pss")]
     [InlineData("EC:prime256v1", "b1", "ECDSA-SHA256", "sha256", "")]
     [InlineData("EC:secp384r1", "b2", "ECDSA-SHA384", "sha384", "")]
-    public void OpenSSL_verifies_a_signature_and_no_other_message(string keyType, string id, string mechanism, string digest, string padding)
+    public void OpenSSL_verifies_a_signature_only_for_its_own_message(string keyType, string id, string mechanism, string digest, string padding)
     {
         MakeKeyPair(keyType, id);
         var message = _scratch.Write("message", "a message");
@@ -42,7 +42,7 @@ public sealed class SignatureTests(QuickstartDeployment deployment) : IDisposabl
     }
 
     [Fact]
-    public void The_HSM_verifies_what_OpenSSL_signed_with_an_imported_public_key()
+    public void HSM_verifies_a_signature_of_OpenSSL_with_an_imported_public_key()
     {
         OpenSslCommand.Run("ecparam", "-genkey", "-name", "prime256v1", "-noout", "-out", _scratch["own.pem"]).MustSucceed();
         OpenSslCommand.Run("pkey", "-in", _scratch["own.pem"], "-pubout", "-outform", "DER", "-out", _scratch["own.der"]).MustSucceed();
@@ -60,7 +60,7 @@ public sealed class SignatureTests(QuickstartDeployment deployment) : IDisposabl
     }
 
     [Fact]
-    public void An_HMAC_is_the_one_that_OpenSSL_computes_with_the_same_key()
+    public void HMAC_equals_that_of_OpenSSL_with_the_same_key()
     {
         // pkcs11-tool can't import a generic secret; so the HSM makes one that may be read.
         deployment.Pkcs11LoggedIn("--keygen", "--key-type", "GENERIC:32", "--id", "d1", "--label", "mac", "--usage-sign", "--extractable").MustSucceed();

@@ -10,7 +10,7 @@ public sealed class TokenTests(QuickstartDeployment deployment) : IDisposable
     private readonly Scratch _scratch = new();
 
     [Fact]
-    public void Its_own_test_finds_no_error()
+    public void Built_in_test_of_pkcs11_tool_finds_no_error()
     {
         var user = new CryptoUser(deployment, "tool");
         user.Pkcs11("--keypairgen", "--key-type", "rsa:2048", "--usage-sign", "--usage-decrypt", "--id", "7e57", "--label", "tested").MustSucceed();
@@ -87,7 +87,7 @@ public sealed class TokenTests(QuickstartDeployment deployment) : IDisposable
     }
 
     [Fact]
-    public void Random_bytes_come_in_the_length_asked_for_and_never_twice()
+    public void Random_bytes_have_the_requested_length_and_never_repeat()
     {
         foreach (var file in (string[])["one", "two"])
         {
@@ -114,7 +114,7 @@ public sealed class TokenTests(QuickstartDeployment deployment) : IDisposable
     }
 
     [Fact]
-    public void A_sensitive_key_is_not_given_out()
+    public void Sensitive_key_cannot_be_read()
     {
         deployment.Pkcs11LoggedIn("--keygen", "--key-type", "AES:32", "--id", "0abd", "--label", "secret", "--sensitive").MustSucceed();
 
@@ -135,7 +135,7 @@ public sealed class TokenTests(QuickstartDeployment deployment) : IDisposable
     }
 
     [Fact]
-    public void An_admin_is_its_security_officer_who_makes_a_user_that_changes_its_PIN()
+    public void Admin_logs_in_as_security_officer_and_creates_a_user_who_changes_the_PIN()
     {
         var cli = new CloudHsmCli.CommandLine(deployment);
         string[] token = ["--token-label", deployment.TokenLabel, "--login"];

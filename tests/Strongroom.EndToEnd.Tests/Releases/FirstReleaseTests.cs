@@ -16,7 +16,7 @@ public sealed class FirstReleaseTests(ReleasedDeployment deployment) : IClassFix
     [InlineData("secp256r1", "ecdsa")]
     [InlineData("secp384r1", "ecdsa")]
     [InlineData("secp256k1", "ecdsa")]
-    public void Its_private_keys_sign_what_the_public_keys_saved_then_verify(string key, string algorithm)
+    public void Signatures_of_old_private_keys_verify_with_the_saved_public_keys(string key, string algorithm)
     {
         var signed = _cli.AsUser(
             "crypto",
@@ -39,7 +39,7 @@ public sealed class FirstReleaseTests(ReleasedDeployment deployment) : IClassFix
 
     [Theory]
     [InlineData("r-mldsa", "ml-dsa")]
-    public void Its_post_quantum_key_signs_what_its_public_half_verifies(string label, string algorithm)
+    public void Signature_of_the_old_post_quantum_key_verifies_with_its_public_key(string label, string algorithm)
     {
         string[] data = ["--data-path", deployment.Made("message"), "--data-type", "raw"];
         var signed = _cli.AsUser(["crypto", "sign", algorithm, "--key-filter", $"attr.label={label}", "attr.class=private-key", .. data]);
@@ -59,7 +59,7 @@ public sealed class FirstReleaseTests(ReleasedDeployment deployment) : IClassFix
     [Theory]
     [InlineData("rsa.enc", "RSA-PKCS-OAEP", "--label", "r-rsa", "--hash-algorithm", "SHA256", "--mgf", "MGF1-SHA256")]
     [InlineData("aes.cbc", "AES-CBC-PAD", "--id", "6165", "--iv", "00000000000000000000000000000000")]
-    public void What_was_encrypted_then_decrypts_now(string file, string mechanism, params string[] key)
+    public void Old_ciphertexts_can_be_decrypted(string file, string mechanism, params string[] key)
     {
         deployment
             .Pkcs11LoggedIn(["--decrypt", "--mechanism", mechanism, .. key, "--input-file", deployment.Made(file), "--output-file", _scratch["clear"]])
@@ -68,7 +68,7 @@ public sealed class FirstReleaseTests(ReleasedDeployment deployment) : IClassFix
     }
 
     [Fact]
-    public void An_HMAC_is_the_same_and_a_key_wrapped_then_unwraps_now_to_the_same_key()
+    public void HMAC_is_unchanged_and_an_old_wrapped_key_unwraps_to_the_same_key()
     {
         _cli.AsUser(
             "key",
@@ -105,7 +105,7 @@ public sealed class FirstReleaseTests(ReleasedDeployment deployment) : IClassFix
     }
 
     [Fact]
-    public void Every_key_has_the_reference_and_the_attributes_that_were_listed_then()
+    public void Every_key_keeps_its_reference_and_attributes()
     {
         var then = KeysOf(JsonDocument.Parse(File.ReadAllText(deployment.Made("keys.json"))).RootElement.GetProperty("data"));
         var now = KeysOf(_cli.AsUser("key", "list", "--verbose", "--max-items", "1000"));
@@ -118,7 +118,7 @@ public sealed class FirstReleaseTests(ReleasedDeployment deployment) : IClassFix
     }
 
     [Fact]
-    public void Users_and_shares_are_as_they_were()
+    public void Users_and_shares_are_unchanged()
     {
         static string[] Users(JsonElement data) =>
             [.. data.GetProperty("users").EnumerateArray().Select(user => $"{user.GetProperty("username")} {user.GetProperty("role")}").Order()];
@@ -138,7 +138,7 @@ public sealed class FirstReleaseTests(ReleasedDeployment deployment) : IClassFix
     }
 
     [Fact]
-    public void Its_backup_is_restored_by_todays_programs()
+    public void Current_programs_restore_a_backup_of_the_first_release()
     {
         using var restored = new Deployment();
         var rootKey = Directory.GetFiles(Path.Combine(deployment.Dir, "hsms"), "root.key", SearchOption.AllDirectories).Single();
@@ -150,7 +150,7 @@ public sealed class FirstReleaseTests(ReleasedDeployment deployment) : IClassFix
     }
 
     [Fact]
-    public void A_program_written_against_its_client_runs_unchanged()
+    public void Program_for_the_client_of_the_first_release_runs_unchanged()
     {
         var program = Path.Combine(Programs.Repository, "artifacts", "bin", "Strongroom.Released.Program", "release", "Strongroom.Released.Program");
         Assert.Contains(

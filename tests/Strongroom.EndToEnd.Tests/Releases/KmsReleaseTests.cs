@@ -34,7 +34,7 @@ public sealed class KmsReleaseTests
     [InlineData(3)]
     [InlineData(4)]
     [InlineData(6)]
-    public void Its_keys_encrypt_decrypt_and_sign(int format)
+    public void Keys_of_the_earlier_release_encrypt_decrypt_and_sign(int format)
     {
         using var deployment = ReleasedDeployment.Of(format);
         var done = Programs.Run(

@@ -20,7 +20,7 @@ public sealed class CephTests(QuickstartDeployment deployment) : IDisposable
         s3 s3api head-object --bucket papers --key secret --query ServerSideEncryption --output text
         s3 s3 cp s3://papers/secret - | cmp - report
 
-        # The one that is not encrypted stands on the disk, and the other one does not.
+        # The disk contains the plaintext of the unencrypted object, but not that of the encrypted one.
         sync osd/block
         echo "in the clear: $(grep --text --only-matching 'for our eyes only' osd/block | wc -l)"
         id=$(aws kms describe-key --key-id alias/objects --query KeyMetadata.KeyId --output text)
@@ -80,7 +80,7 @@ public sealed class CephTests(QuickstartDeployment deployment) : IDisposable
     }
 
     [Fact(Explicit = true)]
-    public void Backups_of_a_region_lie_in_S3()
+    public void Backups_of_a_region_are_stored_in_S3()
     {
         var environment = new Dictionary<string, string>
         {

@@ -13,7 +13,7 @@ public sealed class StrongSwanTests(QuickstartDeployment deployment) : IDisposab
     [Theory]
     [InlineData("rsa:2048", "rsa", "5a41")]
     [InlineData("EC:prime256v1", "ecdsa", "5a4e")]
-    public void Pki_makes_a_self_signed_certificate(string keyType, string type, string id)
+    public void Pki_creates_a_self_signed_certificate(string keyType, string type, string id)
     {
         deployment.Pkcs11LoggedIn("--keypairgen", "--key-type", keyType, "--usage-sign", "--id", id, "--label", $"swan-{type}").MustSucceed();
         var environment = new Dictionary<string, string>(deployment.Variables)

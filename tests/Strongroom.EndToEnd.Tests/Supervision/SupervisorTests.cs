@@ -23,7 +23,7 @@ public sealed class SupervisorTests(SupervisorTests.Own own) : IClassFixture<Sup
         """;
 
     [Fact]
-    public void An_HSM_that_is_killed_is_serving_again_with_its_keys()
+    public void Killed_HSM_is_restarted_with_its_keys()
     {
         var before = own.HsmPid();
         Process.GetProcessById(before).Kill();
@@ -44,7 +44,7 @@ public sealed class SupervisorTests(SupervisorTests.Own own) : IClassFixture<Sup
     }
 
     [Fact]
-    public void Quickstart_again_keeps_everything()
+    public void Second_quickstart_keeps_everything()
     {
         var cluster = own.OnlyHsm().GetProperty("cluster").GetString();
         var pin = own.Pin;
@@ -61,7 +61,7 @@ public sealed class SupervisorTests(SupervisorTests.Own own) : IClassFixture<Sup
     }
 
     [Fact]
-    public void Up_twice_is_one_supervisor_and_one_HSM()
+    public void Running_up_twice_starts_one_supervisor_and_one_HSM()
     {
         var before = own.Status();
         own.Strongroom("up").MustSucceed();
@@ -89,7 +89,7 @@ public sealed class SupervisorTests(SupervisorTests.Own own) : IClassFixture<Sup
     }
 
     [Fact]
-    public async Task Signatures_go_on_while_every_process_but_the_HSM_is_killed()
+    public async Task Signing_continues_while_every_process_but_the_HSM_is_killed()
     {
         using var scratch = new Scratch();
         var signer = scratch.Write("signer.py", Signer);
@@ -136,7 +136,7 @@ public sealed class SupervisorTests(SupervisorTests.Own own) : IClassFixture<Sup
     }
 
     [Fact]
-    public void A_wrong_configuration_file_of_the_KMS_costs_only_the_KMS()
+    public void Invalid_KMS_configuration_file_stops_only_the_KMS()
     {
         var file = Path.Combine(own.Dir, "kms", "kms.json");
         var right = File.ReadAllText(file);
@@ -158,7 +158,7 @@ public sealed class SupervisorTests(SupervisorTests.Own own) : IClassFixture<Sup
     }
 
     [Fact]
-    public void Status_for_programs_says_what_status_for_people_says()
+    public void JSON_status_agrees_with_the_text_status()
     {
         own.WaitUntilServing();
         var hsm = own.OnlyHsm();
@@ -175,7 +175,7 @@ public sealed class SupervisorTests(SupervisorTests.Own own) : IClassFixture<Sup
     }
 
     [Fact]
-    public void The_logs_command_shows_the_supervisors_and_the_HSMs_log()
+    public void Logs_command_shows_the_logs_of_the_supervisor_and_the_HSM()
     {
         var logs = own.Strongroom("logs", "--lines", "1000").MustSucceed().Output;
 
@@ -184,7 +184,7 @@ public sealed class SupervisorTests(SupervisorTests.Own own) : IClassFixture<Sup
     }
 
     [Fact]
-    public void A_password_is_in_no_log()
+    public void No_log_contains_a_password()
     {
         // Does not rely on a list of the files, because the HSM may compress and delete a finished part of its audit log at any moment.
         Assert.Empty(Programs.Run("grep", ["-rsF", "--include=*.log", own.Pin.Split(':')[1], own.Dir]).Output);

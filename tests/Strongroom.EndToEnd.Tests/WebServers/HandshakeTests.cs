@@ -30,7 +30,7 @@ public sealed class HandshakeTests(QuickstartDeployment deployment)
     }
 
     [Fact]
-    public async Task No_handshake_fails_when_the_HSM_is_killed_under_way()
+    public async Task No_handshake_fails_when_the_HSM_is_killed_meanwhile()
     {
         using var keys = new Pkcs11EngineKeys(deployment);
         await KillHsmAsync(keys, keys.Environment["STRONGROOM_PKCS11_CONFIG"], "nginx");
@@ -40,7 +40,7 @@ public sealed class HandshakeTests(QuickstartDeployment deployment)
     [InlineData("nginx")]
     [InlineData("event")]
     [InlineData("HAProxy")]
-    public async Task No_handshake_through_the_cloudhsm_provider_fails_when_the_HSM_is_killed_under_way(string server)
+    public async Task No_handshake_through_the_cloudhsm_provider_fails_when_the_HSM_is_killed_meanwhile(string server)
     {
         using var keys = new CloudHsmProviderKeys(deployment);
         await KillHsmAsync(keys, keys.OwnSettings(), server);

@@ -13,7 +13,7 @@ public sealed class ReloadTests(QuickstartDeployment deployment)
     [InlineData("nginx")]
     [InlineData("prefork")]
     [InlineData("event")]
-    public async Task Handshakes_are_signatures_and_none_fails_through_the_pkcs11_engine(string server)
+    public async Task Every_handshake_succeeds_and_is_signed_by_the_HSM_through_the_pkcs11_engine(string server)
     {
         using var keys = new Pkcs11EngineKeys(deployment);
         await ReloadUnderLoadAsync(keys, server);
@@ -23,7 +23,7 @@ public sealed class ReloadTests(QuickstartDeployment deployment)
     [InlineData("nginx")]
     [InlineData("prefork")]
     [InlineData("event")]
-    public async Task Handshakes_are_signatures_and_none_fails_through_the_cloudhsm_engine(string server)
+    public async Task Every_handshake_succeeds_and_is_signed_by_the_HSM_through_the_cloudhsm_engine(string server)
     {
         using var keys = new CloudHsmEngineKeys(deployment);
         await ReloadUnderLoadAsync(keys, server);
@@ -34,14 +34,14 @@ public sealed class ReloadTests(QuickstartDeployment deployment)
     [InlineData("prefork")]
     [InlineData("event")]
     [InlineData("HAProxy")]
-    public async Task Handshakes_are_signatures_and_none_fails_through_the_cloudhsm_provider(string server)
+    public async Task Every_handshake_succeeds_and_is_signed_by_the_HSM_through_the_cloudhsm_provider(string server)
     {
         using var keys = new CloudHsmProviderKeys(deployment);
         await ReloadUnderLoadAsync(keys, server);
     }
 
     [Fact]
-    public async Task Handshakes_are_signatures_and_none_fails_through_HAProxy()
+    public async Task Every_handshake_succeeds_and_is_signed_by_the_HSM_through_HAProxy()
     {
         using var keys = new CloudHsmEngineKeys(deployment);
         await ReloadUnderLoadAsync(keys, "HAProxy");

@@ -14,7 +14,7 @@ public sealed class NewOwnerTests
     private static readonly RawAttribute[] Stored = [AttributeType.Token.Is(true), AttributeType.Encrypt.Is(true), AttributeType.Decrypt.Is(true)];
 
     [Fact]
-    public async Task The_new_owner_uses_and_deletes_the_keys_of_a_deleted_user()
+    public async Task New_owner_uses_and_deletes_the_keys_of_a_deleted_user()
     {
         await using TestHsm hsm = await TestHsm.StartAsync("alice", "bob", "carol");
         (TestInstance alice, TestInstance bob, TestInstance carol) = (await hsm.UserAsync("alice"), await hsm.UserAsync("bob"), await hsm.UserAsync("carol"));
@@ -41,7 +41,7 @@ public sealed class NewOwnerTests
     }
 
     [Fact]
-    public async Task More_keys_than_a_transaction_can_have_are_handed_over()
+    public async Task Handover_works_with_more_keys_than_fit_in_one_transaction()
     {
         await using TestHsm hsm = await TestHsm.StartAsync("alice", "bob");
         TestInstance alice = await hsm.UserAsync("alice");

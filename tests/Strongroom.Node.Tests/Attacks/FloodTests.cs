@@ -49,7 +49,7 @@ public sealed class FloodTests(TestHsm hsm) : IClassFixture<TestHsm>, IAsyncLife
     }
 
     [Fact]
-    public async Task Ten_thousand_connections_that_never_shake_hands_disturb_nobody_who_is_there()
+    public async Task Ten_thousand_connections_without_a_handshake_do_not_disturb_existing_clients()
     {
         var before = Memory();
         var open = new List<Socket>();
@@ -111,7 +111,7 @@ public sealed class FloodTests(TestHsm hsm) : IClassFixture<TestHsm>, IAsyncLife
     }
 
     [Fact]
-    public async Task Unfinished_frames_of_a_megabyte_take_bounded_memory_and_others_go_on()
+    public async Task Unfinished_megabyte_frames_use_bounded_memory_and_other_clients_are_served()
     {
         var before = Memory();
         var frame = RawConnection.Frame<EchoRequest, EchoReply>(1, new(new byte[ProtocolLimits.Data]));
@@ -119,7 +119,7 @@ public sealed class FloodTests(TestHsm hsm) : IClassFixture<TestHsm>, IAsyncLife
     }
 
     [Fact]
-    public async Task Clients_that_ask_for_megabytes_and_never_read_take_bounded_memory_and_others_go_on()
+    public async Task Clients_that_never_read_large_replies_use_bounded_memory_and_other_clients_are_served()
     {
         var before = Memory();
         var frame = RawConnection.Frame<EchoRequest, EchoReply>(1, new(new byte[ProtocolLimits.Data]));
@@ -137,7 +137,7 @@ public sealed class FloodTests(TestHsm hsm) : IClassFixture<TestHsm>, IAsyncLife
     }
 
     [Fact]
-    public async Task Clients_that_ask_for_random_megabytes_by_short_frames_and_never_read_take_bounded_memory_and_others_go_on()
+    public async Task Clients_that_never_read_large_random_replies_to_short_frames_use_bounded_memory_and_other_clients_are_served()
     {
         var before = Memory();
         byte[] frames =

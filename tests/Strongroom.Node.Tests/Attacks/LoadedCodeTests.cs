@@ -12,7 +12,7 @@ public sealed class LoadedCodeTests : IDisposable
     private string Marker => _folder.File("marker");
 
     [Fact]
-    public async Task A_preloaded_library_that_hides_itself_finds_an_HSM_that_refuses_to_run()
+    public async Task HSM_refuses_to_run_with_a_preloaded_library_that_hides_itself()
     {
         var library = Library();
         await LoadsElsewhereAsync("/bin/true", [], ("LD_PRELOAD", library));

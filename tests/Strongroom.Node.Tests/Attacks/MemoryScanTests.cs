@@ -127,7 +127,7 @@ public sealed class MemoryScanTests
     }
 
     [Fact]
-    public async Task The_passphrase_that_opened_an_HSM_is_nowhere_in_memory()
+    public async Task Passphrase_is_not_in_memory_after_unsealing()
     {
         using var folder = new TestFolder();
         var (passphrase, wrong) = (_scan.PlantPassword("passphrase"), _scan.PlantPassword("wrong passphrase"));

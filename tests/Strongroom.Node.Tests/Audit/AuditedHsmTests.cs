@@ -100,11 +100,10 @@ public sealed class AuditedHsmTests(TestHsm hsm) : IClassFixture<TestHsm>
     }
 
     [Fact]
-    public Task After_a_kill_every_acknowledged_signature_is_there_and_the_chain_verifies_with_the_certificates_beside_it() =>
-        KillUnderLoadAsync(rounds: 3, signers: 4);
+    public Task Log_has_every_acknowledged_signature_after_a_kill_and_verifies_with_its_stored_certificates() => KillUnderLoadAsync(rounds: 3, signers: 4);
 
     [Fact(Explicit = true)]
-    public Task After_a_hundred_kills_too() => KillUnderLoadAsync(rounds: 100, signers: 16);
+    public Task Log_has_every_acknowledged_signature_after_a_hundred_kills() => KillUnderLoadAsync(rounds: 100, signers: 16);
 
     // Kills the HSM while clients sign. Each client continues with its login ticket.
     private async Task KillUnderLoadAsync(int rounds, int signers)
@@ -152,7 +151,7 @@ public sealed class AuditedHsmTests(TestHsm hsm) : IClassFixture<TestHsm>
     }
 
     [Fact]
-    public async Task No_password_no_key_no_message_and_no_unknown_name_is_anywhere_in_the_log_or_its_exports()
+    public async Task Log_and_exports_contain_no_password_key_message_or_unknown_name()
     {
         await using var admin = new HsmClient(hsm.Options);
         await admin.LoginAsync(UserType.So, "admin", AdminPassword, Cancel);

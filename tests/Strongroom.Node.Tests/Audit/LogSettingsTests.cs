@@ -15,7 +15,7 @@ public sealed class LogSettingsTests(TestHsm hsm) : IClassFixture<TestHsm>
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Without_room_no_key_is_used_the_refusals_are_counted_and_with_room_again_the_log_says_so()
+    public async Task Full_log_refuses_key_use_and_records_the_number_of_refusals_when_there_is_space_again()
     {
         await SetAsync(("segmentMiB", 1), ("capacityMiB", 2));
         await using var client = new HsmClient(hsm.Options);
@@ -45,7 +45,7 @@ public sealed class LogSettingsTests(TestHsm hsm) : IClassFixture<TestHsm>
     }
 
     [Fact]
-    public async Task In_a_cluster_with_a_KMS_the_oldest_events_make_room()
+    public async Task Oldest_events_are_deleted_to_free_space_in_a_cluster_with_a_KMS()
     {
         await SetAsync(("segmentMiB", 1), ("capacityMiB", 2));
         await using var client = new HsmClient(hsm.Options);
@@ -95,7 +95,7 @@ public sealed class LogSettingsTests(TestHsm hsm) : IClassFixture<TestHsm>
     [InlineData("forward", """[{"name":"x","kind":"syslog","to":"nowhere"}]""")]
     [InlineData("forward", """[{"name":"x","kind":"otlp","to":"http://clear.example/"}]""")]
     [InlineData("forward", """[{"name":"x","kind":"otlp","to":"https://a.example/","ca":"/no/such/file"}]""")]
-    public async Task Settings_that_can_not_be_are_refused_with_the_reason(string name, string value)
+    public async Task Invalid_settings_are_refused_with_the_reason(string name, string value)
     {
         var (path, before) = await ReadAsync();
         try

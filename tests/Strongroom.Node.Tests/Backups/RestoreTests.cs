@@ -39,7 +39,7 @@ public sealed class RestoreTests(BackedUpHsm lost) : IClassFixture<BackedUpHsm>,
     }
 
     [Fact]
-    public async Task It_serves_what_was_backed_up_once_an_admin_has_accepted_it()
+    public async Task Restored_HSM_serves_the_backup_after_an_admin_accepts_it()
     {
         await using var control = Control();
         await control.RestoreAsync(lost.Backup, Passphrase, "", Cancel);
@@ -66,7 +66,7 @@ public sealed class RestoreTests(BackedUpHsm lost) : IClassFixture<BackedUpHsm>,
     }
 
     [Fact]
-    public async Task The_program_of_the_HSM_hands_over_the_passphrase()
+    public async Task HSM_program_passes_the_passphrase_to_the_HSM()
     {
         var (wrong, said) = await HsmProcess.DoAsync(["restore", "--state", State, "--backup", lost.Backup, "--passphrase-stdin"], "not the passphrase\n");
         Assert.Equal((1, true), (wrong, said.Contains("passphrase is wrong", StringComparison.Ordinal)));
@@ -101,7 +101,7 @@ public sealed class RestoreTests(BackedUpHsm lost) : IClassFixture<BackedUpHsm>,
     }
 
     [Fact]
-    public async Task A_backup_that_was_changed_cut_or_lengthened_is_refused_and_the_HSM_stays_blank()
+    public async Task Changed_truncated_or_extended_backup_is_refused_and_the_HSM_stays_blank()
     {
         await using var control = Control();
         var length = new FileInfo(lost.Backup).Length;
@@ -145,7 +145,7 @@ public sealed class RestoreTests(BackedUpHsm lost) : IClassFixture<BackedUpHsm>,
     }
 
     [Fact]
-    public async Task Files_that_go_with_a_backup_come_back_whole_and_nothing_is_written_over()
+    public async Task Files_in_a_backup_are_restored_completely_and_overwrite_nothing()
     {
         await using var control = Control();
         await control.RestoreAsync(lost.Backup, Passphrase, "", Cancel);

@@ -17,7 +17,7 @@ public sealed class RenewalTests(TestHsm hsm) : IClassFixture<TestHsm>
     [InlineData(7.1, 30)]
     [InlineData(6.9, 7)]
     [InlineData(-1, 7)]
-    public void A_warning_comes_60_30_and_7_days_before_the_end(double daysLeft, int warning)
+    public void Warning_is_given_60_30_and_7_days_before_expiry(double daysLeft, int warning)
     {
         var now = new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
         Assert.Equal(warning, new CertificateLife("cluster", "CN=x", now.AddDays(daysLeft)).Warning(now));
@@ -25,7 +25,7 @@ public sealed class RenewalTests(TestHsm hsm) : IClassFixture<TestHsm>
 
     // Whenever the process dies, certificate, CA and key are either all the old ones or all the new ones. An HSM with a mixture would not start.
     [Fact]
-    public async Task A_renewal_that_a_crash_cuts_off_leaves_the_old_or_the_new_and_no_mixture()
+    public async Task Crash_during_a_renewal_leaves_either_the_old_or_the_new_certificate()
     {
         using var next = new TestAuthority("the next CA");
         TestAuthority[] authorities = [hsm.Customer, next];

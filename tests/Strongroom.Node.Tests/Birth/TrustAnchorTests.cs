@@ -9,7 +9,7 @@ public sealed class TrustAnchorTests : IDisposable
     private readonly TestAuthority _root = new("root");
 
     [Fact]
-    public void A_root_alone_and_a_chain_in_order_are_taken()
+    public void Single_root_and_ordered_chain_are_accepted()
     {
         using var issuing = new TestAuthority("issuing", issuer: _root);
         Assert.Single(CustomerCa.Read(_root.Pem));
@@ -77,14 +77,14 @@ public sealed class TrustAnchorTests : IDisposable
     }
 
     [Fact]
-    public void A_curve_that_is_not_on_the_list_is_refused()
+    public void Unsupported_curve_is_refused()
     {
         using var odd = new TestAuthority("odd", ECCurve.NamedCurves.brainpoolP256r1);
         Refused("P-256", odd.Pem);
     }
 
     [Fact]
-    public void A_certificate_that_is_no_authority_is_refused()
+    public void Certificate_that_is_not_a_CA_is_refused()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=leaf", key, HashAlgorithmName.SHA256);
@@ -98,7 +98,7 @@ public sealed class TrustAnchorTests : IDisposable
     [InlineData("no PEM at all")]
     [InlineData("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n")]
     [InlineData("-----BEGIN PUBLIC KEY-----\nAAAA\n-----END PUBLIC KEY-----\n")]
-    public void Text_that_is_no_certificate_is_refused(string pem) => Refused("the trust anchor", pem);
+    public void Text_that_is_not_a_certificate_is_refused(string pem) => Refused("the trust anchor", pem);
 
     public void Dispose() => _root.Dispose();
 

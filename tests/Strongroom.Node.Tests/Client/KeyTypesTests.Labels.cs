@@ -55,7 +55,7 @@ public sealed partial class KeyTypesTests
     }
 
     [Fact]
-    public async Task Two_keys_of_one_label_are_refused()
+    public async Task Two_keys_with_the_same_label_are_refused()
     {
         using var first = await _keys.CreateRsaAsync("twice", 2048, Cancel);
         Assert.Contains(
@@ -121,7 +121,7 @@ public sealed partial class KeyTypesTests
     }
 
     [Fact]
-    public async Task Server_changes_from_a_shared_key_to_an_own_one_within_a_second()
+    public async Task Server_switches_from_a_shared_key_to_its_own_key_within_a_second()
     {
         var clock = new HandClock();
         await using var login = new StandingLogin(new HsmClient(hsm.Options), User, Encoding.UTF8.GetBytes(Password)) { Time = clock };

@@ -155,7 +155,7 @@ public sealed partial class KeyTypesTests(TestHsm hsm) : IClassFixture<TestHsm>,
     }
 
     [Fact]
-    public async Task A_curves_key_signs()
+    public async Task Elliptic_curve_key_signs()
     {
         foreach (var curve in (ECCurve[])[ECCurve.NamedCurves.nistP256, ECCurve.NamedCurves.nistP384, ECCurve.NamedCurves.nistP521])
         {
@@ -192,7 +192,7 @@ public sealed partial class KeyTypesTests(TestHsm hsm) : IClassFixture<TestHsm>,
     }
 
     [Fact]
-    public async Task An_AES_key_encrypts_also_after_the_HSM_was_started_anew()
+    public async Task AES_key_encrypts_after_the_HSM_was_restarted()
     {
         var made = await _keys.CreateAesGcmAsync("aes", Cancel);
         var encrypted = made.Encrypt(Message, new byte[] { 1 });

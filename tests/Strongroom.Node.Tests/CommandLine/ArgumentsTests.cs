@@ -3,7 +3,7 @@ namespace Strongroom.Node.CommandLine;
 public sealed class ArgumentsTests
 {
     [Fact]
-    public void Run_is_the_verb_when_there_is_none()
+    public void Default_verb_is_run()
     {
         var parsed = Arguments.Parse(["--state", "x", "--exit-with-parent"]);
         Assert.Equal(("run", "x", true), (parsed.Verb, parsed["--state"], parsed.Has("--exit-with-parent")));

@@ -28,7 +28,7 @@ public sealed class EtcdFaultTests(EtcdFaultTests.Etcd fixture) : IClassFixture<
     private TestCluster Cluster => fixture.Cluster;
 
     [Fact]
-    public async Task An_HSM_that_missed_commits_which_etcd_has_compacted_knows_every_change()
+    public async Task HSM_catches_up_on_commits_that_etcd_has_compacted()
     {
         var (running, stopped) = (Cluster.Nodes[0], Cluster.Nodes[1]);
         await using var user = await Cluster.UserAsync(running);
@@ -51,7 +51,7 @@ public sealed class EtcdFaultTests(EtcdFaultTests.Etcd fixture) : IClassFixture<
     }
 
     [Fact]
-    public async Task A_used_up_quota_refuses_changes_with_that_reason_until_there_is_room()
+    public async Task Exhausted_quota_refuses_changes_with_the_reason_until_there_is_space()
     {
         await using var user = await Cluster.UserAsync(Cluster.Nodes[0]);
         var session = await user.OpenSessionAsync(readWrite: true, Cancel);
@@ -68,7 +68,7 @@ public sealed class EtcdFaultTests(EtcdFaultTests.Etcd fixture) : IClassFixture<
     }
 
     [Fact]
-    public async Task A_backup_and_a_withdrawal_are_refused_while_etcd_is_away_and_the_HSM_serves_on()
+    public async Task HSM_keeps_serving_but_refuses_backups_and_withdrawals_while_etcd_is_down()
     {
         var hsm = Cluster.Nodes[0];
         await using var user = await Cluster.UserAsync(hsm);
@@ -94,7 +94,7 @@ public sealed class EtcdFaultTests(EtcdFaultTests.Etcd fixture) : IClassFixture<
     }
 
     [Fact]
-    public async Task Yesterdays_snapshot_makes_every_running_HSM_refuse_within_a_second_and_no_deleted_key_signs()
+    public async Task Outdated_snapshot_stops_every_running_HSM_within_a_second_and_no_deleted_key_signs()
     {
         await using var user = await Cluster.UserAsync(Cluster.Nodes[0]);
         var session = await user.OpenSessionAsync(readWrite: true, Cancel);

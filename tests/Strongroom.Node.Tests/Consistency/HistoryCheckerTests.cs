@@ -25,41 +25,41 @@ public sealed class HistoryCheckerTests
     ];
 
     [Fact]
-    public void Overlapping_changes_and_reads_within_their_age_are_in_order() => Accepted();
+    public void Overlapping_changes_and_reads_within_the_age_limit_are_accepted() => Accepted();
 
     [Fact]
-    public void A_read_that_is_older_than_revocation_within_is_found() => Refused(By(5, Deed.Read, 10, began: 1141, ended: 1142));
+    public void Read_older_than_the_revocation_limit_is_detected() => Refused(By(5, Deed.Read, 10, began: 1141, ended: 1142));
 
     [Fact]
-    public void A_read_that_is_older_than_what_its_client_has_written_is_found() => Refused(By(3, Deed.Read, 10, began: 141, ended: 142));
+    public void Read_older_than_a_write_of_the_same_client_is_detected() => Refused(By(3, Deed.Read, 10, began: 141, ended: 142));
 
     [Fact]
-    public void A_read_that_is_older_than_what_its_client_has_read_is_found() => Refused(By(4, Deed.Read, 20, began: 170, ended: 171));
+    public void Read_older_than_an_earlier_read_of_the_same_client_is_detected() => Refused(By(4, Deed.Read, 20, began: 170, ended: 171));
 
     /// <summary>Client 1 made key 8 after both changes of key 7 had been acknowledged, so every HSM that it asks from then on must know them.</summary>
     [Fact]
-    public void A_read_that_is_older_than_what_its_client_has_seen_of_another_key_is_found() => Refused(By(1, Deed.Read, 10, began: 211, ended: 212));
+    public void Read_older_than_a_read_of_another_key_by_the_same_client_is_detected() => Refused(By(1, Deed.Read, 10, began: 211, ended: 212));
 
     [Fact]
-    public void A_lost_change_is_found() => Refused(By(5, Deed.Change, 60, began: 170, ended: 180));
+    public void Lost_change_is_detected() => Refused(By(5, Deed.Change, 60, began: 170, ended: 180));
 
     [Fact]
-    public void A_lost_deletion_is_found() => Refused(By(5, Deed.Delete, 0, began: 170, ended: 180));
+    public void Lost_deletion_is_detected() => Refused(By(5, Deed.Delete, 0, began: 170, ended: 180));
 
     [Fact]
-    public void A_deleted_key_that_signs_too_late_is_found() => Refused(By(5, Deed.Sign, 0, began: 1511, ended: 1512));
+    public void Late_signature_of_a_deleted_key_is_detected() => Refused(By(5, Deed.Sign, 0, began: 1511, ended: 1512));
 
     [Fact]
-    public void A_key_that_exists_and_is_not_found_is_noticed() => Refused(By(5, Deed.Read, 0, began: 6, ended: 7, Ending.NoKey));
+    public void Failed_lookup_of_an_existing_key_is_detected() => Refused(By(5, Deed.Read, 0, began: 6, ended: 7, Ending.NoKey));
 
     [Fact]
-    public void A_change_of_a_deleted_key_is_found() => Refused(By(5, Deed.Change, 60, began: 511, ended: 512));
+    public void Change_of_a_deleted_key_is_detected() => Refused(By(5, Deed.Change, 60, began: 511, ended: 512));
 
     [Fact]
-    public void A_value_that_nobody_wrote_is_found() => Refused(By(5, Deed.Read, 60, began: 300, ended: 301));
+    public void Value_that_nobody_wrote_is_detected() => Refused(By(5, Deed.Read, 60, began: 300, ended: 301));
 
     [Fact]
-    public void A_change_without_an_answer_took_effect_at_any_time_or_never()
+    public void Unanswered_change_may_take_effect_at_any_time_or_never()
     {
         var unanswered = By(5, Deed.Change, 60, began: 170, ended: 180, Ending.Unknown);
         Accepted(unanswered);

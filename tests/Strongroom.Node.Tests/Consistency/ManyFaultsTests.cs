@@ -18,13 +18,13 @@ public sealed class ManyFaultsTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public Task Over_etcd_through_a_few_faults() => OverEtcdAsync(rounds: 1, faults: 3);
+    public Task History_is_consistent_with_etcd_and_a_few_faults() => OverEtcdAsync(rounds: 1, faults: 3);
 
     [Fact(Explicit = true)]
-    public Task Over_etcd_through_a_thousand_faults() => OverEtcdAsync(rounds: 200, faults: 5);
+    public Task History_is_consistent_with_etcd_and_a_thousand_faults() => OverEtcdAsync(rounds: 200, faults: 5);
 
     [Fact(Explicit = true)]
-    public Task Over_SQLite_through_five_hundred_faults() => OverSqliteAsync(rounds: 100);
+    public Task History_is_consistent_with_SQLite_and_five_hundred_faults() => OverSqliteAsync(rounds: 100);
 
     // Each HSM has a clock and a boot id of its own, as on a machine of its own.
     private async Task OverEtcdAsync(int rounds, int faults)

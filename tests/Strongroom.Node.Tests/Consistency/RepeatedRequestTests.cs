@@ -29,7 +29,7 @@ public sealed class RepeatedRequestTests(ThreeHsms hsms)
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_key_whose_answer_was_lost_is_made_once()
+    public async Task Key_is_created_once_when_the_reply_was_lost()
     {
         await using var other = await hsms.Cluster.UserAsync(hsms.Cluster.Nodes[0]);
         var session = await other.OpenSessionAsync(readWrite: true, Cancel);
@@ -50,7 +50,7 @@ public sealed class RepeatedRequestTests(ThreeHsms hsms)
     }
 
     [Fact]
-    public async Task A_destruction_whose_answer_was_lost_succeeds()
+    public async Task Destruction_succeeds_when_the_reply_was_lost()
     {
         await using var other = await hsms.Cluster.UserAsync(hsms.Cluster.Nodes[0]);
         var session = await other.OpenSessionAsync(readWrite: true, Cancel);
@@ -64,7 +64,7 @@ public sealed class RepeatedRequestTests(ThreeHsms hsms)
     }
 
     [Fact]
-    public async Task A_change_whose_answer_was_lost_does_not_undo_a_later_one()
+    public async Task Change_with_a_lost_reply_does_not_undo_a_later_change()
     {
         await using var other = await hsms.Cluster.UserAsync(hsms.Cluster.Nodes[0]);
         var session = await other.OpenSessionAsync(readWrite: true, Cancel);
@@ -81,7 +81,7 @@ public sealed class RepeatedRequestTests(ThreeHsms hsms)
     }
 
     [Fact]
-    public async Task A_change_that_a_stopped_HSM_finds_when_it_wakes_does_not_undo_a_later_one()
+    public async Task Change_that_a_resumed_HSM_receives_late_does_not_undo_a_later_change()
     {
         var (stopped, other) = (hsms.Cluster.Nodes[1], hsms.Cluster.Nodes[2]);
         await using var first = await hsms.Cluster.UserAsync(stopped, other);
@@ -109,7 +109,7 @@ public sealed class RepeatedRequestTests(ThreeHsms hsms)
     }
 
     [Fact]
-    public async Task A_wrong_password_whose_answer_was_lost_counts_once()
+    public async Task Wrong_password_counts_once_when_the_reply_was_lost()
     {
         await using var admin = await hsms.Cluster.AdminAsync(hsms.Cluster.Nodes[0]);
         await admin.CreateUserAsync("unheard", Role.CryptoUser, TestCluster.UserPassword, Cancel);

@@ -10,7 +10,7 @@ public sealed class AcceptLoopTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_next_connection_is_served_after_one_that_was_not_accepted_and_one_that_failed()
+    public async Task Next_connection_is_served_after_a_failed_accept_and_a_failed_connection()
     {
         var served = new TaskCompletionSource();
         var script = new ConcurrentQueue<Func<Socket>>([

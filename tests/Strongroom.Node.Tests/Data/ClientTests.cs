@@ -16,7 +16,7 @@ public sealed class ClientTests(TestHsm hsm) : IClassFixture<TestHsm>
     private static readonly byte[] UserPassword = "userpassword"u8.ToArray();
 
     [Fact]
-    public async Task Users_are_made_listed_and_deleted()
+    public async Task Users_are_created_listed_and_deleted()
     {
         await using var client = await AdminAsync();
         await client.CreateUserAsync("Alice", Role.CryptoUser, UserPassword, Cancel);
@@ -40,7 +40,7 @@ public sealed class ClientTests(TestHsm hsm) : IClassFixture<TestHsm>
     }
 
     [Fact]
-    public async Task A_login_survives_the_hsms_death_without_the_password()
+    public async Task Login_survives_a_crash_of_the_HSM_without_the_password()
     {
         await using var client = await CryptoUserAsync("survivor");
         await using var session = await client.OpenSessionAsync(readWrite: true, Cancel);
@@ -56,7 +56,7 @@ public sealed class ClientTests(TestHsm hsm) : IClassFixture<TestHsm>
     }
 
     [Fact]
-    public async Task A_wrong_password_is_refused_in_words()
+    public async Task Wrong_password_is_refused_with_a_message()
     {
         await using var client = new HsmClient(hsm.Options);
         var refused = await Assert.ThrowsAsync<HsmRefusedException>(() => client.LoginAsync(UserType.User, "nobody", UserPassword, Cancel));
@@ -65,7 +65,7 @@ public sealed class ClientTests(TestHsm hsm) : IClassFixture<TestHsm>
     }
 
     [Fact]
-    public async Task Another_customers_ca_is_not_trusted()
+    public async Task CA_of_another_customer_is_not_trusted()
     {
         using var other = new TestAuthority("somebody else");
         await using var client = new HsmClient(hsm.Options with { Trust = TestHsm.Trust(other, null) });
@@ -113,14 +113,14 @@ public sealed class ClientTests(TestHsm hsm) : IClassFixture<TestHsm>
     }
 
     [Fact]
-    public async Task Another_clusters_hsm_is_not_trusted()
+    public async Task HSM_of_another_cluster_is_not_trusted()
     {
         await using var client = new HsmClient(hsm.Options with { ClusterId = "cluster-bbbbbbbbbbb" });
         await Assert.ThrowsAsync<HsmNotTrustedException>(() => client.GetClusterInfoAsync(Cancel));
     }
 
     [Fact]
-    public async Task An_hsm_that_is_not_there_is_unreachable_within_the_time_given()
+    public async Task Absent_HSM_is_reported_as_unreachable_within_the_time_limit()
     {
         await using var client = new HsmClient(
             hsm.Options with
@@ -143,7 +143,7 @@ public sealed class ClientTests(TestHsm hsm) : IClassFixture<TestHsm>
     }
 
     [Fact]
-    public async Task Calls_at_the_same_time_use_several_connections_and_calls_one_by_one_a_single_one()
+    public async Task Concurrent_calls_use_several_connections_and_sequential_calls_use_one()
     {
         await hsm.WaitForConnectionsAsync(0);
         await using var client = new HsmClient(hsm.Options with { Connections = 3 });
@@ -155,7 +155,7 @@ public sealed class ClientTests(TestHsm hsm) : IClassFixture<TestHsm>
     }
 
     [Fact]
-    public async Task A_client_leaves_an_HSM_that_is_behind_for_another_one()
+    public async Task Client_switches_to_another_HSM_when_its_HSM_is_behind()
     {
         using var behind = new FakeHsm(hsm.Customer);
         await using var client = new HsmClient(
@@ -196,7 +196,7 @@ public sealed class ClientTests(TestHsm hsm) : IClassFixture<TestHsm>
     }
 
     [Fact]
-    public async Task Metrics_show_what_was_signed()
+    public async Task Metrics_count_signatures()
     {
         await using var client = await CryptoUserAsync("counted");
         await using var session = await client.OpenSessionAsync(readWrite: true, Cancel);

@@ -10,7 +10,7 @@ public sealed class ConnectionTests
     private static readonly TimeSpan Within = TimeSpan.FromMinutes(1);
 
     [Fact]
-    public async Task Calls_that_are_being_written_when_the_connection_is_closed_end_as_unreachable()
+    public async Task Calls_fail_as_unreachable_when_the_connection_closes_during_their_write()
     {
         var stream = new StuckStream();
         var connection = new Connection(stream, "peer", new SeenPosition());

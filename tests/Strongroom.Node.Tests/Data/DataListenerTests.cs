@@ -35,7 +35,7 @@ public sealed class DataListenerTests(TestHsm hsm) : IClassFixture<TestHsm>, IAs
     }
 
     [Fact]
-    public async Task The_largest_request_comes_back_byte_for_byte()
+    public async Task Largest_request_is_returned_unchanged()
     {
         await using var client = new HsmClient(hsm.Options);
         var data = new byte[ProtocolLimits.Data];
@@ -85,7 +85,7 @@ public sealed class DataListenerTests(TestHsm hsm) : IClassFixture<TestHsm>, IAs
     }
 
     [Fact]
-    public async Task A_function_that_does_not_exist_is_refused_and_the_connection_goes_on()
+    public async Task Unknown_function_is_refused_and_the_connection_stays_open()
     {
         using var raw = await RawConnection.AttachedAsync(hsm.EndPoint);
         await raw.Stream.WriteAsync(new byte[] { 0, 0, 0, 7, 0x84, 5, 0x19, 0x27, 0x0F, 0, 0 }, TestContext.Current.CancellationToken);
@@ -140,7 +140,7 @@ public sealed class DataListenerTests(TestHsm hsm) : IClassFixture<TestHsm>, IAs
     }
 
     [Fact]
-    public async Task A_client_of_another_version_is_told_so()
+    public async Task Client_of_another_version_gets_a_version_error()
     {
         using var raw = await RawConnection.OpenAsync(hsm.EndPoint);
         await raw.SendAsync<HelloRequest, HelloReply>(1, new([3, 4], raw.Key.PublicKey, "from the future"));

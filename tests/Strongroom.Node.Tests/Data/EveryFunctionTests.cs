@@ -264,7 +264,7 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
     private static ulong _creations;
 
     [Fact]
-    public async Task Every_function_answers_every_caller_as_the_table_says()
+    public async Task Every_function_answers_every_caller_as_listed_in_the_table()
     {
         // Other tests cover the functions by which a connection attaches to its instance.
         Function[] before = [Function.Hello, Function.Attach];

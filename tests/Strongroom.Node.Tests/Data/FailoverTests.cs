@@ -57,7 +57,7 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
-    public async Task Client_that_does_not_try_again_fails_at_once()
+    public async Task Client_without_retries_fails_immediately()
     {
         var nobody = _hsms[0].EndPoint;
         _hsms[0].Dispose();
@@ -74,7 +74,7 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
-    public async Task An_HSM_of_an_older_release_lists_none_and_serves()
+    public async Task HSM_of_an_older_release_lists_no_HSMs_and_still_serves()
     {
         _hsms[0].Listed = null;
         await using var client = Client();
@@ -83,7 +83,7 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
-    public async Task A_silent_HSM_is_left_and_its_call_is_repeated_under_its_id()
+    public async Task Client_leaves_a_silent_HSM_and_repeats_the_call_with_the_same_id()
     {
         await using var client = Client();
         await EchoAsync(client);
@@ -119,7 +119,7 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
-    public async Task Slow_HSMs_are_not_left_when_all_are_slow()
+    public async Task Client_keeps_its_HSM_when_all_HSMs_are_slow()
     {
         await using var client = Client();
         await EchoAsync(client);
@@ -132,7 +132,7 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
-    public async Task A_call_whose_connection_broke_is_repeated_under_its_id()
+    public async Task Call_is_repeated_with_the_same_id_when_its_connection_breaks()
     {
         await using var client = Client(options => options with { FollowCluster = false });
         _hsms[0].LosesNextEcho = true;
@@ -142,7 +142,7 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
-    public async Task A_dead_HSM_is_left_and_not_tried_by_every_call()
+    public async Task Client_leaves_a_dead_HSM_and_does_not_retry_it_on_every_call()
     {
         await using var client = Client();
         await EchoAsync(client);
@@ -158,7 +158,7 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
-    public async Task Former_home_starts_with_closed_sessions_when_it_is_home_again()
+    public async Task Former_home_HSM_has_no_open_sessions_when_the_client_returns_to_it()
     {
         _hsms[0].Listed = _hsms[1].Listed = _hsms[..2];
         await using var client = Client();
@@ -176,7 +176,7 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
-    public async Task No_call_fails_while_HSMs_fall_silent_in_turn()
+    public async Task No_call_fails_while_HSMs_stop_answering_in_turn()
     {
         await using var client = Client();
 

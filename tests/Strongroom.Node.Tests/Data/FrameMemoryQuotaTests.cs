@@ -23,7 +23,7 @@ public sealed class FrameMemoryQuotaTests
     }
 
     [Fact]
-    public async Task All_sources_together_have_sixty_four()
+    public async Task All_sources_together_are_limited_to_64_MiB()
     {
         for (var i = 0; i < 64; i++)
         {

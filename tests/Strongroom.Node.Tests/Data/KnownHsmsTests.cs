@@ -36,7 +36,7 @@ public sealed class KnownHsmsTests
     }
 
     [Fact]
-    public void Home_is_in_the_preferred_zone()
+    public void Home_HSM_is_in_the_preferred_zone()
     {
         for (var i = 0; i < 50; i++)
         {

@@ -27,7 +27,7 @@ public sealed class LoginTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _hsm.DisposeAsync();
 
     [Fact]
-    public async Task Guesses_from_one_source_are_slowed_before_the_fifth_locks_and_the_lock_outlives_a_kill()
+    public async Task Guesses_from_one_source_are_slowed_and_the_fifth_locks_the_user_even_across_a_kill()
     {
         var watch = Stopwatch.StartNew();
         for (var guess = 0; guess < 5; guess++)
@@ -49,7 +49,7 @@ public sealed class LoginTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Guesses_of_the_old_PIN_count_and_are_slowed_as_logins_are()
+    public async Task Guesses_of_the_old_PIN_are_counted_and_slowed_like_logins()
     {
         var watch = Stopwatch.StartNew();
         using var raw = await RawConnection.AttachedAsync(_hsm.EndPoint);
@@ -91,7 +91,7 @@ public sealed class LoginTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task While_one_user_is_guessed_others_log_in_from_the_same_source_without_waiting()
+    public async Task Guessing_the_password_of_one_user_does_not_delay_other_users_from_the_same_source()
     {
         for (var guess = 0; guess < 3; guess++)
         {
@@ -108,7 +108,7 @@ public sealed class LoginTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Of_parallel_guesses_from_many_sources_at_most_five_are_answered()
+    public async Task At_most_five_parallel_guesses_from_many_sources_are_answered()
     {
         // The right password comes last and finds the user locked.
         var guesses = Enumerable.Range(1, 24).Select(source => TryFromAsync(new IPAddress([127, 1, 2, (byte)source]), "victim", Wrong)).ToList();
@@ -119,7 +119,7 @@ public sealed class LoginTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_last_admin_is_delayed_also_by_guesses_made_at_once_and_keeps_the_login_it_has()
+    public async Task Parallel_guesses_delay_the_last_admin_but_do_not_end_the_existing_login()
     {
         await using var admin = await AdminAsync();
         var answers = await Task.WhenAll(
@@ -171,7 +171,7 @@ public sealed class LoginTests : IAsyncLifetime
 
     // A server's operator sees only logs, so both the client's error and the HSM's log must give the reason.
     [Fact]
-    public async Task Whose_login_has_ended_is_told_why_and_so_is_the_HSMs_log()
+    public async Task Reason_for_an_ended_login_is_reported_to_the_client_and_logged()
     {
         await using var server = new HsmClient(_hsm.Options);
         await server.LoginAsync(UserType.User, "victim", Right, Cancel);

@@ -10,7 +10,7 @@ public sealed class MtlsTests(TestHsm hsm) : IClassFixture<TestHsm>
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Enforcement_lets_in_only_clients_of_registered_anchors_and_ends_the_others_at_once()
+    public async Task Enforcement_admits_only_clients_of_registered_anchors_and_disconnects_others_immediately()
     {
         using var customers = new ClientAuthority("customer");
         using var partners = new ClientAuthority("partner");
@@ -74,7 +74,7 @@ public sealed class MtlsTests(TestHsm hsm) : IClassFixture<TestHsm>
     }
 
     [Fact]
-    public async Task Clients_that_connected_before_there_was_an_anchor_are_known_by_their_certificates_afterwards()
+    public async Task Clients_that_connected_before_the_first_anchor_are_identified_by_their_certificates_afterwards()
     {
         using var customers = new ClientAuthority("customer");
         await using var admin = Client(customers.Issue());

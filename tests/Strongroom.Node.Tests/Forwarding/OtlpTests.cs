@@ -29,7 +29,7 @@ public sealed class OtlpTests(TestHsm hsm) : IClassFixture<TestHsm>, IAsyncDispo
     }
 
     [Fact]
-    public async Task Events_arrive_as_log_records_also_after_a_collector_that_was_unavailable()
+    public async Task Events_arrive_as_log_records_even_after_a_collector_outage()
     {
         await StartAsync();
         var forwarding = new ForwardingHsm(hsm);

@@ -21,7 +21,7 @@ public sealed class SyslogTests(TestHsm hsm) : IClassFixture<TestHsm>, IDisposab
     }
 
     [Fact]
-    public async Task Every_event_and_head_arrives_once_the_receiver_is_there_and_operations_do_not_wait_for_it()
+    public async Task Every_event_and_head_arrives_when_the_receiver_is_up_and_operations_do_not_wait_for_it()
     {
         var forwarding = new ForwardingHsm(hsm);
         await File.WriteAllTextAsync(_folder.File("ca.pem"), _authority.Pem, TestContext.Current.CancellationToken);
@@ -32,7 +32,7 @@ public sealed class SyslogTests(TestHsm hsm) : IClassFixture<TestHsm>, IDisposab
         Start();
         await forwarding.CaughtUpAsync();
 
-        // Syslog has no acknowledgement: what is sent but not read yet when the receiver ends would be lost.
+        // Syslog has no acknowledgement: data that is sent but not read yet when the receiver ends would be lost.
         var last = SegmentEntries.Of(Path.Combine(hsm.State, "audit")).Last().Event.Sequence;
         await ForwardingHsm.UntilAsync(
             () => Task.FromResult(Received().Any(m => m.Id != "Head" && m.Json.GetProperty("sequence").GetUInt64() >= last)),
@@ -64,14 +64,14 @@ public sealed class SyslogTests(TestHsm hsm) : IClassFixture<TestHsm>, IDisposab
         await forwarding.ForwardAsync("syslog", $"{_address}:6514", _folder.File("other.pem"));
         await ForwardingHsm.UntilAsync(
             () => Task.FromResult(hsm.Process.Log.Contains("there does not accept events", StringComparison.Ordinal)),
-            "the refusal stands in the log"
+            "the refusal is in the log"
         );
         Assert.True(await forwarding.LagAsync() > 0);
         Assert.Empty(Received());
     }
 
     [Fact]
-    public async Task Forwarding_goes_on_when_the_damaged_file_of_the_ca_is_repaired()
+    public async Task Forwarding_resumes_when_the_damaged_CA_file_is_repaired()
     {
         var forwarding = new ForwardingHsm(hsm);
         await File.WriteAllTextAsync(_folder.File("ca.pem"), _authority.Pem, TestContext.Current.CancellationToken);

@@ -19,7 +19,7 @@ public sealed class HsmLifeTests : IDisposable
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_hsm_with_a_passphrase_waits_sealed_until_it_is_given()
+    public async Task HSM_stays_sealed_until_it_gets_its_passphrase()
     {
         await TestHsm.CreateAsync(State, TestHsm.RandomLoopback(), "passphrase", Passphrase + "\n");
         await using var hsm = await HsmProcess.RunAsync(State);
@@ -46,7 +46,7 @@ public sealed class HsmLifeTests : IDisposable
     [Theory]
     [InlineData(Passphrase, "\uFEFF" + Passphrase + "\r\n")]
     [InlineData("\uFEFF\uFEFF" + Passphrase + "\r\r", "\uFEFF" + Passphrase + "\r\n")]
-    public async Task A_passphrase_opens_from_a_file_of_windows_and_as_the_first_release_read_it(string sealedWith, string given)
+    public async Task Passphrase_works_from_a_Windows_file_and_in_the_form_of_the_first_release(string sealedWith, string given)
     {
         await TestHsm.CreateAsync(State, TestHsm.RandomLoopback(), "passphrase", sealedWith);
         await using var hsm = await HsmProcess.RunAsync(State);
@@ -56,7 +56,7 @@ public sealed class HsmLifeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_file_root_of_trust_says_at_every_start_that_it_is_for_development()
+    public async Task File_root_of_trust_logs_a_development_warning_at_every_start()
     {
         await TestHsm.CreateAsync(State, TestHsm.RandomLoopback());
         await using var hsm = await HsmProcess.RunAsync(State);
@@ -65,7 +65,7 @@ public sealed class HsmLifeTests : IDisposable
     }
 
     [Fact]
-    public async Task It_ends_with_its_parent()
+    public async Task HSM_exits_with_its_parent_process()
     {
         await TestHsm.CreateAsync(State, TestHsm.RandomLoopback());
         await using var hsm = await HsmProcess.RunAsync(State);
@@ -74,7 +74,7 @@ public sealed class HsmLifeTests : IDisposable
     }
 
     [Fact]
-    public async Task Sigterm_ends_it_cleanly()
+    public async Task HSM_exits_cleanly_on_SIGTERM()
     {
         await TestHsm.CreateAsync(State, TestHsm.RandomLoopback());
         await using var hsm = await HsmProcess.RunAsync(State);
@@ -85,7 +85,7 @@ public sealed class HsmLifeTests : IDisposable
     }
 
     [Fact]
-    public async Task Steps_out_of_their_order_are_refused_with_their_reason()
+    public async Task Steps_in_the_wrong_order_are_refused_with_the_reason()
     {
         await TestHsm.CreateAsync(State, TestHsm.RandomLoopback());
         await using var hsm = await HsmProcess.RunAsync(State);
@@ -109,7 +109,7 @@ public sealed class HsmLifeTests : IDisposable
     }
 
     [Fact]
-    public async Task Hardware_certificates_that_do_not_fit_are_refused()
+    public async Task Mismatched_hardware_certificates_are_refused()
     {
         await TestHsm.CreateAsync(State, TestHsm.RandomLoopback());
         await using var hsm = await HsmProcess.RunAsync(State);
@@ -130,7 +130,7 @@ public sealed class HsmLifeTests : IDisposable
     }
 
     [Fact]
-    public async Task Both_chains_of_the_hsm_certificate_hold_for_openssl_and_its_key_is_the_csrs()
+    public async Task OpenSSL_verifies_both_chains_of_the_HSM_certificate_and_its_key_matches_the_CSR()
     {
         await TestHsm.CreateAsync(State, TestHsm.RandomLoopback());
         await using var hsm = await HsmProcess.RunAsync(State);
@@ -207,7 +207,7 @@ public sealed class HsmLifeTests : IDisposable
     }
 
     [Fact]
-    public async Task The_control_socket_is_its_owners_alone_and_can_not_be_asked_for_keys()
+    public async Task Control_socket_is_open_only_to_its_owner_and_returns_no_keys()
     {
         await TestHsm.CreateAsync(State, TestHsm.RandomLoopback());
         await using var hsm = await HsmProcess.RunAsync(State);

@@ -26,7 +26,7 @@ public sealed class PassingFaultTests
 
     [Theory]
     [MemberData(nameof(Faults), DisableDiscoveryEnumeration = true)]
-    public async Task A_step_is_refused_and_the_next_one_runs(Exception fault, bool isServing)
+    public async Task Step_is_refused_during_a_temporary_fault_and_the_next_step_runs(Exception fault, bool isServing)
     {
         var steps = new LifeSteps(NullLogger.Instance, () => isServing, () => Assert.Fail("the HSM stopped serving"));
         await using (steps)
@@ -38,7 +38,7 @@ public sealed class PassingFaultTests
     }
 
     [Fact]
-    public async Task An_HSM_that_starts_on_a_full_disk_serves_once_there_is_room()
+    public async Task HSM_that_starts_on_a_full_disk_serves_when_there_is_space_again()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var node = cluster.Nodes[0];

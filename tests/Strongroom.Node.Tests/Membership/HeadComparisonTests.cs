@@ -6,7 +6,7 @@ namespace Strongroom.Node.Membership;
 public sealed class HeadComparisonTests
 {
     [Fact]
-    public async Task Comparison_is_made_again_after_an_unexpected_failure()
+    public async Task Comparison_is_repeated_after_an_unexpected_failure()
     {
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
         var commits = 0UL;

@@ -47,7 +47,7 @@ public sealed class JoiningTests
     }
 
     [Fact]
-    public async Task An_HSM_is_admitted_by_the_word_of_an_admin_unless_auto_join_is_on()
+    public async Task Joining_needs_the_approval_of_an_admin_unless_auto_join_is_on()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         await using (var admin = await cluster.AdminAsync(cluster.Nodes[0]))
@@ -89,7 +89,7 @@ public sealed class JoiningTests
     }
 
     [Fact]
-    public async Task A_joining_that_was_cut_off_goes_on_and_changes_nothing_for_the_others()
+    public async Task Interrupted_join_resumes_and_does_not_affect_other_HSMs()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var joining = await cluster.MakeAsync();
@@ -109,7 +109,7 @@ public sealed class JoiningTests
     }
 
     [Fact]
-    public async Task An_erased_HSM_opens_nothing_and_does_not_come_back()
+    public async Task Erased_HSM_decrypts_nothing_and_cannot_rejoin()
     {
         await using var cluster = await TestCluster.StartAsync(2);
         var leaving = cluster.Nodes[1];
@@ -133,7 +133,7 @@ public sealed class JoiningTests
     }
 
     [Fact]
-    public async Task An_HSM_that_can_not_write_the_receipt_of_its_erasure_stays_in_the_cluster()
+    public async Task HSM_stays_in_the_cluster_when_it_cannot_write_its_erasure_receipt()
     {
         await using var cluster = await TestCluster.StartAsync(2);
         var (first, second) = (cluster.Nodes[0], cluster.Nodes[1]);
@@ -154,7 +154,7 @@ public sealed class JoiningTests
     }
 
     [Fact]
-    public async Task An_erasure_that_was_cut_off_is_completed_at_the_next_start()
+    public async Task Interrupted_erasure_is_completed_at_the_next_start()
     {
         await using var cluster = await TestCluster.StartAsync(2);
         var leaving = cluster.Nodes[1];
@@ -178,7 +178,7 @@ public sealed class JoiningTests
     }
 
     [Fact]
-    public async Task With_auto_join_an_HSM_leaves_without_a_word_if_it_was_erased()
+    public async Task Erased_HSM_leaves_without_approval_when_auto_join_is_on()
     {
         await using var cluster = await TestCluster.StartAsync(2);
         var leaving = cluster.Nodes[1];
@@ -194,7 +194,7 @@ public sealed class JoiningTests
     }
 
     [Fact]
-    public async Task A_lost_HSM_gets_no_key_of_the_epoch_that_begins_without_it_and_one_that_was_away_does()
+    public async Task New_epoch_key_reaches_an_HSM_that_was_offline_but_not_a_lost_HSM()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var (member, away, lost) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
@@ -251,7 +251,7 @@ public sealed class JoiningTests
     }
 
     [Fact]
-    public async Task Another_certificate_for_another_key_reaches_all_HSMs_also_those_that_were_down()
+    public async Task New_certificate_and_key_reach_all_HSMs_including_those_that_were_down()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.StopAsync(cluster.Nodes[2]);
@@ -305,7 +305,7 @@ public sealed class JoiningTests
     }
 
     [Fact]
-    public async Task After_a_store_was_put_back_one_admin_decides_for_all_HSMs()
+    public async Task One_admin_accepts_a_rolled_back_store_for_all_HSMs()
     {
         await using var cluster = await TestCluster.StartAsync(2);
         foreach (var node in cluster.Nodes)

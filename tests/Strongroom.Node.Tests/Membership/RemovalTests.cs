@@ -39,7 +39,7 @@ public sealed class RemovalTests
     }
 
     [Fact]
-    public async Task An_HSM_keeps_its_keys_while_no_other_one_answers_and_then_takes_out_the_lost_one()
+    public async Task HSM_keeps_its_keys_while_no_other_HSM_answers_and_then_removes_the_lost_one()
     {
         await using var cluster = await TestCluster.StartAsync(2);
         var (staying, lost) = (cluster.Nodes[0], cluster.Nodes[1]);
@@ -58,7 +58,7 @@ public sealed class RemovalTests
     }
 
     [Fact]
-    public async Task An_HSM_that_was_admitted_but_has_not_joined_does_not_count_as_one_that_has_the_keys()
+    public async Task Admitted_HSM_does_not_count_as_a_key_holder_until_it_has_joined()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         await cluster.AdmitAsync(await cluster.MakeAsync());
@@ -68,7 +68,7 @@ public sealed class RemovalTests
     }
 
     [Fact]
-    public async Task An_HSM_is_let_go_by_the_word_of_admins()
+    public async Task Removing_an_HSM_needs_the_approval_of_admins()
     {
         await using var cluster = await TestCluster.StartAsync(2);
         await using (var admin = await cluster.AdminAsync(cluster.Nodes[0]))
@@ -90,7 +90,7 @@ public sealed class RemovalTests
     }
 
     [Fact]
-    public async Task An_HSM_that_was_away_trusts_one_whose_sponsor_has_left_the_cluster_since()
+    public async Task Returning_HSM_trusts_a_new_HSM_whose_sponsor_has_left_the_cluster()
     {
         await using var cluster = await TestCluster.StartAsync(2);
         var (sponsor, away) = (cluster.Nodes[0], cluster.Nodes[1]);
@@ -108,7 +108,7 @@ public sealed class RemovalTests
     }
 
     [Fact]
-    public async Task An_HSM_can_not_apply_under_the_id_of_another_one()
+    public async Task HSM_cannot_apply_with_the_id_of_another_HSM()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var other = await cluster.MakeAsync(certifiedAs: "hsm-aaaaaaaaaaa");

@@ -25,7 +25,7 @@ public sealed class RevocationTests(ThreeHsms hsms)
 
     [Fact]
     [Trait("Time", "real")]
-    public async Task An_HSM_that_stood_still_while_a_key_was_deleted_makes_no_signature_with_it()
+    public async Task HSM_that_was_paused_during_a_deletion_does_not_sign_with_the_deleted_key()
     {
         var stopped = hsms.Cluster.Nodes[1];
         await using var user = await hsms.Cluster.UserAsync(hsms.Cluster.Nodes[0]);
@@ -48,7 +48,7 @@ public sealed class RevocationTests(ThreeHsms hsms)
 
     [Fact]
     [Trait("Time", "real")]
-    public async Task An_HSM_that_runs_but_applies_no_changes_makes_no_signature_with_a_deleted_key()
+    public async Task HSM_that_applies_no_changes_does_not_sign_with_a_deleted_key()
     {
         var held = hsms.Cluster.Nodes[1];
         await using var user = await hsms.Cluster.UserAsync(hsms.Cluster.Nodes[0]);
@@ -67,7 +67,7 @@ public sealed class RevocationTests(ThreeHsms hsms)
     }
 
     [Fact]
-    public async Task Five_wrong_passwords_lock_a_user_whichever_HSMs_hear_them_and_a_repeated_request_counts_once()
+    public async Task Five_wrong_passwords_on_any_HSMs_lock_a_user_and_a_repeated_request_counts_once()
     {
         var cluster = hsms.Cluster;
         await using (var admin = await cluster.AdminAsync(cluster.Nodes[0]))

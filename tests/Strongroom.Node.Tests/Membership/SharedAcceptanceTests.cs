@@ -31,7 +31,7 @@ public sealed class SharedAcceptanceTests(SharedAcceptanceTests.TwoHsms fixture)
     }
 
     [Fact]
-    public async Task Both_HSMs_serve_when_admins_accept_at_one_after_the_other()
+    public async Task Both_HSMs_serve_when_admins_accept_on_each_in_turn()
     {
         await PutYesterdayBackAsync();
         await AcceptAsync(Cluster.Nodes[0]);
@@ -40,7 +40,7 @@ public sealed class SharedAcceptanceTests(SharedAcceptanceTests.TwoHsms fixture)
     }
 
     [Fact]
-    public async Task A_killed_acceptance_goes_on_or_can_be_repeated()
+    public async Task Interrupted_acceptance_resumes_or_can_be_repeated()
     {
         await PutYesterdayBackAsync();
         var killed = Cluster.Nodes[0];
@@ -59,7 +59,7 @@ public sealed class SharedAcceptanceTests(SharedAcceptanceTests.TwoHsms fixture)
     }
 
     [Fact]
-    public async Task An_HSM_that_was_killed_before_it_kept_the_new_epochs_key_gets_it_from_the_store()
+    public async Task HSM_that_was_killed_before_saving_the_new_epoch_key_gets_it_from_the_store()
     {
         await PutYesterdayBackAsync();
         var accepting = Cluster.Nodes[0];

@@ -9,7 +9,7 @@ public sealed class UpgradeTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_next_form_is_written_once_all_HSMs_read_it_and_older_programs_are_refused_then()
+    public async Task New_format_is_written_when_all_HSMs_can_read_it_and_older_programs_are_then_refused()
     {
         using var next = new NextProgram();
         await using var cluster = await TestCluster.StartAsync(2);

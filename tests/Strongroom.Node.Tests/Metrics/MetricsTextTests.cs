@@ -7,7 +7,7 @@ public sealed class MetricsTextTests
     private static string Help(string name) => "Counted things.";
 
     [Fact]
-    public void Counters_of_one_name_stand_together_under_their_type() =>
+    public void Counters_with_the_same_name_are_grouped_under_their_type() =>
         Assert.Equal(
             """
             # HELP strongroom_operations_total Counted things.
@@ -47,7 +47,7 @@ public sealed class MetricsTextTests
         );
 
     [Fact]
-    public void A_histogram_without_labels_has_no_empty_ones() =>
+    public void Histogram_without_labels_prints_no_empty_labels() =>
         Assert.Equal(
             """
             # HELP strongroom_find_seconds Counted things.

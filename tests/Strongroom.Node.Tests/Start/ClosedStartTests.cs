@@ -5,7 +5,7 @@ namespace Strongroom.Node.Start;
 public sealed class ClosedStartTests
 {
     [Fact]
-    public void The_launchers_own_environment_is_accepted() => Assert.Null(ClosedStart.Refuse(Clean()));
+    public void Environment_of_the_launcher_is_accepted() => Assert.Null(ClosedStart.Refuse(Clean()));
 
     [Theory]
     [InlineData("LD_PRELOAD", "/tmp/evil.so")]
@@ -25,7 +25,7 @@ public sealed class ClosedStartTests
     [InlineData("DOTNET_EnableDiagnostics", "1")]
     [InlineData("DOTNET_gcServer", "1")]
     [InlineData("LANG", "de_DE.UTF-8")]
-    public void A_foreign_variable_is_refused_by_its_name(string name, string value)
+    public void Unknown_variable_is_refused_and_named(string name, string value)
     {
         var environment = Clean();
         environment[name] = value;
@@ -54,7 +54,7 @@ public sealed class ClosedStartTests
     }
 
     [Fact]
-    public async Task A_running_hsm_can_be_neither_dumped_nor_read_by_its_own_user()
+    public async Task Running_HSM_cannot_be_dumped_or_read_by_its_own_user()
     {
         using var folder = new TestFolder();
         await TestHsm.CreateAsync(folder.File("h"), TestHsm.RandomLoopback());
@@ -72,7 +72,7 @@ public sealed class ClosedStartTests
     }
 
     [Fact]
-    public async Task Connections_have_threads_of_their_own_so_that_none_waits_while_another_is_asked_again_and_again()
+    public async Task Connections_have_their_own_threads_so_that_a_busy_one_delays_no_other()
     {
         using var folder = new TestFolder();
         await TestHsm.CreateAsync(folder.File("h"), TestHsm.RandomLoopback());

@@ -27,7 +27,7 @@ public sealed class FailedSelfTestTests : IDisposable
     }
 
     [Fact]
-    public async Task An_HSM_that_generates_a_pair_which_is_not_consistent_does_not_serve()
+    public async Task HSM_does_not_serve_after_generating_an_inconsistent_key_pair()
     {
         await TestHsm.CreateAsync(State, TestHsm.RandomLoopback());
         await using var broken = HsmProcess.StartProgram(
@@ -39,7 +39,7 @@ public sealed class FailedSelfTestTests : IDisposable
     }
 
     [Fact]
-    public async Task No_HSM_is_made_when_a_self_test_fails()
+    public async Task No_HSM_is_created_when_a_self_test_fails()
     {
         var state = _folder.File("new");
         await using var broken = HsmProcess.StartProgram(

@@ -19,7 +19,7 @@ public sealed class AcceptanceTests : IClassFixture<KeptHsm>
     }
 
     [Fact]
-    public async Task It_begins_an_epoch_survives_a_kill_and_is_in_the_audit_log()
+    public async Task Acceptance_starts_an_epoch_survives_a_kill_and_is_in_the_audit_log()
     {
         File.Copy(_hsm.Yesterday(_hsm.Store), _hsm.Store, overwrite: true);
         var (process, state, _) = await _hsm.StartAsync();
@@ -43,7 +43,7 @@ public sealed class AcceptanceTests : IClassFixture<KeptHsm>
     }
 
     [Fact]
-    public async Task An_accepted_store_that_is_put_back_later_is_refused()
+    public async Task Accepted_store_is_refused_when_it_is_rolled_back_later()
     {
         File.Copy(_hsm.Yesterday(_hsm.Store), _hsm.Store, overwrite: true);
         var (process, _, _) = await _hsm.StartAsync();
@@ -66,7 +66,7 @@ public sealed class AcceptanceTests : IClassFixture<KeptHsm>
     }
 
     [Fact]
-    public async Task With_a_quorum_it_takes_as_many_different_admins_each_with_the_second_factor()
+    public async Task Acceptance_needs_a_quorum_of_different_admins_with_their_second_factors()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using var other = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -103,7 +103,7 @@ public sealed class AcceptanceTests : IClassFixture<KeptHsm>
     }
 
     [Fact]
-    public async Task A_damaged_store_can_not_be_accepted()
+    public async Task Damaged_store_cannot_be_accepted()
     {
         FileTampering.Truncate(_hsm.Store, 2 * 4096); // keeps two pages; much of the file is reserved space, whose loss would do no harm
         var (process, state, _) = await _hsm.StartAsync();

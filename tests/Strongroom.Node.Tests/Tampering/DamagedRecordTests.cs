@@ -70,7 +70,7 @@ public sealed class DamagedRecordTests : IClassFixture<KeptHsm>
     [Theory]
     [InlineData("cluster")]
     [InlineData("members/%")]
-    public async Task Records_that_decide_about_rights_cant_be_set_aside(string path)
+    public async Task Records_that_control_permissions_cannot_be_set_aside(string path)
     {
         var damaged = Damage(path);
         var (process, state, cause) = await _hsm.StartAsync();

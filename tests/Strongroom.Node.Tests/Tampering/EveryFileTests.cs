@@ -58,7 +58,7 @@ public sealed partial class EveryFileTests : IClassFixture<KilledHsm>
     [Theory]
     [InlineData("acceptance.sealed")]
     [InlineData("cluster-renewal.sealed")]
-    public async Task What_an_interrupted_step_would_have_left_is_refused_if_it_is_not_the_HSMs_own(string name)
+    public async Task Foreign_file_is_refused_when_it_imitates_the_remains_of_an_interrupted_step(string name)
     {
         File.Copy(PathOf("identity-key.sealed"), PathOf(name));
         await StartsAsync(Verdict.Refuses(name), []);
@@ -181,7 +181,8 @@ public sealed partial class EveryFileTests : IClassFixture<KilledHsm>
                 File.Delete(path);
                 break;
             case FileChange.Cut:
-                FileTampering.Truncate(path, name == "store.db" ? PageSize : new FileInfo(path).Length / 2); // the second half may be the history, which is not read at the start
+                // The second half may be the history, which is not read at the start.
+                FileTampering.Truncate(path, name == "store.db" ? PageSize : new FileInfo(path).Length / 2);
                 break;
             case FileChange.OneBit:
                 FileTampering.Flip(path, name == "hsm.json" ? 0 : new FileInfo(path).Length / 3, 2);

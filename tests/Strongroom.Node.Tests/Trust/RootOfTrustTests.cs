@@ -7,7 +7,7 @@ public sealed class RootOfTrustTests : IDisposable
     private readonly TestFolder _folder = new();
 
     [Fact]
-    public async Task A_file_opens_by_itself_what_it_sealed()
+    public async Task File_root_of_trust_unseals_without_input()
     {
         var trust = RootOfTrust.Of(RootOfTrustKind.File, _folder.Path, "hsm-testtesttes");
         using var made = await CreateAsync(trust, default);
@@ -27,7 +27,7 @@ public sealed class RootOfTrustTests : IDisposable
     }
 
     [Fact]
-    public async Task A_passphrase_opens_what_it_sealed_and_a_wrong_one_does_not()
+    public async Task Only_the_right_passphrase_unseals()
     {
         var trust = RootOfTrust.Of(RootOfTrustKind.Passphrase, _folder.Path, "hsm-testtesttes");
         using var made = await CreateAsync(trust, "correct horse"u8.ToArray());

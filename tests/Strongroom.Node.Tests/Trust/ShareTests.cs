@@ -13,7 +13,7 @@ public sealed class ShareTests
     private static readonly TestShares ThreeOfFive = new(3, "ana", "ben", "cem", "dora", "eli");
 
     [Fact]
-    public void Every_subset_of_the_threshold_opens_the_root_key_and_no_smaller_one_does()
+    public void Any_threshold_number_of_shares_opens_the_root_key_and_fewer_do_not()
     {
         using var root = RootKey.Generate(TestHsm.Hsm);
         var slot = ShareSlot.Seal(ThreeOfFive.Set, root, TestHsm.Hsm);

@@ -14,7 +14,7 @@ namespace Strongroom.Server.Tests.Api;
 public sealed class BackupTests
 {
     [Fact]
-    public async Task A_cluster_is_backed_up_every_day_and_old_backups_go_but_never_the_last()
+    public async Task Cluster_is_backed_up_daily_and_old_backups_are_deleted_except_the_last()
     {
         using var world = new ApiWorld();
         var cluster = await world.ActiveClusterAsync();
@@ -50,7 +50,7 @@ public sealed class BackupTests
     }
 
     [Fact]
-    public async Task A_lower_retention_can_be_taken_back_for_seven_days()
+    public async Task Lowering_the_retention_can_be_undone_for_seven_days()
     {
         using var world = new ApiWorld();
         var cluster = await world.ActiveClusterAsync();
@@ -85,7 +85,7 @@ public sealed class BackupTests
     }
 
     [Fact]
-    public async Task A_clock_that_jumps_ahead_and_back_deletes_no_backup_and_makes_few()
+    public async Task Clock_jumps_delete_no_backup_and_create_few()
     {
         using var world = new ApiWorld();
         var cluster = await world.ActiveClusterAsync();
@@ -118,7 +118,7 @@ public sealed class BackupTests
     }
 
     [Fact]
-    public async Task A_cluster_comes_back_from_its_last_backup_whatever_its_date()
+    public async Task Cluster_is_restored_from_its_last_backup_regardless_of_its_date()
     {
         using var world = new ApiWorld();
         var cluster = await world.ActiveClusterAsync();
@@ -137,7 +137,7 @@ public sealed class BackupTests
     }
 
     [Fact]
-    public async Task A_cluster_is_backed_up_when_it_has_got_or_lost_an_HSM()
+    public async Task Cluster_is_backed_up_when_an_HSM_was_added_or_removed()
     {
         using var world = new ApiWorld();
         var cluster = await world.ActiveClusterAsync();
@@ -167,7 +167,7 @@ public sealed class BackupTests
     }
 
     [Fact]
-    public async Task A_cluster_that_a_command_made_gets_its_first_backup_within_minutes()
+    public async Task Cluster_created_by_a_command_gets_its_first_backup_within_minutes()
     {
         using var world = new ApiWorld();
         world.Fleet.MakeByCommand(HsmState.Active, world.Clock.Now);
@@ -346,7 +346,7 @@ public sealed class BackupTests
     }
 
     [Fact]
-    public async Task An_HSM_whose_cluster_can_t_be_backed_up_is_not_deleted()
+    public async Task HSM_is_not_deleted_when_its_cluster_cannot_be_backed_up()
     {
         using var world = new ApiWorld();
         var cluster = await world.ActiveClusterAsync();
@@ -363,7 +363,7 @@ public sealed class BackupTests
     }
 
     [Fact]
-    public async Task An_HSM_that_could_not_be_made_is_deleted_without_a_backup()
+    public async Task HSM_whose_creation_failed_is_deleted_without_a_backup()
     {
         using var world = new ApiWorld();
         var cluster = await world.ActiveClusterAsync();

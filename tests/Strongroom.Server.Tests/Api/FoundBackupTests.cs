@@ -7,7 +7,7 @@ namespace Strongroom.Server.Tests.Api;
 public sealed class FoundBackupTests
 {
     [Fact]
-    public void A_file_that_only_has_a_backups_name_hides_no_backup()
+    public void File_that_is_only_named_like_a_backup_hides_no_backup()
     {
         using var folder = new TemporaryDirectory();
         var layout = new Layout(folder.Path);

@@ -9,7 +9,7 @@ public sealed class InterruptionTests
     private sealed class KilledException : Exception;
 
     [Fact]
-    public async Task A_cluster_s_whole_life_goes_on_after_a_kill_at_any_step()
+    public async Task Cluster_lifecycle_continues_after_a_kill_at_any_step()
     {
         var steps = await LiveAsync(killedAt: int.MaxValue);
         Assert.True(steps > 10, $"{steps} steps");
@@ -87,7 +87,7 @@ public sealed class InterruptionTests
     }
 
     [Fact]
-    public async Task Tags_owners_and_retention_are_there_after_a_restart()
+    public async Task Tags_owners_and_retention_survive_a_restart()
     {
         using var world = new ApiWorld();
         var cluster = await world.CreateClusterAsync();

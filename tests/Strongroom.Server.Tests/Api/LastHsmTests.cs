@@ -22,7 +22,7 @@ public sealed class LastHsmTests : IDisposable
     }
 
     [Fact]
-    public async Task Both_HSMs_are_deleted_where_the_last_one_may_go()
+    public async Task Both_HSMs_are_deleted_when_deleting_the_last_HSM_is_allowed()
     {
         var (cluster, first, second) = await TwoHsmsAsync();
 

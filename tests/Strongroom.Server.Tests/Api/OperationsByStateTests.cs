@@ -40,7 +40,7 @@ public sealed class OperationsByStateTests
 
     [Theory]
     [MemberData(nameof(ClusterCells))]
-    public async Task An_operation_on_a_cluster_answers_by_its_state(string state, string operation, string expected)
+    public async Task Result_of_a_cluster_operation_depends_on_the_cluster_state(string state, string operation, string expected)
     {
         using var world = new ApiWorld();
         var (cluster, hsm) = await ClusterAsync(world, state);
@@ -75,7 +75,7 @@ public sealed class OperationsByStateTests
 
     [Theory]
     [MemberData(nameof(BackupCells))]
-    public async Task An_operation_on_a_backup_answers_by_its_state(string state, string operation, string expected)
+    public async Task Result_of_a_backup_operation_depends_on_the_backup_state(string state, string operation, string expected)
     {
         using var world = new ApiWorld();
         var backup = await BackupAsync(world, state);

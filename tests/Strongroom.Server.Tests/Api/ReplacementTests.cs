@@ -23,7 +23,7 @@ public sealed class ReplacementTests
     }
 
     [Fact]
-    public async Task One_that_comes_up_again_stays_and_so_does_one_about_which_an_admin_decides()
+    public async Task HSM_is_not_replaced_when_it_recovers_or_waits_for_an_admin()
     {
         using var world = new ApiWorld();
         var (cluster, second) = await TwoHsmsAsync(world);

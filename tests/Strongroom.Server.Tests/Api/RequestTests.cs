@@ -7,7 +7,7 @@ namespace Strongroom.Server.Tests.Api;
 public sealed class RequestTests
 {
     [Fact]
-    public async Task Pages_hold_each_cluster_once_also_if_one_is_deleted_between_them()
+    public async Task Pages_list_each_cluster_once_even_when_one_is_deleted_between_pages()
     {
         using var world = new ApiWorld();
         var made = new List<string>();
@@ -35,7 +35,7 @@ public sealed class RequestTests
     }
 
     [Fact]
-    public async Task Filters_are_met_all_and_unknown_ones_refused()
+    public async Task All_filters_must_match_and_unknown_filters_are_refused()
     {
         using var world = new ApiWorld();
         var young = await world.CreateClusterAsync();
@@ -59,7 +59,7 @@ public sealed class RequestTests
     }
 
     [Fact]
-    public async Task A_resource_has_fifty_tags_and_each_key_once()
+    public async Task Resource_has_at_most_fifty_tags_with_unique_keys()
     {
         using var world = new ApiWorld();
         var cluster = await world.CreateClusterAsync();
@@ -92,7 +92,7 @@ public sealed class RequestTests
     [InlineData("hsm2m.medium", "FIPS", "6", "IPV4", "from 7 to 379")]
     [InlineData("hsm2m.medium", "FIPS", "380", "IPV4", "from 7 to 379")]
     [InlineData("hsm2m.medium", "FIPS", "90", "DUALSTACK", "DUALSTACK")]
-    public async Task A_cluster_that_can_t_be_is_refused(string type, string? mode, string days, string network, string why)
+    public async Task Invalid_cluster_is_refused(string type, string? mode, string days, string network, string why)
     {
         using var world = new ApiWorld();
         var request = new JsonObject
@@ -112,7 +112,7 @@ public sealed class RequestTests
     }
 
     [Fact]
-    public async Task HSMs_are_made_in_the_cluster_s_zones_and_deleted_by_any_of_their_names()
+    public async Task HSMs_are_created_in_the_zones_of_the_cluster_and_deleted_by_any_identifier()
     {
         using var world = new ApiWorld();
         var cluster = await world.ActiveClusterAsync();

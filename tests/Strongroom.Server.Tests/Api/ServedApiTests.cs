@@ -14,10 +14,10 @@ public sealed class ServedApiTests(ServedCloudHsm served) : IClassFixture<Served
         Assert.Equal("cloudhsm ok\n", ClientScripts.Run(served.User, served.Url, "cloudhsm.mjs"));
 
     [Fact]
-    public void Boto3_leads_a_cluster_from_nothing_to_its_end() => Assert.Equal("cloudhsm ok\n", ClientScripts.Run(served.User, served.Url, "cloudhsm.py"));
+    public void Boto3_manages_a_cluster_from_creation_to_deletion() => Assert.Equal("cloudhsm ok\n", ClientScripts.Run(served.User, served.Url, "cloudhsm.py"));
 
     [Fact]
-    public async Task Refusal_has_the_name_for_which_SDKs_have_a_type()
+    public async Task Refusals_use_the_error_names_that_SDKs_have_types_for()
     {
         var (status, body) = await served.SendAsync("DescribeClusters", "{}", served.Forbidden);
         Assert.Equal((400, "CloudHsmAccessDeniedException"), (status, (string?)JsonNode.Parse(body)!["__type"]));
@@ -42,7 +42,7 @@ public sealed class ServedApiTests(ServedCloudHsm served) : IClassFixture<Served
 
     [Theory]
     [MemberData(nameof(Operations))]
-    public async Task A_wrong_value_anywhere_is_refused_by_AWSs_error(string operation)
+    public async Task Wrong_value_in_any_member_is_refused_with_the_error_of_AWS(string operation)
     {
         var model = ServiceModel.CloudHsm.Operations[operation];
         foreach (var name in model.Input.Members.Keys)

@@ -15,7 +15,7 @@ public sealed class SharingTests
     )]
     [InlineData("""{"Effect":"Allow","Principal":{"AWS":"000000000003"},"Action":"*"}""", false, false)]
     [InlineData("""{"Effect":"Allow","Principal":"*","Action":"*","Resource":"arn:aws:cloudhsm:eu-west-1:000000000001:backup/backup-other"}""", false, false)]
-    public async Task Another_account_may_do_what_the_backup_s_policy_allows(string statements, bool mayDescribe, bool mayRestore)
+    public async Task Backup_policy_grants_access_to_another_account(string statements, bool mayDescribe, bool mayRestore)
     {
         using var world = new ApiWorld();
         var cluster = await world.ActiveClusterAsync();
@@ -65,7 +65,7 @@ public sealed class SharingTests
     )]
     [InlineData("""{"Effect":"Allow","Principal":"*","Action":"*","Condition":{"StringEquals":{"aws:PrincipalType":"AssumedRole"} } }""", true)]
     [InlineData("""{"Effect":"Allow","Principal":"*","Action":"*","Condition":{"StringEquals":{"aws:PrincipalType":"User"} } }""", false)]
-    public async Task A_role_s_session_may_do_what_the_backup_s_policy_allows(string statements, bool isShared)
+    public async Task Backup_policy_grants_access_to_a_role_session(string statements, bool isShared)
     {
         using var world = new ApiWorld();
         world.Fleet.DeleteByCommand(await world.ActiveClusterAsync());
@@ -88,7 +88,7 @@ public sealed class SharingTests
     }
 
     [Fact]
-    public async Task A_later_user_of_the_same_name_is_not_meant()
+    public async Task Policy_does_not_apply_to_a_later_user_with_the_same_name()
     {
         const string Alice = "arn:aws:iam::000000000002:user/alice";
         using var world = new ApiWorld();
@@ -119,7 +119,7 @@ public sealed class SharingTests
     [InlineData("""{"Statement":[{"Effect":"Allow","Principal":"*","Action":7}]}""", "not * or service:operation")]
     [InlineData("""{"Statement":[{"Effect":"Maybe","Principal":"*","Action":"*"}]}""", "Effect")]
     [InlineData("""{"Statement":[null]}""", "must be a JSON object")]
-    public async Task A_policy_that_is_not_judged_whole_is_refused(string policy, string why)
+    public async Task Policy_with_unsupported_elements_is_refused(string policy, string why)
     {
         using var world = new ApiWorld();
         await world.ActiveClusterAsync();

@@ -37,7 +37,7 @@ public sealed class TagConditionTests : IDisposable
     }
 
     [Fact]
-    public async Task To_tag_a_new_cluster_takes_the_permission_to_tag()
+    public async Task Tagging_a_new_cluster_needs_the_permission_to_tag()
     {
         await RequireAsync(
             """{"Statement":{"Effect":"Allow","Action":"cloudhsm:CreateCluster","Resource":"*"}}""",

@@ -8,7 +8,7 @@ public sealed class AgreedPlanTests
     private readonly List<string> _done = [];
 
     [Fact]
-    public async Task Plan_is_done_as_it_was_shown()
+    public async Task Plan_is_applied_as_it_was_shown()
     {
         Assert.True(await RunAsync(true, ["add b", "remove a"], ["add b", "remove a"]));
         Assert.Equal(["add b, remove a"], _shown);
@@ -24,14 +24,14 @@ public sealed class AgreedPlanTests
     }
 
     [Fact]
-    public async Task Nothing_is_done_without_consent()
+    public async Task Nothing_is_applied_without_consent()
     {
         Assert.False(await RunAsync(false, ["remove a"]));
         Assert.Empty(_done);
     }
 
     [Fact]
-    public async Task Plan_that_another_command_has_done_meanwhile_is_not_shown_again()
+    public async Task Plan_is_not_shown_again_when_another_command_has_applied_it()
     {
         Assert.True(await RunAsync(true, ["add b"], []));
         Assert.Equal(["add b"], _shown);

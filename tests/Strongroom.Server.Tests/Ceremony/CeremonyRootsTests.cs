@@ -89,7 +89,7 @@ public sealed class CeremonyRootsTests : IDisposable
     }
 
     [Fact]
-    public void Roots_are_made_by_one_command_at_a_time()
+    public void Only_one_command_at_a_time_creates_roots()
     {
         using var other = new FileStream(_folder["unfinished-roots"], FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None);
 
@@ -101,7 +101,7 @@ public sealed class CeremonyRootsTests : IDisposable
     }
 
     [Fact]
-    public void The_keys_are_readable_by_their_owner_alone()
+    public void Only_the_owner_can_read_the_keys()
     {
         new CeremonyRoots(_folder.Path).Create("Test", [], Now);
 
@@ -112,7 +112,7 @@ public sealed class CeremonyRootsTests : IDisposable
     [Theory]
     [InlineData(".")]
     [InlineData("owner-root.key")]
-    public void Roots_that_this_user_may_not_read_are_not_reported_as_missing(string denied)
+    public void Unreadable_roots_are_not_reported_as_missing(string denied)
     {
         var roots = new CeremonyRoots(_folder.Path);
         roots.Create("Test", [], Now);
@@ -126,7 +126,7 @@ public sealed class CeremonyRootsTests : IDisposable
     }
 
     [Fact]
-    public void The_folder_of_a_clusters_own_roots_is_remembered()
+    public void Folder_of_the_roots_of_a_cluster_is_remembered()
     {
         var layout = new Layout(_folder["deployment"]);
         layout.Create();
@@ -200,7 +200,7 @@ public sealed class CeremonyRootsTests : IDisposable
     }
 
     [Fact]
-    public void What_a_request_asks_for_beyond_name_and_key_is_not_granted()
+    public void Certificate_takes_only_the_name_and_key_from_the_request()
     {
         var roots = new CeremonyRoots(_folder.Path);
         roots.Create("Test", [], Now);

@@ -61,7 +61,7 @@ public sealed class ClusterDeletionTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task What_opens_a_regions_backup_outlives_its_HSM(bool isKeptByBackup)
+    public async Task Key_for_a_region_backup_is_kept_after_its_HSM_is_deleted(bool isKeptByBackup)
     {
         var hsm = Make(Deleted, "/");
         var backup = RegionFiles.NewBackup(Layout, "xx-west-1", isKeptByBackup ? new ClusterControl(Layout).Hsms(Deleted) : []);

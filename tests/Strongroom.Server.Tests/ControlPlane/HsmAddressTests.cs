@@ -10,7 +10,7 @@ public sealed class HsmAddressTests
     private static readonly HashSet<string> NoOthers = [];
 
     [Fact]
-    public void An_address_of_this_machine_is_taken_unless_another_HSM_has_it()
+    public void Local_address_is_accepted_unless_another_HSM_has_it()
     {
         var address = HsmAddress.Choose(NoOthers);
         HsmAddress.Check(address, NoOthers);
@@ -40,6 +40,6 @@ public sealed class HsmAddressTests
     [InlineData("255.255.255.255")]
     [InlineData("ff02::1")]
     [InlineData("203.0.113.1")] // of documentation, RFC 5737: no machine has it
-    public void An_address_that_is_not_one_of_this_machine_is_refused(string address) =>
+    public void Address_of_another_machine_is_refused(string address) =>
         Assert.Equal(Problem.AddressUnusable, Assert.Throws<ControlPlaneException>(() => HsmAddress.Check(IPAddress.Parse(address), NoOthers)).Problem);
 }

@@ -31,7 +31,7 @@ public sealed class HsmCreationTests : IDisposable
     }
 
     [Fact]
-    public async Task Next_creation_removes_what_killed_ones_have_left()
+    public async Task Next_creation_removes_the_remains_of_killed_creations()
     {
         var (made, killedEarly, killedLate) = (HsmId.Parse((await CreateAsync(null)).Hsm), "", "");
         await Assert.ThrowsAsync<InvalidOperationException>(() => CreateAsync(null, draft =>

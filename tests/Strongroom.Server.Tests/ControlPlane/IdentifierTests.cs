@@ -6,7 +6,7 @@ namespace Strongroom.Server.Tests.ControlPlane;
 public sealed class IdentifierTests
 {
     [Fact]
-    public void New_ids_are_what_AWS_calls_ids()
+    public void New_ids_have_the_format_of_AWS()
     {
         for (var i = 0; i < 1000; i++)
         {

@@ -15,7 +15,7 @@ public sealed class KmsInBackupsTests : IDisposable
     private KmsInBackups Kms => new(Layout);
 
     [Fact]
-    public void Install_keeps_the_backups_users_when_an_endpoint_was_made_meanwhile()
+    public void Install_keeps_the_users_of_the_backup_when_an_endpoint_was_created_meanwhile()
     {
         Write(Kms.Arrival, "endpoint", "restored users");
         Write(Kms.Arrival, "kms", "restored records");

@@ -8,7 +8,7 @@ namespace Strongroom.Server.Tests.ControlPlane;
 public sealed class OwnEtcdTests
 {
     [Fact]
-    public void A_missing_etcd_is_told_with_the_package_that_has_it()
+    public void Error_for_a_missing_etcd_names_its_package()
     {
         var missing = Assert.Throws<ControlPlaneException>(() => OwnEtcd.RequireInstalled("/nowhere:/nowhere/else"));
 

@@ -11,7 +11,7 @@ public sealed class PoolHostsTests : IDisposable
     [Theory]
     [InlineData("passphrase", true)]
     [InlineData("file", false)]
-    public async Task Add_refuses_a_machine_when_the_API_can_not_unseal_its_HSMs(string root, bool isRefused)
+    public async Task Add_refuses_a_machine_when_the_API_cannot_unseal_its_HSMs(string root, bool isRefused)
     {
         var (layout, cluster, hsm) = (new Layout(_folder.Path), new DeployedCluster(ClusterId.New().Value, "FIPS", default), HsmId.New());
         Directory.CreateDirectory(layout.Hsm(hsm));

@@ -13,7 +13,7 @@ public sealed class DeploymentFileTests : IDisposable
     public void A_directory_without_the_file_is_an_empty_deployment() => Assert.Empty(DeploymentFile.Read(Layout).Clusters);
 
     [Fact]
-    public void Changes_of_many_at_once_are_all_kept()
+    public void Concurrent_changes_are_all_kept()
     {
         Parallel.For(0, 40, _ =>
             DeploymentFile.Change(Layout, record =>
@@ -28,7 +28,7 @@ public sealed class DeploymentFileTests : IDisposable
     }
 
     [Fact]
-    public void A_newer_format_is_refused_and_left_alone()
+    public void Newer_format_is_refused_and_left_unchanged()
     {
         const string Newer = """{"format":2,"clusters":[],"hsms":[]}""";
         File.WriteAllText(Layout.DeploymentFile, Newer);
@@ -45,7 +45,7 @@ public sealed class DeploymentFileTests : IDisposable
     [InlineData("{")]
     [InlineData("null")]
     [InlineData("""{"format":1}""")]
-    public void A_file_that_is_not_whole_is_refused_by_name(string text)
+    public void Incomplete_file_is_refused_and_named(string text)
     {
         File.WriteAllText(Layout.DeploymentFile, text);
 

@@ -6,7 +6,7 @@ namespace Strongroom.Server.Tests.Deployment;
 public sealed class LayoutTests
 {
     [Fact]
-    public void A_directory_under_which_a_socket_does_not_fit_is_refused_with_the_reason()
+    public void Directory_is_refused_with_the_reason_when_its_socket_path_is_too_long()
     {
         var refused = Assert.Throws<ControlPlaneException>(() => new Layout("/" + new string('x', 80)));
 

@@ -10,7 +10,7 @@ namespace Strongroom.Server.Tests.Endpoint;
 public sealed class EndpointServiceTests
 {
     [Fact]
-    public async Task Clusters_are_looked_after_without_an_endpoint()
+    public async Task Clusters_are_maintained_without_an_endpoint()
     {
         using var folder = new TemporaryDirectory();
         var layout = new Layout(folder.Path);

@@ -8,7 +8,7 @@ public sealed class ListenAddressTests
 {
     /// <summary>A server that moves to an address that is not this machine's would be unreachable.</summary>
     [Fact]
-    public void A_foreign_address_is_refused_also_with_the_present_port() =>
+    public void Address_of_another_machine_is_refused_even_with_the_current_port() =>
         Assert.Throws<RefusalException>(() => ListenAddress.RequireFree(IPEndPoint.Parse("192.0.2.1:8443"), "127.0.0.1:8443"));
 
     [Fact]

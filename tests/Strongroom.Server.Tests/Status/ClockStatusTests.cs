@@ -10,7 +10,7 @@ public sealed class ClockStatusTests
     private static readonly Guid Boot = Guid.NewGuid();
 
     [Fact]
-    public void Nothing_is_said_of_a_clock_that_is_right()
+    public void Correct_clock_is_not_reported()
     {
         using var folder = new TemporaryDirectory();
         Assert.Null(ClockStatus.Read(new Layout(folder.Path)));
@@ -18,7 +18,7 @@ public sealed class ClockStatusTests
     }
 
     [Fact]
-    public void A_jump_is_told_until_its_delay_is_over()
+    public void Clock_jump_is_reported_until_its_delay_is_over()
     {
         var jumped = At(uptime: 5, ahead: 10);
         var status = ClockStatus.Of(jumped)!;
@@ -29,7 +29,7 @@ public sealed class ClockStatusTests
     }
 
     [Fact]
-    public void Time_without_power_is_told_until_it_is_made_up_for()
+    public void Time_without_power_is_reported_until_it_is_caught_up()
     {
         var status = ClockStatus.Of(At(uptime: 5, ahead: 0).Look(Guid.NewGuid(), TimeSpan.FromMinutes(1), Start + TimeSpan.FromDays(25)))!;
         Assert.Equal((TimeSpan.FromDays(20), null), (status.Late, status.Jumped));

@@ -10,7 +10,7 @@ public sealed class NextCommandTests
     [InlineData("active", "blank", "hsm add --dir /srv --cluster cluster-a --ceremony /roots --as admin")]
     [InlineData("down", "blank", "hsm add --dir /srv --cluster cluster-a --ceremony /roots --as admin")]
     [InlineData("active", "sealed", "unseal --dir /srv")]
-    public void A_new_HSM_joins_a_cluster_that_is_there(string first, string second, string command)
+    public void Next_command_joins_a_new_HSM_to_an_existing_cluster(string first, string second, string command)
     {
         HsmStatus[] all = [Hsm("hsm-a", first), Hsm("hsm-b", second)];
         Assert.EndsWith(command, NextCommand.For("/srv", all[1] with { JoinsHere = StatusReader.JoinsOneOf(all, all[1]) }), StringComparison.Ordinal);

@@ -12,7 +12,7 @@ public sealed class ProxyTimeoutTests : IDisposable
     [Theory]
     [InlineData("null", 250)]
     [InlineData("2000", 2000)]
-    public void The_setting_is_the_time_limit_for_proxies(string setting, int limit) =>
+    public void Setting_limits_the_time_for_proxy_requests(string setting, int limit) =>
         Assert.Equal(TimeSpan.FromMilliseconds(limit), KmsCommand.ProxiesOf(Read(setting)).AnswerWithin);
 
     [Theory]

@@ -5,7 +5,7 @@ namespace Strongroom.Server.Tests.Supervision;
 public sealed class BackOffTests
 {
     [Fact]
-    public void The_first_death_is_answered_at_once_and_the_next_ones_ever_later_up_to_a_limit()
+    public void First_restart_is_immediate_and_later_delays_grow_up_to_a_limit()
     {
         var backOff = new BackOff();
         var waits = Enumerable.Range(0, 12).Select(_ => backOff.After(TimeSpan.FromSeconds(1)).TotalSeconds).ToArray();

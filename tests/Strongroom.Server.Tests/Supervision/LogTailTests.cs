@@ -5,7 +5,7 @@ namespace Strongroom.Server.Tests.Supervision;
 public sealed class LogTailTests
 {
     [Fact]
-    public async Task A_line_is_handed_on_as_it_was_written_however_it_is_read()
+    public async Task Line_is_passed_on_unchanged_regardless_of_how_it_is_read()
     {
         using var folder = new TemporaryDirectory();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);

@@ -11,5 +11,6 @@ public sealed class ServiceUnitTests
     [InlineData("/var/lib/strongroom-b/c", null)]
     [InlineData("/var/lib/strongrooms", null)]
     [InlineData("/srv/strongroom", null)]
-    public void A_folder_has_the_service_that_the_packages_install_for_it(string folder, string? service) => Assert.Equal(service, ServiceUnit.NameFor(folder));
+    public void Folder_maps_to_the_service_that_the_packages_install_for_it(string folder, string? service) =>
+        Assert.Equal(service, ServiceUnit.NameFor(folder));
 }

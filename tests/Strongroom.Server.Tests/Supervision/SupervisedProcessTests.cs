@@ -14,7 +14,7 @@ public sealed class SupervisedProcessTests : IDisposable
     private readonly CancellationTokenSource _stop = new();
 
     [Fact]
-    public async Task A_program_that_was_killed_is_running_again_with_the_reason_in_its_report()
+    public async Task Killed_program_is_restarted_and_its_report_has_the_reason()
     {
         var (process, run) = Supervise("echo about to sleep; exec sleep 1000");
         var first = await WaitAsync(process, report => report.State == ChildState.Running);
@@ -46,7 +46,7 @@ public sealed class SupervisedProcessTests : IDisposable
     }
 
     [Fact]
-    public async Task A_full_log_is_set_aside_and_the_program_writes_on()
+    public async Task Full_log_is_rotated_and_the_program_keeps_writing()
     {
         var (process, run) = Supervise(
             "head -c 17000000 /dev/zero | tr '\\0' x; echo; echo full; while [ ! -e \"$0.go\" ]; do sleep 0.1; done; echo after; exec sleep 1000",
@@ -90,7 +90,7 @@ public sealed class SupervisedProcessTests : IDisposable
     }
 
     [Fact]
-    public async Task Stopping_ends_a_program_that_listens_to_SIGTERM_and_leaves_no_process()
+    public async Task Stop_ends_a_program_that_handles_SIGTERM_and_leaves_no_process()
     {
         var (process, run) = Supervise("exec sleep 1000");
         var running = await WaitAsync(process, report => report.State == ChildState.Running);
@@ -116,7 +116,7 @@ public sealed class SupervisedProcessTests : IDisposable
     }
 
     [Fact]
-    public async Task A_program_that_is_not_there_is_reported_by_name()
+    public async Task Missing_program_is_reported_by_name()
     {
         var missing = _folder["missing"];
         var process = new SupervisedProcess(

@@ -14,7 +14,7 @@ public sealed class SupervisorTests : IDisposable
     [Theory]
     [InlineData("{,")]
     [InlineData("""{"format":1,"clusters":[null],"hsms":[null]}""")]
-    public async Task A_wrong_strongroom_json_leaves_the_supervisor_answering(string content)
+    public async Task Supervisor_keeps_answering_when_strongroom_json_is_invalid(string content)
     {
         await File.WriteAllTextAsync(Layout.DeploymentFile, content, TestContext.Current.CancellationToken);
         var running = new Supervisor(Layout, TimeProvider.System, NullLogger.Instance).RunAsync();
@@ -29,7 +29,7 @@ public sealed class SupervisorTests : IDisposable
     }
 
     [Fact]
-    public async Task Stop_does_not_touch_a_process_that_has_a_former_supervisors_id()
+    public async Task Stop_ignores_a_process_that_reuses_the_id_of_a_former_supervisor()
     {
         using var innocent = Process.Start("sleep", "1000");
         try

@@ -7,7 +7,7 @@ public sealed class OutputFileTests : IDisposable
     private readonly TemporaryDirectory _folder = new();
 
     [Fact]
-    public async Task The_file_is_whole_and_only_its_owner_can_read_it()
+    public async Task File_is_complete_and_only_its_owner_can_read_it()
     {
         var (source, file) = (Write("source", "content"), Path.Combine(_folder.Path, "file"));
 
@@ -19,7 +19,7 @@ public sealed class OutputFileTests : IDisposable
     }
 
     [Fact]
-    public async Task A_file_that_is_there_is_not_overwritten()
+    public async Task Existing_file_is_not_overwritten()
     {
         var (source, file) = (Write("source", "content"), Write("file", "other"));
 

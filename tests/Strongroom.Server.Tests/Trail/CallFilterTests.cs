@@ -29,7 +29,7 @@ public sealed class CallFilterTests
     [InlineData("arn:aws:iam::444455556666:role/backup", false)]
     [InlineData("bob", false)]
     [InlineData("", false)]
-    public void User_matches_the_role_and_who_assumed_it_but_not_the_name_of_the_session(string user, bool isTaken) =>
+    public void User_filter_matches_the_role_and_its_assumer_but_not_the_session_name(string user, bool isTaken) =>
         Assert.Equal(isTaken, new CallFilter { User = user }.Takes(Refused));
 
     [Theory]
@@ -47,7 +47,7 @@ public sealed class CallFilterTests
     [InlineData("accessdeniedexception", true)]
     [InlineData("NotFound", false)]
     [InlineData("ok", false)]
-    public void Result_matches_with_or_without_its_ending(string result, bool isTaken) =>
+    public void Result_matches_with_or_without_its_suffix(string result, bool isTaken) =>
         Assert.Equal(isTaken, new CallFilter { Result = result }.Takes(Refused));
 
     [Fact]

@@ -9,7 +9,7 @@ public sealed class UsageTests
     private static readonly DateTimeOffset Start = new(2026, 12, 31, 22, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public void HSMs_are_counted_by_the_hour_in_the_month_in_which_they_were_there()
+    public void HSM_hours_are_counted_in_the_month_in_which_they_occurred()
     {
         var record = Add(UsageRecord.Empty, 0, Start, 0, 0);
         record = Add(record, 1, Start.AddHours(1), 5, 7);
@@ -21,7 +21,7 @@ public sealed class UsageTests
     [Theory]
     [InlineData(-1000)]
     [InlineData(1000)]
-    public void A_clock_that_somebody_sets_changes_nothing(int hours)
+    public void Setting_the_clock_does_not_change_the_usage(int hours)
     {
         var record = Add(Add(UsageRecord.Empty, 0, Start, 0, 0), 1, Start.AddHours(hours), 0, 0);
         Assert.Equal(2.0, record.Months.Sum(month => month.HsmHours));
@@ -31,14 +31,14 @@ public sealed class UsageTests
     [InlineData(10, 20.0)]
     [InlineData(-10, 0.0)]
     [InlineData(100_000, 2 * 31 * 24.0)]
-    public void While_the_machine_was_off_its_clock_counts(int hours, double expected)
+    public void Wall_clock_measures_the_time_while_the_machine_was_off(int hours, double expected)
     {
         var record = Add(Add(UsageRecord.Empty, 5, Start, 0, 0), 0, Start.AddHours(hours), 0, 0, boot: "next");
         Assert.Equal(expected, record.Months.Sum(month => month.HsmHours));
     }
 
     [Fact]
-    public void Operations_of_a_restarted_HSM_count_from_0_and_those_of_a_silent_one_later()
+    public void Operations_count_from_0_after_an_HSM_restart_and_later_for_a_silent_HSM()
     {
         var record = Add(UsageRecord.Empty, 0, Start, 10, 10);
         record = Add(record, 0, Start, 3, null);
@@ -47,7 +47,7 @@ public sealed class UsageTests
     }
 
     [Fact]
-    public void A_price_list_makes_a_bill() =>
+    public void Bill_is_computed_from_the_price_list() =>
         Assert.Equal(1252.50m, new PriceList("USD", 1.60m, 2m, 0.10m).CostOf(new UsageMonth("2026-12", Cluster, "", 730, 42_000_000, 365 * 10)));
 
     // Two HSMs and a GiB of backups.

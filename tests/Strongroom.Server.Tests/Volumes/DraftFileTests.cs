@@ -42,7 +42,7 @@ public sealed class DraftFileTests : IDisposable
     }
 
     [Fact]
-    public void A_size_that_the_file_system_does_not_allow_is_refused_in_words()
+    public void Size_above_the_file_system_limit_is_refused_with_a_message()
     {
         Assert.SkipWhen(TakesAnySize(), "this file system allows files of any size");
         var refusal = Assert.Throws<VolumeException>(() => new DraftFile(Target, long.MaxValue));

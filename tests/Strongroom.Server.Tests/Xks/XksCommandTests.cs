@@ -14,7 +14,7 @@ public sealed class XksCommandTests
 
     /// <summary>A store that gets another key must not open to everybody.</summary>
     [Fact]
-    public void What_is_not_named_stays()
+    public void Settings_that_are_not_given_stay_unchanged()
     {
         Assert.Equivalent(Store with { Keys = ["b"] }, XksCommand.With(Store, ["b"], []));
         Assert.Equivalent(Store with { Principals = ["*"] }, XksCommand.With(Store, [], ["*"]));
@@ -47,7 +47,7 @@ public sealed class XksCommandTests
     [InlineData("a label")]
     [InlineData("a/b")]
     [InlineData("")]
-    public void Keys_that_AWS_can_not_name_are_refused(string label) => Assert.Throws<RefusalException>(() => XksCommand.With(Store, [label], []));
+    public void Key_names_that_AWS_cannot_use_are_refused(string label) => Assert.Throws<RefusalException>(() => XksCommand.With(Store, [label], []));
 
     [Fact]
     public void A_store_without_keys_is_refused() => Assert.Throws<RefusalException>(() => XksCommand.With(Store with { Keys = [] }, [], []));

@@ -48,7 +48,7 @@ public sealed class EtcdOutageTests(SharedEtcd shared)
 
     /// <summary>The configuration names one member, as if the others had been replaced since it was written.</summary>
     [Fact]
-    public async Task Members_that_the_configuration_does_not_name_are_used_after_the_loss_of_those_that_it_names()
+    public async Task Store_uses_discovered_members_when_the_configured_members_are_lost()
     {
         await using var etcd = await EtcdServers.StartAsync(3, SharedEtcd.RareElections);
         var (kind, location) = (new EtcdStoreKind(etcd.File("members.json")), etcd.Location("cluster-test", [etcd.Addresses[0]]));

@@ -25,7 +25,7 @@ public sealed class EtcdPageTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_commands_of_the_page_make_an_etcd_with_a_store_make_room_in_it_and_replace_members()
+    public async Task Commands_of_the_manual_set_up_etcd_free_space_and_replace_members()
     {
         var page = (await File.ReadAllTextAsync(Path.Combine(Repository(), "docs", "etcd.md"), Cancel))
             .Replace("10.0.0.", _network, StringComparison.Ordinal)
@@ -36,7 +36,9 @@ public sealed class EtcdPageTests : IAsyncLifetime
                 StringComparison.Ordinal
             ) // see SharedEtcd
             .Replace("=IP:%s", "=IP:%s,IP:127.0.0.1", StringComparison.Ordinal); // where members on one machine come from
-        string[] forEtcd = [.. Blocks(page, "sh").Where(block => !block.Contains("strongroom ", StringComparison.Ordinal))]; // EndToEnd: EtcdClusterTests run the others
+
+        // EndToEnd: EtcdClusterTests run the blocks that call strongroom.
+        string[] forEtcd = [.. Blocks(page, "sh").Where(block => !block.Contains("strongroom ", StringComparison.Ordinal))];
         if (
             forEtcd is not [var certificates, var health, var replace, var room, var removal]
             || Blocks(page, "ini") is not [var settings, var joining, var rescue]
