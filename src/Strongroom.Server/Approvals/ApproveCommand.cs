@@ -9,7 +9,10 @@ namespace Strongroom.Server.Approvals;
 /// </summary>
 internal static class ApproveCommand
 {
-    private static readonly Argument<string> TokenFile = new("FILE") { Description = "the token file, to which the signature is added" };
+    private static readonly Argument<string> TokenFile = new("FILE")
+    {
+        Description = "the token file, to which the signature is added; with --text, a new file for the signature",
+    };
     private static readonly Option<string> User = new("--as")
     {
         Description = "who signs",
@@ -27,6 +30,11 @@ internal static class ApproveCommand
         Description = "file whose first line is the key's passphrase (default: ask, or read standard input)",
         HelpName = "FILE",
     };
+    private static readonly Option<string?> Text = new("--text")
+    {
+        Description = "sign this text instead of a token file; commands with --as-signature-file print it",
+        HelpName = "TEXT",
+    };
     private static readonly Option<bool> Yes = new("--yes") { Description = "sign without asking" };
 
     public static Command Create()
@@ -39,6 +47,7 @@ internal static class ApproveCommand
             User,
             Key,
             PassphraseFile,
+            Text,
             Yes
         );
         command.Add(TokenFile);
@@ -48,28 +57,36 @@ internal static class ApproveCommand
     private static int Run(ParseResult parsed)
     {
         var (path, user) = (parsed.GetValue(TokenFile)!, parsed.GetValue(User)!.ToLowerInvariant());
+        if (parsed.GetValue(Text) is { } text)
+        {
+            var statement = new SignedText(path, text);
+            statement.Show(user);
+            return SignIfConfirmed(parsed, statement.Sign, $"the signature of {user} is in {path}");
+        }
+
         try
         {
             var shown = SigningRequest.Read(path);
             shown.Show(user);
-            if (
-                !parsed.GetValue(Yes)
-                && !Question.Confirm("Sign?", "Nothing was signed: there is no terminal to ask on. Add --yes to sign without being asked.")
-            )
-            {
-                Screen.Note("Nothing was signed.");
-                return 1;
-            }
-
-            using var key = KeyFile.Open(parsed.GetValue(Key)!, parsed.GetValue(PassphraseFile));
-            shown.Sign(user, key);
+            return SignIfConfirmed(parsed, key => shown.Sign(user, key), $"{user} has signed {path}");
         }
         catch (InvalidDataException error)
         {
             throw new RefusalException(error.Message, inner: error);
         }
+    }
 
-        Screen.Done($"{user} has signed {path}");
+    private static int SignIfConfirmed(ParseResult parsed, Action<ApprovalKey> sign, string done)
+    {
+        if (!parsed.GetValue(Yes) && !Question.Confirm("Sign?", "Nothing was signed: there is no terminal to ask on. Add --yes to sign without being asked."))
+        {
+            Screen.Note("Nothing was signed.");
+            return 1;
+        }
+
+        using var key = KeyFile.Open(parsed.GetValue(Key)!, parsed.GetValue(PassphraseFile));
+        sign(key);
+        Screen.Done(done);
         return 0;
     }
 }

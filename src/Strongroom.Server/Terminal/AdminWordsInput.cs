@@ -1,12 +1,14 @@
 using System.CommandLine;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using System.Text.RegularExpressions;
+using Strongroom.Client;
 using Strongroom.Wire;
 
 namespace Strongroom.Server.Terminal;
 
 /// <summary>The options with which one or more admins approve an action without a login.</summary>
-internal static class AdminWordsInput
+internal static partial class AdminWordsInput
 {
     private static readonly Option<string[]> As = new("--as")
     {
@@ -75,6 +77,27 @@ internal static class AdminWordsInput
         }
     }
 
+    /// <summary>Returns what to do if an HSM needs more admins or a second factor. Null after other refusals, and for commands without these options.</summary>
+    public static string? NextStepAfter(HsmRefusedException refused, ParseResult parsed)
+    {
+        if (!parsed.CommandResult.Command.Options.Contains(As))
+        {
+            return null;
+        }
+
+        // The return value does not tell these refusals from others, so the HSM's text is matched.
+        if (MissingSignature().Match(refused.Cause) is { Success: true } missing)
+        {
+            var (admin, text) = (missing.Groups["admin"].Value, missing.Groups["text"].Value);
+            var sign = OwnCommand.Of("approve", $"{admin}.signature", "--as", admin, "--key", $"{admin}.key", "--text", text);
+            return $"To sign it, run:\n{sign}\nThen repeat the command with {AsSignatureFile.Name} {admin}={admin}.signature";
+        }
+
+        return refused.Cause.Contains("different admin", StringComparison.Ordinal)
+            ? "Repeat the command with --as once for each admin, for example: --as alice --as bob"
+            : null;
+    }
+
     /// <summary>Clears the passwords.</summary>
     public static void Wipe(IEnumerable<WireAdminWord> words)
     {
@@ -83,4 +106,7 @@ internal static class AdminWordsInput
             CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(word.Password).Span);
         }
     }
+
+    [GeneratedRegex(@"(?<admin>\S+) has a second factor: also sign the SHA-256 of '(?<text>.*)' with its key")]
+    private static partial Regex MissingSignature();
 }

@@ -36,6 +36,19 @@ public sealed class SigningRequestTests : IDisposable
     }
 
     [Fact]
+    public void Openssl_verifies_the_signature_of_a_text()
+    {
+        Sh("openssl ecparam -name prime256v1 -genkey >key; openssl pkey -in key -pubout -out pub");
+        using var key = KeyFile.Open(_folder["key"]);
+
+        new SignedText(_folder["signature"], "remove hsm-abcdefghijk").Sign(key);
+
+        Sh("printf 'remove hsm-abcdefghijk' | openssl dgst -sha256 -verify pub -signature signature");
+        Assert.Throws<RefusalException>(() => new SignedText(_folder["key"], "remove hsm-abcdefghijk"));
+        Assert.Throws<RefusalException>(() => new SignedText(_folder["other"], "hidden\rshown"));
+    }
+
+    [Fact]
     public async Task Signatures_that_are_given_at_the_same_time_are_all_in_the_file()
     {
         var file = await WriteAsync(Data("alice"));
