@@ -24,7 +24,11 @@ internal static class FilterOptions
         Description = "the operation, as the output names it: Sign, Login, GenerateKeyPair …",
         HelpName = "OPERATION",
     };
-    private static readonly Option<string?> Result = new("--result") { Description = "a return code: CKR_PIN_INCORRECT, or its number", HelpName = "CKR" };
+    private static readonly Option<string?> Result = new("--result")
+    {
+        Description = "ok, or a return code: CKR_PIN_INCORRECT, or its number",
+        HelpName = "CKR",
+    };
     private static readonly Option<bool> Failures = new("--failures") { Description = "only refused operations" };
     private static readonly Option<string?> Since = new("--since")
     {
@@ -48,7 +52,7 @@ internal static class FilterOptions
             call.Get(User)?.ToLowerInvariant(),
             null,
             call.Get(Operation) is { } operation ? OperationOf(operation) : null,
-            call.Get(Result) is { } result ? StandardNames.ResultOf(result) ?? (uint)Number("--result", result) : null,
+            call.Get(Result) is { } result ? ResultOf(result) : null,
             call.Get(Failures),
             call.Get(Since) is { } since ? Time("--since", since) : null,
             call.Get(Until) is { } until ? Time("--until", until) : null
@@ -76,6 +80,9 @@ internal static class FilterOptions
             _ => keys.Select(found => found.Handle).ToHashSet(),
         };
     }
+
+    // The prefix is optional, so that "ok" means the same as in `strongroom trail list`.
+    private static uint ResultOf(string name) => StandardNames.ResultOf(name) ?? StandardNames.ResultOf("CKR_" + name) ?? (uint)Number("--result", name);
 
     private static AuditOperation OperationOf(string name) =>
         Enum.TryParse<AuditOperation>(name.Replace("-", "", StringComparison.Ordinal), ignoreCase: true, out var operation)

@@ -17,13 +17,14 @@ internal static class ListEventsCommand
     };
     private static readonly Option<bool> Last = new("--last") { Description = "list the newest matching events instead of the oldest" };
     private static readonly Option<string?> StartingToken = new("--starting-token") { Description = "next_token of the previous page", HelpName = "TOKEN" };
+    private static readonly Option<bool> Json = new("--json") { Description = "print JSON, which is the default" };
 
     public static Command Create(CommandShell shell) =>
         shell.Define(
             "list",
             "List events. Example: audit list --user alice --operation sign --since 24h",
             RunAsync,
-            [.. FilterOptions.All, ClusterLogs.Hsm, MaxItems, Last, StartingToken]
+            [.. FilterOptions.All, ClusterLogs.Hsm, MaxItems, Last, StartingToken, Json]
         );
 
     private static async Task<JsonNode> RunAsync(Call call)
@@ -32,6 +33,11 @@ internal static class ListEventsCommand
         if (count < 1)
         {
             throw new CommandRefusedException("--max-items must be at least 1");
+        }
+
+        if (call.Get(Json) && call.Get(CommonOptions.Output) == CommonOptions.Table)
+        {
+            throw new CommandRefusedException("Give either --json or --output table");
         }
 
         var filter = await FilterOptions.ReadAsync(call).ConfigureAwait(false);

@@ -3,6 +3,7 @@ using System.CommandLine.Invocation;
 using System.Diagnostics;
 using Strongroom.Cli.Logging;
 using Strongroom.Cli.Terminal;
+using Strongroom.Files;
 
 namespace Strongroom.Cli.Shell;
 
@@ -31,7 +32,7 @@ internal static class CommandLineRun
             var parsed = root.Parse(words.Count == 0 ? ["--help"] : words, Parsing);
             if (parsed.Action is ParseErrorAction)
             {
-                return Envelope.Refuse(shell, string.Join(' ', parsed.Errors.Select(error => error.Message)));
+                return Envelope.Refuse(shell, string.Join(' ', parsed.Errors.Select(error => error.Message)) + Suggestion(parsed));
             }
 
             var status = await parsed
@@ -49,4 +50,11 @@ internal static class CommandLineRun
             return Envelope.Fail(shell, e);
         }
     }
+
+    // The suggestion is part of the message, because AWS's form of an error has no other member for it.
+    private static string Suggestion(ParseResult parsed) =>
+        parsed.UnmatchedTokens is [var unknown, ..]
+        && Spelling.Nearest(unknown, parsed.CommandResult.Command.Subcommands.Where(one => !one.Hidden).Select(one => one.Name)) is { } nearest
+            ? $" Did you mean '{nearest}'?"
+            : "";
 }

@@ -62,7 +62,8 @@ internal static class ClusterCommand
                 CsrAsync,
                 CommandLineOptions.Directory,
                 Cluster,
-                OutFile
+                OutFile,
+                CommandLineOptions.Json
             ),
             CommandLineOptions.Command(
                 "certificates",
@@ -71,7 +72,8 @@ internal static class ClusterCommand
                 CertificatesAsync,
                 CommandLineOptions.Directory,
                 Cluster,
-                OutFolder
+                OutFolder,
+                CommandLineOptions.Json
             ),
             CommandLineOptions.Command(
                 "initialize",
@@ -115,9 +117,14 @@ internal static class ClusterCommand
             throw new RefusalException($"{cluster.Cluster} has no certificate request: a cluster has one only until it is initialized.");
         }
 
-        if (parsed.GetValue(OutFile) is { } file)
+        var file = parsed.GetValue(OutFile);
+        if (file is not null)
         {
             PrivateFile.Write(Path.GetFullPath(file), csr, PrivateFile.Everyone);
+        }
+
+        if (file is not null && !parsed.GetValue(CommandLineOptions.Json))
+        {
             Screen.Done($"wrote {file}");
             Screen.Line(
                 "Next, have your CA sign it (with openssl, if the CA is customerCA.crt and its key customerCA.key), and give the cluster the certificate:"
@@ -131,7 +138,7 @@ internal static class ClusterCommand
         }
         else
         {
-            Screen.Line(csr.TrimEnd());
+            Results.Print(parsed, "csr", csr.TrimEnd());
         }
 
         return 0;
@@ -141,13 +148,15 @@ internal static class ClusterCommand
     {
         var clusters = new ClusterControl(parsed.Layout());
         var cluster = clusters.Find(parsed.GetValue(Cluster));
-        foreach (
-            var path in ClusterFiles.Write(
-                Path.GetFullPath(parsed.GetValue(OutFolder)!),
-                cluster.Cluster,
-                await clusters.GetCertificatesAsync(cluster, cancel).ConfigureAwait(false)
-            )
-        )
+        var certificates = await clusters.GetCertificatesAsync(cluster, cancel).ConfigureAwait(false);
+        string[] paths = [.. ClusterFiles.Write(Path.GetFullPath(parsed.GetValue(OutFolder)!), cluster.Cluster, certificates)];
+        if (parsed.GetValue(CommandLineOptions.Json))
+        {
+            Screen.Line(JsonSerializer.Serialize(paths, PrintedJson.Default.StringArray));
+            return 0;
+        }
+
+        foreach (var path in paths)
         {
             Screen.Line(path);
         }

@@ -19,7 +19,7 @@ internal static class KmsPartnerCommands
     private const string AddressLabel = "STRONGROOM KEY ADDRESS",
         ParcelLabel = "STRONGROOM KEY PARCEL";
 
-    private static readonly Option<string> NewFile = new("--file")
+    private static readonly Option<string> NewFile = new("--file", "--out")
     {
         Description = "a new file",
         HelpName = "FILE",

@@ -35,7 +35,7 @@ internal static class TrailCommand
                     "Print new calls in CloudTrail's format, until Ctrl-C.",
                     "strongroom trail follow --failures",
                     FollowAsync,
-                    [CommandLineOptions.Directory, .. CallFilterOptions.WithoutTimes]
+                    [CommandLineOptions.Directory, .. CallFilterOptions.WithoutTimes, CommandLineOptions.AlwaysJson]
                 ),
                 CommandLineOptions.Command(
                     "verify",

@@ -29,6 +29,9 @@ internal static class CommandLineOptions
     /// <summary>The same option for commands that print a log.</summary>
     public static Option<bool> JsonLines { get; } = new("--json") { Description = "print each entry as a line of JSON" };
 
+    /// <summary>The same option for commands that print only JSON, so that scripts can pass it to every command that prints data.</summary>
+    public static Option<bool> AlwaysJson { get; } = new("--json") { Description = "changes nothing: this command always prints JSON" };
+
     /// <summary>Adds the other names of the option for a user. Tools of AWS and CloudHSM use three names for it, and people try all of them.</summary>
     public static Option<string> WithOtherNames(this Option<string> user)
     {

@@ -11,11 +11,11 @@ internal static class HelpCommands
     public static IEnumerable<Command> Create(RootCommand root)
     {
         var help = ExampleHelp.Add(new Command("help", "Explain a command.") { About }, "strongroom help cluster create");
-        help.SetAction((parsed, _) => Task.FromResult(root.Parse([.. parsed.GetValue(About) ?? [], "--help"]).Invoke()));
+        help.SetAction((parsed, _) => Task.FromResult(Explain(root, TypedCommand.Arrange(root, parsed.GetValue(About) ?? []))));
         yield return help;
 
-        var version = ExampleHelp.Add(new Command("version", "Show the version."), "strongroom version");
-        version.SetAction((_, _) => Task.FromResult(root.Parse(["--version"]).Invoke()));
+        var version = ExampleHelp.Add(new Command("version", "Show the version.") { CommandLineOptions.Json }, "strongroom version");
+        version.SetAction(parsed => ShowVersion(root, parsed));
         yield return version;
 
         var completion = ExampleHelp.Add(
@@ -28,6 +28,17 @@ internal static class HelpCommands
         }
 
         yield return completion;
+    }
+
+    // With --help, the parser ignores unknown words. So the words are first parsed without it.
+    private static int Explain(RootCommand root, string[] words) =>
+        root.Parse(words) is { UnmatchedTokens.Count: > 0 } misspelt && TypedCommand.Refuse(misspelt) ? 1 : root.Parse([.. words, "--help"]).Invoke();
+
+    private static void ShowVersion(RootCommand root, ParseResult parsed)
+    {
+        using var version = new StringWriter();
+        root.Parse(["--version"]).Invoke(new InvocationConfiguration { Output = version });
+        Results.Print(parsed, "version", version.ToString().TrimEnd());
     }
 
     private static Task<int> PrintAsync(string script)

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
+using Strongroom.Files;
 
 namespace Strongroom.Server.Terminal;
 
@@ -48,7 +49,11 @@ internal static class TypedCommand
         }
 
         var path = OwnCommand.NameOf(parsed.CommandResult);
-        if (parsed.UnmatchedTokens is [var unknown, ..])
+        if (HasUselessDirectory(parsed))
+        {
+            Screen.Error($"{path} takes no --dir", $"Repeat the command without it. See: {OwnCommand.Of(Join(path, "--help"))}");
+        }
+        else if (parsed.UnmatchedTokens is [var unknown, ..])
         {
             var isOption = unknown.StartsWith('-');
             var nearest = Spelling.Nearest(unknown, isOption ? Options(parsed.CommandResult) : Commands(parsed.CommandResult.Command));
@@ -66,6 +71,12 @@ internal static class TypedCommand
 
         return true;
     }
+
+    // All words are searched, because the parser may have taken --dir as the command's argument.
+    private static bool HasUselessDirectory(ParseResult parsed) =>
+        parsed.CommandResult.Command is { Subcommands.Count: 0 } command
+        && !command.Options.Contains(CommandLineOptions.Directory)
+        && parsed.Tokens.Any(word => word.Type != TokenType.Option && IsDirectory(word.Value));
 
     private static bool IsDirectory(string word) =>
         word.Split('=', 2)[0] is var name && (name == CommandLineOptions.Directory.Name || CommandLineOptions.Directory.Aliases.Contains(name));

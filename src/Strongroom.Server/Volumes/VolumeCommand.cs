@@ -80,17 +80,24 @@ internal static class VolumeCommand
                     To,
                     NewKey
                 ),
-                CommandLineOptions.Command(
-                    "describe",
-                    "Show a volume's id and KMS key, and where it is mounted.",
-                    "strongroom volume describe --file data.volume",
-                    DescribeAsync,
-                    Volume,
-                    CommandLineOptions.Json
-                ),
+                Describe(),
             },
             "strongroom volume create --help"
         );
+
+    private static Command Describe()
+    {
+        var describe = CommandLineOptions.Command(
+            "describe",
+            "Show a volume's id and KMS key, and where it is mounted.",
+            "strongroom volume describe --file data.volume",
+            DescribeAsync,
+            Volume,
+            CommandLineOptions.Json
+        );
+        describe.Aliases.Add("list");
+        return describe;
+    }
 
     private static async Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
     {

@@ -63,7 +63,8 @@ internal static class ConsoleCommand
             LogInAsync,
             directory,
             IamCommand.Account,
-            User
+            User,
+            CommandLineOptions.Json
         );
         var run = CommandLineOptions.Command(
             "run",
@@ -170,7 +171,7 @@ internal static class ConsoleCommand
 
         await WaitAsync(layout, settings, cancel).ConfigureAwait(false);
         Screen.Note($"Open this address within {LoginAddresses.ValidMinutes} minutes. It logs you in once, as {user.Name}.");
-        Screen.Line(new LoginAddresses(new ConsoleFiles(layout), TimeProvider.System).Create(settings, user.Id).AbsoluteUri);
+        Results.Print(parsed, "url", new LoginAddresses(new ConsoleFiles(layout), TimeProvider.System).Create(settings, user.Id).AbsoluteUri);
         return 0;
     }
 

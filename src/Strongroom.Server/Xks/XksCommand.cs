@@ -43,12 +43,12 @@ internal static partial class XksCommand
         HelpName = "FILE",
         Required = true,
     };
-    private static readonly Option<string> User = new("--user", "--username")
+    private static readonly Option<string> User = new Option<string>("--user")
     {
         Description = "the crypto user whose keys are served",
         HelpName = "USER",
         Required = true,
-    };
+    }.WithOtherNames();
     private static readonly Option<string?> PasswordFile = new("--password-file")
     {
         Description = "file whose first line is that user's password",
@@ -133,7 +133,8 @@ internal static partial class XksCommand
                     "strongroom xks add-credential --prefix team-a",
                     AddCredential,
                     CommandLineOptions.Directory,
-                    Prefix
+                    Prefix,
+                    CommandLineOptions.AlwaysJson
                 ),
                 CommandLineOptions.Command(
                     "remove-credential",

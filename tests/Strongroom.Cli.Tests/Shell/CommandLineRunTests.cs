@@ -36,4 +36,21 @@ public sealed class CommandLineRunTests
         Assert.Equal(1, answer.GetProperty("error_code").GetInt32());
         Assert.Contains("NotSupportedException: no such thing", answer.GetProperty("data").GetString(), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("usr list", " Did you mean 'user'?")]
+    [InlineData("key lsit", " Did you mean 'list'?")]
+    [InlineData("xyzzy", "'xyzzy'.")]
+    [InlineData("audit list --json --output table", "either --json or --output table")]
+    public async Task The_JSON_error_says_what_to_type_instead(string typed, string end)
+    {
+        var output = new StringWriter();
+        var shell = new CommandShell(new Prompt(TextReader.Null, TextWriter.Null, isTerminal: false), output, _ => null);
+        await using (shell)
+        {
+            Assert.Equal(1, await CommandLineRun.RunAsync(CommandTree.Create(shell), shell, typed.Split(' ')));
+        }
+
+        Assert.EndsWith(end, JsonDocument.Parse(output.ToString()).RootElement.GetProperty("data").GetString(), StringComparison.Ordinal);
+    }
 }

@@ -29,6 +29,7 @@ public sealed class AuditTests(QuickstartDeployment deployment) : IDisposable
         var user = made.GetProperty("user").GetString()!;
         Assert.NotEmpty(Events("--user", user, "--operation", "CreateUser", "--failures", "--since", "1h"));
         Assert.Empty(Events("--key", key, "--result", "CKR_DEVICE_ERROR"));
+        Assert.NotEmpty(Events("--key", key, "--result", "ok", "--json"));
         Assert.Empty(Events("--key", key, "--until", "1h"));
 
         var first = _cli.AsAdmin("audit", "list", "--max-items", "2");

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Strongroom.Files;
 using Strongroom.Server.Terminal;
 
 namespace Strongroom.Server.Tests.Terminal;
