@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Strongroom.Cli.Configuration;
 using Strongroom.Cli.Shell;
+using Strongroom.Files;
 
 namespace Strongroom.Cli;
 
@@ -14,6 +15,7 @@ internal static partial class Program
     {
         try
         {
+            KeypadMode.LeaveUnchanged();
             return await RunAsync(args).ConfigureAwait(false);
         }
         catch (Exception e)

@@ -1,4 +1,5 @@
 using Strongroom.Crypto;
+using Strongroom.Files;
 using Strongroom.Node.CommandLine;
 using Strongroom.Node.Start;
 using Strongroom.Node.State;
@@ -10,6 +11,7 @@ using Strongroom.Store;
 // in the way it was started; 3 if it failed while it ran.
 try
 {
+    KeypadMode.LeaveUnchanged();
     var arguments = Arguments.Parse(args);
     return arguments.Verb switch
     {

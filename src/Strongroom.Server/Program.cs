@@ -4,6 +4,7 @@ using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
 using Strongroom.Client;
 using Strongroom.ControlPlane;
+using Strongroom.Files;
 using Strongroom.Server;
 using Strongroom.Server.Apply;
 using Strongroom.Server.Approvals;
@@ -29,6 +30,7 @@ using Strongroom.Server.WebConsole;
 using Strongroom.Server.Xks;
 using Strongroom.Volumes;
 
+KeypadMode.LeaveUnchanged();
 var root = new RootCommand("Strongroom: a CloudHSM and a KMS that you run yourself.")
 {
     QuickstartCommand.Create(),
@@ -111,7 +113,7 @@ catch (IdentityException refusal)
 }
 catch (HsmRefusedException refused)
 {
-    Screen.Error($"The HSM refused: {refused.Message}", null);
+    Screen.Error($"The HSM refused: {refused.Message}", AdminWordsInput.NextStepAfter(refused, parsed));
 }
 catch (Exception error) when (error is HsmUnreachableException or HsmNotTrustedException or IOException or UnauthorizedAccessException or SocketException)
 {

@@ -43,6 +43,7 @@ public sealed class InteractiveTests(QuickstartDeployment deployment) : IDisposa
         terminal.Type("quit\r");
         Assert.Equal(0, terminal.AwaitEnd());
         Assert.DoesNotContain(Password, terminal.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("\e[?1h", terminal.Text, StringComparison.Ordinal); // the cursor key worked without application mode
     }
 
     [Fact]
