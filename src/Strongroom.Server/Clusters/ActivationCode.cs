@@ -12,11 +12,13 @@ internal sealed class ActivationCode(Layout layout)
 {
     private string PathOfCode => Path.Combine(layout.Customer, "activation-code");
 
+    public bool IsKept => File.Exists(PathOfCode);
+
     public void Keep(string code) => PrivateFile.Write(PathOfCode, code + "\n");
 
     /// <exception cref="RefusalException">The code was not stored, because another command created the cluster and showed the code to its user.</exception>
     public byte[] Read(DeployedCluster cluster) =>
-        File.Exists(PathOfCode)
+        IsKept
             ? Encoding.UTF8.GetBytes(File.ReadAllText(PathOfCode).Trim())
             : throw new RefusalException(
                 $"{cluster.Cluster} waits for its activation code, which is not in {PathOfCode}.",

@@ -146,11 +146,16 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
             )
             .ConfigureAwait(false);
         var state = await HsmBirth.StartAsync(steps, layout, hsm, again, cancel, answers.HsmPassphraseFile).ConfigureAwait(false);
+        var own = new OwnCluster(layout);
+        if (await own.DeleteIfUnfinishedAsync(cluster, state, cancel).ConfigureAwait(false))
+        {
+            return await CreateClusterAsync(cancel).ConfigureAwait(false);
+        }
+
         if (state == "blank")
         {
             await steps.CertifyAsync(hsm, answers.Ceremony!, CeremonyPassphrase(isNew: false), cancel).ConfigureAwait(false);
-            var birth = await _clusters.BearAsync(cluster, cancel).ConfigureAwait(false);
-            new ActivationCode(layout).Keep(birth.ActivationCode);
+            await own.CreateAsync(cluster).ConfigureAwait(false);
             Screen.Done($"created {cluster.Cluster} in {hsm.Hsm}, which serves on {hsm.Address}");
             state = "uninitialized";
         }

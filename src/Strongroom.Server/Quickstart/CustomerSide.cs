@@ -20,9 +20,6 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
     private const string Admin = "admin";
     private static readonly Dictionary<string, string> NoVariables = [];
 
-    /// <summary>Stores the activation code, which is shown only once. Otherwise an interruption before the cluster is activated would lose it.</summary>
-    public void KeepActivationCode(string code) => new ActivationCode(layout).Keep(code);
-
     /// <summary>
     /// Checks the certificates of the cluster's hardware with openssl, signs the cluster's request with the customer's CA, and initialises the cluster.
     /// </summary>

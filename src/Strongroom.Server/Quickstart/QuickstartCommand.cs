@@ -84,22 +84,12 @@ internal static class QuickstartCommand
         DevelopmentCeremony.Hold(layout);
         var clusters = new ClusterControl(layout);
         var cluster = DeploymentFile.Read(layout).Clusters is [var first, ..] ? first : ClusterControl.New(parsed.GetValue(Mode)!);
-        cluster = await StoreAsync(parsed, layout, cluster, cancel).ConfigureAwait(false);
-        var steps = HsmBirth.Steps(layout);
-        var hsm = await steps.HsmAsync(cluster, new NewHsm("file", "a", layout.Ceremony), cancel).ConfigureAwait(false);
-        var state = await Screen
-            .StepAsync(
-                $"starting {hsm.Hsm}",
-                () => HsmBirth.StartAsync(steps, layout, hsm, OwnCommand.In(layout, "quickstart"), cancel),
-                _ => $"{hsm.Hsm} runs on {hsm.Address}"
-            )
-            .ConfigureAwait(false);
+        (cluster, var hsm, var state) = await StartAsync(parsed, layout, cluster, cancel).ConfigureAwait(false);
         var customer = new CustomerSide(layout, cluster);
         if (state == "blank")
         {
-            await steps.CertifyAsync(hsm, layout.Ceremony, default, cancel).ConfigureAwait(false);
-            var birth = await clusters.BearAsync(cluster, cancel).ConfigureAwait(false);
-            customer.KeepActivationCode(birth.ActivationCode);
+            await HsmBirth.Steps(layout).CertifyAsync(hsm, layout.Ceremony, default, cancel).ConfigureAwait(false);
+            await new OwnCluster(layout).CreateAsync(cluster).ConfigureAwait(false);
             Screen.Done($"{cluster.Cluster} is created; its hardware identity is certified under both roots");
             state = "uninitialized";
         }
@@ -134,6 +124,33 @@ internal static class QuickstartCommand
         Screen.Done($"wrote {layout.EnvironmentFile}");
         transcript.Finish($"{cluster.Cluster} is active, with an admin, a crypto user and a KMS");
         return pin;
+    }
+
+    // Starts the cluster's first HSM. A cluster that an earlier run left unfinished is replaced by one with the same mode and kind of store.
+    private static async Task<(DeployedCluster Cluster, HsmRecord Hsm, string State)> StartAsync(
+        ParseResult parsed,
+        Layout layout,
+        DeployedCluster cluster,
+        CancellationToken cancel
+    )
+    {
+        cluster = await StoreAsync(parsed, layout, cluster, cancel).ConfigureAwait(false);
+        var steps = HsmBirth.Steps(layout);
+        var hsm = await steps.HsmAsync(cluster, new NewHsm("file", "a", layout.Ceremony), cancel).ConfigureAwait(false);
+        var state = await Screen
+            .StepAsync(
+                $"starting {hsm.Hsm}",
+                () => HsmBirth.StartAsync(steps, layout, hsm, OwnCommand.In(layout, "quickstart"), cancel),
+                _ => $"{hsm.Hsm} runs on {hsm.Address}"
+            )
+            .ConfigureAwait(false);
+        if (!await new OwnCluster(layout).DeleteIfUnfinishedAsync(cluster, state, cancel).ConfigureAwait(false))
+        {
+            return (cluster, hsm, state);
+        }
+
+        var next = ClusterControl.New(cluster.Mode);
+        return await StartAsync(parsed, layout, cluster.Etcd is null ? next : OwnEtcd.Create(layout, next), cancel).ConfigureAwait(false);
     }
 
     // A new etcd is created before the cluster, because it stores the cluster's first records. Later it starts together with the HSMs.

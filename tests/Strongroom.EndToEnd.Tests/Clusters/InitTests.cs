@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.EndToEnd.Tests.CloudHsmCli;
+using Strongroom.EndToEnd.Tests.CommandLine;
 using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Clusters;
@@ -38,6 +39,7 @@ public sealed class InitTests : IDisposable
             answers.ToJsonString().Replace("/run/secrets/", "", StringComparison.Ordinal).Replace("/media/vault/", "vault/", StringComparison.Ordinal)
         );
 
+        InterruptedCreationTests.LoseCode(_deployment, "init", "--answers", file);
         _deployment.Strongroom("init", "--answers", file).MustFail("waits for a certificate of your CA");
         Sign(Path.Combine(_deployment.Dir, "customer"));
         var done = _deployment.Strongroom("init").MustSucceed();
@@ -55,10 +57,10 @@ public sealed class InitTests : IDisposable
             StringComparison.Ordinal
         );
 
-        if (Environment.GetEnvironmentVariable("STRONGROOM_SOAK") is not null)
-        {
-            UseKms(done);
-        }
+        UseKms(done);
+
+        var second = _deployment.Status().GetProperty("hsms")[1].GetProperty("hsm").GetString()!;
+        _deployment.Strongroom("hsm", "remove", "--hsm", second, "--as", "alice", "--as-password-file", _scratch["alice"]).MustFail("--as once for each admin");
 
         // Two admins approve a change, with the keys that init has made.
         _deployment
@@ -132,6 +134,7 @@ public sealed class InitTests : IDisposable
 
         terminal.Await("Store these now");
         Assert.Equal(0, terminal.AwaitEnd());
+        Assert.DoesNotContain("\e[?1h", terminal.Text, StringComparison.Ordinal); // neither init nor `strongroom-hsm unseal` switched on application mode
         Application("shop", "cloudhsm-cli key generate-symmetric aes --label orders --key-length-bytes 32").MustSucceed();
     }
 
