@@ -27,6 +27,7 @@ static struct {
     ino_t ino;
   } files[2];
   char path[1024];
+  _Atomic bool is_denied;  // this user may not open `path`, and no line has said so yet
 } sink = {.fd = -1, .level = SR_LOG_WARN};
 
 static _Thread_local const char *current_function = "";
@@ -72,12 +73,21 @@ static time_t beginning_of(int64_t period) {
 void sr_log_open(const char *path, enum sr_log_level level, enum sr_log_interval interval) {
   atomic_store(&sink.level, level);
   atomic_store(&sink.interval, SR_LOG_NEVER);
+  atomic_store(&sink.is_denied, false);
   struct stat status;
   if (path != NULL && path[0] != '\0') {
     int fd = open_file(path, &status);
     if (fd < 0) {
       // A child that runs as another user may not be able to open the log file. Then it keeps the parent's descriptor.
-      if (atomic_load(&sink.fd) < 0) sr_log(SR_LOG_WARN, "cannot open the log file %s: %s", path, strerror(errno));
+      if (atomic_load(&sink.fd) >= 0) return;
+      // Several users share a configuration, but only one can write its log file.
+      // The others get the warning only if there is something to log.
+      if (errno == EACCES && strlen(path) < sizeof sink.path) {
+        strcpy(sink.path, path);
+        atomic_store(&sink.is_denied, true);
+      } else {
+        sr_log(SR_LOG_WARN, "cannot open the log file %s: %s", path, strerror(errno));
+      }
       return;
     }
     int old = atomic_load(&sink.fd);
@@ -130,6 +140,8 @@ static int destination(void) {
 
 static void write_line(enum sr_log_level level, const char *text) {
   static const char *const names[] = {"off", "error", "warn", "info", "debug"};
+  if (atomic_exchange(&sink.is_denied, false))
+    sr_log(SR_LOG_WARN, "cannot open the log file %s: %s", sink.path, strerror(EACCES));
   struct timespec now;
   struct tm utc;
   clock_gettime(CLOCK_REALTIME, &now);

@@ -60,10 +60,31 @@ static void Processes_that_start_a_new_file_at_the_same_time_lose_no_line(void) 
   CHECK_EQUAL(lines_of(".2026-01-07-10", "old"), 1);
 }
 
+static void A_file_of_another_user_is_reported_only_with_the_first_line(void) {
+  char errors[128];
+  snprintf(errors, sizeof errors, "%s.errors", path);
+  write_old();
+  CHECK_EQUAL(chmod(path, 0400), 0);
+  for (int lines = 0; lines <= 2; lines += 2) {
+    if (fork() == 0) {
+      dup2(open(errors, O_WRONLY | O_CREAT | O_TRUNC, 0600), STDERR_FILENO);
+      if (geteuid() == 0 && setuid(65534) != 0) _exit(1);
+      sr_log_open(path, SR_LOG_INFO, SR_LOG_NEVER);
+      for (int k = 0; k < lines; k++) sr_log(SR_LOG_INFO, "refused");
+      _exit(0);
+    }
+    wait(NULL);
+    CHECK_EQUAL(lines_of(".errors", "cannot open the log file"), lines > 0);
+    CHECK_EQUAL(lines_of(".errors", "refused"), lines);
+  }
+  CHECK_EQUAL(unlink(path), 0);
+}
+
 int main(void) {
   alarm(120);
   CHECK(mkdtemp(folder) != NULL);
   snprintf(path, sizeof path, "%s/log", folder);
+  RUN(A_file_of_another_user_is_reported_only_with_the_first_line);  // first: it needs a process without a log
   RUN(A_new_file_begins_after_an_hour_a_day_or_a_week);
   RUN(Processes_that_start_a_new_file_at_the_same_time_lose_no_line);
   char command[64];
