@@ -15,7 +15,7 @@ public sealed class AuditTests(QuickstartDeployment deployment) : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public void Events_are_listed_by_user_operation_result_key_and_time_page_by_page()
+    public void List_filters_events_by_user_operation_result_key_and_time_across_pages()
     {
         _cli.AsUser("key", "generate-symmetric", "aes", "--label", "audited", "--key-length-bytes", "32");
         var key = _cli.AsUser("key", "list", "--filter", "attr.label=audited").GetProperty("matched_keys")[0].GetProperty("key-reference").GetString()!;
@@ -44,7 +44,7 @@ public sealed class AuditTests(QuickstartDeployment deployment) : IDisposable
     }
 
     [Fact]
-    public async Task Following_prints_what_happens_meanwhile()
+    public async Task Follow_prints_new_events()
     {
         var follower = Task.Run(() =>
             _cli.Run(["audit", "follow", "--since", "1h", "--operation", "DestroyObject", "--user", "cli_followed", "--max-items", "1"], "admin", _cli.AdminPin)
@@ -60,7 +60,7 @@ public sealed class AuditTests(QuickstartDeployment deployment) : IDisposable
     }
 
     [Fact]
-    public void An_export_verifies_offline_is_brought_up_to_date_and_shows_what_was_changed_or_cut_off()
+    public void Export_verifies_offline_can_be_updated_and_reveals_changes_and_truncation()
     {
         var exported = _cli.AsAdmin("audit", "export", "--path", Export, "--text", "aws");
         Assert.True(exported.GetProperty("intact").GetBoolean());
@@ -86,7 +86,7 @@ public sealed class AuditTests(QuickstartDeployment deployment) : IDisposable
     }
 
     [Fact]
-    public void Crypto_users_do_not_read_the_log_and_wrong_options_are_explained()
+    public void Crypto_users_cannot_read_the_log_and_wrong_options_are_explained()
     {
         Assert.Contains("role", _cli.Refused(["audit", "list"]), StringComparison.Ordinal);
         Assert.Contains("no operation", _cli.Refused(["audit", "list", "--operation", "Nonsense"], "admin", _cli.AdminPin), StringComparison.Ordinal);

@@ -98,7 +98,7 @@ public sealed class InitTests : IDisposable
     }
 
     [Fact]
-    public void Init_asks_on_a_terminal_and_goes_on_after_an_interruption()
+    public void Init_asks_on_a_terminal_and_resumes_after_an_interruption()
     {
         var vault = _scratch["vault"];
         var command = $"{Programs.Repository}/strongroom init --dir {_deployment.Dir}";

@@ -49,7 +49,7 @@ public sealed class SigningRequestTests : IDisposable
     }
 
     [Fact]
-    public async Task Signatures_that_are_given_at_the_same_time_are_all_in_the_file()
+    public async Task Concurrent_signatures_are_all_saved_in_the_file()
     {
         var file = await WriteAsync(Data("alice"));
         Sh("openssl ecparam -name prime256v1 -genkey >key");
