@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using Strongroom.Aws.Identities;
-using Strongroom.Kms.Trail;
 
 namespace Strongroom.Kms.Tests;
 

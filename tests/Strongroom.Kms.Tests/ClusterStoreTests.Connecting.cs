@@ -1,12 +1,8 @@
 using System.Net;
-using System.Text;
 using System.Text.Json.Nodes;
 using Strongroom.Client;
 using Strongroom.Kms.Records;
 using Strongroom.Kms.Stores;
-using Strongroom.Node;
-using Strongroom.OtherClients;
-using Strongroom.Wire;
 
 namespace Strongroom.Kms.Tests;
 

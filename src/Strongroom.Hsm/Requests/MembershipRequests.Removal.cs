@@ -1,14 +1,9 @@
-using System.Security.Cryptography;
 using Strongroom.Audit;
-using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Kms;
 using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Outcomes;
-using Strongroom.Hsm.Policy;
-using Strongroom.Store;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Requests;

@@ -4,10 +4,8 @@ using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Kms;
 using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Outcomes;
-using Strongroom.Hsm.Policy;
 using Strongroom.Store;
 using Strongroom.Store.Commits;
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Strongroom.Aws;
 using Strongroom.Aws.Serving;
 using Strongroom.Client;

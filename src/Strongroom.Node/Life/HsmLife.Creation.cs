@@ -1,17 +1,6 @@
-using System.Diagnostics;
-using Microsoft.Extensions.Logging;
 using Strongroom.Audit;
-using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
-using Strongroom.Metrics;
-using Strongroom.Node.Backups;
 using Strongroom.Node.Birth;
-using Strongroom.Node.Data;
-using Strongroom.Node.Membership;
-using Strongroom.Node.Metrics;
-using Strongroom.Node.State;
-using Strongroom.Node.Trust;
-using Strongroom.Store.Anchors;
 using Strongroom.Wire;
 
 namespace Strongroom.Node.Life;

@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
-using Strongroom.Audit;
 using Strongroom.Crypto;
-using Strongroom.Hsm.Cluster;
 using Strongroom.Metrics;
 using Strongroom.Node.Backups;
 using Strongroom.Node.Birth;

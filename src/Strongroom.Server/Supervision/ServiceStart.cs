@@ -66,13 +66,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
             {
                 // Not awaited: an HSM delays its answer to a wrong passphrase, and the other HSMs need their passphrases meanwhile.
                 var pause = _attempts.TryGetValue(hsm.Hsm, out var last) && last.Pid == hsm.Pid ? last.Pause.Next.Next : FirstPause;
-                _attempts[hsm.Hsm] = new Attempt(
-                    UnsealAsync(hsm.Hsm, credential!, cancel),
-                    hsm.Pid,
-                    pause,
-                    Environment.TickCount64,
-                    WasRefused(hsm)
-                );
+                _attempts[hsm.Hsm] = new Attempt(UnsealAsync(hsm.Hsm, credential!, cancel), hsm.Pid, pause, Environment.TickCount64, WasRefused(hsm));
             }
 
             // The service is ready after it has tried to start each HSM. If one HSM can't start, systemd must not end the others.

@@ -4,7 +4,6 @@ using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
-using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Tests.Mechanisms;

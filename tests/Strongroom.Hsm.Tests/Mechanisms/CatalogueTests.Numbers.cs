@@ -1,13 +1,5 @@
-using System.Buffers;
 using System.Text.RegularExpressions;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Mechanisms.CloudHsm;
-using Strongroom.Hsm.Mechanisms.PostQuantum;
-using Strongroom.Hsm.Mechanisms.Rsa;
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Tests.Mechanisms;
 

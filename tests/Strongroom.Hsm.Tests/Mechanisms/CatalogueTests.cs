@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text.RegularExpressions;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;

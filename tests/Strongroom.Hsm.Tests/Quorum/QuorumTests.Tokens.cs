@@ -1,13 +1,9 @@
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Lifecycle;
-using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Tests.Cluster;
-using Strongroom.Hsm.Users;
 
 namespace Strongroom.Hsm.Tests.Quorum;
 

@@ -5,7 +5,6 @@ using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Quorum;
-using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Tests.Cluster;
 using Strongroom.Hsm.Users;
 
