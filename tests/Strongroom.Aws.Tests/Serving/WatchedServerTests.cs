@@ -40,7 +40,7 @@ public sealed class WatchedServerTests : IAsyncLifetime
                 await Task.Delay(20, cancel);
                 return new Trouble("the log can't be written", "/srv/secret/path");
             },
-            TimeProvider.System
+            new StoppedClock()
         );
         var server = new WatchedServer("kms", new CallCounters(), health, (_, _) => throw new InvalidOperationException());
         var answers = new ConcurrentBag<string>();
@@ -53,7 +53,7 @@ public sealed class WatchedServerTests : IAsyncLifetime
             answers.Add($"{http.Response.StatusCode} {await new StreamReader(http.Response.Body).ReadToEndAsync(CancellationToken.None)}");
         });
         Assert.Equal("503 the log can't be written\n", Assert.Single(answers.Distinct()));
-        Assert.InRange(checks, 1, 10); // a busy machine may need some seconds
+        Assert.Equal(1, checks);
     }
 
     [Fact]
@@ -66,6 +66,14 @@ public sealed class WatchedServerTests : IAsyncLifetime
         await CallAsync("BaldrApiService.Nonsense", "{}");
         await TestRequest.Sts(_api.Admin, "GetCallerIdentity").SendAsync(_api.Url);
         await TestRequest.Sts(_api.Admin, "Nonsense").SendAsync(_api.Url);
+
+        // The server counts a call after it has sent the answer.
+        var patience = new Strongroom.Files.Patience(TimeSpan.FromMinutes(2));
+        while (_api.Calls.Read().Sum(counter => (long)counter.Value) < 12 && !patience.IsOver)
+        {
+            await patience.PauseAsync(TestContext.Current.CancellationToken);
+        }
+
         var counters = _api.Calls.Read().Where(counter => counter.Value > 0).Select(counter => $"{counter.Name} {counter.Value}");
         Assert.Equal(
             [
@@ -94,5 +102,13 @@ public sealed class WatchedServerTests : IAsyncLifetime
         var request = new TestRequest { Key = _api.Admin, Body = body };
         request.Headers["X-Amz-Target"] = target;
         await request.SendAsync(_api.Url);
+    }
+
+    private sealed class StoppedClock : TimeProvider
+    {
+        public override long GetTimestamp() => 0;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 }

@@ -95,7 +95,7 @@ public sealed class SeveralMachinesTests : IDisposable
     private string CreateCluster()
     {
         _first.Run("strongroom ceremony create --no-passphrase --out /srv/roots").MustSucceed();
-        Waiting.Until(() => _first.Run("grep -qs 'ready to serve client requests' etcd/log").ExitCode == 0, "etcd serves");
+        Waiting.Until(() => _first.Run("etcdctl endpoint health").ExitCode == 0, "etcd serves");
         var born = _first.Run($"strongroom cluster create --store etcd --address {_first.Address} --dir /srv/strongroom --ceremony /srv/roots").MustSucceed();
         var code = born.Output.Split("shown this once: ")[1].Split('\n')[0];
         _first.Run(Ca).MustSucceed();
