@@ -79,6 +79,26 @@ static struct sr_link *idle_of(struct sr_cluster *cluster, unsigned from, unsign
   return NULL;
 }
 
+static unsigned next_turn(struct sr_cluster *cluster) {
+  return atomic_fetch_add_explicit(&cluster->turn, 1, memory_order_relaxed);
+}
+
+// Returns the shared link of this thread. A thread keeps its link, so the callers of one batch are also the callers of
+// the next one. The kernel then keeps them on one core, and seldom has to wake a thread on another core.
+// New threads take the links in turn. If one link gets most of the calls, one thread moves in each round of calls.
+static unsigned shared_link(struct sr_cluster *cluster) {
+  enum { ROUND = 256, MOST = ROUND * 5 / 8 };
+  _Static_assert(SR_SHARED_LINKS == 2, "a thread moves to the other link");
+  static _Thread_local unsigned own = SR_SHARED_LINKS;  // none yet
+  if (own == SR_SHARED_LINKS) own = next_turn(cluster) % SR_SHARED_LINKS;
+  if (own == 1) atomic_fetch_add_explicit(&cluster->second_link_calls, 1, memory_order_relaxed);
+  if (atomic_fetch_add_explicit(&cluster->shared_calls, 1, memory_order_relaxed) % ROUND == ROUND - 1) {
+    unsigned second = atomic_exchange_explicit(&cluster->second_link_calls, 0, memory_order_relaxed);
+    if (own == 1 ? second > MOST : second < ROUND - MOST) own = 1 - own;
+  }
+  return own;
+}
+
 // A link may become busy or idle right after it was checked. Then the choice is less efficient but still correct,
 // because sr_link_exchange never lets a fast call wait for a slow one.
 struct sr_link *sr_cluster_choose(struct sr_cluster *cluster, enum sr_lane lane) {
@@ -87,20 +107,19 @@ struct sr_link *sr_cluster_choose(struct sr_cluster *cluster, enum sr_lane lane)
   // If this is the only call, use the first connection for everything. So a single-threaded program needs no second
   // one.
   if (others == 0 && !atomic_load_explicit(&links[0].busy, memory_order_relaxed)) return &links[0];
-  unsigned turn = atomic_fetch_add_explicit(&cluster->turn, 1, memory_order_relaxed);
   switch (lane) {
     case SR_LANE_FAST: {
       if (others < SR_SINGLE_LINKS) idle = idle_of(cluster, 0, SR_SINGLE_LINKS);
       if (idle != NULL) return idle;
-      struct sr_link *shared = &links[turn % SR_SHARED_LINKS];
+      struct sr_link *shared = &links[shared_link(cluster)];
       return atomic_load_explicit(&shared->slow, memory_order_relaxed) > 0 ? &links[SR_FAST_LINK] : shared;
     }
     case SR_LANE_COMMIT:
       idle = idle_of(cluster, SR_SHARED_LINKS, SR_SINGLE_LINKS);
-      return idle != NULL ? idle : &links[SR_SHARED_LINKS + turn % (SR_SINGLE_LINKS - SR_SHARED_LINKS)];
+      return idle != NULL ? idle : &links[SR_SHARED_LINKS + next_turn(cluster) % (SR_SINGLE_LINKS - SR_SHARED_LINKS)];
     default:
       idle = idle_of(cluster, SR_SINGLE_LINKS, SR_CALL_LINKS);
-      return idle != NULL ? idle : &links[SR_SINGLE_LINKS + turn % (SR_CALL_LINKS - SR_SINGLE_LINKS)];
+      return idle != NULL ? idle : &links[SR_SINGLE_LINKS + next_turn(cluster) % (SR_CALL_LINKS - SR_SINGLE_LINKS)];
   }
 }
 

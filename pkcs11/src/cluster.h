@@ -23,6 +23,8 @@ struct sr_cluster {
   struct sr_link links[SR_LINKS];
   _Atomic unsigned in_flight;  // number of calls that have chosen a link and have not returned
   _Atomic unsigned turn;       // to choose among busy links
+  // All calls on the shared links, and the calls on the second of them in the current round.
+  _Atomic unsigned shared_calls, second_link_calls;
 
   _Atomic uint64_t last_id;        // id of the last request
   _Atomic uint64_t last_creation;  // number of the last creation; a retry keeps the number of the first attempt
