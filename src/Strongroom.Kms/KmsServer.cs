@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
@@ -161,7 +162,11 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     private async Task ServeAsync(KmsSetup known, CancellationToken stop)
     {
         using var identities = known.Shared?.Identities;
-        await using var fleet = new KeyFleet(new HsmClient(known.Hsms), () => AreOthersAsync(known, stop));
+        await using var fleet = new KeyFleet(
+            new HsmClient(known.Hsms),
+            areOthers: async () => await ListedHsmsAsync(stop).ConfigureAwait(false) is { } now && !now.SetEquals(known.Hsms.Hsms),
+            areGone: async () => await ListedHsmsAsync(stop).ConfigureAwait(false) is { } now && !now.Overlaps(known.Hsms.Hsms)
+        );
         using var trail = new TrailLog(known.Trail, known.TrailPart, time);
         using var anchorKey = Hkdf.DeriveKey(known.Hsms.InstanceKey!.Value.Span, default, "strongroom kms anchor v1"u8, 32);
         var metadataKey = await fleet.GetMetadataKeyAsync(stop).ConfigureAwait(false);
@@ -239,11 +244,11 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         }
     }
 
-    // Whether the deployment now lists other HSMs than those with which this KMS started.
-    private async Task<bool> AreOthersAsync(KmsSetup known, CancellationToken stop)
+    // The HSMs that the deployment lists now. Null if it has no KMS any more.
+    private async Task<HashSet<IPEndPoint>?> ListedHsmsAsync(CancellationToken stop)
     {
         var now = await setup(stop).ConfigureAwait(false);
         using var identities = now?.Shared?.Identities;
-        return now is not null && !now.Hsms.Hsms.ToHashSet().SetEquals(known.Hsms.Hsms);
+        return now?.Hsms.Hsms.ToHashSet();
     }
 }

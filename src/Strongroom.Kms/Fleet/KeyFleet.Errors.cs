@@ -62,12 +62,16 @@ internal sealed partial class KeyFleet
 
     private AwsException Miss(HsmUnreachableException unreachable)
     {
-        if (areOthers is not null && Interlocked.Exchange(ref _searching, 1) == 0)
-        {
-            _ = SearchAsync(areOthers);
-        }
-
+        Search(areOthers);
         return KmsErrors.Unavailable(unreachable.Message);
+    }
+
+    private void Search(Func<Task<bool>>? find)
+    {
+        if (find is not null && Interlocked.Exchange(ref _searching, 1) == 0)
+        {
+            _ = SearchAsync(find);
+        }
     }
 
     private async Task SearchAsync(Func<Task<bool>> find)

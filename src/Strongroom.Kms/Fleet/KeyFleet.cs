@@ -12,7 +12,9 @@ namespace Strongroom.Kms.Fleet;
 /// <param name="hsms">The client of the HSMs. It is disposed together with this object.</param>
 /// <param name="areOthers">Returns whether the cluster now has other HSMs than those that the client was given. Called when no HSM
 /// can be reached. Null: never called.</param>
-internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthers = null) : IAsyncDisposable
+/// <param name="areGone">Returns whether the cluster has none of the addresses that the client was given any more. Called when a
+/// health check gets no answer in time. Null: never called.</param>
+internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthers = null, Func<Task<bool>>? areGone = null) : IAsyncDisposable
 {
     private readonly TaskCompletionSource _unknown = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -49,6 +51,12 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         catch (Exception failed) when (failed is AwsException or HsmRefusedException or HsmUnreachableException or HsmNotTrustedException)
         {
             return new Trouble("the HSMs can't be used", failed.Message);
+        }
+        catch (OperationCanceledException)
+        {
+            // The client tries old addresses for much longer than a health check waits.
+            Search(areGone);
+            throw;
         }
     }
 
