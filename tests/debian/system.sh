@@ -63,8 +63,11 @@ install_system() (
     mirror=$(apt-get indextargets --format '$(LABEL) $(REPO_URI)' 'Identifier: Packages' | sed -n 's/^Debian //p' | head -n 1)
     [ -n "$mirror" ] || skip "apt is configured with no mirror of Debian"
     rm -rf "$system" && mkdir -p "$system"
-    "${own[@]}" --mount-proc debootstrap --variant=minbase --include="$packages" "${1/experimental/sid}" "$system/root" "$mirror" 9>&-
-    if [ "$1" = experimental ]; then
+    if [ "$1" != experimental ]; then
+        "${own[@]}" --mount-proc debootstrap --variant=minbase --include="$packages" "$1" "$system/root" "$mirror" 9>&-
+    else
+        install_system sid
+        cp -a "$root/artifacts/sid/root" "$system/root"
         echo "deb $mirror experimental main" >"$system/root/etc/apt/sources.list.d/experimental.list"
         apt_in "$system/root" install --target-release experimental openssl
         apt_in "$system/root" install "${programs[@]}"
