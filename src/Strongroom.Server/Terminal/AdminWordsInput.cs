@@ -85,7 +85,7 @@ internal static partial class AdminWordsInput
             return null;
         }
 
-        // The return value does not tell these refusals from others, so the HSM's text is matched.
+        // Other refusals have the same return value, so the HSM's text is matched.
         if (MissingSignature().Match(refused.Cause) is { Success: true } missing)
         {
             var (admin, text) = (missing.Groups["admin"].Value, missing.Groups["text"].Value);

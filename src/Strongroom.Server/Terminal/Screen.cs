@@ -29,7 +29,7 @@ internal static class Screen
     public static void Done(string text) => Detail($"ok  {text}", $"[green]✓[/] {text}");
 
     /// <summary>Prints the result of a step and how long the step took. A <see cref="Transcript"/> does not hide this line.</summary>
-    /// <param name="result">What is done.</param>
+    /// <param name="result">The text that describes the finished step.</param>
     /// <param name="began">The timestamp of the step's start.</param>
     public static void Step(string result, long began)
     {
