@@ -184,8 +184,6 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
         {
             await connection.DisposeAsync().ConfigureAwait(false);
         }
-
-        _connecting.Dispose();
     }
 
     private async Task<TReply> CallAsync<TRequest, TReply>(TRequest request, CancellationToken cancel, TimeSpan? within = null)

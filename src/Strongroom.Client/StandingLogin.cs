@@ -28,6 +28,8 @@ public sealed class StandingLogin : IAsyncDisposable
 
     // For each label, the handle of the key that has the required size. The size of a key never changes.
     private readonly ConcurrentDictionary<string, ulong> _sized = new(StringComparer.Ordinal);
+
+    // Never disposed, because a call that waits for a disposed semaphore waits forever.
     private readonly SemaphoreSlim _opening = new(1, 1);
     private readonly SemaphoreSlim _entering = new(1, 1);
 
@@ -228,8 +230,6 @@ public sealed class StandingLogin : IAsyncDisposable
 
         await _client.DisposeAsync().ConfigureAwait(false);
         CryptographicOperations.ZeroMemory(_password);
-        _opening.Dispose();
-        _entering.Dispose();
     }
 
     private static WireAttribute[] SecretKeys(string label) =>

@@ -26,6 +26,9 @@ internal sealed class ConnectionPool : IAsyncDisposable
     // Held by the first connection that returns to a former home.
     private readonly SemaphoreSlim _returning = new(1, 1);
 
+    // Ends the search for an HSM when the pool is disposed.
+    private readonly CancellationTokenSource _disposed = new();
+
     // When to ask the cluster for its list of HSMs again. From Environment.TickCount64.
     private long _listAt;
 
@@ -106,8 +109,10 @@ internal sealed class ConnectionPool : IAsyncDisposable
     /// </summary>
     public void Renew() => _hsms.Renew();
 
+    // The semaphores are not disposed, because a call that waits for a disposed semaphore waits forever.
     public async ValueTask DisposeAsync()
     {
+        await _disposed.CancelAsync().ConfigureAwait(false);
         _watch.Dispose();
         foreach (var slot in _slots)
         {
@@ -115,11 +120,8 @@ internal sealed class ConnectionPool : IAsyncDisposable
             {
                 await connection.DisposeAsync().ConfigureAwait(false);
             }
-
-            slot.Connecting.Dispose();
         }
 
-        _returning.Dispose();
         if (_ownsConnector)
         {
             _connector.Dispose();
@@ -135,10 +137,15 @@ internal sealed class ConnectionPool : IAsyncDisposable
             return slot.Connection!;
         }
 
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, _disposed.Token);
         Interlocked.Increment(ref slot.Waiting);
         try
         {
-            return await ConnectAsync(slot, giveUp, cancel).ConfigureAwait(false);
+            return await ConnectAsync(slot, giveUp, either.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested && _disposed.IsCancellationRequested)
+        {
+            throw new ObjectDisposedException(nameof(HsmClient));
         }
         finally
         {
@@ -158,8 +165,17 @@ internal sealed class ConnectionPool : IAsyncDisposable
 
             slot.Connection?.Retire();
             slot.Connection = null;
-            (slot.Connection, slot.Moves) = await SearchAsync(giveUp, cancel).ConfigureAwait(false);
-            return slot.Connection;
+            var (connection, moves) = await SearchAsync(giveUp, cancel).ConfigureAwait(false);
+            (slot.Connection, slot.Moves) = (connection, moves);
+
+            // DisposeAsync may have passed this slot before the connection was in it.
+            Interlocked.MemoryBarrier();
+            if (_disposed.IsCancellationRequested)
+            {
+                connection.Retire();
+            }
+
+            return connection;
         }
         finally
         {

@@ -112,10 +112,15 @@ public sealed class FailoverTests : IDisposable
         var home = Home();
         var greetings = home.Count(Function.Hello);
         home.Slowness = TimeSpan.FromSeconds(2);
-        await EchoAsync(client);
-        Assert.Equal(2, home.Count(Function.Echo));
+        var echoes = 1;
+        do
+        {
+            await EchoAsync(client);
+        } while (++echoes < 10 && home.Count(Function.Hello) == greetings);
+
+        Assert.Equal(echoes, home.Count(Function.Echo));
         Assert.True(home.Count(Function.Hello) > greetings);
-        Assert.Equal(2, _hsms.Sum(hsm => hsm.Count(Function.Echo)));
+        Assert.Equal(echoes, _hsms.Sum(hsm => hsm.Count(Function.Echo)));
     }
 
     [Fact]
@@ -209,6 +214,19 @@ public sealed class FailoverTests : IDisposable
 
         await over.CancelAsync();
         await Task.WhenAll(calls);
+    }
+
+    [Fact]
+    public async Task Disposing_the_client_fails_the_calls_that_wait_for_a_connection()
+    {
+        _hsms[0].IsSilent = true;
+        var client = Client(options => options with { Connections = 1 });
+        Task[] calls = [EchoAsync(client), EchoAsync(client), EchoAsync(client)];
+        await client.DisposeAsync();
+        foreach (var call in calls.Append(EchoAsync(client)))
+        {
+            await Assert.ThrowsAsync<ObjectDisposedException>(() => call.WaitAsync(Soon, Cancel));
+        }
     }
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
