@@ -34,20 +34,36 @@ public sealed class SegmentEntries
         }
     }
 
-    /// <summary>Returns all entries of a folder of segments, in order. If a segment is damaged, its remaining entries are skipped.</summary>
+    /// <summary>
+    /// Returns all entries of a folder of segments, in order. If a segment is damaged, its remaining entries are skipped. A segment that is
+    /// deleted before this method opens it is skipped too.
+    /// </summary>
     public static IEnumerable<AuditEntry> Of(string directory)
     {
         foreach (var file in LogFiles.Segments(directory))
         {
-            using var reader = LogFiles.Open(file);
+            using var reader = OpenIfPresent(file);
             var segment = new SegmentEntries();
-            while (reader.Next() == SegmentStep.Record)
+            while (reader?.Next() == SegmentStep.Record)
             {
                 if (segment.Take(RecordReader.Read(reader.Record)) is { } entry)
                 {
                     yield return entry;
                 }
             }
+        }
+    }
+
+    // A running HSM deletes segments that are too old. When it stops, it deletes the empty file that it has reserved for the next segment.
+    private static SegmentReader? OpenIfPresent(SegmentFile file)
+    {
+        try
+        {
+            return LogFiles.Open(file);
+        }
+        catch (FileNotFoundException)
+        {
+            return null;
         }
     }
 }

@@ -79,20 +79,7 @@ internal sealed class TestLog : IAsyncDisposable, IAuditHeadKeeper
 
     public VerificationReport Verify(params AuditHead[] anchors) => LogVerifier.Verify(Options.Directory, [Signer.Certificate], anchors);
 
-    public List<AuditEntry> Entries()
-    {
-        while (true)
-        {
-            try
-            {
-                return [.. SegmentEntries.Of(Options.Directory)];
-            }
-            catch (FileNotFoundException)
-            {
-                // A segment was compressed or deleted after it was listed.
-            }
-        }
-    }
+    public List<AuditEntry> Entries() => [.. SegmentEntries.Of(Options.Directory)];
 
     /// <summary>The segment files, in order.</summary>
     public IReadOnlyList<SegmentFile> Segments() => LogFiles.Segments(Options.Directory);

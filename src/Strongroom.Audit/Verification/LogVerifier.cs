@@ -40,8 +40,8 @@ public sealed class LogVerifier
         var files = LogFiles.Segments(directory);
         for (var i = 0; i < files.Count; i++)
         {
-            // The file of the next segment is created in advance, so the last one can be empty.
-            if (i < files.Count - 1 || i == 0 || new FileInfo(files[i].Path).Length > 0)
+            // The HSM creates the file of the next segment in advance, and deletes it when it stops. So the last file can be empty or gone.
+            if (i < files.Count - 1 || i == 0 || new FileInfo(files[i].Path) is { Exists: true, Length: > 0 })
             {
                 verifier.Segment(files[i]);
             }

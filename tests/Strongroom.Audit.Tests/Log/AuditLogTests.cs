@@ -9,6 +9,21 @@ namespace Strongroom.Audit.Tests.Log;
 public sealed class AuditLogTests
 {
     [Fact]
+    public async Task Reader_skips_the_reserved_segment_when_the_HSM_stops_meanwhile()
+    {
+        await using var test = new TestLog();
+        await test.OpenAsync();
+        await test.Log.SettleAsync();
+        var reserved = test.Segments()[1].Path;
+        using var entries = SegmentEntries.Of(test.Options.Directory).GetEnumerator();
+        Assert.True(entries.MoveNext()); // it has listed both segments
+        await test.Log.DisposeAsync();
+        Assert.False(File.Exists(reserved));
+        Assert.Null(Record.Exception(() => Enumerable.Range(0, 10).All(_ => entries.MoveNext())));
+        Assert.False(entries.MoveNext());
+    }
+
+    [Fact]
     public async Task Log_contains_all_events_in_order_with_all_fields()
     {
         await using var test = new TestLog();
@@ -279,11 +294,10 @@ public sealed class AuditLogTests
 
     internal static async Task Wait(Func<bool> condition)
     {
-        for (var i = 0; i < 3000 && !condition(); i++)
+        for (var i = 0; !condition(); i++)
         {
+            Assert.True(i < 3000, "not within 30 seconds");
             await Task.Delay(10, TestContext.Current.CancellationToken);
         }
-
-        Assert.True(condition(), "not within 30 seconds");
     }
 }

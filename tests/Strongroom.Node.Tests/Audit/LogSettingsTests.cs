@@ -113,20 +113,7 @@ public sealed class LogSettingsTests(TestHsm hsm) : IClassFixture<TestHsm>
         }
     }
 
-    private List<AuditEntry> Entries()
-    {
-        while (true)
-        {
-            try
-            {
-                return [.. SegmentEntries.Of(Path.Combine(hsm.State, "audit"))];
-            }
-            catch (FileNotFoundException)
-            {
-                // A segment was removed between listing and reading.
-            }
-        }
-    }
+    private List<AuditEntry> Entries() => [.. SegmentEntries.Of(Path.Combine(hsm.State, "audit"))];
 
     private IEnumerable<string> Alarms() =>
         Entries().Where(e => e.Event.Operation == AuditOperation.AuditAlarm).Select(e => e.Event.Detail).Where(text => text[..2] is "80" or "95").Distinct();
