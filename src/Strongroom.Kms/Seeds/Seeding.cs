@@ -23,8 +23,9 @@ internal sealed class Seeding(RecordStore records, KmsState state, KeyFleet flee
     {
         // A file that was seeded before this start is not seeded again, because its aliases and keys may have been changed since.
         var result = SeedPlan.ResultOf(plan.File);
+        var writtenAtStart = File.GetLastWriteTimeUtc(plan.File); // read first, because the file may be replaced while the result is read
         var isDone = File.Exists(result) && await File.ReadAllTextAsync(result, stop).ConfigureAwait(false) == SeedPlan.Done;
-        var (done, again) = (isDone ? File.GetLastWriteTimeUtc(plan.File) : DateTime.MinValue, long.MaxValue);
+        var (done, again) = (isDone ? writtenAtStart : DateTime.MinValue, long.MaxValue);
         await Background.RepeatAsync(Interval, TimeProvider.System, SeedIfDueAsync, stop).ConfigureAwait(false);
 
         async Task SeedIfDueAsync(CancellationToken cancel)
