@@ -18,7 +18,8 @@ internal sealed class Leaving(string hsm, HardwareIdentity identity, ClusterIden
             return staying.Cause;
         }
 
-        if (await AnswersAsync(staying.Value, cancel).ConfigureAwait(false))
+        // An HSM on a busy machine may miss one question, so ask again before refusing.
+        if (await AnswersAsync(staying.Value, cancel).ConfigureAwait(false) || await AnswersAsync(staying.Value, cancel).ConfigureAwait(false))
         {
             return Outcome.Ok;
         }
