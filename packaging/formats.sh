@@ -23,7 +23,7 @@ deb() {
         "${@:4}" \
         "Description: $2" >"$tree/DEBIAN/control"
     find "$tree" -exec touch --no-dereference --date="@$SOURCE_DATE_EPOCH" {} +
-    dpkg-deb --root-owner-group -Zxz -z2 --threads-max=1 --build "$tree" "$folder/$1_${version}_$architecture.deb" >/dev/null
+    dpkg-deb --root-owner-group "-Z${DPKG_DEB_COMPRESSOR_TYPE:-xz}" -z2 --threads-max=1 --build "$tree" "$folder/$1_${version}_$architecture.deb" >/dev/null
 }
 
 # rpm_package NAME SUMMARY [REQUIRES]

@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
-# Runs ./package for the tests, with a signing key that is deleted afterwards. Only the long tests compile the programs for arm64.
+# Runs ./package for the tests, with a signing key that is deleted afterwards. Only the long tests compile the programs for arm64,
+# and compress with xz as a release does.
 set -euo pipefail
+[ -n "${STRONGROOM_SOAK:-}" ] || export DPKG_DEB_COMPRESSOR_TYPE=gzip
 GNUPGHOME=$(mktemp -d /tmp/sr-gpg-XXXXXX)
 export GNUPGHOME
 trap 'gpgconf --kill gpg-agent; rm -rf "$GNUPGHOME"' EXIT

@@ -14,7 +14,7 @@ public sealed class KestrelTests(QuickstartDeployment deployment) : IDisposable
         cloudhsm-cli key generate-file --encoding reference-pem --path server.key --filter attr.label=kestrel attr.class=private-key >/dev/null
         openssl req -new -x509 -engine cloudhsm -key server.key -subj /CN=localhost -addext subjectAltName=IP:127.0.0.1 -out server.pem
         cp "$REPOSITORY/examples/kestrel/server.cs" .
-        dotnet build server.cs --output built >build.log || { cat build.log; exit 1; }
+        (. "$REPOSITORY/tools/build.sh" && RunAnalyzers=false sdk build server.cs --output built) >build.log || { cat build.log; exit 1; }
         dotnet built/server.dll server.pem server.key "$PORT" >server.log 2>&1 &
         trap "kill $!" EXIT
         curl --silent --show-error --retry 200 --retry-connrefused --retry-delay 1 --cacert server.pem "https://127.0.0.1:$PORT/"
