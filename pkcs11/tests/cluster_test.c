@@ -1,5 +1,6 @@
 // Which HSM of a cluster the library uses while all of them are running.
 #include <pthread.h>
+#include <unistd.h>
 
 #include "check.h"
 #include "combine.h"
@@ -21,6 +22,7 @@ static void Instances_find_all_HSMs_and_are_distributed_among_them(void) {
 
 static void New_HSMs_are_used_and_removed_HSMs_are_left(void) {
   initialize_cluster();
+  let_hellos_take_long();
   list((const struct mock_hsm *const[]){&hsms[0]}, 1);
   CK_SESSION_HANDLE h = open_and_log_in();
   CHECK_EQUAL(home_of(h), 0);
@@ -40,18 +42,27 @@ static void The_configured_HSM_is_used_when_no_listed_one_answers(void) {
   finalize();
 }
 
+static void *generate(void *session) {
+  CK_OBJECT_HANDLE key;
+  CHECK_EQUAL(C_GenerateKey(*(CK_SESSION_HANDLE *)session, &generate_aes, NULL, 0, &key), CKR_OK);
+  return NULL;
+}
+
 // While the library waits, it sends a Hello on another connection. The HSM answers it, so it is not considered lost.
 static void Slow_operation_does_not_change_the_HSM(void) {
   initialize_cluster();
   CK_SESSION_HANDLE h = open_and_log_in();
   int home = home_of(h);
   uint64_t hellos = count(home, SR_FUNCTION_HELLO), created = count(home, SR_FUNCTION_GENERATE_KEY);
-  CK_OBJECT_HANDLE key;
   let_hellos_take_long();
   atomic_store(&hsms[home].control->slow_function, SR_FUNCTION_GENERATE_KEY);
-  CHECK_EQUAL(C_GenerateKey(h, &generate_aes, NULL, 0, &key), CKR_OK);
+  atomic_store(&hsms[home].control->holds_slow, 1);
+  pthread_t thread;
+  pthread_create(&thread, NULL, generate, &h);
+  while (count(home, SR_FUNCTION_HELLO) < hellos + 2) usleep(1000);
+  atomic_store(&hsms[home].control->holds_slow, 0);
+  pthread_join(thread, NULL);
   CHECK_EQUAL(count(home, SR_FUNCTION_GENERATE_KEY), created + 1);
-  CHECK(count(home, SR_FUNCTION_HELLO) > hellos + 1);
   CHECK_EQUAL(home_of(h), home);
   finalize();
 }
@@ -65,12 +76,6 @@ static void Client_keeps_its_HSM_when_all_HSMs_are_slow(void) {
   for (int i = 0; i < 3; i++) CHECK_EQUAL(home_of(h), home);
   for (int i = 0; i < HSMS; i++) atomic_store(&hsms[i].control->delay_microseconds, 0);
   finalize();
-}
-
-static void *generate(void *session) {
-  CK_OBJECT_HANDLE key;
-  CHECK_EQUAL(C_GenerateKey(*(CK_SESSION_HANDLE *)session, &generate_aes, NULL, 0, &key), CKR_OK);
-  return NULL;
 }
 
 // Both calls may choose the same link at the same time. The fast one must not wait for the slow one. Otherwise a

@@ -156,5 +156,6 @@ public sealed partial class ClusterStoreTests
         await ConnectAsync(store);
         Assert.Equal(Refused, (await CreateKeyAsync(store)).Result);
         Assert.Equal("OK", (await world.CallAsync("Encrypt", new JsonObject { ["KeyId"] = key, ["Plaintext"] = "aGk=" })).Result);
+        Assert.Equal("OK", (await world.CallAsync("DisconnectCustomKeyStore", Named(store))).Result);
     }
 }

@@ -165,6 +165,7 @@ public sealed partial class ClusterStoreTests(KmsWorld world, TestHsm customer) 
         var deleted = await world.CallAsync("Decrypt", ciphertexts[0].DeepClone().AsObject());
         Assert.Equal("KMSInvalidStateException", deleted.Result);
         Assert.Contains($"label {world.Arn(first)} was deleted", deleted.Message, StringComparison.Ordinal);
+        Assert.Equal("OK", (await world.CallAsync("DisconnectCustomKeyStore", Named(store))).Result);
     }
 
     [Fact]
@@ -199,6 +200,7 @@ public sealed partial class ClusterStoreTests(KmsWorld world, TestHsm customer) 
         await client.UnshareKeyAsync(foreign, "kmsuser", cancel);
         Assert.Equal("aGk=", await PlaintextAsync(new JsonObject { ["CiphertextBlob"] = encrypted.DeepClone() }));
         await session.DestroyObjectAsync(foreign, cancel);
+        Assert.Equal("OK", (await world.CallAsync("DisconnectCustomKeyStore", Named(store))).Result);
     }
 
     [Fact]

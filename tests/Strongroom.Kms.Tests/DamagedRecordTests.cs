@@ -25,8 +25,8 @@ public sealed class DamagedRecordTests : IAsyncLifetime
         byte[] whole = [];
         await _world.RestartAsync(() => whole = Damage($"keys/{KmsWorld.Region}/{damaged}"), serves: false);
         var records = new DamagedRecords(KmsFolder);
-        await KmsWorld.WaitAsync(() => Task.FromResult(records.Found is not null));
-        Assert.Contains($"'keys/{KmsWorld.Region}/{damaged}' is damaged", _world.Kms.Status.Text, StringComparison.Ordinal);
+        var cause = $"'keys/{KmsWorld.Region}/{damaged}' is damaged";
+        await KmsWorld.WaitAsync(() => Task.FromResult(_world.Kms.Status.Text.Contains(cause, StringComparison.Ordinal)));
 
         // An approval of something else does not count.
         records.Approve((await ApproveAsync("go on without anything")).Span);

@@ -66,7 +66,7 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
             Client = (_folder.File("client.crt"), _folder.File("client.key")),
         };
         await _world.InitializeAsync();
-        await KmsWorld.WaitAsync(async () => (await AskAsync("health", Metadata())).Status == 200);
+        await KmsWorld.WaitAsync(async () => (string?)(await AskAsync("health", Metadata())).Answer["ekmFleetDetails"]?[0]?["healthStatus"] == "ACTIVE");
     }
 
     public async ValueTask DisposeAsync()

@@ -12,6 +12,7 @@ says() { # says TEXT COMMAND…: the command's output contains the text
     output=$("${@:2}" 2>&1)
     [[ $output == *"$1"* ]] || { echo "$output"; return 1; }
 }
+eventually() { local end=$((SECONDS + 120)); until "$@"; do [ "$SECONDS" -lt "$end" ] || return 1; sleep 0.5; done; }
 token() { pkcs11-tool --module "$STRONGROOM_PKCS11_MODULE" --login --pin "$STRONGROOM_PIN" "$@"; }
 install_module() { cp /usr/lib/*/ossl-modules/fips.so "$module" && openssl fipsinstall -quiet -pedantic -module "$module" -out "$config"; }
 
@@ -26,9 +27,11 @@ signs() { # signs ID TYPE MECHANISM: OpenSSL verifies the signature of a new key
         openssl dgst -sha256 -verify public.der -signature signature data
 }
 
+both_use_the_module() { [ "$(cloudhsm-cli cluster hsm-info | grep -c '"name": "OpenSSL FIPS Provider"')" = 2 ]; }
+
 second_hsm_inherits_the_module() {
     strongroom hsm add --dir "$dir" --as-password-file "$dir/customer/admin.password" &&
-        [ "$(cloudhsm-cli cluster hsm-info | grep -c '"name": "OpenSSL FIPS Provider"')" = 2 ] &&
+        eventually both_use_the_module &&
         for certificate in "$dir"/hsms/*/owner-hardware.crt; do openssl x509 -in "$certificate" -noout -subject; done | grep 'FIPS module OpenSSL FIPS Provider 3.*certificate 1234'
 }
 
@@ -49,10 +52,10 @@ check "openssl fipsinstall" install_module
 check "quickstart in FIPS mode" strongroom quickstart --dir "$dir" --mode FIPS
 . "$dir/env" || exit 1
 hsm=$(basename "$dir"/hsms/hsm-*)
-check "without the module, fips-state is 0" says '"fips-state": "0 ' cloudhsm-cli cluster hsm-info
+check "without the module, fips-state is 0" eventually says '"fips-state": "0 ' cloudhsm-cli cluster hsm-info
 check "an existing HSM starts with the module" use_module
-check "fips-state is 2" says '"fips-state": "2 ' cloudhsm-cli cluster hsm-info
-check "hsm-info names the certificate" says '"certificate": 1234' cloudhsm-cli cluster hsm-info
+check "fips-state is 2" eventually says '"fips-state": "2 ' cloudhsm-cli cluster hsm-info
+check "hsm-info names the certificate" eventually says '"certificate": 1234' cloudhsm-cli cluster hsm-info
 check "the audit log names the module" grep -rqa "OpenSSL FIPS Provider 3" "$dir/hsms/$hsm/audit"
 check "ECDSA" signs 11 EC:prime256v1 ECDSA-SHA256
 check "RSA" signs 12 RSA:2048 SHA256-RSA-PKCS

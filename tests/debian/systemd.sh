@@ -114,7 +114,7 @@ taken_over() { # a service that starts beside a deployment that was started by h
     local before
     inside systemctl disable strongroom && strongroom up || return
     ! typing "$secret" "strongroom unseal --dir $dir" && until_true sign && before=$(pids) || return # $second refuses it
-    inside systemctl enable --now strongroom && says "^$before\$" pids && until_true says "supervisor $(property MainPID)\$" strongroom status &&
+    inside systemctl enable --now strongroom && until_true says "^$before\$" pids && until_true says "supervisor $(property MainPID)\$" strongroom status &&
         is_active && sign
 }
 

@@ -44,7 +44,7 @@ public sealed class DrillTests : IDisposable
             _new.Strongroom([.. restore, "--root-key", AnotherKey()]).MustFail("can't be decrypted");
             _new.Strongroom([.. restore, "--root-key", _safe["root.key"]]).MustSucceed();
             Assert.Equal("unaccepted", _new.OnlyHsm().GetProperty("state").GetString());
-            Assert.Contains("strongroom store accept", _new.Strongroom("status").Output, StringComparison.Ordinal);
+            _new.WaitForText("status", "strongroom store accept");
             string[] accept = ["store", "accept", "--as-password-file", _safe["admin.password"]];
             _new.Strongroom([.. accept, "--as", "admin", "--as", "another"]).MustFail("one --as-password-file for each --as");
             _new.Strongroom([.. accept, "--as-signature-file", "admin"]).MustFail("USER=FILE");

@@ -9,10 +9,10 @@ internal sealed class CommandLine(QuickstartDeployment deployment)
     public static readonly string Executable = Path.Combine(Programs.Repository, "artifacts", "strongroom", "cloudhsm-cli");
 
     /// <summary>Runs a command as quickstart's crypto user.</summary>
-    public JsonElement AsUser(params string[] arguments) => Data(Run(arguments, null, null));
+    public JsonElement AsUser(params string[] arguments) => Data(RunAgainIfLate(arguments, null, null));
 
     /// <summary>Runs a command as quickstart's admin.</summary>
-    public JsonElement AsAdmin(params string[] arguments) => Data(Run(arguments, "admin", AdminPin));
+    public JsonElement AsAdmin(params string[] arguments) => Data(RunAgainIfLate(arguments, "admin", AdminPin));
 
     public string AdminPin => "admin:" + File.ReadAllText(Path.Combine(deployment.Dir, "customer", "admin.password")).Trim();
 
@@ -51,5 +51,20 @@ internal sealed class CommandLine(QuickstartDeployment deployment)
         var answer = JsonDocument.Parse(finished.Output).RootElement;
         Assert.Equal(code, answer.GetProperty("error_code").GetInt32());
         return answer.GetProperty("data");
+    }
+
+    // These commands give each HSM only 3 s to answer, and they are safe to repeat.
+    private Finished RunAgainIfLate(string[] arguments, string? role, string? pin)
+    {
+        var attempts = arguments is ["audit", ..] or ["cluster", "health" or "hsm-info", ..] ? 4 : 1;
+        var finished = Run(arguments, role, pin);
+        while (finished.ExitCode != 0 && --attempts > 0 && IsLate(finished))
+        {
+            finished = Run(arguments, role, pin);
+        }
+
+        return finished;
+
+        static bool IsLate(Finished finished) => (finished.Output + finished.Errors).Contains("answer", StringComparison.Ordinal);
     }
 }

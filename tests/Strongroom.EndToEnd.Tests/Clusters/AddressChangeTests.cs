@@ -18,7 +18,7 @@ public sealed class AddressChangeTests(AddressChangeTests.Own own) : IClassFixtu
         var hsm = own.OnlyHsm().GetProperty("hsm").GetString()!;
         var settings = Path.Combine(own.Dir, "hsms", hsm, "hsm.json");
         File.WriteAllText(settings, File.ReadAllText(settings).Replace(first, second, StringComparison.Ordinal));
-        Assert.Contains($"serves at {first}, but its hsm.json names {second}", own.Strongroom("doctor").Errors, StringComparison.Ordinal);
+        own.WaitForText("doctor", $"serves at {first}, but its hsm.json names {second}");
         own.Strongroom("hsm", "restart", "--hsm", hsm).MustSucceed();
         MustServeAt(second);
     }

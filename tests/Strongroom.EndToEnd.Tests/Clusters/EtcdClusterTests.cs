@@ -31,7 +31,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
         cluster=$(aws cloudhsmv2 describe-clusters --query 'Clusters[0].ClusterId' --output text)
         made=$(aws cloudhsmv2 create-hsm --cluster-id "$cluster" --availability-zone "${AWS_REGION}b" --query Hsm.HsmId --output text)
         await 'length(Hsms[?State==`ACTIVE`])' 2
-        strongroom status --dir "$OTHER" --json | grep "$made" && echo "active there"
+        for try in $(seq 20); do strongroom status --dir "$OTHER" --json | grep "$made" && echo "active there" && break; sleep 1; done
         if strongroom host remove --address "$ADDRESS"; then exit 1; fi
         aws cloudhsmv2 delete-hsm --cluster-id "$cluster" --hsm-id "$made"
         await 'length(Hsms)' 1

@@ -187,13 +187,15 @@ public sealed class ManyHsmsTests(Members own) : IClassFixture<Members>
                 continue;
             }
 
+            var process = new TurnHolder(pid, TurnHolder.StartOf(pid), 0);
             Members.Signal(pid, "-STOP");
-            if (TurnHolder.Read(turns).Pid == pid)
+
+            // The signal takes effect later, and the supervisor may end the HSM before this thread continues.
+            Waiting.Until(() => process.StandsStill || TurnHolder.StartOf(pid) != process.Started, "the HSM has stopped or ended");
+            if (TurnHolder.Read(turns).Pid == pid || Programs.Run("kill", ["-CONT", $"{pid}"]).ExitCode != 0)
             {
                 return pid;
             }
-
-            Members.Signal(pid, "-CONT");
         }
     }
 }

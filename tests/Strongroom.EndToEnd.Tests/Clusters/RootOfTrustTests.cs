@@ -130,7 +130,7 @@ public sealed class RootOfTrustTests : IDisposable
         Assert.Equal(["tpm2 sealed", "tpm2 sealed"], States(_deployment));
         _deployment.StrongroomWith(anotherShare, "unseal").MustSucceed();
         Assert.Equal(["tpm2 active", "tpm2 active"], States(_deployment));
-        Assert.Contains("runs without its TPM", _deployment.Strongroom("doctor").Errors, StringComparison.Ordinal);
+        _deployment.WaitForText("doctor", "runs without its TPM");
         _deployment.Strongroom("hsm", "set-root-of-trust").MustSucceed();
         Assert.DoesNotContain("runs without its TPM", _deployment.Strongroom("doctor").Errors, StringComparison.Ordinal);
     }

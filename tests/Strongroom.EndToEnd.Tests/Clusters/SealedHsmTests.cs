@@ -28,9 +28,7 @@ public sealed class SealedHsmTests : IDisposable
 
         Process.GetProcessById(_deployment.HsmPid()).Kill();
         Waiting.Until(() => State() == "sealed", "the HSM is back and sealed");
-        var status = _deployment.Strongroom("status");
-        Assert.Equal(1, status.ExitCode);
-        Assert.Contains($"strongroom unseal --dir {_deployment.Dir}", status.Output, StringComparison.Ordinal);
+        Assert.Equal(1, _deployment.WaitForText("status", $"strongroom unseal --dir {_deployment.Dir}").ExitCode);
         _deployment.Strongroom("cluster", "list-users").MustFail("seal");
 
         Unseal("a wrong passphrase").MustFail("passphrase");

@@ -112,7 +112,7 @@ public sealed class FullDiskTests
         Assert.Contains("locked after five wrong passwords", cli.Refused(["key", "list"], null, "guessed:the-right-one-1"), StringComparison.Ordinal);
 
         Waiting.Until(() => _own.Metric("strongroom_disk_full", "disk=\"store\"") == 1, "the metrics say that the disk is full");
-        Assert.Contains("the disk of its store is full", _own.Strongroom("status").Errors, StringComparison.Ordinal);
+        _own.WaitForText("status", "the disk of its store is full");
         Assert.Contains("the disk of its store is full", cli.AsUser("cluster", "health").GetProperty("warnings").ToString(), StringComparison.Ordinal);
 
         disk.MakeRoom();

@@ -44,6 +44,17 @@ public class Deployment : IDisposable
         return status;
     }
 
+    /// <summary>Repeats <c>status</c> or <c>doctor</c> until it prints the text. Both omit the details of an HSM that answers late.</summary>
+    public Finished WaitForText(string command, string text)
+    {
+        Finished run = null!;
+        Waiting.Until(
+            () => (run = Strongroom(command)) is var (_, _, output, errors) && (output + errors).Contains(text, StringComparison.Ordinal),
+            $"{command} prints '{text}'"
+        );
+        return run;
+    }
+
     /// <summary>Waits until the endpoint and the KMS serve. <c>up</c> and <c>hsm restart</c> wait only 10 s for them, and succeed without them.</summary>
     public void WaitForKms()
     {

@@ -107,7 +107,15 @@ public sealed class SupervisorTests(SupervisorTests.Own own) : IClassFixture<Sup
             )
             {
                 Waiting.Until(() => File.Exists(scratch["signed"]), "a signature was made");
-                Array.ForEach(killed, command => Process.GetProcessById(Assert.Single(RunningProcesses.With("strongroom", command, own.Dir))).Kill());
+                foreach (var command in killed)
+                {
+                    // A new supervisor replaces the servers' process, and `up` may return before that.
+                    Waiting.Until(
+                        () => RunningProcesses.With("strongroom", command, own.Dir) is [var pid] && Programs.Run("kill", ["-KILL", $"{pid}"]).ExitCode == 0,
+                        $"{command} was killed"
+                    );
+                }
+
                 own.Strongroom("up").MustSucceed();
                 File.Delete(scratch["signed"]);
             }
@@ -162,7 +170,7 @@ public sealed class SupervisorTests(SupervisorTests.Own own) : IClassFixture<Sup
     {
         own.WaitUntilServing();
         var hsm = own.OnlyHsm();
-        var text = own.Strongroom("status").MustSucceed().Output;
+        var text = own.WaitUntilServing().Output;
 
         foreach (var name in (string[])["hsm", "cluster", "state", "address"])
         {

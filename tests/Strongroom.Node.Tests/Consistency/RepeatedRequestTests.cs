@@ -68,15 +68,27 @@ public sealed class RepeatedRequestTests(ThreeHsms hsms)
     {
         await using var other = await hsms.Cluster.UserAsync(hsms.Cluster.Nodes[0]);
         var session = await other.OpenSessionAsync(readWrite: true, Cancel);
-        var key = await session.CreateObjectAsync(Secret, Cancel);
-        await AfterLossAsync(
-            async one =>
-            {
-                await one.SetAttributesAsync(key, [Value(1)], Cancel);
-                return key;
-            },
-            () => session.SetAttributesAsync(key, [Value(2)], Cancel)
-        );
+
+        // The lost reply may say that the HSM is behind. Then the HSM has not made the change, and the test tries again.
+        var (key, isChanged) = (0UL, false);
+        for (var tries = 0; !isChanged; tries++)
+        {
+            Assert.True(tries < 10, "the HSM never made the change");
+            key = await session.CreateObjectAsync(Secret, Cancel);
+            await AfterLossAsync(
+                async one =>
+                {
+                    await one.SetAttributesAsync(key, [Value(1)], Cancel);
+                    return key;
+                },
+                async () =>
+                {
+                    isChanged = (await session.FindAsync([Value(1)], Cancel)).Contains(key);
+                    await session.SetAttributesAsync(key, [Value(2)], Cancel);
+                }
+            );
+        }
+
         Assert.Equal(new byte[] { 2 }, await ReadAsync(session, key));
     }
 

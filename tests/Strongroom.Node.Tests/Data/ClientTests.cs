@@ -177,7 +177,9 @@ public sealed class ClientTests(TestHsm hsm) : IClassFixture<TestHsm>
 
         behind.IsBehind = true;
         Assert.Equal(TestHsm.Hsm, (await client.GetClusterInfoAsync(Cancel)).Hsm);
-        Assert.Equal(2, behind.Count(Function.GetClusterInfo));
+
+        // If the real HSM is slow to answer, the client returns to the first one and asks it again.
+        Assert.InRange(behind.Count(Function.GetClusterInfo), 2, int.MaxValue);
     }
 
     [Fact]

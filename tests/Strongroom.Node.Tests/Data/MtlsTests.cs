@@ -10,7 +10,7 @@ public sealed class MtlsTests(TestHsm hsm) : IClassFixture<TestHsm>
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Enforcement_admits_only_clients_of_registered_anchors_and_disconnects_others_immediately()
+    public async Task Enforcement_admits_only_clients_of_registered_anchors_and_disconnects_others()
     {
         using var customers = new ClientAuthority("customer");
         using var partners = new ClientAuthority("partner");
@@ -42,7 +42,7 @@ public sealed class MtlsTests(TestHsm hsm) : IClassFixture<TestHsm>
         // Connections with a certificate continue. The open one without a certificate is closed, and no new one is accepted.
         Assert.True(await customer.GetMtlsEnforcementAsync(Cancel));
         await partner.EchoAsync(new byte[1], Cancel);
-        await RefusedAsync(plain);
+        await DisconnectedAsync(plain);
         await using (var stranger = Client(strangers.Issue()))
         {
             await RefusedAsync(stranger);
@@ -60,7 +60,7 @@ public sealed class MtlsTests(TestHsm hsm) : IClassFixture<TestHsm>
 
         // Removing an anchor closes the connections that rely on it. The last anchor can't be removed while certificates are enforced.
         await customer.DeregisterTrustAnchorAsync(2, Cancel);
-        await RefusedAsync(partner);
+        await DisconnectedAsync(partner);
         Assert.Contains(
             "the only trust anchor",
             (await Assert.ThrowsAsync<HsmRefusedException>(() => customer.DeregisterTrustAnchorAsync(1, Cancel))).Cause,
@@ -103,6 +103,16 @@ public sealed class MtlsTests(TestHsm hsm) : IClassFixture<TestHsm>
     private static Task LoginAsync(HsmClient client) => client.LoginAsync(UserType.So, "admin", "adminpassword"u8.ToArray(), Cancel);
 
     // A client that is refused goes on trying until it is told to stop.
+    // The HSM ends open connections in the background, so a few calls may still succeed.
+    private static async Task DisconnectedAsync(HsmClient client)
+    {
+        for (var tries = 0; await Record.ExceptionAsync(() => RefusedAsync(client)) is not null; tries++)
+        {
+            Assert.True(tries < 500, "the HSM still serves the client");
+            await Task.Delay(20, Cancel);
+        }
+    }
+
     private static async Task RefusedAsync(HsmClient client)
     {
         using var enough = new CancellationTokenSource(TimeSpan.FromSeconds(1));

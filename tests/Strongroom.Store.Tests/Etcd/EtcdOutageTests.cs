@@ -58,8 +58,7 @@ public sealed class EtcdOutageTests(SharedEtcd shared)
             await WaitForAsync(() => store.Members.Count == 3 && store.Members.All(member => member.Trouble is null));
             await etcd.KillAsync(0);
             await PutAsync(store, "a", "1");
-            await WaitForAsync(() => store.Members.Any(member => member is { Name: "m0", Trouble: not null }));
-            Assert.All(store.Members.Where(member => member.Name != "m0"), member => Assert.Null(member.Trouble));
+            await WaitForAsync(() => store.Members.Where(member => member.Trouble is not null).Select(member => member.Name).SequenceEqual(["m0"]));
         }
 
         await using var restarted = await kind.OpenAsync(location, Cancel);

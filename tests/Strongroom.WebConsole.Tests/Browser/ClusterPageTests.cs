@@ -169,6 +169,13 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
         var key = tab.Page.Url.Split("id=")[1].Split('&')[0];
         await console.KmsAsync("operator", "Encrypt", new() { ["KeyId"] = key, ["Plaintext"] = "aGk=" });
         await tab.GoAsync($"cluster?id={cluster}&tab=keys");
+
+        // The page gives each HSM only 3 s to answer.
+        for (var attempt = 0; attempt < 10 && (await tab.TextAsync()).Contains("did not answer", StringComparison.Ordinal); attempt++)
+        {
+            await tab.Page.ReloadAsync();
+        }
+
         Assert.True(await tab.Page.Locator("tr:has-text('kmsuser') time").CountAsync() == 1, await tab.TextAsync());
         Assert.Contains("Not since the HSMs started", await tab.TextAsync("tr:has-text('web server')"), StringComparison.Ordinal);
         Assert.DoesNotContain("did not answer", await tab.TextAsync("table"), StringComparison.Ordinal);
