@@ -48,7 +48,7 @@ to_sign=(apt-ftparchive=apt-utils gpg=gpg gpg-agent=gpg-agent)
 to_cross=(aarch64-linux-gnu-gcc=gcc-aarch64-linux-gnu '/usr/aarch64-linux-gnu/include/stdio.h=libc6-dev-arm64-cross')
 to_test=(nginx=nginx-light '/usr/sbin/apache2=apache2-bin' ab=apache2-utils h2load=nghttp2-client '/usr/lib/*/engines-3/pkcs11.so=libengine-pkcs11-openssl' clang=clang '/usr/lib/llvm-*/lib/clang/*/lib/linux/libclang_rt.fuzzer*=libclang-rt-14-dev' llvm-cov=llvm
     valgrind=valgrind setsid=util-linux ip=iproute2 nft=nftables cryptsetup=cryptsetup-bin script=bsdutils zsh=zsh fish=fish curl=curl jarsigner=openjdk-17-jdk-headless ssh-keygen=openssh-client '/usr/sbin/sshd=openssh-server' p11tool=gnutls-bin modutil=libnss3-tools
-    '/usr/bin/chromium=chromium' '/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core'
+    chromium-headless-shell=chromium-headless-shell '/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core'
     etcd=etcd-server etcdctl=etcd-client promtool=prometheus '/usr/sbin/rsyslogd=rsyslog' '/usr/lib/*/rsyslog/lmnsd_ossl.so=rsyslog-openssl'
     swtpm=swtpm tpm2_getcap=tpm2-tools '/usr/lib/*/libgfshare.so.2=libgfshare2' age=age
     qemu-aarch64-static=qemu-user-static mandoc=mandoc debootstrap=debootstrap systemd-analyze=systemd dpkg-deb=dpkg osslsigncode=osslsigncode keymgr=knot ods-hsmutil=libhsm-bin pki=strongswan-pki
@@ -100,13 +100,29 @@ step() { # step TITLE COMMAND…: one progress line; the output goes to the log,
     say "$title ($((SECONDS - began)) s)"
 }
 
+msbuild_programs() {
+    sdk msbuild "$root/tools/Programs.proj" "-p:WithSolution=${with_solution:-false}" -nodeReuse:false -nologo -verbosity:quiet "$@"
+}
+
+# Each program gets its own MSBuild. In a shared one, a compiler blocks the projects that the other programs wait for, and they are compiled in turn.
+publish_ahead() {
+    local name compiler compilers=() code=0
+    msbuild_programs -p:Ahead=true -restore -m -t:Build || return
+    for name in Server Node Cli; do
+        msbuild_programs -p:Ahead=true "-p:Only=$name" -p:BuildProjectReferences=false &
+        compilers+=($!)
+    done
+    for compiler in "${compilers[@]}"; do wait "$compiler" || code=$?; done
+    return "$code"
+}
+
 # The compiler that compiles ahead of time is an optional download.
-# Each of MSBuild's processes keeps the projects it began with: with more of them than cores, none sits idle while another has two programs to compile.
 publish() {
-    local command=(sdk msbuild "$root/tools/Programs.proj" "-p:WithSolution=${with_solution:-false}" "-p:Ahead=${Ahead:-false}" -restore "-m:$([ "$compiled" = ahead ] && echo 4 || nproc)" -nodeReuse:false -nologo -verbosity:quiet)
-    "${command[@]}" && return
-    grep -qE 'error (NU1|NETSDK1094)' "$build_log" || return 1
-    "${command[@]}" -p:Ahead=false
+    if [ "$compiled" = ahead ]; then
+        publish_ahead && return
+        grep -qE 'error (NU1|NETSDK1094)' "$build_log" || return 1
+    fi
+    msbuild_programs -p:Ahead=false -restore "-m:$(nproc)"
 }
 
 build_programs() {

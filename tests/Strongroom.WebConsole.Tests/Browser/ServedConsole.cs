@@ -36,7 +36,7 @@ public sealed class ServedConsole : IAsyncLifetime
         _browser = await _playwright.Chromium.LaunchAsync(
             new()
             {
-                ExecutablePath = "/usr/bin/chromium",
+                ExecutablePath = "/usr/bin/chromium-headless-shell",
                 Args = ["--no-proxy-server", "--disable-gpu"],
                 Timeout = Tab.Patience,
             }
