@@ -75,7 +75,7 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
                     StartRevision = start.Value,
                     Fragment = true,
                 };
-                await stream.RequestStream.WriteAsync(new() { CreateRequest = range }, end.Token).ConfigureAwait(false);
+                await stream.RequestStream.SendAsync(new() { CreateRequest = range }, end.Token).ConfigureAwait(false);
                 if (await ReadAsync(stream.ResponseStream, end.Token).ConfigureAwait(false))
                 {
                     return true;

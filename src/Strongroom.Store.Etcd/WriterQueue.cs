@@ -95,7 +95,7 @@ internal sealed class WriterQueue(EtcdStore store) : IDisposable
         deadline.CancelAfter(LongestTurn);
         _stream = store.Etcd.Watch(CancellationToken.None).Stream;
         await _stream
-            .RequestStream.WriteAsync(
+            .RequestStream.SendAsync(
                 new()
                 {
                     CreateRequest = new() { Key = store.Keys.Writers, RangeEnd = store.Keys.WritersEnd },
