@@ -19,6 +19,7 @@ internal sealed partial class HsmLife
     private static readonly TimeSpan CountAtMostEvery = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan LookForNewHead = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ZeroizeWithin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ZeroizeSealedWithin = TimeSpan.FromSeconds(45);
 
     private readonly TaskCompletionSource _zeroized = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -103,6 +104,14 @@ internal sealed partial class HsmLife
             var decision = await cluster.Module.Zeroization.ConfirmAsync(admin, mandate, left).ConfigureAwait(false);
             return decision.IsOk ? new ZeroizeAsAdminReply(await DestroyAsync("by an admin").ConfigureAwait(false)) : decision.Cause;
         }
+    }
+
+    // A sealed HSM has no keys in memory, so it can wait for a slow disk. If it ended after the usual time, its root key could survive.
+    private async Task ZeroizeWhileSealedAsync(string reason)
+    {
+        await Task.WhenAny(Task.Run(() => Zeroization.Run(_state.Path, reason, _clock.GetUtcNow())), Task.Delay(ZeroizeSealedWithin, _clock))
+            .ConfigureAwait(false);
+        _ = await DestroyAsync(reason).ConfigureAwait(false);
     }
 
     // Returns whether everything was destroyed in time.

@@ -41,7 +41,7 @@ internal sealed partial class HsmLife
                 {
                     if (_failedUnseals.Add())
                     {
-                        await ZeroizeAsync(_state.Hsm.Hsm, $"after {_state.Hsm.ZeroizeAfterFailedUnseals} wrong passphrases").ConfigureAwait(false);
+                        await ZeroizeWhileSealedAsync($"after {_state.Hsm.ZeroizeAfterFailedUnseals} wrong passphrases").ConfigureAwait(false);
                         throw new NotNowException(Zeroization.Describe(_state.Path));
                     }
 

@@ -61,9 +61,10 @@ internal sealed class TrustedHsm : IAsyncDisposable
         );
 
     /// <summary>Starts the HSM, and waits until it has gone as far as it can without a person.</summary>
-    public async Task<DescribeHsmReply> StartAsync()
+    /// <param name="program">The words before the HSM's own arguments. None: this build of the program.</param>
+    public async Task<DescribeHsmReply> StartAsync(params string[] program)
     {
-        _process = await HsmProcess.RunAsync(State);
+        _process = await HsmProcess.RunAsync(State, program);
         return await _process.WaitForAsync(State, hsm => hsm.Cause != "starts");
     }
 

@@ -1,3 +1,4 @@
+using Strongroom.Faults;
 using Strongroom.Wire;
 using static Strongroom.Node.Trust.TrustedHsm;
 
@@ -57,6 +58,31 @@ public sealed class ZeroizeTests
         await AssertRefusesToStartAsync(hsm, "after 3 wrong passphrases");
 
         Task WrongAsync() => FailsAsync(hsm.DoAsync("unseal", "a wrong passphrase\n"), "passphrase is wrong");
+    }
+
+    [Fact]
+    [Trait("Time", "real")]
+    public async Task Sealed_hsm_waits_for_a_slow_disk_when_it_zeroizes_itself()
+    {
+        await using var hsm = new TrustedHsm();
+        await SucceedsAsync(hsm.CreateAsync("passphrase", Passphrase));
+        var (settings, gate) = (Path.Combine(hsm.State, "hsm.json"), hsm.Folder.File("gate"));
+        await File.WriteAllTextAsync(settings, "{ \"zeroizeAfterFailedUnseals\": 3," + (await File.ReadAllTextAsync(settings, Cancel))[1..], Cancel);
+        await File.WriteAllTextAsync(Path.Combine(hsm.State, "failed-unseals"), "2", Cancel);
+        await hsm.StartAsync(HostProgram.Build(hsm.Folder.File("host"), "gated.c", ("GATE", gate)));
+
+        await File.WriteAllTextAsync(gate, "", Cancel);
+        var guess = hsm.DoAsync("unseal", "a wrong passphrase\n");
+        while (!guess.IsCompleted && Directory.GetFiles(hsm.State, "zeroized*").Length == 0)
+        {
+            await Task.Delay(20, Cancel);
+        }
+
+        await Task.Delay(TimeSpan.FromSeconds(3), Cancel); // longer than an unsealed HSM waits
+        File.Delete(gate);
+        await guess;
+        Assert.Equal(3, await hsm.Process.ExitAsync());
+        Assert.Empty(KeyFiles(hsm));
     }
 
     [Fact]
