@@ -22,6 +22,7 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     // A backup reads and writes up to a million keys, and reads them back.
     private static readonly TimeSpan BackupWithin = TimeSpan.FromHours(1);
     private readonly SemaphoreSlim _connecting = new(1, 1);
+    private volatile bool _isDisposed;
     private Connection? _connection;
     private ulong _lastId;
 
@@ -180,6 +181,7 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     /// <summary>Closes the connection.</summary>
     public async ValueTask DisposeAsync()
     {
+        _isDisposed = true;
         if (_connection is { } connection)
         {
             await connection.DisposeAsync().ConfigureAwait(false);
@@ -199,6 +201,7 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
         await _connecting.WaitAsync(cancel).ConfigureAwait(false);
         try
         {
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
             if (_connection is { IsOpen: true } open)
             {
                 return open;

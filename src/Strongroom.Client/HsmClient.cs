@@ -55,7 +55,7 @@ public sealed partial class HsmClient : IAsyncDisposable
     /// <summary>Makes another HSM home, as if this one had failed.</summary>
     internal void LeaveHome() => _pool.LeaveHome(_pool.Moves);
 
-    /// <summary>Closes the connections, and fails the calls that still wait. The HSM then closes everything that the instance had open.</summary>
+    /// <summary>Closes the connections. The HSM then closes everything that the instance had open. Calls that wait for a connection fail.</summary>
     public ValueTask DisposeAsync() => _pool.DisposeAsync();
 
     private async Task<TReply> SendAsync<TRequest, TReply>(TRequest request, CancellationToken cancel)

@@ -168,11 +168,11 @@ internal sealed class ConnectionPool : IAsyncDisposable
             var (connection, moves) = await SearchAsync(giveUp, cancel).ConfigureAwait(false);
             (slot.Connection, slot.Moves) = (connection, moves);
 
-            // DisposeAsync may have passed this slot before the connection was in it.
+            // DisposeAsync may have run while this slot was empty. Then nothing else closes this connection.
             Interlocked.MemoryBarrier();
             if (_disposed.IsCancellationRequested)
             {
-                connection.Retire();
+                await connection.DisposeAsync().ConfigureAwait(false);
             }
 
             return connection;
