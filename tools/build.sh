@@ -104,7 +104,8 @@ msbuild_programs() {
     sdk msbuild "$root/tools/Programs.proj" "-p:WithSolution=${with_solution:-false}" -nodeReuse:false -nologo -verbosity:quiet "$@"
 }
 
-# Each program gets its own MSBuild. In a shared one, a compiler blocks the projects that the other programs wait for, and they are compiled in turn.
+# Each program gets its own MSBuild. A shared MSBuild would compile them one after another, because one program's compiler blocks projects
+# that the others need.
 publish_ahead() {
     local name compiler compilers=() code=0
     msbuild_programs -p:Ahead=true -restore -m -t:Build || return

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs ./package for the tests, with a signing key that is deleted afterwards. Only the long tests compile the programs for arm64,
-# and compress with xz as a release does.
+# Runs ./package for the tests, with a signing key that is deleted afterwards. Only the long tests compile the programs for arm64.
+# Only they use xz, like a release. The others use gzip, which is faster.
 set -euo pipefail
 [ -n "${STRONGROOM_SOAK:-}" ] || export DPKG_DEB_COMPRESSOR_TYPE=gzip
 GNUPGHOME=$(mktemp -d /tmp/sr-gpg-XXXXXX)

@@ -18,7 +18,7 @@ internal sealed class Leaving(string hsm, HardwareIdentity identity, ClusterIden
             return staying.Cause;
         }
 
-        // An HSM on a busy machine may miss one question, so ask again before refusing.
+        // An HSM on a busy machine may not answer in time, so ask again before refusing.
         if (await AnswersAsync(staying.Value, cancel).ConfigureAwait(false) || await AnswersAsync(staying.Value, cancel).ConfigureAwait(false))
         {
             return Outcome.Ok;

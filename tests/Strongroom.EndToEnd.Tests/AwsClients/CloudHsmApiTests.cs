@@ -23,7 +23,7 @@ public sealed class CloudHsmApiTests : IDisposable
         verify
         aws cloudhsmv2 delete-hsm --cluster-id "$cluster" --eni-ip "$(show 'Hsms[0].EniIp')"
         await 'length(Hsms)' 0
-        [ "$(show State)" = ACTIVE ]
+        await State ACTIVE
         aws cloudhsmv2 describe-backups --filters "clusterIds=$cluster,states=READY" --query 'Backups[0].BackupId' --output text | grep '^backup-'
 
         aws cloudhsmv2 create-hsm --cluster-id "$cluster" --availability-zone "${AWS_REGION}a"
@@ -36,6 +36,7 @@ public sealed class CloudHsmApiTests : IDisposable
 
         aws cloudhsmv2 delete-hsm --cluster-id "$cluster" --hsm-id "$(show 'Hsms[0].HsmId')"
         await 'length(Hsms)' 0
+        await State ACTIVE
         aws cloudhsmv2 delete-cluster --cluster-id "$cluster"
         await State DELETED
         """;

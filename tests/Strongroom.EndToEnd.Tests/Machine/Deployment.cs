@@ -44,7 +44,7 @@ public class Deployment : IDisposable
         return status;
     }
 
-    /// <summary>Repeats <c>status</c> or <c>doctor</c> until it prints the text. Both omit the details of an HSM that answers late.</summary>
+    /// <summary>Repeats <c>status</c> or <c>doctor</c> until it prints the text. Both commands omit the details of an HSM that answers late.</summary>
     public Finished WaitForText(string command, string text)
     {
         Finished run = null!;

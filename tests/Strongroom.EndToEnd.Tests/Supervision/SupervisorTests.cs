@@ -109,7 +109,7 @@ public sealed class SupervisorTests(SupervisorTests.Own own) : IClassFixture<Sup
                 Waiting.Until(() => File.Exists(scratch["signed"]), "a signature was made");
                 foreach (var command in killed)
                 {
-                    // A new supervisor replaces the servers' process, and `up` may return before that.
+                    // A new supervisor restarts the process of the API servers. `up` may return before the restart.
                     Waiting.Until(
                         () => RunningProcesses.With("strongroom", command, own.Dir) is [var pid] && Programs.Run("kill", ["-KILL", $"{pid}"]).ExitCode == 0,
                         $"{command} was killed"

@@ -69,7 +69,7 @@ public sealed class RepeatedRequestTests(ThreeHsms hsms)
         await using var other = await hsms.Cluster.UserAsync(hsms.Cluster.Nodes[0]);
         var session = await other.OpenSessionAsync(readWrite: true, Cancel);
 
-        // The lost reply may say that the HSM is behind. Then the HSM has not made the change, and the test tries again.
+        // The HSM may refuse the change because it is behind. The test can't see that in the lost reply, so it checks the key and tries again.
         var (key, isChanged) = (0UL, false);
         for (var tries = 0; !isChanged; tries++)
         {

@@ -102,7 +102,6 @@ public sealed class MtlsTests(TestHsm hsm) : IClassFixture<TestHsm>
 
     private static Task LoginAsync(HsmClient client) => client.LoginAsync(UserType.So, "admin", "adminpassword"u8.ToArray(), Cancel);
 
-    // A client that is refused goes on trying until it is told to stop.
     // The HSM ends open connections in the background, so a few calls may still succeed.
     private static async Task DisconnectedAsync(HsmClient client)
     {
@@ -113,6 +112,7 @@ public sealed class MtlsTests(TestHsm hsm) : IClassFixture<TestHsm>
         }
     }
 
+    // A client that is refused goes on trying until it is told to stop.
     private static async Task RefusedAsync(HsmClient client)
     {
         using var enough = new CancellationTokenSource(TimeSpan.FromSeconds(1));

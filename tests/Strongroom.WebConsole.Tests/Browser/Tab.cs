@@ -39,8 +39,11 @@ public sealed class Tab : IAsyncDisposable
     /// <summary>Presses a button of the open dialog, or else of the page.</summary>
     /// <param name="button">The button's text.</param>
     /// <param name="within">A text of the row or card that has the button.</param>
-    public async Task PressAsync(string button, string? within = null) =>
+    public async Task PressAsync(string button, string? within = null)
+    {
+        await Page.WaitForLoadStateAsync(); // buttons work only after the page's script has run
         await (await ScopeAsync(within)).GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).First.ClickAsync();
+    }
 
     /// <summary>Presses a button, and waits until the next page has loaded. Fails with the refusal if the form shows one.</summary>
     public Task SubmitAsync(string button, string? within = null) => LoadAsync(() => PressAsync(button, within));
@@ -143,8 +146,9 @@ public sealed class Tab : IAsyncDisposable
             "document.documentElement.dataset.old = 1; document.querySelectorAll('.result > *, #messages > *').forEach(old => old.remove())"
         );
         await act();
-        var outcome = Page.Locator("html:not([data-old]) main, html[data-old] :is(.result, #messages) > .notice:is(.bad, .warn)").First;
-        var refusal = await outcome.EvaluateAsync<string>("found => found.matches('main') ? '' : found.innerText");
+
+        // The new page may reload itself at any time, so find and read the element in one call. The element <base> has no text.
+        var refusal = await TextAsync("html:not([data-old]) base, html[data-old] :is(.result, #messages) > .notice:is(.bad, .warn)");
         Assert.True(refusal.Length == 0, refusal);
         await Page.WaitForLoadStateAsync();
     }
