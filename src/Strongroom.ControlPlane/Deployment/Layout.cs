@@ -80,7 +80,10 @@ public sealed class Layout
 
     public string Hsm(HsmId hsm) => Path.Combine(Hsms, hsm.Value);
 
-    /// <summary>The audit log of an HSM that was removed from its cluster because it no longer answered.</summary>
+    /// <summary>Whether an HSM has the keys of a cluster. This is also known while the HSM is sealed.</summary>
+    public bool HasJoined(HsmId hsm) => File.Exists(Path.Combine(Hsm(hsm), "cluster.sealed"));
+
+    /// <summary>The audit log of an HSM that was removed from its cluster.</summary>
     public string LostAudit(HsmId hsm) => Path.Combine(Root, "audit-of-lost-hsms", hsm.Value);
 
     /// <summary>The path of hsm.json, which the HSM reads when it starts.</summary>

@@ -25,6 +25,7 @@ internal static class HsmBirth
     /// <param name="again">The command that continues from here. It is shown if the HSM is still sealed.</param>
     /// <param name="cancel">Stops waiting.</param>
     /// <param name="passphraseFile">A file whose first line is the HSM's passphrase. Null: the user is asked for the passphrase.</param>
+    /// <param name="piped">What to do with a passphrase or shares on standard input.</param>
     /// <returns>The HSM's state in lower case, for example blank for a new HSM.</returns>
     /// <exception cref="RefusalException">The HSM does not run, or is still sealed.</exception>
     public static async Task<string> StartAsync(
@@ -33,25 +34,29 @@ internal static class HsmBirth
         HsmRecord hsm,
         string again,
         CancellationToken cancel,
-        string? passphraseFile = null
+        string? passphraseFile = null,
+        PipedSecret piped = PipedSecret.OnlyCreates
     )
     {
         var state = await StartAsync(steps, layout, hsm, cancel).ConfigureAwait(false);
         var secret = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? "passphrase" : "shares";
-        if (state == "sealed" && (passphraseFile is not null || !Console.IsInputRedirected))
+        var passphraseBytes = 0;
+        if (state == "sealed" && (passphraseFile is not null || !Console.IsInputRedirected || piped != PipedSecret.OnlyCreates))
         {
-            if (passphraseFile is null)
+            if (passphraseFile is null && !Console.IsInputRedirected)
             {
                 Screen.Note($"{hsm.Hsm} runs. After every start it waits for its {secret}, also now:");
             }
 
             string[] unseal = ["unseal", "--state", layout.Hsm(HsmId.Parse(hsm.Hsm))];
-            if (await HsmCommand.RunAsync(unseal, takesPassphrase: true, cancel, passphraseFile).ConfigureAwait(false))
+            if (await HsmCommand.PeekAsync(unseal, takesPassphrase: true, passphraseFile, cancel).ConfigureAwait(false))
             {
+                passphraseBytes = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) && PipedInput.LastPeek.Left > 0 ? PipedInput.LastPeek.Read : 0;
                 state = await StartAsync(steps, layout, hsm, cancel).ConfigureAwait(false);
             }
         }
 
+        PipedInput.Skip(piped == PipedSecret.UnsealsAndOpensBackup ? passphraseBytes : PipedInput.Peeked);
         return state == "sealed"
             ? throw new RefusalException(
                 $"{hsm.Hsm} of {hsm.Cluster} is made and waits, sealed, for its {secret}. Next:",

@@ -1,3 +1,4 @@
+using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Hsms;
@@ -26,7 +27,7 @@ internal sealed class HsmJoining(Layout layout, DeployedCluster cluster, string 
     public async Task<HsmRecord?> FindBegunAsync(CancellationToken cancel)
     {
         var status = await new StatusReader(layout).ReadAsync(cancel).ConfigureAwait(false);
-        var blank = status.Hsms.Where(hsm => hsm.State == "blank").Select(hsm => hsm.Hsm).ToHashSet();
+        var blank = status.Hsms.Where(hsm => hsm.State == "blank" || (hsm.State == "sealed" && !layout.HasJoined(HsmId.Parse(hsm.Hsm)))).Select(hsm => hsm.Hsm).ToHashSet();
         return new ClusterControl(layout).Hsms(cluster).FirstOrDefault(hsm => blank.Contains(hsm.Hsm));
     }
 
@@ -39,7 +40,7 @@ internal sealed class HsmJoining(Layout layout, DeployedCluster cluster, string 
         var steps = HsmBirth.Steps(layout, PassphraseFile);
         var hsm = await FindBegunAsync(cancel).ConfigureAwait(false)
             ?? await HsmBirth.Creation(layout, PassphraseFile).RunAsync(cluster, wanted, cancel).ConfigureAwait(false);
-        await HsmBirth.StartAsync(steps, layout, hsm, again, cancel, PassphraseFile).ConfigureAwait(false); // may ask for a passphrase
+        await HsmBirth.StartAsync(steps, layout, hsm, again, cancel, PassphraseFile, PipedSecret.Unseals).ConfigureAwait(false); // may ask for a passphrase
         await Screen
             .StepAsync(
                 $"{hsm.Hsm} joins {cluster.Cluster}",

@@ -26,14 +26,20 @@ internal static class HsmCommand
         return process.ExitCode == 0;
     }
 
-    /// <summary>Runs the command that creates an HSM, in the same way as <see cref="RunAsync"/>.</summary>
+    /// <summary>Like <see cref="RunAsync"/>, but the lines that the command reads from a pipe stay there (<see cref="PipedInput"/>).</summary>
+    public static Task<bool> PeekAsync(IEnumerable<string> arguments, bool takesPassphrase, string? passphraseFile, CancellationToken cancel) =>
+        takesPassphrase && passphraseFile is null
+            ? PipedInput.PeekAsync(() => RunAsync(arguments, takesPassphrase, cancel))
+            : RunAsync(arguments, takesPassphrase, cancel, passphraseFile);
+
+    /// <summary>Runs the command that creates an HSM, in the same way as <see cref="PeekAsync"/>.</summary>
     public static Task CreateAsync(IEnumerable<string> arguments, bool takesPassphrase, CancellationToken cancel) =>
         CreateAsync(arguments, takesPassphrase, passphraseFile: null, cancel);
 
     /// <summary>Runs the command that creates an HSM. The passphrase can come from a file.</summary>
     public static async Task CreateAsync(IEnumerable<string> arguments, bool takesPassphrase, string? passphraseFile, CancellationToken cancel)
     {
-        if (!await RunAsync(arguments, takesPassphrase, cancel, passphraseFile).ConfigureAwait(false))
+        if (!await PeekAsync(arguments, takesPassphrase, passphraseFile, cancel).ConfigureAwait(false))
         {
             throw new RefusalException("No HSM was made; the lines above say why.", "Nothing was changed. Repeat the command.");
         }

@@ -58,10 +58,10 @@ public sealed class SealedHsmTests : IDisposable
         UnsealsItselfAsAService();
     }
 
-    // From a pipe, `hsm add` can't unseal the HSM that it created. `hsm remove` removes that HSM.
+    // `hsm add` needs the passphrase in its pipe only once.
     private void AnotherHsmHasAPassphraseToo(string adminPassword)
     {
-        _deployment.StrongroomWith(Passphrase + "\n", "hsm", "add", "--zone", "b", "--as-password-file", adminPassword).MustFail("strongroom unseal --dir");
+        _deployment.StrongroomWith(Passphrase + "\n", "hsm", "add", "--zone", "b", "--as-password-file", adminPassword).MustSucceed();
         var made = _deployment
             .Status()
             .GetProperty("hsms")
@@ -71,7 +71,7 @@ public sealed class SealedHsmTests : IDisposable
         Assert.Empty(Directory.GetFiles(Path.Combine(_deployment.Dir, "hsms"), "root.key", SearchOption.AllDirectories));
 
         Assert.Contains(
-            "had not joined",
+            "has destroyed its keys",
             _deployment.Strongroom("hsm", "remove", "--hsm", made, "--as-password-file", adminPassword).MustSucceed().Output,
             StringComparison.Ordinal
         );
