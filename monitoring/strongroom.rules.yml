@@ -107,7 +107,7 @@ groups:
   - name: strongroom-certificates
     rules:
       - alert: HsmCertificateEnds
-        expr: strongroom_certificate_expiry_timestamp_seconds - time() < 60 * 86400
+        expr: strongroom_certificate_expiry_timestamp_seconds - time() < 90 * 86400
         labels: { severity: info }
         annotations: &ends
           summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"

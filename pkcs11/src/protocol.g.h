@@ -1482,7 +1482,7 @@ typedef struct sr_request_certificate_reply {
 bool sr_write_request_certificate(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_request_certificate_request *r);
 bool sr_read_request_certificate(sr_reader *r, sr_arena *a, sr_request_certificate_reply *out);
 
-/* Replaces the cluster's certificate. For admins. The new one is for the present key, signed by the same or another customer's CA, or it is the first one for the next key (RequestNextKey). New connections use it; open connections continue. */
+/* Replaces the cluster's certificate. For admins, with approvals for the service Cluster. The new one is for the present key, signed by the same or another customer's CA, or it is the first one for the next key (RequestNextKey). New connections use it; open connections continue. */
 typedef struct sr_install_certificate_request {
     sr_bytes certificate; /* PEM */
     sr_bytes trust_anchor; /* PEM; issuing CA first */

@@ -10,9 +10,12 @@ namespace Strongroom.Client;
 /// </summary>
 public sealed class ClusterTrust
 {
+    private const string Renewal = ". On an HSM's machine, `strongroom certificate list` shows how to renew it";
+
     private readonly X509Certificate2Collection _anchors;
     private readonly string? _keySha256;
     private readonly string? _nextKeySha256;
+    private bool _ignoresDates;
 
     /// <summary>Accepts one cluster key.</summary>
     /// <param name="anchors">The certificates of the customer's CA: the issuing CA first, the root last.</param>
@@ -51,6 +54,12 @@ public sealed class ClusterTrust
         return Convert.ToHexStringLower(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()));
     }
 
+    /// <summary>
+    /// Returns a copy that also accepts the cluster after its certificate has expired, so that an admin can renew it. This has no effect if the
+    /// cluster's key is not configured, because then only the certificate identifies the cluster.
+    /// </summary>
+    public ClusterTrust IgnoringDates() => _keySha256 is null ? this : new(_anchors, _keySha256, _nextKeySha256) { _ignoresDates = true };
+
     /// <summary>Trusts only the customer's CA.</summary>
     internal X509ChainPolicy ChainPolicy()
     {
@@ -59,6 +68,7 @@ public sealed class ClusterTrust
             TrustMode = X509ChainTrustMode.CustomRootTrust,
             RevocationMode = X509RevocationMode.NoCheck,
             DisableCertificateDownloads = true,
+            VerificationFlags = _ignoresDates ? X509VerificationFlags.IgnoreNotTimeValid : X509VerificationFlags.NoFlag,
         };
         foreach (var anchor in _anchors)
         {
@@ -82,7 +92,8 @@ public sealed class ClusterTrust
         if (!chain.Build(certificate))
         {
             var reasons = string.Join("; ", chain.ChainStatus.Select(s => s.StatusInformation.Trim()).Distinct());
-            return $"its certificate ({certificate.Subject}) is not valid under the customer CA: {reasons}";
+            var isExpired = chain.ChainElements.Any(element => element.Certificate.NotAfter < DateTime.Now);
+            return $"its certificate ({certificate.Subject}) is not valid under the customer CA: {reasons}{(isExpired ? Renewal : "")}";
         }
 
         var key = KeySha256(certificate);

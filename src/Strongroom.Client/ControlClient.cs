@@ -163,7 +163,7 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
 
     /// <summary>Makes this member remove another HSM from the cluster.</summary>
     /// <param name="hsm">Id of the other HSM.</param>
-    /// <param name="receipt">From <see cref="EraseAsync"/>. Null if the HSM is lost; then a new epoch begins.</param>
+    /// <param name="receipt">From <see cref="EraseAsync"/>. Null if the HSM is lost.</param>
     /// <param name="words">Approvals by admins.</param>
     /// <param name="cancel">Stops waiting for the reply.</param>
     /// <returns>The cluster's new epoch.</returns>
@@ -177,6 +177,18 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     /// <returns>what proves it to the KMS</returns>
     public async Task<ReadOnlyMemory<byte>> ApproveRepairAsync(string statement, WireAdminWord[] words, CancellationToken cancel = default) =>
         (await CallAsync<ApproveRepairRequest, ApproveRepairReply>(new(statement, words), cancel).ConfigureAwait(false)).Approval;
+
+    /// <summary>Installs a new certificate of the cluster, also after the present one has expired. See RenewCertificate in docs/protocol.md.</summary>
+    public Task RenewCertificateAsync(string certificatePem, string trustAnchorPem, WireAdminWord[] words, CancellationToken cancel = default) =>
+        CallAsync<RenewCertificateRequest, RenewCertificateReply>(new(certificatePem, trustAnchorPem, words), cancel);
+
+    /// <summary>Registers or replaces a CA for client certificates, and returns its reference. See RenewTrustAnchor in docs/protocol.md.</summary>
+    public async Task<ulong> RenewTrustAnchorAsync(string certificatesPem, ulong replaces, WireAdminWord[] words, CancellationToken cancel = default) =>
+        (await CallAsync<RenewTrustAnchorRequest, RenewTrustAnchorReply>(new(certificatesPem, replaces, words), cancel).ConfigureAwait(false)).Reference;
+
+    /// <summary>Installs new hardware certificates from the same roots. All four are PEM.</summary>
+    public Task RenewIdentityAsync(string owner, string manufacturer, string ownerRoot, string manufacturerRoot, CancellationToken cancel = default) =>
+        CallAsync<RenewIdentityRequest, RenewIdentityReply>(new(owner, manufacturer, ownerRoot, manufacturerRoot), cancel);
 
     /// <summary>Closes the connection.</summary>
     public async ValueTask DisposeAsync()

@@ -63,6 +63,7 @@ public sealed partial class Module : IAsyncDisposable
             parts.Quorum
         );
         Mtls = new MtlsRequests(parts.State, parts.Journal, parts.Logins, parts.Gate, parts.Mtls);
+        Renewals = new RenewalRequests(parts.Options.Cluster, parts.AdminWords, parts.Mtls, parts.Journal);
         Audit = new AuditRequests(parts.Mode, parts.State, parts.Log, parts.Journal, parts.Logins);
         Membership = new MembershipRequests(parts.Options, parts.State, parts.Committer, parts.AdminWords, parts.Journal);
         Zeroization = new ZeroizationRequests(parts.Options, parts.Committer, parts.Journal, parts.Gate, Membership);
@@ -133,6 +134,9 @@ public sealed partial class Module : IAsyncDisposable
 
     /// <summary>Decides which clients may connect.</summary>
     public MtlsRequests Mtls { get; }
+
+    /// <summary>Renews certificates after they have expired.</summary>
+    public RenewalRequests Renewals { get; }
 
     /// <summary>Writes and reads the audit log.</summary>
     public AuditRequests Audit { get; }

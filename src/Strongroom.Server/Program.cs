@@ -10,6 +10,7 @@ using Strongroom.Server.Apply;
 using Strongroom.Server.Approvals;
 using Strongroom.Server.Backups;
 using Strongroom.Server.Ceremony;
+using Strongroom.Server.Certificates;
 using Strongroom.Server.Clusters;
 using Strongroom.Server.Endpoint;
 using Strongroom.Server.Evidence;
@@ -46,6 +47,7 @@ var root = new RootCommand("Strongroom: a CloudHSM and a KMS that you run yourse
     ClusterCommand.Create(),
     HsmMembersCommand.Create(),
     HostCommand.Create(),
+    CertificateCommand.Create(),
     BackupCommand.Create(),
     RestoreCommand.Create(),
     StoreCommand.Create(),
@@ -93,7 +95,7 @@ try
 }
 catch (RefusalException refusal)
 {
-    Screen.Error(refusal.Message, refusal.Remedy);
+    Screen.Error(refusal.Message, refusal.Remedy ?? DeploymentOwner.NextStepAfter(refusal));
 }
 catch (VolumeException refusal)
 {
@@ -117,7 +119,7 @@ catch (HsmRefusedException refused)
 }
 catch (Exception error) when (error is HsmUnreachableException or HsmNotTrustedException or IOException or UnauthorizedAccessException or SocketException)
 {
-    Screen.Error(error.Message, null);
+    Screen.Error(error.Message, DeploymentOwner.NextStepAfter(error));
 }
 
 return 1;

@@ -41,7 +41,9 @@ public sealed class VaultServer(VaultFile file, string endpoint, IAwsApi kms, IL
     private async Task<bool> ServeAsync(VaultRecord record, CancellationToken stop)
     {
         using var identities = new IdentityStore(endpoint);
-        using var certificate = X509Certificate2.CreateFromPemFile(Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"));
+        var certificateFile = Path.Combine(endpoint, "server.crt");
+        var issued = File.GetLastWriteTimeUtc(certificateFile);
+        using var certificate = X509Certificate2.CreateFromPemFile(certificateFile, Path.Combine(endpoint, "server.key"));
         var health = WatchedServer.Check(FindTroubleAsync, time);
         var api = new VaultApi(file, new UserCalls(identities, kms, time), Versions, health, _log);
         var watched = new WatchedServer("vault", calls ?? new CallCounters(), health, api.AnswerAsync);
@@ -51,9 +53,9 @@ public sealed class VaultServer(VaultFile file, string endpoint, IAwsApi kms, IL
             watched.AnswerAsync,
             loggers
         );
-        await LastingServer
-            .ServeAsync(application, $"Vault's clients at https://{record.Listens}", () => file.Read()?.Listens == record.Listens, _log, stop, State)
-            .ConfigureAwait(false);
+        await LastingServer.ServeAsync(application, $"Vault's clients at https://{record.Listens}", IsSame, _log, stop, State).ConfigureAwait(false);
         return true;
+
+        bool IsSame() => file.Read()?.Listens == record.Listens && File.GetLastWriteTimeUtc(certificateFile) == issued;
     }
 }

@@ -274,6 +274,9 @@ public enum Function : ulong
     GiveShare = 221,
     SetRootOfTrust = 222,
     Zeroize = 223,
+    RenewCertificate = 230,
+    RenewTrustAnchor = 231,
+    RenewIdentity = 232,
 }
 
 /// <summary>Tells which requests a client may send again if the reply was lost.</summary>
@@ -4173,7 +4176,7 @@ public readonly record struct RequestCertificateReply(string Csr) : IWireFields<
     }
 }
 
-/// <summary>Replaces the cluster's certificate. For admins. The new one is for the present key, signed by the same or another customer's CA, or it is the first one for the next key (RequestNextKey). New connections use it; open connections continue.</summary>
+/// <summary>Replaces the cluster's certificate. For admins, with approvals for the service Cluster. The new one is for the present key, signed by the same or another customer's CA, or it is the first one for the next key (RequestNextKey). New connections use it; open connections continue.</summary>
 /// <param name="Certificate">PEM</param>
 /// <param name="TrustAnchor">PEM; issuing CA first</param>
 public readonly record struct InstallCertificateRequest(string Certificate, string TrustAnchor) : IWireRequest<InstallCertificateRequest, InstallCertificateReply>
@@ -7310,7 +7313,7 @@ public readonly record struct EraseReply(ReadOnlyMemory<byte> Receipt) : IWireFi
     }
 }
 
-/// <summary>A member removes another HSM from the cluster. Admins must approve this, unless the setting auto-join is on and the HSM was erased. Without the receipt of Erase, a new epoch begins, and the removed HSM does not get its key. Repeating it for the same HSM changes nothing.</summary>
+/// <summary>A member removes another HSM from the cluster. Admins must approve this, unless the setting auto-join is on and the HSM was erased. A new epoch begins, and the removed HSM does not get its key. Without the receipt of Erase, earlier login tickets end too. Repeating it for the same HSM changes nothing.</summary>
 /// <param name="Hsm">HSM id</param>
 /// <param name="Receipt">from Erase</param>
 /// <param name="Words">one for each admin; empty if auto-join is on and there is a receipt</param>
@@ -7798,6 +7801,147 @@ public readonly record struct ZeroizeReply() : IWireFields<ZeroizeReply>
     public static ZeroizeReply Read(CborReader reader)
     {
         return new ZeroizeReply();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Like InstallCertificate, but it also works after the cluster's certificate has expired. Needs as many admins as a change of the cluster.</summary>
+/// <param name="Certificate">PEM</param>
+/// <param name="TrustAnchor">PEM; issuing CA first</param>
+/// <param name="Words">one for each admin</param>
+public readonly record struct RenewCertificateRequest(string Certificate, string TrustAnchor, WireAdminWord[] Words) : IWireRequest<RenewCertificateRequest, RenewCertificateReply>
+{
+    public const int FieldCount = 3;
+
+    static int IWireFields<RenewCertificateRequest>.Count => FieldCount;
+
+    static Function IWireRequest<RenewCertificateRequest, RenewCertificateReply>.Function => Function.RenewCertificate;
+
+    public static RenewCertificateRequest Read(CborReader reader)
+    {
+        var @certificate = Fields.Text(reader, 20000, "RenewCertificateRequest.Certificate");
+        var @trustAnchor = Fields.Text(reader, 20000, "RenewCertificateRequest.TrustAnchor");
+        var @words = Fields.List(reader, 16, WireAdminWord.Read, "RenewCertificateRequest.Words");
+        return new RenewCertificateRequest(@certificate, @trustAnchor, @words);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Certificate);
+        Fields.Write(writer, TrustAnchor);
+        Fields.WriteList(writer, Words, static (w, item) => item.Write(w));
+    }
+}
+
+/// <summary>Answers RenewCertificate.</summary>
+public readonly record struct RenewCertificateReply() : IWireFields<RenewCertificateReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<RenewCertificateReply>.Count => FieldCount;
+
+    public static RenewCertificateReply Read(CborReader reader)
+    {
+        return new RenewCertificateReply();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Like RegisterTrustAnchor, but it also works when no client has a valid certificate, and it can replace a trust anchor. Needs as many admins as a change of the cluster.</summary>
+/// <param name="Certificates">PEM; issuing CA first, root last</param>
+/// <param name="Replaces">the reference of the trust anchor that it replaces, or 0</param>
+/// <param name="Words">one for each admin</param>
+public readonly record struct RenewTrustAnchorRequest(string Certificates, ulong Replaces, WireAdminWord[] Words) : IWireRequest<RenewTrustAnchorRequest, RenewTrustAnchorReply>
+{
+    public const int FieldCount = 3;
+
+    static int IWireFields<RenewTrustAnchorRequest>.Count => FieldCount;
+
+    static Function IWireRequest<RenewTrustAnchorRequest, RenewTrustAnchorReply>.Function => Function.RenewTrustAnchor;
+
+    public static RenewTrustAnchorRequest Read(CborReader reader)
+    {
+        var @certificates = Fields.Text(reader, 20000, "RenewTrustAnchorRequest.Certificates");
+        var @replaces = Fields.UInt(reader);
+        var @words = Fields.List(reader, 16, WireAdminWord.Read, "RenewTrustAnchorRequest.Words");
+        return new RenewTrustAnchorRequest(@certificates, @replaces, @words);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Certificates);
+        Fields.Write(writer, Replaces);
+        Fields.WriteList(writer, Words, static (w, item) => item.Write(w));
+    }
+}
+
+/// <summary>Answers RenewTrustAnchor.</summary>
+/// <param name="Reference">the number of the trust anchor</param>
+public readonly record struct RenewTrustAnchorReply(ulong Reference) : IWireFields<RenewTrustAnchorReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<RenewTrustAnchorReply>.Count => FieldCount;
+
+    public static RenewTrustAnchorReply Read(CborReader reader)
+    {
+        var @reference = Fields.UInt(reader);
+        return new RenewTrustAnchorReply(@reference);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Reference);
+    }
+}
+
+/// <summary>Replaces the hardware certificates of a cluster's HSM, also after they have expired. The new ones must have the same key and name, and be signed by the same root keys.</summary>
+/// <param name="Owner">PEM, signed by the owner root</param>
+/// <param name="Manufacturer">PEM, signed by the manufacturer root</param>
+/// <param name="OwnerRoot">PEM</param>
+/// <param name="ManufacturerRoot">PEM</param>
+public readonly record struct RenewIdentityRequest(string Owner, string Manufacturer, string OwnerRoot, string ManufacturerRoot) : IWireRequest<RenewIdentityRequest, RenewIdentityReply>
+{
+    public const int FieldCount = 4;
+
+    static int IWireFields<RenewIdentityRequest>.Count => FieldCount;
+
+    static Function IWireRequest<RenewIdentityRequest, RenewIdentityReply>.Function => Function.RenewIdentity;
+
+    public static RenewIdentityRequest Read(CborReader reader)
+    {
+        var @owner = Fields.Text(reader, 12000, "RenewIdentityRequest.Owner");
+        var @manufacturer = Fields.Text(reader, 12000, "RenewIdentityRequest.Manufacturer");
+        var @ownerRoot = Fields.Text(reader, 12000, "RenewIdentityRequest.OwnerRoot");
+        var @manufacturerRoot = Fields.Text(reader, 12000, "RenewIdentityRequest.ManufacturerRoot");
+        return new RenewIdentityRequest(@owner, @manufacturer, @ownerRoot, @manufacturerRoot);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Owner);
+        Fields.Write(writer, Manufacturer);
+        Fields.Write(writer, OwnerRoot);
+        Fields.Write(writer, ManufacturerRoot);
+    }
+}
+
+/// <summary>Answers RenewIdentity.</summary>
+public readonly record struct RenewIdentityReply() : IWireFields<RenewIdentityReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<RenewIdentityReply>.Count => FieldCount;
+
+    public static RenewIdentityReply Read(CborReader reader)
+    {
+        return new RenewIdentityReply();
     }
 
     public void Write(CborWriter writer)

@@ -7,7 +7,7 @@ using Strongroom.Cli.Shell;
 
 namespace Strongroom.Cli.Audit;
 
-/// <summary>The rows of <c>audit list --output table</c>. They name keys by label. A terminal gets only the columns that fit its width.</summary>
+/// <summary>The rows of <c>audit list --output table</c>. They name keys by label. They have only the columns that fit the terminal, or a mail if the output is a pipe.</summary>
 internal static class EventTable
 {
     // From this width on, a terminal also has room for the HSM and the details.
@@ -25,14 +25,14 @@ internal static class EventTable
                     row["keyLabel"] = label;
                 }
 
-                return Console.IsOutputRedirected ? row : ForTerminal(row);
+                return Shorten(row);
             }),
         ]);
     }
 
-    private static JsonObject ForTerminal(JsonObject row)
+    private static JsonObject Shorten(JsonObject row)
     {
-        var isWide = Console.WindowWidth >= Wide;
+        var isWide = !Console.IsOutputRedirected && Console.WindowWidth >= Wide;
         var shown = new JsonObject
         {
             ["time (UTC)"] = Text("time")[(isWide ? 0 : "yyyy-".Length).."yyyy-MM-ddTHH:mm:ss".Length].Replace('T', ' '),

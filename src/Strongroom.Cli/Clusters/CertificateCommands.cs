@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using Strongroom.Cli.Quorum;
 using Strongroom.Cli.Shell;
 using Strongroom.Files;
 using Strongroom.Wire;
@@ -50,13 +51,14 @@ internal static class CertificateCommands
             "Install a new certificate, from the same or another CA. Example: cluster certificate install --certificate cluster.crt --trust-anchor customerCA.crt",
             InstallAsync,
             Certificate,
-            Anchor
+            Anchor,
+            ApprovalFile.Option
         );
     }
 
     private static async Task<JsonNode> RequestAsync(Call call)
     {
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
+        var cluster = await LoggedInAsync(call).ConfigureAwait(false);
         if (call.Parsed.GetValue(NextKey))
         {
             var next = await cluster.Client.CallAsync<RequestNextKeyRequest, RequestNextKeyReply>(new(), call.Cancel).ConfigureAwait(false);
@@ -78,9 +80,16 @@ internal static class CertificateCommands
     private static async Task<JsonNode> InstallAsync(Call call)
     {
         var request = new InstallCertificateRequest(Read(call.Need(Certificate)), Read(call.Need(Anchor)));
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
+        var cluster = await LoggedInAsync(call).ConfigureAwait(false);
+        await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
         await cluster.Client.CallAsync<InstallCertificateRequest, InstallCertificateReply>(request, call.Cancel).ConfigureAwait(false);
         return Call.Message("Certificate installed successfully");
+    }
+
+    private static Task<ClusterLink> LoggedInAsync(Call call)
+    {
+        call.Shell.RenewsCertificate = true;
+        return call.LoggedInAsync();
     }
 
     private static string Read(string path) =>

@@ -28,7 +28,7 @@ internal static class HealthCommand
     public const string OnlyAdmin =
         "The cluster has only one admin. If the password is lost, nobody can manage users, accept a restored store or set a new password. Create a second admin: user create --username NAME --role admin";
 
-    private static readonly int[] WarningDays = [7, 30, 60];
+    private static readonly int[] WarningDays = [7, 30, 60, 90];
 
     public static Command Create(CommandShell shell) =>
         shell.Define("health", "Show the health of each HSM, the certificates that expire soon, and recommendations", RunAsync);

@@ -24,6 +24,9 @@ internal sealed record ClusterConfiguration(string? ClusterId, string CaFile, st
     /// <summary>Whether the client retries calls that no HSM could serve.</summary>
     public bool TriesAgain { get; init; } = true;
 
+    /// <summary>Whether the cluster is accepted after its certificate has expired (<see cref="ClusterTrust.IgnoringDates"/>).</summary>
+    public bool IgnoresDates { get; init; }
+
     /// <summary>The files with the certificate that this client presents and its key. Null if none are configured.</summary>
     public MtlsFiles? Client { get; init; }
 
@@ -53,7 +56,8 @@ internal sealed record ClusterConfiguration(string? ClusterId, string CaFile, st
     {
         try
         {
-            return KeySha256 is null ? ClusterTrust.FromFile(CaFile, null) : ClusterTrust.FromFile(CaFile, KeySha256, NextKeySha256);
+            var trust = KeySha256 is null ? ClusterTrust.FromFile(CaFile, null) : ClusterTrust.FromFile(CaFile, KeySha256, NextKeySha256);
+            return IgnoresDates ? trust.IgnoringDates() : trust;
         }
         catch (Exception e) when (e is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException)
         {

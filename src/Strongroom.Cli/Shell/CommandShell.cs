@@ -26,6 +26,9 @@ internal sealed class CommandShell(Prompt prompt, TextWriter output, Func<string
     /// <summary>Whether this is interactive mode. Then only `login` logs in, and the login in the environment variables is not used.</summary>
     public bool IsInteractive { get; set; }
 
+    /// <summary>Whether the command renews the cluster's certificate, which may have expired. Ignored in interactive mode, where commands share connections.</summary>
+    public bool RenewsCertificate { get; set; }
+
     /// <summary>The cluster for which interactive mode was started.</summary>
     public string? DefaultCluster { get; set; }
 
@@ -54,7 +57,7 @@ internal sealed class CommandShell(Prompt prompt, TextWriter output, Func<string
         var cluster = Configuration.Find(id ?? DefaultCluster);
         if (!_links.TryGetValue(cluster.ClusterId ?? "", out var link))
         {
-            _links.Add(cluster.ClusterId ?? "", link = new ClusterLink(cluster));
+            _links.Add(cluster.ClusterId ?? "", link = new ClusterLink(cluster with { IgnoresDates = RenewsCertificate && !IsInteractive }));
         }
 
         return link;

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Strongroom.ControlPlane.Certificates;
 using Strongroom.ControlPlane.Deployment;
 
 namespace Strongroom.ControlPlane.Ceremony;
@@ -70,6 +71,30 @@ public sealed class CeremonyRoots(string folder)
         }
 
         making.Finish();
+    }
+
+    /// <summary>Extends both roots. Their keys and names stay the same, so the certificates that they have signed stay valid.</summary>
+    /// <param name="passphrase">The passphrase of the key files; empty if they are not encrypted.</param>
+    /// <param name="now">The time from which the 20 years are counted.</param>
+    public void Renew(ReadOnlySpan<byte> passphrase, DateTimeOffset now)
+    {
+        foreach (var kind in Enum.GetValues<RootKind>())
+        {
+            using var root = OpenRoot(kind, passphrase);
+            PrivateFile.Write(CertificateFile(kind), RootRenewal.Extend(root, now.AddYears(RootYears)), PrivateFile.Everyone);
+        }
+    }
+
+    /// <summary>Returns a root's certificate in PEM.</summary>
+    public string Certificate(RootKind kind) => File.ReadAllText(CertificateFile(kind));
+
+    /// <summary>Copies the roots' certificates into an HSM's folder, so that their dates are known while the roots are offline.</summary>
+    public void CopyCertificatesTo(string hsm)
+    {
+        foreach (var kind in Enum.GetValues<RootKind>())
+        {
+            PrivateFile.Write(RootCertificateFile(hsm, kind), Certificate(kind));
+        }
     }
 
     private void RefuseToReplace()
@@ -151,6 +176,13 @@ public sealed class CeremonyRoots(string folder)
     private string Issue(RootKind kind, CertificateRequest asked, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
     {
         using var root = OpenRoot(kind, passphrase);
+        if (root.NotAfter <= now)
+        {
+            throw new ControlPlaneException(
+                $"The {Name(kind)} root in {folder} has expired. Run `strongroom certificate renew-roots --ceremony {ShellEnvironment.Quote(folder)}`, then repeat this command."
+            );
+        }
+
         var request = new CertificateRequest(asked.SubjectName, asked.PublicKey, HashAlgorithmName.SHA384);
         AddAuthority(request, pathLength: 0);
         request.CertificateExtensions.Add(

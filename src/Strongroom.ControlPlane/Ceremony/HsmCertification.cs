@@ -20,6 +20,7 @@ public static class HsmCertification
 
         var request = await hsm.GetIdentityRequestAsync(cancel).ConfigureAwait(false);
         var issued = roots.Certify(request, passphrase.Span, TimeProvider.System.GetUtcNow());
+        roots.CopyCertificatesTo(Path.GetDirectoryName(controlSocket)!);
         await hsm.InstallIdentityAsync(issued.Owner, issued.Manufacturer, cancel).ConfigureAwait(false);
         return true;
     }

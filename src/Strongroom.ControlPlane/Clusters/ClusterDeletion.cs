@@ -37,6 +37,11 @@ public sealed class ClusterDeletion(Layout layout)
         foreach (var folder in hsms.Select(FolderOf).Union(left).Append(layout.Cluster(ClusterId.Parse(cluster.Cluster))).Where(Directory.Exists))
         {
             await RootsOfTrust.ReleaseTpmAsync(folder, cancel).ConfigureAwait(false);
+            if (cluster.Etcd is null && ClusterStore.UsesEtcd(folder) && ResourceName.IsOf(Path.GetFileName(folder), "hsm-"))
+            {
+                KeptAuditLogs.Keep(layout, HsmId.Parse(Path.GetFileName(folder))); // the cluster may continue on other machines
+            }
+
             Directory.Delete(folder, recursive: true);
         }
 

@@ -37,6 +37,13 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
     /// <summary>The location that hsm.json contains for an etcd that <c>up</c> does not run, with the current members. Null if there is no such etcd.</summary>
     public string? ForeignEtcd => Foreign is var (hsm, store) ? WithMembersOfToday(hsm, store) : null;
 
+    /// <summary>The members and certificate files of <see cref="ForeignEtcd"/>.</summary>
+    public EtcdAccess? ForeignAccess => ForeignEtcd is { } location ? EtcdAccess.Parse(location) : null;
+
+    /// <summary>Whether an HSM's records are in an etcd, so that its cluster may have HSMs on other machines.</summary>
+    /// <param name="hsm">The HSM's state directory.</param>
+    internal static bool UsesEtcd(string hsm) => ClusterOf(hsm) is not null && StoreOf(hsm)!.StartsWith(EtcdScheme, StringComparison.Ordinal);
+
     // The state directory of an HSM whose hsm.json names such an etcd, and the location in that file.
     private (string Hsm, string Store)? Foreign =>
         cluster.Etcd is not null

@@ -21,7 +21,7 @@ public static class ClientFiles
     {
         var clusters = new ClusterControl(layout);
         using var certificate = X509Certificate2.CreateFromPem((await clusters.GetCertificatesAsync(cluster, cancel).ConfigureAwait(false)).ClusterCertificate);
-        var trust = Path.Combine(layout.Client, "customerCA.crt");
+        var trust = AuthorityFile(layout);
         PrivateFile.Write(trust, await File.ReadAllTextAsync(clusters.TrustAnchorFile(cluster), cancel).ConfigureAwait(false), PrivateFile.Everyone);
         var hsms = clusters.Hsms(cluster).Select(hsm => new ClientConfiguration.Hsm(hsm.Address, HsmAddress.Port)).ToArray();
         new ClientConfiguration(
@@ -56,6 +56,15 @@ public static class ClientFiles
         }
     }
 
+    /// <summary>Replaces the customer's CA in DIR/client, if its files are for this cluster.</summary>
+    public static void FollowAuthority(Layout layout, DeployedCluster cluster, string trustAnchor)
+    {
+        if (IsOf(layout, cluster))
+        {
+            PrivateFile.Write(AuthorityFile(layout), trustAnchor, PrivateFile.Everyone);
+        }
+    }
+
     /// <summary>Deletes these files if they are for this cluster, which no longer exists.</summary>
     public static void Remove(Layout layout, DeployedCluster cluster)
     {
@@ -67,6 +76,8 @@ public static class ClientFiles
             ApplicationEnvironment.Write(layout);
         }
     }
+
+    private static string AuthorityFile(Layout layout) => Path.Combine(layout.Client, "customerCA.crt");
 
     private static bool IsOf(Layout layout, DeployedCluster cluster) =>
         File.Exists(ClientConfiguration.PathIn(layout))

@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.ControlPlane.Ceremony;
+using Strongroom.ControlPlane.Certificates;
 using Strongroom.ControlPlane.Deployment;
 
 namespace Strongroom.ControlPlane.Endpoint;
@@ -57,12 +58,13 @@ internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
         Replace(certificate.ExportCertificatePem() + "\n" + key.ExportPkcs8PrivateKeyPem() + "\n");
     }
 
-    /// <summary>Issues the endpoint's certificate (RFC 5280, RFC 9525), and gives clients the CA's certificate.</summary>
+    /// <summary>Issues the endpoint's certificate (RFC 5280, RFC 9525), and gives clients the CA's certificate. A CA that ends within a year is renewed first.</summary>
     /// <param name="address">The endpoint's address.</param>
     /// <param name="names">Other DNS names and IP addresses with which clients connect to the endpoint.</param>
     /// <param name="now">The current time.</param>
     public void Issue(IPAddress address, IEnumerable<string> names, DateTimeOffset now)
     {
+        RenewIfEnding(now);
         using var authority = X509Certificate2.CreateFromPemFile(CertificateFile, KeyFile);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={address}", key, HashAlgorithmName.SHA256);
@@ -83,6 +85,16 @@ internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
         PrivateFile.Write(files.Authority, File.ReadAllText(CertificateFile), PrivateFile.Everyone);
         PrivateFile.Write(files.Key, key.ExportPkcs8PrivateKeyPem() + "\n");
         PrivateFile.Write(files.Certificate, certificate.ExportCertificatePem() + "\n", PrivateFile.Everyone);
+    }
+
+    // The endpoint's certificate can't outlast its CA.
+    private void RenewIfEnding(DateTimeOffset now)
+    {
+        using var authority = X509Certificate2.CreateFromPemFile(CertificateFile, KeyFile);
+        if (authority.NotAfter < now.AddYears(1))
+        {
+            PrivateFile.Write(CertificateFile, RootRenewal.Extend(authority, now.AddYears(Years)), PrivateFile.Everyone);
+        }
     }
 
     private static X509Extension AlternativeNames(IEnumerable<string> names)

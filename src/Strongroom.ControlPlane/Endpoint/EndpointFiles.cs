@@ -13,7 +13,8 @@ public sealed class EndpointFiles(Layout layout)
     /// <summary>endpoint.json is written last. So if it exists, all other files exist too.</summary>
     private string RecordFile => Path.Combine(Folder, "endpoint.json");
 
-    internal string Certificate => Path.Combine(Folder, "server.crt");
+    /// <summary>The endpoint's certificate.</summary>
+    public string Certificate => Path.Combine(Folder, "server.crt");
 
     internal string Key => Path.Combine(Folder, "server.key");
 
@@ -21,7 +22,7 @@ public sealed class EndpointFiles(Layout layout)
     internal string Environment => Path.Combine(Folder, "env");
 
     /// <summary>The CA that clients trust. It is in the folder that programs of other users can read.</summary>
-    internal string Authority => Path.Combine(layout.Client, "endpoint-ca.crt");
+    public string Authority => Path.Combine(layout.Client, "endpoint-ca.crt");
 
     public bool Exist => File.Exists(RecordFile);
 

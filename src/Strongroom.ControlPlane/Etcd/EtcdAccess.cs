@@ -11,5 +11,21 @@ public sealed record EtcdAccess(IReadOnlyList<string> Endpoints, string Ca, stri
     public string StoreOf(ClusterId cluster) =>
         $"etcd://{string.Join(',', Endpoints)}/{cluster.Value}?ca={Escape(Ca)}&cert={Escape(Certificate)}&key={Escape(Key)}";
 
+    /// <summary>The reverse of <see cref="StoreOf"/>. Returns null if the location has another form.</summary>
+    internal static EtcdAccess? Parse(string location)
+    {
+        if (location.Split('?', 2) is not [var address, var query] || address.Split('/') is not [_, _, var members, _])
+        {
+            return null;
+        }
+
+        return (File("ca="), File("cert="), File("key=")) is ({ } ca, { } certificate, { } key) ? new(members.Split(','), ca, certificate, key) : null;
+
+        string? File(string name) =>
+            query.Split('&').FirstOrDefault(part => part.StartsWith(name, StringComparison.Ordinal)) is { } found
+                ? Uri.UnescapeDataString(found[name.Length..])
+                : null;
+    }
+
     private static string Escape(string path) => path.Replace("%", "%25", StringComparison.Ordinal).Replace("&", "%26", StringComparison.Ordinal);
 }

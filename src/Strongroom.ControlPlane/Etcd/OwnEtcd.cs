@@ -70,11 +70,29 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
 
         var folder = layout.Etcd(ClusterId.Parse(cluster.Cluster));
         Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
-        EtcdCertificates.Create(folder, [.. members.Select(member => (member.Name, IPAddress.Parse(member.Address))), (HsmsPair, IPAddress.Loopback)]);
+        new OwnEtcd(layout, ClusterId.Parse(cluster.Cluster), members).CreateCertificates();
         var made = cluster with { Etcd = [.. members] };
         DeploymentFile.Change(layout, deployment => deployment with { Clusters = [.. deployment.Clusters, made] });
         return made;
     }
+
+    /// <summary>
+    /// Replaces the CA and all certificates, because the CA's key was not kept. The members read the CA only when they start, so they are restarted.
+    /// The HSMs read the files again by themselves.
+    /// </summary>
+    public async Task RenewAsync(CancellationToken cancel)
+    {
+        CreateCertificates();
+        foreach (var member in members)
+        {
+            await new SupervisorControl(layout).RestartAsync(member.Name, cancel).ConfigureAwait(false);
+        }
+
+        await WaitAsync(cancel).ConfigureAwait(false);
+    }
+
+    private void CreateCertificates() =>
+        EtcdCertificates.Create(Folder, [.. members.Select(member => (member.Name, IPAddress.Parse(member.Address))), (HsmsPair, IPAddress.Loopback)]);
 
     /// <summary>The programs of the members, for their supervisor.</summary>
     internal IEnumerable<ChildProgram> Programs() => members.Select(member => Program(Folder, member.Name, Options(member)));

@@ -12,7 +12,6 @@ namespace Strongroom.ControlPlane.Hsms;
 /// <summary>Joins HSMs of DIR to an existing cluster, and removes them from it. Each step can be repeated after an interruption.</summary>
 public sealed class HsmMembership(Layout layout)
 {
-    // Return values of PKCS#11. ArgumentsBad means that an HSM does not know the named HSM. FunctionNotSupported means that it does not know the request.
     private readonly ClusterControl _clusters = new(layout);
 
     /// <summary>Has a member admit a running, certified HSM. The new HSM then opens the cluster's store and serves.</summary>
@@ -26,25 +25,19 @@ public sealed class HsmMembership(Layout layout)
         var member = await _clusters.ServingHsmAsync(cluster, except: hsm.Hsm, cancel).ConfigureAwait(false);
         await using var joining = new ControlClient(_clusters.ControlSocket(hsm));
         await using var admitting = new ControlClient(_clusters.ControlSocket(member));
+        InheritedSettings.Of(layout, cluster, except: hsm.Hsm).GiveTo(layout, HsmId.Parse(hsm.Hsm));
         var application = await joining.RequestMembershipAsync(cluster.Cluster, cancel).ConfigureAwait(false);
+        var roots = new CeremonyRoots(ceremony);
         var admission = await admitting
-            .AdmitHsmAsync(
-                application,
-                await RootAsync(RootKind.Owner).ConfigureAwait(false),
-                await RootAsync(RootKind.Manufacturer).ConfigureAwait(false),
-                words,
-                cancel
-            )
+            .AdmitHsmAsync(application, roots.Certificate(RootKind.Owner), roots.Certificate(RootKind.Manufacturer), words, cancel)
             .ConfigureAwait(false);
         await joining.JoinAsync(admission, cancel).ConfigureAwait(false);
         ClientFiles.FollowHsms(layout, cluster);
-
-        Task<string> RootAsync(RootKind kind) => File.ReadAllTextAsync(CeremonyRoots.RootCertificateFile(ceremony, kind), cancel);
     }
 
     /// <summary>
     /// Removes an HSM from its cluster. First, another member releases it, which requires the admins' approval. Then the HSM destroys its keys, the other HSMs
-    /// delete it from the cluster, and its directory is deleted. The HSMs refuse this if no other HSM would have the keys.
+    /// delete it from the cluster and begin a new epoch, and its directory is deleted. The HSMs refuse this if no other HSM would have the keys.
     /// </summary>
     /// <param name="cluster">The HSM's cluster.</param>
     /// <param name="hsm">The HSM.</param>
@@ -68,31 +61,15 @@ public sealed class HsmMembership(Layout layout)
         new RootKeyCopies(layout).KeepUsed([hsm]);
         var receipt = await EraseAsync(hsm, cancel).ConfigureAwait(false);
         await remaining.WithdrawHsmAsync(hsm.Hsm, receipt, words, cancel).ConfigureAwait(false);
-        if (receipt is null)
-        {
-            KeepAuditLog(HsmId.Parse(hsm.Hsm));
-        }
-
         await ForgetAsync(cluster, hsm.Hsm, cancel).ConfigureAwait(false);
         return receipt is null ? Removal.Lost : Removal.Erased;
-    }
-
-    // The log of a lost HSM is kept, because nobody could export it.
-    private void KeepAuditLog(HsmId hsm)
-    {
-        var log = Path.Combine(layout.Hsm(hsm), "audit");
-        if (Directory.Exists(log) && !Directory.Exists(layout.LostAudit(hsm)))
-        {
-            Directory.CreateDirectory(Path.GetDirectoryName(layout.LostAudit(hsm))!, PrivateFile.OwnerOnlyDirectory);
-            Directory.Move(log, layout.LostAudit(hsm));
-        }
     }
 
     /// <summary>Removes an HSM on another machine from the cluster.</summary>
     /// <param name="cluster">The HSM's cluster.</param>
     /// <param name="hsm">The HSM's id.</param>
     /// <param name="erase">Makes the HSM destroy its keys, as <see cref="LeaveAsync"/> does on that machine, and returns its receipt. If null, nobody can prove
-    /// that the keys are destroyed, and the cluster begins a new epoch.</param>
+    /// that the keys are destroyed.</param>
     /// <param name="words">The admins' approvals.</param>
     /// <param name="cancel">Stops waiting.</param>
     public async Task RemoveRemoteAsync(
@@ -134,13 +111,14 @@ public sealed class HsmMembership(Layout layout)
             ?? throw new ControlPlaneException($"{hsm.Hsm} does not serve, so nobody can prove that its keys are destroyed.");
     }
 
-    /// <summary>Stops an HSM that is not a member of the cluster, and deletes its directory.</summary>
+    /// <summary>Stops an HSM that is not a member of the cluster, and deletes its directory. Its audit log is kept.</summary>
     public async Task ForgetAsync(DeployedCluster cluster, string hsm, CancellationToken cancel)
     {
         DeploymentFile.Change(layout, deployment => deployment with { Hsms = [.. deployment.Hsms.Where(known => known.Hsm != hsm)] });
         await new SupervisorControl(layout).DropAsync([hsm], cancel).ConfigureAwait(false);
         if (Directory.Exists(layout.Hsm(HsmId.Parse(hsm))))
         {
+            KeptAuditLogs.Keep(layout, HsmId.Parse(hsm));
             await RootsOfTrust.ReleaseTpmAsync(layout.Hsm(HsmId.Parse(hsm)), cancel).ConfigureAwait(false);
             Directory.Delete(layout.Hsm(HsmId.Parse(hsm)), recursive: true);
         }

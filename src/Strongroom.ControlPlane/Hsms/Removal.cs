@@ -6,7 +6,7 @@ public enum Removal
     /// <summary>The HSM has proved that its keys are destroyed.</summary>
     Erased,
 
-    /// <summary>The HSM could not prove this. So the cluster has begun a new epoch, and this HSM never gets the new epoch's key.</summary>
+    /// <summary>The HSM could not prove this. It could create login tickets, so the earlier ones have ended.</summary>
     Lost,
 
     /// <summary>The HSM was still being created, and never had the cluster's keys.</summary>

@@ -2,6 +2,7 @@ using Strongroom.Client;
 using Strongroom.ControlPlane.Ceremony;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Status;
 using Strongroom.Wire;
 
@@ -61,7 +62,8 @@ public sealed class RemoteJoining(Layout layout)
     {
         var cluster = _clusters.Find(application.Cluster);
         RefuseWeakerRoot(application, _clusters.RootOfTrust(cluster));
-        var issued = new CeremonyRoots(ceremony).Certify(application.IdentityRequest, passphrase.Span, TimeProvider.System.GetUtcNow());
+        var (roots, settings) = (new CeremonyRoots(ceremony), InheritedSettings.Of(layout, cluster, except: application.Hsm));
+        var issued = roots.Certify(application.IdentityRequest, passphrase.Span, TimeProvider.System.GetUtcNow());
         await using var member = new ControlClient(
             _clusters.ControlSocket(await _clusters.ServingHsmAsync(cluster, except: null, cancel).ConfigureAwait(false))
         );
@@ -70,19 +72,20 @@ public sealed class RemoteJoining(Layout layout)
                 application.Application,
                 issued.Owner,
                 issued.Manufacturer,
-                await RootAsync(RootKind.Owner).ConfigureAwait(false),
-                await RootAsync(RootKind.Manufacturer).ConfigureAwait(false),
+                roots.Certificate(RootKind.Owner),
+                roots.Certificate(RootKind.Manufacturer),
                 words,
                 cancel
             )
             .ConfigureAwait(false);
         return SentFile.Write(
             file,
-            new SentAdmission(cluster.Cluster, cluster.Mode, cluster.Created, application.Hsm, issued.Owner, issued.Manufacturer, admission.ToArray()),
+            new SentAdmission(cluster.Cluster, cluster.Mode, cluster.Created, application.Hsm, issued.Owner, issued.Manufacturer, admission.ToArray())
+            {
+                Settings = settings,
+            },
             SentJson.Default.SentAdmission
         );
-
-        Task<string> RootAsync(RootKind kind) => File.ReadAllTextAsync(CeremonyRoots.RootCertificateFile(ceremony, kind), cancel);
     }
 
     // This is checked here, because the new machine can't know how the cluster's other HSMs are unsealed.
@@ -114,6 +117,7 @@ public sealed class RemoteJoining(Layout layout)
                 await control.InstallIdentityAsync(admission.OwnerCertificate, admission.ManufacturerCertificate, cancel).ConfigureAwait(false);
             }
 
+            admission.Settings?.GiveTo(layout, HsmId.Parse(hsm.Hsm));
             await control.JoinAsync(admission.Admission, cancel).ConfigureAwait(false);
         }
 

@@ -1,3 +1,5 @@
+using Strongroom.ControlPlane.Hsms;
+
 namespace Strongroom.ControlPlane.Joining;
 
 /// <summary>The answer to a <see cref="SentApplication"/>. It contains the cluster's keys, which only the new HSM can decrypt.</summary>
@@ -16,4 +18,8 @@ public sealed record SentAdmission(
     string OwnerCertificate,
     string ManufacturerCertificate,
     byte[] Admission
-);
+)
+{
+    /// <summary>The settings that the new HSM takes from the others. Null if an earlier release wrote the admission.</summary>
+    public InheritedSettings? Settings { get; init; }
+}

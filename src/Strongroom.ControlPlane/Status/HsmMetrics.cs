@@ -6,8 +6,7 @@ public static class HsmMetrics
     private const string OperationsTotal = "strongroom_operations_total{";
     private const string StoreMember = "strongroom_store_member_up{member=";
     private const string FullDisk = "strongroom_disk_full{disk=\"";
-    private const string Ending = "strongroom_certificate_expiry_warning_seconds{certificate=\"";
-    private const string End = "strongroom_certificate_expiry_timestamp_seconds{certificate=\"";
+    private const string AnchorEnd = "strongroom_certificate_expiry_timestamp_seconds{certificate=\"client-ca-";
 
     public static ulong? Users(IReadOnlyDictionary<string, ulong> counters) => Get(counters, "strongroom_users");
 
@@ -49,13 +48,11 @@ public static class HsmMetrics
     public static DateTimeOffset? LastBackup(IReadOnlyDictionary<string, ulong> counters) =>
         Get(counters, "strongroom_last_backup_timestamp_seconds") is { } seconds ? DateTimeOffset.FromUnixTimeSeconds((long)seconds) : null;
 
-    /// <summary>Certificates that have expired or expire within 60 days: cluster, customer-ca.</summary>
-    public static IEnumerable<(string Certificate, DateTimeOffset Ends)> EndingCertificates(IReadOnlyDictionary<string, ulong> counters) =>
-        counters
-            .Where(counter => counter.Value > 0 && counter.Key.StartsWith(Ending, StringComparison.Ordinal))
-            .Select(counter => counter.Key[Ending.Length..^2])
-            .Order(StringComparer.Ordinal)
-            .Select(name => (name, DateTimeOffset.FromUnixTimeSeconds((long)(Get(counters, $"{End}{name}\"}}") ?? 0))));
+    /// <summary>The cluster's trust anchors for client certificates, and when they expire.</summary>
+    public static IEnumerable<(string Reference, DateTimeOffset Expires)> TrustAnchors(IReadOnlyDictionary<string, ulong> counters) =>
+        from counter in counters
+        where counter.Key.StartsWith(AnchorEnd, StringComparison.Ordinal)
+        select (counter.Key[AnchorEnd.Length..^2], DateTimeOffset.FromUnixTimeSeconds((long)counter.Value));
 
     private static bool IsSignature(string name) =>
         name.StartsWith(OperationsTotal, StringComparison.Ordinal)

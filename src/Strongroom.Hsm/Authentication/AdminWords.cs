@@ -66,6 +66,10 @@ internal sealed class AdminWords(Accounts accounts, ClusterView state)
         }
     }
 
+    /// <summary>Returns the admins' names for the audit log. An unknown name is not logged, because it may be a mistyped password.</summary>
+    public string NamesForAudit(IReadOnlyList<AdminWord> words) =>
+        string.Join(", ", words.Select(word => state.Users.NameForAudit(word.Name, Role.Admin) ?? "?"));
+
     private Cause? TooFew(int admins) =>
         admins >= state.Quorum.Cluster ? null : new Cause(Rv.FunctionRejected, $"approval by {state.Quorum.Cluster} different admin(s) is needed");
 }

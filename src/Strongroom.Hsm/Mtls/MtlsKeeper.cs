@@ -42,6 +42,20 @@ internal sealed class MtlsKeeper(ClusterView state, Committer committer)
             cancel
         );
 
+    /// <summary>Replaces the certificates of a trust anchor. They must be checked already.</summary>
+    public ValueTask<Outcome<ClientTrustAnchor>> ReplaceAsync(Mandate mandate, ClientTrustAnchor anchor, CancellationToken cancel) =>
+        committer.TryAsync(
+            mandate,
+            view =>
+                state.Anchors.ContainsKey(anchor.Reference) && view.Version(TrustAnchorRecord.PathOf(anchor.Reference)) is not null
+                    ? Proposal.Write<Outcome<ClientTrustAnchor>>(
+                        anchor,
+                        Change.Put(TrustAnchorRecord.PathOf(anchor.Reference), TrustAnchorRecord.Write(anchor))
+                    )
+                    : Proposal.Refuse<Outcome<ClientTrustAnchor>>(Refusals.AnchorUnknown),
+            cancel
+        );
+
     /// <summary>Removes a trust anchor. The last one can't be removed while clients need a certificate.</summary>
     public ValueTask<Outcome> DeregisterAsync(Mandate mandate, int reference, CancellationToken cancel) =>
         committer.TryAsync(

@@ -207,7 +207,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     /// </summary>
     public Outcome<Mandate> Manage(HsmObject item, CallingInstance caller) =>
         logins.Current(caller) is not { } login ? Refusals.NotLoggedIn
-        : login.Role == Role.Admin ? gate.Admit(login)
+        : login.Role == Role.Admin ? gate.Admit(caller, Permission.SetTrusted)
         : gate.Admit(caller, login, item);
 
     /// <summary>Returns a key for which the caller may request approvals, because the caller owns it or it is shared with the caller.</summary>
@@ -258,10 +258,10 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             : Outcome.Ok;
     }
 
-    /// <summary>Returns an object that an admin may mark as trusted.</summary>
+    /// <summary>Returns an object that an admin may mark as trusted. <see cref="Manage"/> checks the approvals.</summary>
     public Outcome<HsmObject> Trust(ObjectHandle handle, CallingInstance caller)
     {
-        if (Permissions.Check(logins.Current(caller), Permission.SetTrusted) is { IsOk: false } refusal)
+        if (Permissions.CheckRole(logins.Current(caller), Permission.SetTrusted) is { IsOk: false } refusal)
         {
             return refusal.Cause;
         }

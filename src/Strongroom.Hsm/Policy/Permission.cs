@@ -64,7 +64,10 @@ internal enum Permission
     /// <summary>The HSM's audit log.</summary>
     ReadAudit,
 
-    /// <summary>Install another certificate for the cluster's key.</summary>
+    /// <summary>Get a request for a certificate of the cluster's present or next key. Clients notice nothing until the certificate is installed.</summary>
+    RequestCertificate,
+
+    /// <summary>Install another certificate for the cluster's present or next key.</summary>
     RenewCertificate,
 
     /// <summary>Check the certificate of the HSM's TPM. This can occupy the TPM for many seconds.</summary>

@@ -6,7 +6,7 @@ namespace Strongroom.Hsm.Policy;
 /// Defines which role may do what. It follows the permission table of the AWS CloudHSM user guide ("HSM users: permissions"). Admins manage
 /// users, but can't use keys; they can only mark them as trusted. Crypto-users use keys, but can't manage users. An enrolled KMS server can
 /// only do one thing. Everything that is not in the table is refused. The last column names the quorum service whose approvals are needed
-/// ("service names and types" in the guide).
+/// ("service names and types" in the guide). Unlike in CloudHSM, trusting a key needs approvals too, because other keys can leave under it.
 /// </summary>
 internal static partial class Permissions
 {
@@ -25,7 +25,7 @@ internal static partial class Permissions
             new(Permission.SetAttributes, false, false, true, false, QuorumService.None),
             new(Permission.ShareKeys, false, false, true, false, QuorumService.None),
             new(Permission.SeeKeyInfo, false, true, true, false, QuorumService.None),
-            new(Permission.SetTrusted, false, true, false, false, QuorumService.None),
+            new(Permission.SetTrusted, false, true, false, false, QuorumService.Cluster),
             new(Permission.ListAllObjects, false, true, false, false, QuorumService.None),
             new(Permission.ChangeOwnPassword, false, false, true, true, QuorumService.None),
             new(Permission.ChangePasswords, false, true, false, false, QuorumService.User),
@@ -46,7 +46,8 @@ internal static partial class Permissions
             new(Permission.SetQuorumValues, false, true, false, false, QuorumService.Quorum),
             new(Permission.SetQuorumTimeouts, false, true, false, false, QuorumService.None),
             new(Permission.ReadAudit, false, true, false, false, QuorumService.None),
-            new(Permission.RenewCertificate, false, true, false, false, QuorumService.None),
+            new(Permission.RequestCertificate, false, true, false, false, QuorumService.None),
+            new(Permission.RenewCertificate, false, true, false, false, QuorumService.Cluster),
             new(Permission.CheckTpm, false, true, false, false, QuorumService.None),
             new(Permission.ZeroizeHsm, false, true, false, false, QuorumService.Cluster),
             new(Permission.ManageKmsServers, false, true, false, false, QuorumService.Cluster),

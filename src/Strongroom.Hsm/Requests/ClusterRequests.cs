@@ -119,24 +119,38 @@ public sealed class ClusterRequests
     }
 
     /// <summary>Whether the caller may request a new certificate for the cluster. Only admins may.</summary>
-    public Outcome MayRenewCertificate(CallingInstance caller) => Permissions.Check(_logins.Current(caller), Permission.RenewCertificate);
+    public Outcome MayRequestCertificate(CallingInstance caller) => Permissions.Check(_logins.Current(caller), Permission.RequestCertificate);
+
+    /// <summary>Generates the cluster's next TLS key. For admins.</summary>
+    /// <param name="generate">Stores the key with the permission (<see cref="MembershipRequests"/>).</param>
+    public ValueTask<Outcome> RequestNextKeyAsync(CallingInstance caller, Func<Mandate, ValueTask<Outcome>> generate) =>
+        ChangeCertificateAsync(caller, Permission.RequestCertificate, "request for the next key", generate);
 
     /// <summary>Whether the caller may check the certificate of this HSM's TPM. Only admins may.</summary>
     public Outcome MayCheckTpm(CallingInstance caller) => Permissions.Check(_logins.Current(caller), Permission.CheckTpm);
 
-    /// <summary>Replaces the cluster's certificate. For admins.</summary>
+    /// <summary>Replaces the cluster's certificate. For admins, with the approvals that changes of the cluster need.</summary>
     /// <param name="renew">Replaces the certificate, or returns why it can't. It must pass the permission on to the code that writes the
     /// change (<see cref="MembershipRequests"/>).</param>
-    public async ValueTask<Outcome> RenewCertificateAsync(CallingInstance caller, Func<Mandate, ValueTask<Outcome>> renew)
+    public ValueTask<Outcome> RenewCertificateAsync(CallingInstance caller, Func<Mandate, ValueTask<Outcome>> renew) =>
+        ChangeCertificateAsync(caller, Permission.RenewCertificate, null, renew);
+
+    private async ValueTask<Outcome> ChangeCertificateAsync(
+        CallingInstance caller,
+        Permission permission,
+        string? detail,
+        Func<Mandate, ValueTask<Outcome>> change
+    )
     {
         AuditSubject who = caller.Subject;
-        Outcome done = await _gate.RunAsync(caller, Permission.RenewCertificate, renew).ConfigureAwait(false);
+        Outcome done = await _gate.RunAsync(caller, permission, change).ConfigureAwait(false);
         _journal.Management(
             caller,
             new AuditEvent
             {
                 Operation = AuditOperation.RenewCertificate,
                 Subject = who,
+                Detail = detail,
                 Result = done.Rv,
             }
         );

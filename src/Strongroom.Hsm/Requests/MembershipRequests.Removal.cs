@@ -69,15 +69,23 @@ public sealed partial class MembershipRequests
             .ConfigureAwait(false);
 
     /// <summary>
-    /// Removes an HSM from the cluster. Admins must approve this. If the setting auto-join is on, no approval is needed for an HSM that has
-    /// proved that it was erased, because it has already lost its keys. An HSM that was already removed can be removed again, so that an
-    /// interrupted removal can continue.
+    /// Removes an HSM from the cluster, and begins a new epoch. So no copy of the removed HSM's disk or backups can decrypt later records.
+    /// Admins must approve this. If the setting auto-join is on, no approval is needed for an HSM that has proved that it was erased,
+    /// because it has already lost its keys. An HSM that was already removed can be removed again, so that an interrupted removal can
+    /// continue.
     /// </summary>
     /// <param name="hsm">Id of the HSM to remove.</param>
+    /// <param name="isErased">Whether the HSM has proved that it was erased.</param>
     /// <param name="words">The admins' credentials.</param>
-    /// <param name="key">The key of a new epoch for all other HSMs; null if the HSM has proved that it was erased.</param>
+    /// <param name="nextEpoch">Returns the key of the next epoch for the members that stay. It is called again if the store changes meanwhile.</param>
     /// <param name="cancel">Cancels the request.</param>
-    public async ValueTask<Outcome> WithdrawAsync(string hsm, IReadOnlyList<AdminWord> words, EpochKey? key, CancellationToken cancel)
+    public async ValueTask<Outcome> WithdrawAsync(
+        string hsm,
+        bool isErased,
+        IReadOnlyList<AdminWord> words,
+        Func<IEnumerable<Member>, EpochKey> nextEpoch,
+        CancellationToken cancel
+    )
     {
         if (IsGone(hsm))
         {
@@ -86,35 +94,35 @@ public sealed partial class MembershipRequests
 
         Outcome<Mandate> allowed = !_membership.Members.TryGetValue(hsm, out Member? member)
             ? Refusals.HsmUnknown
-            : await PermitAsync(words, isSilent: key is null, Withdrawal(hsm), cancel).ConfigureAwait(false);
+            : await PermitAsync(words, isSilent: isErased, Withdrawal(hsm), cancel).ConfigureAwait(false);
         Outcome done = allowed.WithoutValue();
         if (allowed.IsOk)
         {
-            var withdrawn = new WithdrawnRecord(WithdrawnRecord.PathOf(member!.IdentityKey), hsm, _options.Clock.GetUtcNow(), IsErased: key is null);
+            var withdrawn = new WithdrawnRecord(WithdrawnRecord.PathOf(member!.IdentityKey), hsm, _options.Clock.GetUtcNow(), isErased);
             done = await DecideAsync(
                     allowed.Value,
                     view =>
-                        JudgeLeaving(view, hsm) is { } refusal && (key is not null || refusal != Refusals.LastHolder) ? Proposal.Refuse<Outcome>(refusal)
-                        : key is not null && !key.Envelopes.Keys.ToHashSet().SetEquals(_membership.Members.Keys.Where(other => other != hsm))
-                            ? Proposal.Refuse<Outcome>(Refusals.HsmsChanged)
-                        : Proposal.Write(
-                            Outcome.Ok,
-                            [
-                                Change.Delete(MemberRecord.PathOf(hsm)),
-                                .. view.Version(KmsRecords.PathOfHolder(hsm)) is null ? [] : (Change[])[Change.Delete(KmsRecords.PathOfHolder(hsm))],
-                                Change.Put(withdrawn.Path, withdrawn.Write()),
-                                .. Stay(view),
-                                .. RaiseForm(Others(hsm)),
-                                .. key is null ? [] : (Change[])[Put(key, view.Position.Epoch), .. DropNextKey()],
-                            ]
-                        ),
+                        JudgeLeaving(view, hsm) is { } refusal && (!isErased || refusal != Refusals.LastHolder)
+                            ? Proposal.Refuse<Outcome>(refusal)
+                            : Proposal.Write(
+                                Outcome.Ok,
+                                [
+                                    Change.Delete(MemberRecord.PathOf(hsm)),
+                                    .. view.Version(KmsRecords.PathOfHolder(hsm)) is null ? [] : (Change[])[Change.Delete(KmsRecords.PathOfHolder(hsm))],
+                                    Change.Put(withdrawn.Path, withdrawn.Write()),
+                                    .. Stay(view),
+                                    .. RaiseForm(Others(hsm)),
+                                    Put(nextEpoch(Others(hsm)), view.Position.Epoch),
+                                    .. isErased ? [] : DropNextKey(),
+                                ]
+                            ),
                     cancel
                 )
                 .ConfigureAwait(false);
         }
 
         await RecordAsync(AuditOperation.WithdrawHsm, hsm, words, done).ConfigureAwait(false);
-        if (done.IsOk && key is not null)
+        if (done.IsOk)
         {
             await SealUnderNewEpochAsync().ConfigureAwait(false);
         }

@@ -3,7 +3,6 @@ using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Store;
@@ -163,7 +162,7 @@ public sealed partial class MembershipRequests
 
     private async ValueTask RecordAsync(AuditOperation operation, string hsm, IReadOnlyList<AdminWord> words, Outcome done)
     {
-        string by = words.Count == 0 ? "auto-join" : string.Join(", ", words.Select(word => _state.Users.NameForAudit(word.Name, Role.Admin) ?? "?"));
+        string by = words.Count == 0 ? "auto-join" : _words.NamesForAudit(words);
         await _journal.RecordAsync(operation, $"{hsm}, by {by}", done.Rv).ConfigureAwait(false);
     }
 

@@ -8,10 +8,10 @@ namespace Strongroom.Node.Birth;
 /// <param name="NotAfter">The last moment at which the certificate is valid.</param>
 internal sealed record CertificateLife(string Name, string Subject, DateTimeOffset NotAfter)
 {
-    private static readonly int[] WarningDays = [7, 30, 60];
+    private static readonly int[] WarningDays = [7, 30, 60, 90];
 
     /// <summary>
-    /// Returns 7, 30 or 60 if the certificate expires within that many days, and 7 if it has already expired. Otherwise returns 0.
+    /// Returns 7, 30, 60 or 90 if the certificate expires within that many days, and 7 if it has already expired. Otherwise returns 0.
     /// </summary>
     public int Warning(DateTimeOffset now) => WarningDays.FirstOrDefault(days => NotAfter - now < TimeSpan.FromDays(days));
 

@@ -128,13 +128,13 @@ internal sealed partial class ClusterIdentity : IDisposable
     public static ClusterIdentity Open(StateDirectory state, RootKey root)
     {
         var birth = BirthItem.Read(state, root);
-        var renewed = WriteRenewal(state, root);
+        string[] renewed = [.. WriteRenewal(state, root), .. IdentityRenewal.Finish(state, root)];
         birth.RequireSameFiles(state, renewed);
         var opened = new ClusterIdentity(state, root, birth.Cluster, ClusterTlsKey.Read(state, root), EpochKeyItem.Read(state, root, birth.Cluster));
         if (renewed.Length > 0 || !birth.IsWhole || (!birth.IsClaimed && opened.IsInitialized))
         {
             opened.Complete(); // The item was written by an earlier version, or a change was interrupted before its end.
-            state.Remove(RenewalItem);
+            state.Remove(RenewalItem, IdentityRenewal.Item);
         }
 
         return opened;
@@ -215,6 +215,20 @@ internal sealed partial class ClusterIdentity : IDisposable
         lock (_changing)
         {
             EpochKeyItem.Add(_state, _root, epoch, key);
+        }
+    }
+
+    /// <summary>Installs renewed hardware certificates, and a new statement of the HSM that it holds the cluster's key.</summary>
+    public void RenewHardware(HardwareIdentity identity, string owner, string manufacturer, DateTimeOffset now)
+    {
+        lock (_changing)
+        {
+            using var present = Pem.OneCertificate(HsmCertificate, HsmCertificateItem);
+            using var statement = identity.Certify(present.SubjectName, _tlsKey.PublicKey, owner, manufacturer, now);
+            IdentityRenewal.Begin(_state, _root, owner, manufacturer, Pem.Certificate(statement));
+            IdentityRenewal.Finish(_state, _root);
+            Complete();
+            _state.Remove(IdentityRenewal.Item);
         }
     }
 

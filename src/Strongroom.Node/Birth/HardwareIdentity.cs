@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Strongroom.Audit;
 using Strongroom.Crypto;
 using Strongroom.Node.State;
 using Strongroom.Node.Trust;
@@ -110,6 +112,15 @@ internal sealed class HardwareIdentity : IDisposable
             throw new BirthException("this HSM already has its hardware certificates");
         }
 
+        var (owner, manufacturer) = Check(ownerPem, manufacturerPem, now);
+        _state.WriteText(OwnerItem, owner);
+        _state.WriteText(ManufacturerItem, manufacturer);
+    }
+
+    /// <summary>Checks two certificates from the ceremony, and returns them in the form in which they are stored.</summary>
+    /// <exception cref="BirthException">The certificates do not fit this HSM or each other.</exception>
+    public (string Owner, string Manufacturer) Check(string ownerPem, string manufacturerPem, DateTimeOffset now)
+    {
         using var owner = Pem.OneCertificate(ownerPem, "the owner's hardware certificate");
         using var manufacturer = Pem.OneCertificate(manufacturerPem, "the manufacturer's hardware certificate");
         Check(owner, "the owner's hardware certificate", now);
@@ -126,15 +137,32 @@ internal sealed class HardwareIdentity : IDisposable
             throw new BirthException("both hardware certificates are by the same root");
         }
 
-        _state.WriteText(OwnerItem, Pem.Certificate(owner));
-        _state.WriteText(ManufacturerItem, Pem.Certificate(manufacturer));
+        return (Pem.Certificate(owner), Pem.Certificate(manufacturer));
+    }
+
+    /// <summary>
+    /// Writes both certificates into the folder of the audit log, so that anybody who has a copy of the folder can verify it. They are
+    /// written only if they have changed, because the disk may be full.
+    /// </summary>
+    public void CopyCertificatesTo(string auditFolder)
+    {
+        var path = Path.Combine(auditFolder, LogFiles.Certificates);
+        var text = Encoding.UTF8.GetBytes($"{OwnerCertificate}\n{ManufacturerCertificate}");
+        if (!File.Exists(path) || !File.ReadAllBytes(path).AsSpan().SequenceEqual(text))
+        {
+            StateFile.Write(path, text);
+        }
     }
 
     /// <summary>Creates a certificate that states that this HSM made or holds a cluster's key pair. It is valid under both roots.</summary>
-    public X509Certificate2 Certify(X500DistinguishedName subject, PublicKey clusterKey, DateTimeOffset now)
+    public X509Certificate2 Certify(X500DistinguishedName subject, PublicKey clusterKey, DateTimeOffset now) =>
+        Certify(subject, clusterKey, OwnerCertificate, ManufacturerCertificate, now);
+
+    /// <summary>The same, under hardware certificates that are not installed yet.</summary>
+    public X509Certificate2 Certify(X500DistinguishedName subject, PublicKey clusterKey, string ownerPem, string manufacturerPem, DateTimeOffset now)
     {
-        using var owner = Pem.OneCertificate(OwnerCertificate, OwnerItem);
-        using var manufacturer = Pem.OneCertificate(ManufacturerCertificate, ManufacturerItem);
+        using var owner = Pem.OneCertificate(ownerPem, OwnerItem);
+        using var manufacturer = Pem.OneCertificate(manufacturerPem, ManufacturerItem);
         var signatures = new KeySignatures(_key);
         var request = new CertificateRequest(subject, clusterKey, signatures.Hash);
         request.CertificateExtensions.Add(
@@ -151,7 +179,10 @@ internal sealed class HardwareIdentity : IDisposable
         RandomSource.Fill(serial);
         serial[0] = (byte)((serial[0] & 0x7F) | 0x40); // Make the serial number positive, and always 16 bytes long (RFC 5280 4.1.2.2).
         var end = owner.NotAfter < manufacturer.NotAfter ? owner.NotAfter : manufacturer.NotAfter;
-        return request.Create(owner.SubjectName, signatures, now.AddMinutes(-5), end, serial);
+
+        // An HSM whose hardware certificates have expired must still be able to take over the cluster's next key.
+        var start = now.AddMinutes(-5) < end ? now.AddMinutes(-5) : new DateTimeOffset(end).AddMinutes(-5);
+        return request.Create(owner.SubjectName, signatures, start, end, serial);
     }
 
     public void Dispose() => _key.Dispose();

@@ -137,6 +137,13 @@ internal static class ControlFunctions
                     ? new ApproveRepairReply(approved.Value)
                     : approved.Cause
         ),
+        Of<RenewCertificateRequest, RenewCertificateReply>(
+            (life, request, cancel) => life.RenewAsync(renewals => renewals.OfClusterAsync(request, Words(request.Words), cancel), cancel)
+        ),
+        Of<RenewTrustAnchorRequest, RenewTrustAnchorReply>(
+            (life, request, cancel) => life.RenewAsync(renewals => renewals.OfTrustAnchorAsync(request, Words(request.Words), cancel), cancel)
+        ),
+        Of<RenewIdentityRequest, RenewIdentityReply>((life, request, cancel) => life.RenewAsync(renewals => renewals.OfIdentityAsync(request), cancel)),
         Of<LetHsmsJoinRequest, LetHsmsJoinReply>(
             async (life, _, cancel) => (await life.LetHsmsJoinAsync(cancel).ConfigureAwait(false)).With(new LetHsmsJoinReply())
         ),

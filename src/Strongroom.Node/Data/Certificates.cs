@@ -35,13 +35,13 @@ internal static class Certificates
     }
 
     public static Outcome<RequestCertificateReply> Request(Exchange exchange, RequestCertificateRequest request) =>
-        exchange.Module.Cluster.MayRenewCertificate(exchange.Caller).With(new RequestCertificateReply(exchange.Peer.Hsm.Vouching.Request));
+        exchange.Module.Cluster.MayRequestCertificate(exchange.Caller).With(new RequestCertificateReply(exchange.Peer.Hsm.Vouching.Request));
 
     public static async ValueTask<Outcome<RequestNextKeyReply>> RequestNextKeyAsync(Exchange exchange, RequestNextKeyRequest request, CancellationToken cancel)
     {
         var reply = default(RequestNextKeyReply);
         var done = await exchange
-            .Module.Cluster.RenewCertificateAsync(exchange.Caller, async mandate =>
+            .Module.Cluster.RequestNextKeyAsync(exchange.Caller, async mandate =>
             {
                 var drawn = await exchange.Peer.Hsm.Vouching.RequestForNextKeyAsync(mandate, cancel).ConfigureAwait(false);
                 reply = drawn.IsOk ? new RequestNextKeyReply(drawn.Value.Request, drawn.Value.KeySha256) : default;
@@ -58,16 +58,18 @@ internal static class Certificates
     ) =>
         (
             await exchange
-                .Module.Cluster.RenewCertificateAsync(exchange.Caller, mandate => RenewAsync(exchange.Peer.Hsm.Vouching, mandate, request, cancel))
+                .Module.Cluster.RenewCertificateAsync(exchange.Caller, mandate =>
+                    RenewAsync(exchange.Peer.Hsm.Vouching, mandate, request.Certificate, request.TrustAnchor, cancel)
+                )
                 .ConfigureAwait(false)
         ).With(new InstallCertificateReply());
 
-    // The cause is not a constant, because a certificate can be wrong in many ways. It is the message of the exception.
-    private static async ValueTask<Outcome> RenewAsync(Vouching vouching, Mandate mandate, InstallCertificateRequest request, CancellationToken cancel)
+    /// <summary>Installs a certificate. The cause of a refusal is not a constant, because a certificate can be wrong in many ways.</summary>
+    public static async ValueTask<Outcome> RenewAsync(Vouching vouching, Mandate mandate, string certificate, string trustAnchor, CancellationToken cancel)
     {
         try
         {
-            return await vouching.RenewAsync(mandate, request.Certificate, request.TrustAnchor, cancel).ConfigureAwait(false);
+            return await vouching.RenewAsync(mandate, certificate, trustAnchor, cancel).ConfigureAwait(false);
         }
         catch (BirthException e)
         {

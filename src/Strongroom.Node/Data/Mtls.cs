@@ -21,7 +21,8 @@ internal static class Mtls
         return anchor.IsOk ? new RegisterTrustAnchorReply((ulong)anchor.Value.Reference) : anchor.Cause;
     }
 
-    private static Outcome<string> Read(string certificates)
+    /// <summary>Checks the certificates of a trust anchor, and returns them in the form in which they are stored.</summary>
+    public static Outcome<string> Read(string certificates)
     {
         if (Encoding.UTF8.GetByteCount(certificates) > MtlsRequests.MaxAnchorLength)
         {

@@ -86,6 +86,23 @@ internal sealed partial class HsmLife
             cancel
         );
 
+    /// <summary>Renews a certificate of this HSM or of its cluster.</summary>
+    public Task<T> RenewAsync<T>(Func<Renewals, Task<T>> renew, CancellationToken cancel) =>
+        StepAsync(
+            () =>
+            {
+                var identity = Unsealed();
+                return _cluster is { Identity.IsInitialized: true } cluster
+                    ? renew(
+                        new Renewals(identity, cluster, new Vouching(identity, cluster.Identity, cluster.Module, _clock, _service!.PresentCertificate), _clock)
+                    )
+                    : throw new NotNowException(
+                        _unaccepted is null ? "this HSM has no initialized cluster" : "admins must first accept this HSM's store: strongroom store accept"
+                    );
+            },
+            cancel
+        );
+
     /// <summary>Installs the cluster's certificate and the customer's CA. From then on, the HSM serves applications.</summary>
     public Task InitializeAsync(string signedCert, string trustAnchor, CancellationToken cancel) =>
         StepAsync(
@@ -95,7 +112,7 @@ internal sealed partial class HsmLife
                 var cluster = _cluster ?? throw new NotNowException("this HSM has no cluster yet");
                 if (cluster.Identity.IsInitialized)
                 {
-                    throw new BirthException("this cluster is already initialized");
+                    throw new BirthException("this cluster is already initialized. To renew its certificate, run `strongroom certificate renew-cluster`");
                 }
 
                 var installed = await cluster

@@ -87,6 +87,7 @@ internal sealed partial class HsmLife
             async () =>
             {
                 var identity = Blank();
+                _state.ReadInheritedSettings();
                 var given = MemberAdmission.Read(admission, identity, _clock.GetUtcNow());
                 if (given.Hsm != _state.Hsm.Hsm)
                 {
@@ -142,7 +143,7 @@ internal sealed partial class HsmLife
 
     /// <summary>Removes another HSM from the cluster.</summary>
     /// <param name="hsm">The id of the HSM to remove.</param>
-    /// <param name="receipt">The HSM's proof that it was erased. Null: a new epoch begins, and the removed HSM does not get its key.</param>
+    /// <param name="receipt">The HSM's proof that it was erased. Null: it may still have its keys, so earlier login tickets end.</param>
     /// <param name="words">The names, passwords and signatures of admins.</param>
     /// <param name="cancel">Cancels the call.</param>
     /// <returns>The cluster's epoch after the removal.</returns>
@@ -162,16 +163,13 @@ internal sealed partial class HsmLife
                     RequireReceipt(proof, leaving, cluster.Identity.Cluster.Value);
                 }
 
-                using var drawn = SecretBuffer.Random(ClusterKeys.KeyLength);
-                var key = receipt is null
-                    ? cluster.EpochKeys.Write(
-                        cluster.Identity.Keys.CurrentEpoch + 1,
-                        drawn.Span,
-                        membership.Members.Where(member => member.Hsm != hsm),
-                        endsTickets: true
-                    )
-                    : null;
-                var withdrawn = await membership.WithdrawAsync(hsm, words, key, cancel).ConfigureAwait(false);
+                EpochKey NextEpoch(IEnumerable<Member> staying)
+                {
+                    using var key = SecretBuffer.Random(ClusterKeys.KeyLength);
+                    return cluster.EpochKeys.Write(cluster.Identity.Keys.CurrentEpoch + 1, key.Span, staying, endsTickets: receipt is null);
+                }
+
+                var withdrawn = await membership.WithdrawAsync(hsm, isErased: receipt is not null, words, NextEpoch, cancel).ConfigureAwait(false);
                 if (!withdrawn.IsOk)
                 {
                     return withdrawn.Cause;

@@ -172,15 +172,7 @@ internal sealed partial class OpenCluster : IAsyncDisposable
     {
         var folder = state.File(AuditItem);
         Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-
-        // With the certificates, anybody who has a copy of the folder can verify it. They are written only if they have changed, because
-        // writing needs space on the disk, which may be full.
-        var certificates = Path.Combine(folder, LogFiles.Certificates);
-        var text = Encoding.UTF8.GetBytes($"{hardware.OwnerCertificate}\n{hardware.ManufacturerCertificate}");
-        if (!File.Exists(certificates) || !File.ReadAllBytes(certificates).AsSpan().SequenceEqual(text))
-        {
-            StateFile.Write(certificates, text);
-        }
+        hardware.CopyCertificatesTo(folder);
 
         var passed = new Files.PassedTime(state.File(TimeItem), clock, Files.BootClock.System);
         var options = state.Hsm.Audit.ToOptions(

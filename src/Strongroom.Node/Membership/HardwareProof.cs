@@ -36,6 +36,23 @@ internal static class HardwareProof
             : throw new BirthException("the other HSM's two hardware certificates are for different keys");
     }
 
+    /// <summary>
+    /// Checks that a new hardware certificate has the name and the root of the present one, which may have expired. An HSM admits the HSMs
+    /// of its own roots. So with other roots, the administrator of its host could have it admit any HSM.
+    /// </summary>
+    /// <exception cref="BirthException">The name or the root differs, or the new certificate is not valid.</exception>
+    public static void RequireRenewal(string presentPem, string renewedPem, string rootPem, string whose, DateTimeOffset now)
+    {
+        using var root = Pem.OneCertificate(rootPem, $"the {whose} root");
+        using var present = Pem.OneCertificate(presentPem, $"this HSM's certificate by the {whose} root");
+        using var renewed = Pem.OneCertificate(renewedPem, $"the new certificate by the {whose} root");
+        RequireOwnRoot(present, root, whose);
+        if (!Holds(renewed, root, now) || !renewed.SubjectName.RawData.AsSpan().SequenceEqual(present.SubjectName.RawData))
+        {
+            throw new BirthException($"the new certificate is not valid under the {whose} root, or has another name than the present one");
+        }
+    }
+
     /// <summary>Whether a signature was made with an HSM's identity key (ECDSA on P-384 with SHA-384, in DER).</summary>
     public static bool IsSignedBy(ReadOnlySpan<byte> identityKey, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature)
     {
@@ -56,9 +73,10 @@ internal static class HardwareProof
         using var root = Pem.OneCertificate(rootPem, $"the {whose} root");
         using var own = Pem.OneCertificate(ownPem, $"this HSM's certificate by the {whose} root");
         using var other = Pem.OneCertificate(otherPem, $"the other HSM's certificate by the {whose} root");
-        if (!Holds(own, root, now))
+        RequireOwnRoot(own, root, whose);
+        if (new[] { root, own, other }.FirstOrDefault(certificate => certificate.NotAfter < now) is { } expired)
         {
-            throw new BirthException($"the {whose} root that was shown is not the one that certified this HSM; give the roots of its ceremony");
+            throw new BirthException($"the certificate of {expired.Subject} has expired. `strongroom certificate list` shows how to renew it");
         }
 
         if (!Holds(other, root, now))
@@ -74,14 +92,24 @@ internal static class HardwareProof
             : throw new BirthException($"the other HSM says that it is {hsm}, but its hardware certificate is for {other.Subject}");
     }
 
-    private static bool Holds(X509Certificate2 certificate, X509Certificate2 root, DateTimeOffset now)
+    private static void RequireOwnRoot(X509Certificate2 own, X509Certificate2 root, string whose)
+    {
+        if (!Holds(own, root, now: null))
+        {
+            throw new BirthException($"the {whose} root that was shown is not the one that certified this HSM; give the roots of its ceremony");
+        }
+    }
+
+    // Without a time, the dates of the certificates are not checked.
+    private static bool Holds(X509Certificate2 certificate, X509Certificate2 root, DateTimeOffset? now)
     {
         using var chain = new X509Chain();
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         chain.ChainPolicy.CustomTrustStore.Add(root);
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         chain.ChainPolicy.DisableCertificateDownloads = true;
-        chain.ChainPolicy.VerificationTime = now.UtcDateTime;
+        chain.ChainPolicy.VerificationTime = now?.UtcDateTime ?? certificate.NotBefore;
+        chain.ChainPolicy.VerificationFlags = now is null ? X509VerificationFlags.IgnoreNotTimeValid : X509VerificationFlags.NoFlag;
         return chain.Build(certificate) && chain.ChainElements.Count == 2;
     }
 }

@@ -40,7 +40,7 @@ internal sealed class HeadQuestion(string hsm, HardwareIdentity identity, Cluste
             {
                 ClusterId = cluster.Cluster.Value,
                 Hsms = [new IPEndPoint(IPAddress.Parse(peer.Address), peer.Port)],
-                Trust = new ClusterTrust(CustomerCa.Read(certificate.CustomerCa), ClusterTrust.KeySha256(known)),
+                Trust = new ClusterTrust(CustomerCa.Read(certificate.CustomerCa), ClusterTrust.KeySha256(known)).IgnoringDates(),
                 ClientCertificate = SslStreamCertificateContext.Create(own, cluster.Intermediates(), offline: true),
                 Application = "strongroom-hsm",
                 ReachWithin = ReachWithin,

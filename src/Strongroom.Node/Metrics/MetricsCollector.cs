@@ -32,7 +32,7 @@ internal sealed class MetricsCollector(StateDirectory directory, ListenerCounter
         [
             IsUp(state),
             LastBackup(),
-            .. HostReadings.Expiries(Vouching.LivesOf(cluster?.Identity, null, null), clock.GetUtcNow()),
+            .. HostReadings.Expiries(Vouching.LivesOf(cluster?.Identity, null, cluster?.Module), clock.GetUtcNow()),
             .. HostReadings.Fullness(disks),
             .. cluster?.Module.ReadCounters() ?? [],
             .. listener.Read(),

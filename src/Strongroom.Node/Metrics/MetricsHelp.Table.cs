@@ -20,7 +20,7 @@ internal static class MetricsHelp
         ["strongroom_last_backup_timestamp_seconds"] =
             "When this HSM made its last backup of the cluster, in seconds since 1970; if it never made one, when the HSM was created.",
         ["strongroom_certificate_expiry_timestamp_seconds"] = "When a certificate expires, in seconds since 1970.",
-        ["strongroom_certificate_expiry_warning_seconds"] = "60, 30 or 7 days, in seconds, when a certificate expires within that time; otherwise 0.",
+        ["strongroom_certificate_expiry_warning_seconds"] = "90, 60, 30 or 7 days, in seconds, when a certificate expires within that time; otherwise 0.",
         ["strongroom_disk_full"] =
             "1 if that disk has no room, or the HSM's quota there is used up: logins and uses of keys go on, new keys and other changes are refused.",
         ["strongroom_disk_free_bytes"] = "Free space on the disk of the HSM's state directory or store.",

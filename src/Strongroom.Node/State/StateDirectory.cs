@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Strongroom.Crypto;
+using Strongroom.Node.Birth;
 using Strongroom.Node.Trust;
 
 namespace Strongroom.Node.State;
@@ -26,7 +27,7 @@ internal sealed partial class StateDirectory : IDisposable
     public string Path { get; }
 
     /// <summary>The settings of the HSM.</summary>
-    public HsmFile Hsm { get; }
+    public HsmFile Hsm { get; private set; }
 
     /// <summary>The path of the HSM's control socket.</summary>
     public string ControlSocket => File(ControlSocketName);
@@ -73,6 +74,21 @@ internal sealed partial class StateDirectory : IDisposable
     {
         var hsm = HsmFile.Read(System.IO.Path.Combine(path, HsmFileName));
         return new StateDirectory(path, hsm with { Store = FindStore(path, hsm.Store) }, Lock(path));
+    }
+
+    /// <summary>Reads the settings again that a new HSM gets from its cluster just before it joins.</summary>
+    /// <exception cref="BirthException">They are not valid.</exception>
+    public void ReadInheritedSettings()
+    {
+        try
+        {
+            var now = HsmFile.Read(File(HsmFileName));
+            Hsm = Hsm with { Audit = now.Audit, ZeroizeAfterFailedUnseals = now.ZeroizeAfterFailedUnseals };
+        }
+        catch (StateException invalid)
+        {
+            throw new BirthException(invalid.Message);
+        }
     }
 
     /// <summary>Returns the path of an item.</summary>

@@ -21,13 +21,13 @@ internal static class ClusterCommand
         HelpName = "FOLDER",
         DefaultValueFactory = _ => ".",
     };
-    private static readonly Option<string> SignedCert = new("--signed-cert")
+    public static readonly Option<string> SignedCert = new("--signed-cert")
     {
         Description = "the cluster's certificate, signed by your CA (PEM)",
         HelpName = "FILE",
         Required = true,
     };
-    private static readonly Option<string> TrustAnchor = new("--trust-anchor")
+    public static readonly Option<string> TrustAnchor = new("--trust-anchor")
     {
         Description = "your CA's certificates, issuing CA first (PEM)",
         HelpName = "FILE",
@@ -114,7 +114,10 @@ internal static class ClusterCommand
         var csr = (await clusters.GetCertificatesAsync(cluster, cancel).ConfigureAwait(false)).ClusterCsr;
         if (csr.Length == 0)
         {
-            throw new RefusalException($"{cluster.Cluster} has no certificate request: a cluster has one only until it is initialized.");
+            throw new RefusalException(
+                $"{cluster.Cluster} has no certificate request: a cluster has one only until it is initialized. To renew its certificate:",
+                OwnCommand.In(layout, "certificate request", "--cluster", cluster.Cluster, "--out", "cluster.csr")
+            );
         }
 
         var file = parsed.GetValue(OutFile);
@@ -236,7 +239,7 @@ internal static class ClusterCommand
             cluster.Created.ToString("u", System.Globalization.CultureInfo.InvariantCulture),
         ];
 
-    private static string ReadPem(string file)
+    public static string ReadPem(string file)
     {
         const long LongestPem = 20_000;
         if (!File.Exists(file))

@@ -103,7 +103,7 @@ internal static class DeleteClusterCommand
         var names = string.Join(", ", hsms.Select(hsm => hsm.Hsm));
         Screen.Note(
             isShared
-                ? $"This deletes {names} with its audit log. Unless {cluster.Cluster} has HSMs on other machines, it is gone for good: {content}."
+                ? $"This deletes {names}. Its audit log is kept. Unless {cluster.Cluster} has HSMs on other machines, it is gone for good: {content}."
                 : $"This deletes {cluster.Cluster} for good: {content}, and the audit log of {names}."
         );
         if (new KmsFiles(layout).Read()?.Cluster == cluster.Cluster)

@@ -27,7 +27,10 @@ internal sealed class HsmJoining(Layout layout, DeployedCluster cluster, string 
     public async Task<HsmRecord?> FindBegunAsync(CancellationToken cancel)
     {
         var status = await new StatusReader(layout).ReadAsync(cancel).ConfigureAwait(false);
-        var blank = status.Hsms.Where(hsm => hsm.State == "blank" || (hsm.State == "sealed" && !layout.HasJoined(HsmId.Parse(hsm.Hsm)))).Select(hsm => hsm.Hsm).ToHashSet();
+        var blank = status
+            .Hsms.Where(hsm => hsm.State == "blank" || (hsm.State == "sealed" && !layout.HasJoined(HsmId.Parse(hsm.Hsm))))
+            .Select(hsm => hsm.Hsm)
+            .ToHashSet();
         return new ClusterControl(layout).Hsms(cluster).FirstOrDefault(hsm => blank.Contains(hsm.Hsm));
     }
 

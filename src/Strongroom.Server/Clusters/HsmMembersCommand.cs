@@ -38,7 +38,7 @@ internal static class HsmMembersCommand
         HelpName = "FILE",
     };
 
-    private const string NewEpoch = "so the cluster has begun a new epoch: logins go on, but programs that connect again must log in again";
+    private const string NotErased = "so it may still have the old keys. Logins go on, but programs that connect again must log in again";
 
     public static Command Create()
     {
@@ -62,7 +62,7 @@ internal static class HsmMembersCommand
             ),
             CommandLineOptions.Command(
                 "remove",
-                "Remove an HSM from its cluster and destroy its copy of the keys. Needs an admin. The other HSMs keep all users and keys. If the HSM does not answer, the cluster changes to a new encryption key, which the removed HSM never gets.",
+                "Remove an HSM from its cluster and destroy its copy of the keys. Needs an admin. The other HSMs keep all users and keys. The cluster changes to a new encryption key, which the removed HSM never gets. Its audit log is kept.",
                 "strongroom hsm remove --hsm hsm-abcdefghijk",
                 RemoveAsync,
                 [CommandLineOptions.Directory, ClusterCommand.Cluster, Hsm, Receipt, .. AdminWordsInput.Options]
@@ -151,14 +151,22 @@ internal static class HsmMembersCommand
                 return 0;
             }
 
+            var removal = await new HsmMembership(layout).RemoveAsync(cluster, hsm, [.. words], cancel).ConfigureAwait(false);
             Screen.Done(
-                await new HsmMembership(layout).RemoveAsync(cluster, hsm, [.. words], cancel).ConfigureAwait(false) switch
+                removal switch
                 {
                     Removal.Erased => $"{id} has destroyed its keys and is removed",
                     Removal.NeverJoined => $"{id} had not joined {cluster.Cluster} yet, and is deleted",
-                    _ => $"{id} is removed; it did not serve, {NewEpoch}",
+                    _ => $"{id} is removed; it did not serve, {NotErased}",
                 }
             );
+            if (removal != Removal.NeverJoined)
+            {
+                Screen.Line(
+                    $"The cluster has begun a new epoch with a new cluster key. Audit logs of removed HSMs are in {Path.GetDirectoryName(layout.LostAudit(HsmId.Parse(id)))}."
+                );
+            }
+
             return 0;
         }
         finally
@@ -181,8 +189,8 @@ internal static class HsmMembersCommand
             return;
         }
 
-        Screen.Done(receipt is null ? $"{id} is removed; it is on another machine, {NewEpoch}" : $"{id} has destroyed its keys and is removed");
-        Screen.Line("To delete the rest there, run `strongroom cluster delete`.");
+        Screen.Done(receipt is null ? $"{id} is removed; it is on another machine, {NotErased}" : $"{id} has destroyed its keys and is removed");
+        Screen.Line("The cluster has begun a new epoch. To delete the rest there, run `strongroom cluster delete`. It keeps the HSM's audit log.");
         await LeftKmsServers.ShowAsync(layout, cluster, id, words[0], cancel).ConfigureAwait(false);
     }
 

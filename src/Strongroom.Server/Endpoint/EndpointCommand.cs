@@ -3,6 +3,7 @@ using System.Net;
 using Strongroom.Aws.Signatures;
 using Strongroom.ControlPlane.Endpoint;
 using Strongroom.ControlPlane.Supervision;
+using Strongroom.Server.Certificates;
 using Strongroom.Server.Terminal;
 
 namespace Strongroom.Server.Endpoint;
@@ -55,7 +56,7 @@ internal static class EndpointCommand
                 ),
                 CommandLineOptions.Command(
                     "certificate",
-                    "Issue a new certificate for the endpoint, signed by the CA that all servers of the KMS share. Without --name, it keeps its names.",
+                    "Issue a new certificate for the endpoint, signed by the CA that all servers of the KMS share. Without --name, it keeps its names. If the CA expires within a year, it is renewed too.",
                     "strongroom endpoint certificate --name kms.example.com",
                     CertifyAsync,
                     CommandLineOptions.Directory,
@@ -111,10 +112,17 @@ internal static class EndpointCommand
             throw new RefusalException($"{layout.Root} has no endpoint for AWS's clients yet.", OwnCommand.In(layout, "endpoint create"));
         }
 
+        var authority = new EndpointFiles(layout).Authority;
+        var trustedUntil = CertificateDates.OfChain(authority);
         var record = new EndpointSetup(layout, TimeProvider.System).Certify(NamesIn(parsed));
         await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
         Screen.Done($"the endpoint has a new certificate for {string.Join(", ", record.AllNames.Prepend(record.Address))}");
-        Screen.Line($"Clients verify it with {Path.Combine(layout.Client, "endpoint-ca.crt")}.");
+        Screen.Line($"Clients verify it with {authority}.");
+        if (CertificateDates.OfChain(authority) != trustedUntil)
+        {
+            Screen.Warning("The CA in this file has changed. Copy the file to the clients on other machines.");
+        }
+
         return 0;
     }
 

@@ -23,6 +23,9 @@ internal sealed class MetricsServer(Func<IPAddress?> address, CallCounters calls
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly string Version = typeof(MetricsServer).Assembly.GetName().Version?.ToString(3) ?? "0.0.0";
 
+    /// <summary>The ends of the deployment's certificates. Null: they are not reported.</summary>
+    public CachedCheck<Counter[]>? Certificates { get; init; }
+
     /// <summary>Serves until it is cancelled. Its own failures do not end it.</summary>
     public Task RunAsync(CancellationToken stop) =>
         LastingServer.RunAsync(
@@ -99,6 +102,7 @@ internal sealed class MetricsServer(Func<IPAddress?> address, CallCounters calls
                 .. await health.FailingStores.AskAsync().ConfigureAwait(false) is { } failing
                     ? [new Counter("strongroom_key_stores_failing", (ulong)failing, IsGauge: true)]
                     : Array.Empty<Counter>(),
+                .. Certificates is { } certificates ? await certificates.AskAsync().ConfigureAwait(false) : [],
                 .. calls.Read(),
             ],
             calls.ReadLatencies(),

@@ -10,6 +10,7 @@ internal static class ServersHelp
         ["strongroom_servers_info"] = "Always 1; the label says which version runs.",
         ["strongroom_server_up"] = "1 if a server can do its work: kms, xks (external key store proxy), vault (Vault's clients).",
         ["strongroom_key_stores_failing"] = "Custom key stores of the KMS whose keys can't be used, although nobody has disconnected them.",
+        [Certificates.CertificateTable.Metric] = "When a certificate that the deployment depends on expires, in seconds since 1970. 0 if it can't be read.",
         ["strongroom_calls_total"] =
             "Calls by API, operation and result: ok, refused (the client's fault), failed (the server's fault) or left (the client did not wait).",
         ["strongroom_call_errors_total"] = "Refused and failed calls by API, operation and error code.",

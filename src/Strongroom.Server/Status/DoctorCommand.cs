@@ -6,6 +6,7 @@ using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Kms;
 using Strongroom.ControlPlane.Status;
+using Strongroom.Server.Certificates;
 using Strongroom.Server.Supervision;
 using Strongroom.Server.Terminal;
 
@@ -30,12 +31,19 @@ internal static class DoctorCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
+        var status = File.Exists(layout.DeploymentFile) ? await new StatusReader(layout).ReadAsync(cancel).ConfigureAwait(false) : null;
         DoctorFinding[] findings =
         [
             .. MachineChecks.Run(layout),
-            .. File.Exists(layout.DeploymentFile)
-                ? [.. Judge(await new StatusReader(layout).ReadAsync(cancel).ConfigureAwait(false)), .. Backups(layout), .. ServiceFolders.Check(layout)]
-                : Array.Empty<DoctorFinding>(),
+            .. status is null
+                ? Array.Empty<DoctorFinding>()
+                :
+                [
+                    .. Judge(status),
+                    .. await new CertificateTable(layout).FindingsAsync(status.Hsms, DateTimeOffset.UtcNow, cancel).ConfigureAwait(false),
+                    .. Backups(layout),
+                    .. ServiceFolders.Check(layout),
+                ],
         ];
         if (parsed.GetValue(CommandLineOptions.Json))
         {
@@ -173,18 +181,6 @@ internal static class DoctorCommand
             yield return new DoctorFinding(
                 $"{hsm.Hsm} has its root of trust in a file, and other HSMs of {hsm.Cluster} have a stronger one: anyone who copies the directory of {hsm.Hsm} has the cluster's keys",
                 $"Replace it by an HSM with a passphrase:\n    {OwnCommand.Of("hsm add", "--dir", status.Directory, "--cluster", hsm.Cluster, "--root-of-trust", "passphrase", "--as", "admin")}\n    {OwnCommand.Of("hsm remove", "--dir", status.Directory, "--cluster", hsm.Cluster, "--hsm", hsm.Hsm)}"
-            );
-        }
-
-        foreach (
-            var (cluster, certificate, ends) in status
-                .Hsms.SelectMany(hsm => HsmMetrics.EndingCertificates(hsm.Counters).Select(one => (hsm.Cluster, one.Certificate, one.Ends)))
-                .Distinct()
-        )
-        {
-            yield return new DoctorFinding(
-                string.Create(CultureInfo.InvariantCulture, $"{cluster}: the {certificate} certificate ends on {ends.UtcDateTime:yyyy-MM-dd}"),
-                "cloudhsm-cli cluster certificate renews it."
             );
         }
 

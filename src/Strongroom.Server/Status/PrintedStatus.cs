@@ -26,6 +26,9 @@ internal sealed record PrintedStatus(
     HsmDescription[] Elsewhere
 )
 {
+    /// <summary>The certificates that have expired or expire within 90 days. <c>certificate list</c> shows all.</summary>
+    public string[] CertificateWarnings { get; init; } = [];
+
     public static PrintedStatus Of(DeploymentStatus status) =>
         new(
             status.Directory,

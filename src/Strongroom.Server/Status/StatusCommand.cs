@@ -4,6 +4,7 @@ using System.Text.Json;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Status;
+using Strongroom.Server.Certificates;
 using Strongroom.Server.Supervision;
 using Strongroom.Server.Terminal;
 
@@ -110,20 +111,6 @@ internal static class StatusCommand
             Screen.Warning($"{hsm}: the disk of its {disk} is full. Keys are used and users log in, but changes are refused until there is room.");
         }
 
-        foreach (
-            var (cluster, certificate, ends) in status
-                .Hsms.SelectMany(hsm => HsmMetrics.EndingCertificates(hsm.Counters).Select(one => (hsm.Cluster, one.Certificate, one.Ends)))
-                .Distinct()
-        )
-        {
-            Screen.Warning(
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{cluster}: the {certificate} certificate expires on {ends.UtcDateTime:yyyy-MM-dd}. No application connects after that; `cloudhsm-cli cluster certificate` renews it."
-                )
-            );
-        }
-
         if (ClockStatus.Read(new Layout(status.Directory)) is { } clock)
         {
             Screen.Warning($"{clock.Text}.");
@@ -155,16 +142,20 @@ internal static class StatusCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var status = await new StatusReader(parsed.Layout()).ReadAsync(cancel).ConfigureAwait(false);
+        var certificates = await new CertificateTable(parsed.Layout()).ReadAsync(status.Hsms, cancel).ConfigureAwait(false);
+        var now = DateTimeOffset.UtcNow;
         if (parsed.GetValue(CommandLineOptions.Json))
         {
-            Screen.Line(JsonSerializer.Serialize(PrintedStatus.Of(status), PrintedJson.Default.PrintedStatus));
+            string[] warnings = [.. certificates.Where(one => one.NeedsAttention(now)).Select(one => one.Describe(now))];
+            Screen.Line(JsonSerializer.Serialize(PrintedStatus.Of(status) with { CertificateWarnings = warnings }, PrintedJson.Default.PrintedStatus));
         }
         else
         {
             Show(status);
+            CertificateCommand.Warn(parsed.Layout(), certificates);
         }
 
-        return status is { IsServing: true, ServersServe: true, SupervisorPid: not 0 } ? 0 : 1;
+        return status is { IsServing: true, ServersServe: true, SupervisorPid: not 0 } && !certificates.Any(one => one.HasExpired(now)) ? 0 : 1;
     }
 
     private static string Describe(HsmStatus hsm, ulong behind)

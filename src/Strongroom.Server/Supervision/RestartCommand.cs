@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
@@ -45,6 +46,9 @@ internal static class RestartCommand
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(parsed.GetValue(ClusterCommand.Cluster));
         var id = HsmId.Parse(parsed.GetValue(Hsm)!);
+
+        // Without the turn, two commands could each find that the other's HSM serves, and then stop both.
+        using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
         var hsm = clusters.Hsms(cluster).FirstOrDefault(known => known.Hsm == id.Value)
             ?? throw new RefusalException($"{cluster.Cluster} has no HSM {id} on this machine.", OwnCommand.In(layout, "hsm list"));
         await OwnService.RequireAsync(layout, cancel).ConfigureAwait(false);
@@ -57,10 +61,12 @@ internal static class RestartCommand
     public static async Task<int> StartAnewAsync(Layout layout, DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
     {
         var id = HsmId.Parse(hsm.Hsm);
-        var status = await Screen.StepAsync("restarting", RestartAsync, Describe).ConfigureAwait(false);
+        var began = Stopwatch.GetTimestamp();
+        Screen.Note($"Restarting {id}");
+        var status = await RestartAsync().ConfigureAwait(false);
         if (StateOf(status) == "sealed")
         {
-            Screen.Note($"{id} of {cluster.Cluster}");
+            Screen.Note($"{id} of {cluster.Cluster} is sealed");
 
             // The service may have unsealed the HSM while a person was typing.
             if (
@@ -74,15 +80,19 @@ internal static class RestartCommand
                 );
             }
 
-            status = await Screen.StepAsync("unsealed", () => new Readiness(layout).StartAsync(cancel), Describe).ConfigureAwait(false);
+            status = await new Readiness(layout).StartAsync(cancel).ConfigureAwait(false);
+        }
+
+        var isBack = StateOf(status) is not ("down" or "failed" or "sealed" or "unaccepted");
+        if (isBack)
+        {
+            Screen.Step(status.IsServing ? "every HSM serves" : $"{id} is restarted", began);
         }
 
         StatusCommand.Show(status);
-        return StateOf(status) is "down" or "failed" or "sealed" ? 1 : 0;
+        return isBack ? 0 : 1;
 
         string StateOf(DeploymentStatus seen) => seen.Hsms.First(other => other.Hsm == id.Value).State;
-
-        static string Describe(DeploymentStatus seen) => seen.IsServing ? "every HSM serves" : "not every HSM serves";
 
         async Task<DeploymentStatus> RestartAsync()
         {

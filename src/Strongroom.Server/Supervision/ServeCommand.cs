@@ -8,6 +8,7 @@ using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Supervision;
 using Strongroom.ControlPlane.Usage;
 using Strongroom.Kms;
+using Strongroom.Server.Certificates;
 using Strongroom.Server.Kms;
 using Strongroom.Server.Monitoring;
 using Strongroom.Server.Terminal;
@@ -46,7 +47,10 @@ internal static class ServeCommand
         var (xks, vault) = (XksCommand.Server(layout, factory, calls), VaultCommand.Server(layout, kms, factory, calls));
         var usage = new UsageMeter(layout, TimeProvider.System, factory.CreateLogger("usage"));
         var health = new ServersHealth(kms, xks, vault, TimeProvider.System);
-        var metrics = new MetricsServer(() => AddressOf(layout, xks), calls, health, factory);
+        var metrics = new MetricsServer(() => AddressOf(layout, xks), calls, health, factory)
+        {
+            Certificates = new(new CertificateTable(layout).MetricsAsync, TimeSpan.FromMinutes(1), [], TimeProvider.System),
+        };
         var addresses = new HsmAddresses(layout);
         EndpointService? served = null;
         var console = new ConsoleCalls(layout, () => served!.Apis, calls, factory.CreateLogger("console"), TimeProvider.System);

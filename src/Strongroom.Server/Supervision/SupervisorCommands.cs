@@ -7,6 +7,7 @@ using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Endpoint;
 using Strongroom.ControlPlane.Etcd;
 using Strongroom.ControlPlane.Supervision;
+using Strongroom.Server.Certificates;
 using Strongroom.Server.Status;
 using Strongroom.Server.Terminal;
 
@@ -91,6 +92,7 @@ internal static class SupervisorCommands
             )
             .ConfigureAwait(false);
         StatusCommand.Show(status);
+        CertificateCommand.Warn(layout, await new CertificateTable(layout).ReadAsync(status.Hsms, cancel).ConfigureAwait(false));
 
         // HSMs that wait for a person (sealed, not activated) were started as requested. Only HSMs that fail are an error.
         return status.Hsms.Any(hsm => hsm.State is "down" or "failed") ? 1 : 0;

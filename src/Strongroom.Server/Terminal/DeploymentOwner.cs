@@ -15,6 +15,7 @@ internal static partial class DeploymentOwner
     private const int SizeOfStatx = 256;
     private const int OffsetOfUser = 20;
     private const int OffsetOfGroup = 24;
+    private const string ChangedUser = "STRONGROOM_RUNS_AS_OWNER";
 
     /// <returns>The command's exit code. Null if the command must run in this process.</returns>
     public static async Task<int?> RunAsync(ParseResult parsed, string[] arguments)
@@ -35,6 +36,7 @@ internal static partial class DeploymentOwner
 
         // Programs store files in their home directory. Such files do not belong in root's home directory.
         start.Environment["HOME"] = parsed.Layout().Root;
+        start.Environment[ChangedUser] = "1";
 
         using var output = OutputFile.Open(parsed);
         output?.HandTo(start);
@@ -50,6 +52,13 @@ internal static partial class DeploymentOwner
 
         return process.ExitCode;
     }
+
+    /// <summary>Explains why root was denied access to a file. Returns null for other failures, and if root did not start this command.</summary>
+    public static string? NextStepAfter(Exception failure) =>
+        Environment.GetEnvironmentVariable(ChangedUser) is not null
+        && (failure is UnauthorizedAccessException || failure.InnerException is UnauthorizedAccessException)
+            ? $"The command runs as the user {Environment.UserName}, who owns the deployment. Use a folder that this user can read and write, such as /tmp."
+            : null;
 
     // Returns null if the folder does not exist yet.
     private static (uint User, uint Group)? Of(string folder)

@@ -4,6 +4,7 @@ using Strongroom.Aws;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Status;
 using Strongroom.ControlPlane.Usage;
+using Strongroom.Server.Certificates;
 using Strongroom.Server.Status;
 using Strongroom.Server.Usage;
 
@@ -19,6 +20,7 @@ internal sealed class DeploymentReport(Layout layout, LoadHistory load, TimeProv
         var findings = DoctorCommand
             .Judge(status)
             .Where(finding => finding.Remedy is not null)
+            .Concat(await new CertificateTable(layout).FindingsAsync(status.Hsms, now, cancel).ConfigureAwait(false))
             .Concat(ClockStatus.Read(layout) is { } clock ? [new DoctorFinding(clock.Text)] : [])
             .Concat(
                 status

@@ -170,7 +170,7 @@ internal static partial class XksCommand
         );
     }
 
-    private static XksFile FileOf(Layout layout) => new(Path.Combine(layout.Root, "xks"));
+    internal static XksFile FileOf(Layout layout) => new(Path.Combine(layout.Root, "xks"));
 
     private static async Task<int> ServeAsync(ParseResult parsed, CancellationToken cancel)
     {

@@ -85,6 +85,20 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
     }
 
     [Fact]
+    public void Cluster_serves_again_after_the_certificates_of_its_etcd_are_renewed()
+    {
+        var authority = Path.Combine(own.Dir, "clusters", own.Cluster, "etcd", "ca.crt");
+        var before = File.ReadAllText(authority);
+
+        own.Strongroom("certificate", "renew-etcd").MustSucceed();
+
+        Assert.NotEqual(before, File.ReadAllText(authority));
+        Waiting.Until(() => own.IsHealthy, "all members are healthy");
+        own.WaitUntilServing();
+        own.Pkcs11LoggedIn("--keygen", "--key-type", "AES:32", "--label", "after-the-renewal").MustSucceed();
+    }
+
+    [Fact]
     public void Stop_also_ends_the_members_and_a_second_quickstart_keeps_everything()
     {
         var cluster = own.Cluster;
@@ -189,6 +203,9 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
             .MustFail("does not fit");
         var applied = other.Strongroom([.. enroll, "--address", address]).MustSucceed();
 
+        var settings = Path.Combine(own.Dir, "hsms", own.OnlyHsm().GetProperty("hsm").GetString()!, "hsm.json");
+        File.WriteAllText(settings, File.ReadAllText(settings).Replace("8192", "777", StringComparison.Ordinal));
+
         // The checksum that the other machine printed reveals a replaced file.
         string[] admit = ["host", "admit", "--out", admission, .. byAdmin];
         own.Strongroom([.. admit, "--application", application, "--sha256", new string('0', 64)]).MustFail("another SHA-256");
@@ -205,6 +222,9 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
         own.Strongroom([.. admit, "--application", application, "--sha256", Sum(applied)]).MustSucceed();
         var admitted = own.Strongroom([.. admit, "--application", application, "--sha256", Sum(applied)]).MustSucceed(); // as after an interruption
         other.Strongroom("host", "join", "--admission", admission, "--sha256", Sum(admitted)).MustSucceed();
+
+        Assert.Equal(777L << 20, other.Metric("strongroom_audit_capacity_bytes"));
+        Assert.Contains("etcd-member", other.Strongroom("certificate", "list").MustSucceed().Output, StringComparison.Ordinal);
 
         const string List = """. "$0/env" && pkcs11-tool --module "$STRONGROOM_PKCS11_MODULE" --login --pin "$1" --list-objects --type privkey""";
         Assert.Contains("quickstart", Programs.Run("sh", ["-c", List, other.Dir, own.Pin]).MustSucceed().Output, StringComparison.Ordinal);
@@ -260,6 +280,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
         Waiting.Until(() => other.OnlyHsm().GetProperty("state").GetString() != "active", "the HSM that was taken out serves no more");
         own.Strongroom([.. admit, "--application", application, "--sha256", Sum(applied)]).MustFail("can't join again");
         other.Strongroom("cluster", "delete", "--yes").MustSucceed();
+        Assert.NotEmpty(Directory.GetFiles(Path.Combine(other.Dir, "audit-of-lost-hsms", joined)));
     }
 
     [Fact]

@@ -70,6 +70,11 @@ public sealed class SealedHsmTests : IDisposable
             .Single(hsm => hsm != Path.GetFileName(_first));
         Assert.Empty(Directory.GetFiles(Path.Combine(_deployment.Dir, "hsms"), "root.key", SearchOption.AllDirectories));
 
+        // If both restarts began at once, each would find that the other HSM serves, and both HSMs would be sealed.
+        var restarts = new[] { made, Path.GetFileName(_first) }.Select(hsm => Task.Run(() => _deployment.Strongroom("hsm", "restart", "--hsm", hsm))).ToArray();
+        Assert.Single(restarts, restart => restart.Result.Errors.Contains("No other HSM", StringComparison.Ordinal));
+        _deployment.StrongroomWith(Passphrase + "\n", "unseal").MustSucceed();
+
         Assert.Contains(
             "has destroyed its keys",
             _deployment.Strongroom("hsm", "remove", "--hsm", made, "--as-password-file", adminPassword).MustSucceed().Output,

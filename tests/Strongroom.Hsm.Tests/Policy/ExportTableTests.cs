@@ -201,6 +201,7 @@ public sealed class ExportTableTests
             [Permission.SetQuorumValues] = admin,
             [Permission.SetQuorumTimeouts] = admin,
             [Permission.ReadAudit] = admin,
+            [Permission.RequestCertificate] = admin,
             [Permission.RenewCertificate] = admin,
             [Permission.CheckTpm] = admin,
             [Permission.ZeroizeHsm] = admin,

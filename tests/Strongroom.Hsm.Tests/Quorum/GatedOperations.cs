@@ -49,6 +49,12 @@ internal static class GatedOperations
             ["change a setting"] = (QuorumService.Cluster, true, world =>
                 world.Module.Cluster.ChangeSettingsAsync(world.Admin.Caller, [("auto-join", "on")], TestHsm.Cancel)
             ),
+            ["mark a key as trusted"] = (QuorumService.Cluster, true, world => world.Hsm.SetAsync(world.Admin, world.FreeKey, AttributeType.Trusted.Is(true))),
+            ["renew the cluster's certificate"] = (QuorumService.Cluster, true, world =>
+                world.Module.Cluster.RenewCertificateAsync(world.Admin.Caller, async mandate =>
+                    (await world.Module.Membership.KeepNextKeyAsync(mandate, new byte[] { 3 }, TestHsm.Cancel)).WithoutValue()
+                )
+            ),
             ["set a quorum value"] = (QuorumService.Quorum, true, world =>
                 world.Module.Quorum.SetValueAsync(world.Admin.Caller, QuorumService.Cluster, 2, TestHsm.Cancel)
             ),

@@ -10,14 +10,16 @@ public sealed class RenewalTests(TestHsm hsm) : IClassFixture<TestHsm>
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(61, 0)]
+    [InlineData(91, 0)]
+    [InlineData(89.9, 90)]
+    [InlineData(60.1, 90)]
     [InlineData(59.9, 60)]
     [InlineData(30.1, 60)]
     [InlineData(29.9, 30)]
     [InlineData(7.1, 30)]
     [InlineData(6.9, 7)]
     [InlineData(-1, 7)]
-    public void Warning_is_given_60_30_and_7_days_before_expiry(double daysLeft, int warning)
+    public void Warning_is_given_90_60_30_and_7_days_before_expiry(double daysLeft, int warning)
     {
         var now = new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
         Assert.Equal(warning, new CertificateLife("cluster", "CN=x", now.AddDays(daysLeft)).Warning(now));

@@ -34,7 +34,7 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
     private const Rv Rejected = Rv.FunctionRejected;
     private const Rv Pin = Rv.PinIncorrect;
 
-    private const ulong Session = 1000001;
+    internal const ulong Session = 1000001;
     private const string Id = "00000000-0000-4000-8000-000000000000";
     private static readonly byte[] Password = "the-password-1"u8.ToArray();
     private static readonly WireMechanism Cmac = new(0x108A, 0),
@@ -48,7 +48,7 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
     private static readonly WireAttribute[] P256 = [new(0x180, Convert.FromHexString("06082A8648CE3D030107"))];
 
     // The order matters: functions that end a login or a session come last.
-    private static readonly (Function Function, Rv Nobody, Rv Admin, Rv Other, Func<RawConnection, ulong, ulong, Task> AskAsync)[] Table =
+    internal static readonly (Function Function, Rv Nobody, Rv Admin, Rv Other, Func<RawConnection, ulong, ulong, Task> AskAsync)[] Table =
     [
         //                                 nobody admin     other
         (Function.Echo, Ok, Ok, Ok, (hsm, _, _) => AskAsync<EchoRequest, EchoReply>(hsm, new("x"u8.ToArray()))),

@@ -126,8 +126,8 @@ public sealed class JoiningTests
         await Assert.ThrowsAsync<HsmRefusedException>(() =>
             remaining.WithdrawHsmAsync(leaving.Hsm, forged, [new("admin", TestCluster.AdminPassword, null)], Cancel)
         );
-        Assert.Equal(1UL, await remaining.WithdrawHsmAsync(leaving.Hsm, receipt, [new("admin", TestCluster.AdminPassword, null)], Cancel));
-        Assert.Equal(1UL, await remaining.WithdrawHsmAsync(leaving.Hsm, receipt, [], Cancel)); // the answer to the first request may have been lost
+        Assert.Equal(2UL, await remaining.WithdrawHsmAsync(leaving.Hsm, receipt, [new("admin", TestCluster.AdminPassword, null)], Cancel));
+        Assert.Equal(2UL, await remaining.WithdrawHsmAsync(leaving.Hsm, receipt, [], Cancel)); // the answer to the first request may have been lost
         await using var user = await cluster.UserAsync(cluster.Nodes[0]);
         Assert.Single((await user.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), Cancel)).Hsms);
     }
@@ -190,7 +190,7 @@ public sealed class JoiningTests
         await admin.ChangeSettingsAsync([new WireSetting("auto-join", "off")], Cancel);
         await Assert.ThrowsAsync<HsmRefusedException>(() => remaining.WithdrawHsmAsync(leaving.Hsm, receipt, [], Cancel));
         await admin.ChangeSettingsAsync([new WireSetting("auto-join", "on")], Cancel);
-        Assert.Equal(1UL, await remaining.WithdrawHsmAsync(leaving.Hsm, receipt, [], Cancel));
+        Assert.Equal(2UL, await remaining.WithdrawHsmAsync(leaving.Hsm, receipt, [], Cancel));
     }
 
     [Fact]

@@ -31,7 +31,7 @@ public sealed class RemovalTests
         await using var user = await cluster.UserAsync(staying);
         await using var control = staying.Control();
         Assert.Equal(
-            1UL,
+            2UL,
             await control.WithdrawHsmAsync(leaving.Hsm, await File.ReadAllBytesAsync(Path.Combine(leaving.State, "erased.receipt"), Cancel), Admin, Cancel)
         );
         Assert.Equal((ulong)Status.LastHsm, (await Assert.ThrowsAsync<HsmRefusedException>(() => control.EraseAsync(staying.Hsm, Cancel))).Rv);
