@@ -8,11 +8,11 @@ namespace Strongroom.ControlPlane.Certificates;
 internal static class RootRenewal
 {
     /// <summary>
-    /// Returns a certificate in PEM with the same key, name, extensions and start, and a later end. So everything that the CA has signed is
+    /// Returns a certificate in PEM with the same key, name, extensions and start, and a later expiry date. So everything that the CA has signed is
     /// valid under both certificates, and clients can change to the new one at any time.
     /// </summary>
     /// <param name="root">The CA's certificate with its private key, RSA or ECDSA.</param>
-    /// <param name="end">The new end.</param>
+    /// <param name="end">When the new certificate expires.</param>
     /// <exception cref="ControlPlaneException">Another CA has signed the certificate.</exception>
     public static string Extend(X509Certificate2 root, DateTimeOffset end)
     {

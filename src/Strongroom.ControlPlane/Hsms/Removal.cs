@@ -6,7 +6,7 @@ public enum Removal
     /// <summary>The HSM has proved that its keys are destroyed.</summary>
     Erased,
 
-    /// <summary>The HSM could not prove this. It could create login tickets, so the earlier ones have ended.</summary>
+    /// <summary>The HSM could not prove this. It may be able to forge login tickets, so all earlier tickets have ended.</summary>
     Lost,
 
     /// <summary>The HSM was still being created, and never had the cluster's keys.</summary>

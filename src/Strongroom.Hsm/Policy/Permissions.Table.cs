@@ -6,7 +6,7 @@ namespace Strongroom.Hsm.Policy;
 /// Defines which role may do what. It follows the permission table of the AWS CloudHSM user guide ("HSM users: permissions"). Admins manage
 /// users, but can't use keys; they can only mark them as trusted. Crypto-users use keys, but can't manage users. An enrolled KMS server can
 /// only do one thing. Everything that is not in the table is refused. The last column names the quorum service whose approvals are needed
-/// ("service names and types" in the guide). Unlike in CloudHSM, trusting a key needs approvals too, because other keys can leave under it.
+/// ("service names and types" in the guide). Unlike in CloudHSM, trusting a key needs approvals too, because it can then wrap sensitive keys.
 /// </summary>
 internal static partial class Permissions
 {

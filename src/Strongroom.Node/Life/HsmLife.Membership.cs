@@ -107,6 +107,7 @@ internal sealed partial class HsmLife
                 using (var joined = ClusterIdentity.Import(_state, _root!, identity, cluster, Item, _clock.GetUtcNow()))
                 {
                     OpenCluster.RememberHead(_state, _root!, cluster, given.Position, given.Head);
+                    new KnownMembers(_state, _root!).Keep(certificate.Members); // one of them may begin an epoch before the store is open
                     joined.Complete();
                 }
 
@@ -299,8 +300,13 @@ internal sealed partial class HsmLife
         await using (store.ConfigureAwait(false))
         {
             var stored = await StoredMembership.ReadAsync(store, opened, cancel).ConfigureAwait(false);
+            if (stored.Epochs.Any(epoch => !opened.Has(epoch.Epoch)))
+            {
+                throw new BirthException($"{cluster} has begun a new epoch since this HSM was admitted. Admit it again, and join with the new admission");
+            }
+
             return stored.Certificate is { Certificate.Length: > 0 } certificate
-                ? new JoinedCertificate(certificate, ClusterTlsKey.Open(opened, certificate.SealedKey))
+                ? new JoinedCertificate(certificate, ClusterTlsKey.Open(opened, certificate.SealedKey), stored.Members)
                 : throw new BirthException($"the store at {_state.Hsm.Store} is not the one of {cluster}, or the cluster is not initialized yet");
         }
     }
@@ -326,5 +332,5 @@ internal sealed partial class HsmLife
                 : throw new NotNowException("this HSM has no initialized cluster, which others could join or leave")
         );
 
-    private sealed record JoinedCertificate(ClusterCertificate Certificate, SecretBuffer TlsKey);
+    private sealed record JoinedCertificate(ClusterCertificate Certificate, SecretBuffer TlsKey, IReadOnlyList<Member> Members);
 }

@@ -44,7 +44,7 @@ internal sealed class EpochKeys(StateDirectory state, RootKey root, HardwareIden
         {
             throw new StoreDamagedException(
                 $"the key of epoch {sent.Epoch}",
-                $"it says that {sent.DrawnBy} generated it, but this HSM does not know that member, or its signature is missing"
+                $"it says that {sent.DrawnBy} generated it, but this HSM does not know that member, or its signature is missing. If all HSMs that this one knew were replaced while it was down, remove it and add a new one"
             );
         }
 

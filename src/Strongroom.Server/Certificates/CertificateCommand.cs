@@ -38,7 +38,7 @@ internal static class CertificateCommand
         {
             CommandLineOptions.Command(
                 "list",
-                "List every certificate that the deployment depends on, with its end. For those that expire within 90 days, show how to renew them.",
+                "List every certificate that the deployment depends on, and when it expires. For those that expire within 90 days, show how to renew them.",
                 "strongroom certificate list --json",
                 ListAsync,
                 CommandLineOptions.Directory,

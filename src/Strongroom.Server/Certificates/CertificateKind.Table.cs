@@ -48,8 +48,13 @@ internal sealed record CertificateKind(string Name, string Stops, Func<Layout, D
     private static string Request(Layout layout, DatedCertificate one) =>
         OwnCommand.In(layout, "certificate request", "--cluster", one.Of, "--out", "cluster.csr");
 
+    // Replacing a trust anchor disconnects its clients. So while they can still connect, the new CA is added beside it.
     private static string ReplaceAnchor(Layout layout, DatedCertificate one) =>
-        OwnCommand.In(layout, "certificate renew-client-ca", "--cluster", one.Of, "--replace", one.Source, "--trust-anchor", "FILE");
+        OwnCommand.In(
+            layout,
+            "certificate renew-client-ca",
+            ["--cluster", one.Of, .. one.HasExpired(DateTimeOffset.UtcNow) ? ["--replace", one.Source] : Array.Empty<string>(), "--trust-anchor", "FILE"]
+        );
 
     private static string RenewHsms(Layout layout, DatedCertificate one) => OwnCommand.In(layout, "certificate renew-hsms", "--hsm", one.Of);
 

@@ -19,14 +19,14 @@ using Kind = Strongroom.Server.Certificates.CertificateKind;
 namespace Strongroom.Server.Certificates;
 
 /// <summary>
-/// Every certificate that the deployment on this machine depends on, with its end. <c>status</c>, <c>doctor</c>, the console and the servers' metrics all
+/// Every certificate that the deployment on this machine depends on, and when it expires. <c>status</c>, <c>doctor</c>, the console and the servers' metrics all
 /// warn from this table. It reads files where it can, so it also covers HSMs that are sealed or down.
 /// </summary>
 internal sealed class CertificateTable(Layout layout)
 {
     public const string Metric = "strongroom_certificate_expiry_timestamp_seconds";
 
-    /// <summary>Returns the certificates, the earliest end first.</summary>
+    /// <summary>Returns the certificates, ordered by their expiry dates.</summary>
     /// <param name="hsms">The state of the HSMs. Only they know the trust anchors for clients.</param>
     /// <param name="cancel">Stops waiting.</param>
     public async Task<DatedCertificate[]> ReadAsync(IReadOnlyList<HsmStatus> hsms, CancellationToken cancel)

@@ -5,6 +5,7 @@ using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Hsms;
+using Strongroom.ControlPlane.Status;
 using Strongroom.Pkcs11;
 using Strongroom.Server.Ceremony;
 using Strongroom.Server.Kms;
@@ -145,9 +146,10 @@ internal static class HsmMembersCommand
             using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
             var clusters = new ClusterControl(layout);
             var cluster = clusters.Find(parsed.GetValue(ClusterCommand.Cluster));
+            var epoch = await EpochAsync(layout, cluster, cancel).ConfigureAwait(false);
             if (clusters.Hsms(cluster).FirstOrDefault(known => known.Hsm == id) is not { } hsm)
             {
-                await RemoveRemoteAsync(parsed, cluster, id, [.. words], cancel).ConfigureAwait(false);
+                await RemoveRemoteAsync(parsed, cluster, id, epoch, [.. words], cancel).ConfigureAwait(false);
                 return 0;
             }
 
@@ -162,9 +164,8 @@ internal static class HsmMembersCommand
             );
             if (removal != Removal.NeverJoined)
             {
-                Screen.Line(
-                    $"The cluster has begun a new epoch with a new cluster key. Audit logs of removed HSMs are in {Path.GetDirectoryName(layout.LostAudit(HsmId.Parse(id)))}."
-                );
+                await ShowEpochAsync(layout, cluster, epoch, cancel).ConfigureAwait(false);
+                Screen.Line($"The audit logs of removed HSMs are in {Path.GetDirectoryName(layout.LostAudit(HsmId.Parse(id)))}.");
             }
 
             return 0;
@@ -175,7 +176,7 @@ internal static class HsmMembersCommand
         }
     }
 
-    private static async Task RemoveRemoteAsync(ParseResult parsed, DeployedCluster cluster, string id, WireAdminWord[] words, CancellationToken cancel)
+    private static async Task RemoveRemoteAsync(ParseResult parsed, DeployedCluster cluster, string id, ulong epoch, WireAdminWord[] words, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var receipt = parsed.GetValue(Receipt) is { } file ? await File.ReadAllBytesAsync(file, cancel).ConfigureAwait(false) : null;
@@ -190,9 +191,24 @@ internal static class HsmMembersCommand
         }
 
         Screen.Done(receipt is null ? $"{id} is removed; it is on another machine, {NotErased}" : $"{id} has destroyed its keys and is removed");
-        Screen.Line("The cluster has begun a new epoch. To delete the rest there, run `strongroom cluster delete`. It keeps the HSM's audit log.");
+        await ShowEpochAsync(layout, cluster, epoch, cancel).ConfigureAwait(false);
+        Screen.Line("On the HSM's machine, run `strongroom cluster delete` to delete its files. Its audit log is kept there.");
         await LeftKmsServers.ShowAsync(layout, cluster, id, words[0], cancel).ConfigureAwait(false);
     }
+
+    private static async Task ShowEpochAsync(Layout layout, DeployedCluster cluster, ulong before, CancellationToken cancel) =>
+        Screen.Line(
+            await EpochAsync(layout, cluster, cancel).ConfigureAwait(false) is var epoch && epoch > before
+                ? $"The cluster has begun epoch {epoch} with a new cluster key."
+                : "This run has begun no new epoch. Either an interrupted run has done so, or the other HSMs run an older version: docs/upgrading.md"
+        );
+
+    private static async Task<ulong> EpochAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel) =>
+        (await new StatusReader(layout).ReadHsmsAsync(cancel).ConfigureAwait(false))
+            .Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)
+            .Select(hsm => hsm.Epoch)
+            .DefaultIfEmpty()
+            .Max();
 
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {

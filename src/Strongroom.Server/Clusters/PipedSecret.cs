@@ -9,6 +9,6 @@ internal enum PipedSecret
     /// <summary>The command also unseals the HSM with them.</summary>
     Unseals,
 
-    /// <summary>The command also unseals the HSM with them. Shares, or a passphrase that nothing follows, stay in the pipe to open a backup.</summary>
+    /// <summary>The command also unseals the HSM with them. The shares stay in the pipe to open a backup. So does a passphrase, if it is the last line.</summary>
     UnsealsAndOpensBackup,
 }

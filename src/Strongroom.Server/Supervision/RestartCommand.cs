@@ -47,7 +47,7 @@ internal static class RestartCommand
         var cluster = clusters.Find(parsed.GetValue(ClusterCommand.Cluster));
         var id = HsmId.Parse(parsed.GetValue(Hsm)!);
 
-        // Without the turn, two commands could each find that the other's HSM serves, and then stop both.
+        // Only one restart runs at a time. Otherwise two commands could each find that the other's HSM serves, and then stop both.
         using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
         var hsm = clusters.Hsms(cluster).FirstOrDefault(known => known.Hsm == id.Value)
             ?? throw new RefusalException($"{cluster.Cluster} has no HSM {id} on this machine.", OwnCommand.In(layout, "hsm list"));

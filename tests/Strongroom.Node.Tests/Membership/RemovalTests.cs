@@ -39,6 +39,23 @@ public sealed class RemovalTests
     }
 
     [Fact]
+    public async Task Admitted_HSM_stays_blank_and_is_admitted_again_when_a_removal_has_begun_an_epoch()
+    {
+        await using var cluster = await TestCluster.StartAsync(2);
+        var joining = await cluster.MakeAsync();
+        var admission = await cluster.AdmitAsync(joining);
+        await using (var leaving = cluster.Nodes[1].Control())
+        await using (var staying = cluster.Nodes[0].Control())
+        {
+            await staying.WithdrawHsmAsync(cluster.Nodes[1].Hsm, await leaving.EraseAsync(cluster.Nodes[1].Hsm, Cancel), Admin, Cancel);
+        }
+
+        Assert.Contains("Admit it again", (await TryAsync(joining, control => control.JoinAsync(admission, Cancel)))!.Cause, StringComparison.Ordinal);
+        await cluster.JoinAsync(joining);
+        await using var user = await cluster.UserAsync(joining);
+    }
+
+    [Fact]
     public async Task HSM_keeps_its_keys_while_no_other_HSM_answers_and_then_removes_the_lost_one()
     {
         await using var cluster = await TestCluster.StartAsync(2);
