@@ -9,7 +9,7 @@
 
 // Whether CKM_GENERIC_SECRET_KEY_GEN can generate the template's key: a generic secret, or a key for one HMAC.
 static bool asks_for_generic_secret(CK_ATTRIBUTE_PTR template, CK_ULONG count) {
-  enum { MOST = 128 };  // longer templates are refused later, and their count may be invalid
+  enum { MOST = 128 };                  // longer templates are refused later, and their count may be invalid
   enum { DRAFT_SHA3_224_HMAC = 0x33 };  // where the SHA-3 types of earlier releases begin
   CK_KEY_TYPE type = CKK_AES;
   for (CK_ULONG i = 0; template != NULL && count <= MOST && i < count; i++)
@@ -133,6 +133,7 @@ static CK_RV wrap(struct sr_session *s, CK_MECHANISM_PTR mechanism, CK_OBJECT_HA
   sr_wrap_key_reply reply;
   CK_RV rv = read_wrapping(s, mechanism, data, &arena, &request.mechanism, &iv);
   if (rv == CKR_OK) {
+    sr_mechanism_renew_iv(mechanism->pParameter, &request.mechanism, &iv.at, &iv.size);
     rv = sr_exchange_wrap_key(s->cluster, &call, &request, &reply);
     if (rv == CKR_OK) {
       CK_ULONG room = *out_size;

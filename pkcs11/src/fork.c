@@ -5,6 +5,7 @@
 #include <stdbool.h>
 
 #include "instance.h"
+#include "written_ivs.h"
 
 static struct {
   pthread_once_t once;
@@ -45,13 +46,15 @@ static bool make_lock(void) {
   return good;
 }
 
-// These two locks are always taken in the same order: first lifecycle, then OpenSSL.
+// These locks are always taken in this order.
 static void before_fork(void) {
   pthread_mutex_lock(&forking.lifecycle);
   pthread_rwlock_wrlock(&forking.openssl);
+  sr_written_ivs_lock();
 }
 
 static void after_fork_in_parent(void) {
+  sr_written_ivs_unlock();
   pthread_rwlock_unlock(&forking.openssl);
   pthread_mutex_unlock(&forking.lifecycle);
 }
@@ -60,6 +63,7 @@ static void after_fork_in_parent(void) {
 static void after_fork_in_child(void) {
   make_lock();
   pthread_mutex_init(&forking.lifecycle, NULL);
+  sr_written_ivs_reset_lock();
   sr_instance_abandon();
 }
 

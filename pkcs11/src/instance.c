@@ -11,7 +11,7 @@
 
 static const CK_SLOT_ID first_slot = 0x2000000000000001;  // the same as CloudHSM's
 
-// The only global state of the process. It exists longer than instances, because programs may initialise, finalise and
+// The global state of the process. It exists longer than instances, because programs may initialise, finalise and
 // fork at any time.
 static struct {
   _Atomic(struct sr_instance *) instance;

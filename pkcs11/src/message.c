@@ -5,6 +5,7 @@
 
 #include "log.h"
 #include "message_params.h"
+#include "params.h"
 #include "session.h"
 #include "stream.h"
 
@@ -35,6 +36,8 @@ static CK_RV read_message(struct sr_operation *o, uint64_t use, const struct sr_
                              &o->mechanism, message);
   o->drawn_iv = message->iv;
   o->drawn_iv_size = message->iv_size;
+  if (rv == CKR_OK && use == SR_USE_ENCRYPT)
+    sr_mechanism_renew_iv(m->parameter, &o->mechanism, &o->drawn_iv, &o->drawn_iv_size);
   return rv;
 }
 

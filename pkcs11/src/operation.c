@@ -88,6 +88,8 @@ static CK_RV read_mechanism(const struct sr_session *s, struct sr_operation *o, 
   if (o->family == SR_MESSAGES) return sr_message_mechanism_read(use, mechanism, info, &o->arena, &o->mechanism);
   CK_RV rv = sr_mechanism_read(mechanism, info, &o->arena, &o->mechanism, &o->drawn_iv, &o->drawn_iv_size);
   if (rv == CKR_OK && s->cluster->config->zero_gcm_iv) sr_mechanism_keep_zero_iv(&o->mechanism, &o->drawn_iv);
+  if (rv == CKR_OK && use == SR_USE_ENCRYPT)
+    sr_mechanism_renew_iv(mechanism->pParameter, &o->mechanism, &o->drawn_iv, &o->drawn_iv_size);
   return rv;
 }
 

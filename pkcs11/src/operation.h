@@ -43,7 +43,7 @@ struct sr_operation {
   enum sr_family caller;  // the family of the current function; the plain functions do not change it
   sr_mechanism mechanism;
   sr_arena arena;     // owns the memory that `mechanism` points to
-  uint8_t *drawn_iv;  // the caller's IV buffer if it was all zero; receives the HSM's IV
+  uint8_t *drawn_iv;  // the caller's IV buffer, if the HSM generates the IV
   size_t drawn_iv_size;
   uint64_t key;
   uint64_t home;  // the cluster's home count at the Init

@@ -4,6 +4,7 @@
 
 #include "caller_memory.h"
 #include "log.h"
+#include "written_ivs.h"
 
 enum { MAX_SHORT = 65536, MAX_AAD = SR_LIMIT_DATA, MAX_PARTS = 16, MAX_PART = 4096 };
 
@@ -320,12 +321,13 @@ static bool all_zero(const sr_bytes *b) {
   return true;
 }
 
+static bool names_generator(const sr_mechanism *m) { return m->hash.present && m->hash.value != CKG_NO_GENERATE; }
+
 // If the caller's IV is all zero, the HSM must generate one, and it is written into the caller's buffer (CloudHSM's
 // convention). The same applies if the caller specifies a generator.
 static void find_drawn_iv(const struct reading *r, uint8_t **drawn_iv, size_t *size) {
   const sr_bytes *iv = &r->out->iv;
-  bool generated = r->out->hash.present && r->out->hash.value != CKG_NO_GENERATE;
-  if (!iv->present || iv->size == 0 || !(generated || all_zero(iv))) return;
+  if (!iv->present || iv->size == 0 || !(names_generator(r->out) || all_zero(iv))) return;
   CK_GCM_PARAMS p;  // CK_GCM_WRAP_PARAMS begins with the same fields
   memcpy(&p, r->from->pParameter, sizeof p);
   *drawn_iv = p.pIv;
@@ -338,12 +340,28 @@ void sr_mechanism_keep_zero_iv(sr_mechanism *mechanism, uint8_t **drawn_iv) {
   *drawn_iv = NULL;
 }
 
+_Static_assert(offsetof(CK_GCM_PARAMS, pIv) == 0 && offsetof(CK_GCM_WRAP_PARAMS, pIv) == 0 &&
+                   offsetof(CK_GCM_MESSAGE_PARAMS, pIv) == 0,
+               "each parameter of AES-GCM begins with pIv");
+
+void sr_mechanism_renew_iv(const void *parameter, sr_mechanism *mechanism, uint8_t **drawn_iv, size_t *drawn_iv_size) {
+  const sr_bytes *iv = &mechanism->iv;
+  if (mechanism->number != CKM_AES_GCM || !iv->present || names_generator(mechanism) ||
+      !sr_written_ivs_find(iv->data, iv->size))
+    return;
+  SET(mechanism->hash, CKG_GENERATE_RANDOM);
+  SET(mechanism->mgf, 0);  // no bits are fixed
+  memcpy(drawn_iv, parameter, sizeof *drawn_iv);
+  *drawn_iv_size = iv->size;
+}
+
 CK_RV sr_mechanism_give_iv(const sr_mechanism *mechanism, const sr_bytes *generated, uint8_t *drawn_iv,
                            size_t drawn_iv_size) {
   if (!generated->present) return CKR_OK;
-  if (drawn_iv != NULL && generated->size <= drawn_iv_size && generated->size <= mechanism->iv.size &&
-      sr_caller_memory_replace(drawn_iv, mechanism->iv.data, generated->data, generated->size))
-    return CKR_OK;
+  bool fits = drawn_iv != NULL && generated->size <= drawn_iv_size && generated->size <= mechanism->iv.size;
+  if (fits && !sr_written_ivs_add(drawn_iv, generated->data, generated->size))
+    return sr_refuse(CKR_HOST_MEMORY, "out of memory");
+  if (fits && sr_caller_memory_replace(drawn_iv, mechanism->iv.data, generated->data, generated->size)) return CKR_OK;
   return sr_refuse_with_warning(
       CKR_ARGUMENTS_BAD,
       "the HSM generated an IV but can't write it to pIv: the memory is read-only or was changed since the Init. Keep "

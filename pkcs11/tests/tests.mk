@@ -86,7 +86,7 @@ $(OUT)/live_%.o: tests/live/%.c | $(OUT)
 	$(CC) $(ALL_CFLAGS) -Itests -c -o $@ $<
 
 $(OUT)/live: $(LIVE)
-	$(CC) $(SANITIZE) -o $@ $(LIVE) -ldl
+	$(CC) $(SANITIZE) -o $@ $(LIVE) -ldl -lpthread
 
 live: $(LIBRARY) $(OUT)/live
 	$(OUT)/live

@@ -119,6 +119,7 @@ int main(void) {
   test_keys();
   test_wrapping();
   test_messages();
+  test_returning_ivs();
   test_objects();
   test_users();
   test_without_login();

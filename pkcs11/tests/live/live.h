@@ -62,6 +62,7 @@ void test_digests(void);
 void test_keys(void);
 void test_wrapping(void);
 void test_messages(void);
+void test_returning_ivs(void);
 void test_objects(void);
 void test_users(void);
 void test_without_login(void);

@@ -85,7 +85,11 @@ public sealed class FipsModeTests : IClassFixture<FipsDeployment>, IDisposable
         Assert.Contains(first, octet => octet != 0);
         Assert.Equal(data, _token.Decrypt(Gcm(first), key, ciphertext).Output);
 
-        // The buffer now holds the generated IV, not zeros: reusing it counts as an IV chosen by the caller, which is refused.
+        // The library knows that it wrote this IV, so the HSM generates a new one. A changed IV is the caller's choice.
+        var used = first.ToArray();
+        Assert.Equal(Ck.Ok, _token.Encrypt(Gcm(first), key, data).Rv);
+        Assert.NotEqual(used, first);
+        first[0] ^= 1;
         Assert.Equal(MechanismParamInvalid, _token.Encrypt(Gcm(first), key, data).Rv);
         Assert.Equal(MechanismParamInvalid, _token.Encrypt(Gcm(Drawn(16)), key, data).Rv);
 
@@ -102,6 +106,7 @@ public sealed class FipsModeTests : IClassFixture<FipsDeployment>, IDisposable
             Ck.Ok,
             _token.Unwrap(Gcm(third), key, wrapped.Wrapped, CkAttribute.Of(Cka.Class, Ck.SecretKey), CkAttribute.Of(Cka.KeyType, Ck.Aes), Session).Rv
         );
+        third[0] ^= 1;
         Assert.Equal(MechanismParamInvalid, _token.Wrap(Gcm(third), key, key).Rv);
 
         var vendor = new Mechanism(0x80001087, m => m.Words(0, 0, 0, 0, 0, 128));
