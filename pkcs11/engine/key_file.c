@@ -1,6 +1,7 @@
 #include "key_file.h"
 
 #include <openssl/pem.h>
+#include <string.h>
 
 #include "errors.h"
 #include "reference.h"
@@ -44,7 +45,9 @@ EVP_PKEY *key_file_load(ENGINE *engine, const char *path, UI_METHOD *ui, void *d
   BIO_free(file);
   sr_text_free(text, size);
   if (read == NULL) {
-    key_error(CLOUDHSM_R_FILE, "%s: %s", path, error);
+    if (strcasestr(path, "pkcs11:") != NULL || strcasestr(path, "pin-value") != NULL)
+      key_error(CLOUDHSM_R_FILE, "the engine reads only key files. For a PKCS#11 URI, use the OpenSSL provider");
+    else key_error(CLOUDHSM_R_FILE, "%s: %s", path, error);
     return NULL;
   }
   const RSA *rsa = EVP_PKEY_get_base_id(read) == EVP_PKEY_RSA ? EVP_PKEY_get0_RSA(read) : NULL;

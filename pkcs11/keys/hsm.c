@@ -20,8 +20,9 @@ static struct {
   pthread_mutex_t lock;
   CK_SESSION_HANDLE idle[KEPT_SESSIONS];
   unsigned idle_count;
-  char pin[PIN_SIZE];  // kept, since servers clear the environment of their workers
-  bool has_given_pin;  // by hsm_set_pin, which the environment does not change
+  char pin[PIN_SIZE];       // kept, since servers clear the environment of their workers
+  bool has_given_pin;       // by hsm_require_pin, which the environment does not change
+  char accepted[PIN_SIZE];  // the PIN of the last login, here or in the parent process; empty: none
 } hsm = {.once = PTHREAD_ONCE_INIT, .lock = PTHREAD_MUTEX_INITIALIZER};
 
 static void before_fork(void) { pthread_mutex_lock(&hsm.lock); }
@@ -61,9 +62,13 @@ CK_RV hsm_first_slot(CK_SLOT_ID *slot) {
   return rv;
 }
 
-static CK_RV log_in(CK_SESSION_HANDLE session, bool insist) {
-  char pin[PIN_SIZE];
-  if (!read_pin(pin)) return sr_refuse(CKR_PIN_INCORRECT, "CLOUDHSM_PIN is not set");
+static void accept_pin(const char *pin) {
+  pthread_mutex_lock(&hsm.lock);
+  strcpy(hsm.accepted, pin);
+  pthread_mutex_unlock(&hsm.lock);
+}
+
+static CK_RV log_in_with(CK_SESSION_HANDLE session, const char *pin, bool insist) {
   CK_SLOT_ID slot;
   CK_SLOT_INFO info = {0};  // the description contains the cluster's id
   CK_RV rv = hsm_first_slot(&slot);
@@ -74,6 +79,7 @@ static CK_RV log_in(CK_SESSION_HANDLE session, bool insist) {
   switch (attempt_begin(&attempt, info.slotDescription, pin, insist)) {
     case ATTEMPT_PERMITTED:
       rv = C_Login(session, CKU_USER, (CK_UTF8CHAR_PTR)pin, strlen(pin));
+      if (rv == CKR_OK) accept_pin(pin);  // before the next thread's attempt can find the login
       attempt_end(&attempt, rv == CKR_PIN_INCORRECT);
       break;
     case ATTEMPT_REFUSED_BEFORE:
@@ -85,8 +91,22 @@ static CK_RV log_in(CK_SESSION_HANDLE session, bool insist) {
     default:
       rv = sr_refuse(CKR_DEVICE_ERROR, "another program on this machine has been trying to log in for too long");
   }
+  return rv;
+}
+
+static CK_RV log_in(CK_SESSION_HANDLE session, bool insist) {
+  char pin[PIN_SIZE];
+  CK_RV rv =
+      read_pin(pin) ? log_in_with(session, pin, insist) : sr_refuse(CKR_PIN_INCORRECT, "CLOUDHSM_PIN is not set");
   explicit_bzero(pin, sizeof pin);
   return rv;
+}
+
+static CK_RV open_session(CK_SESSION_HANDLE *session) {
+  CK_SLOT_ID slot;
+  CK_RV rv = C_Initialize(NULL);
+  if (rv == CKR_OK || rv == CKR_CRYPTOKI_ALREADY_INITIALIZED) rv = hsm_first_slot(&slot);
+  return rv == CKR_OK ? C_OpenSession(slot, CKF_SERIAL_SESSION, NULL, NULL, session) : rv;
 }
 
 static CK_RV take_session(CK_SESSION_HANDLE *session, bool insist) {
@@ -95,10 +115,7 @@ static CK_RV take_session(CK_SESSION_HANDLE *session, bool insist) {
   if (kept) *session = hsm.idle[--hsm.idle_count];
   pthread_mutex_unlock(&hsm.lock);
   if (kept) return CKR_OK;
-  CK_SLOT_ID slot;
-  CK_RV rv = C_Initialize(NULL);
-  if (rv == CKR_OK || rv == CKR_CRYPTOKI_ALREADY_INITIALIZED) rv = hsm_first_slot(&slot);
-  if (rv == CKR_OK) rv = C_OpenSession(slot, CKF_SERIAL_SESSION, NULL, NULL, session);
+  CK_RV rv = open_session(session);
   if (rv != CKR_OK) return rv;
   rv = log_in(*session, insist);
   if (rv == CKR_OK || rv == CKR_USER_ALREADY_LOGGED_IN) return CKR_OK;
@@ -160,14 +177,63 @@ bool hsm_start(void) {
   return true;
 }
 
-bool hsm_set_pin(const char *pin) {
-  bool fits = strlen(pin) < PIN_SIZE;
+enum likeness { NONE_ACCEPTED, SAME_PIN, SAME_USER, OTHER_USER };
+
+static enum likeness compare_with_accepted(const char *pin) {
   pthread_mutex_lock(&hsm.lock);
-  if (fits) strcpy(hsm.pin, pin);
-  hsm.has_given_pin = hsm.has_given_pin || fits;
+  enum likeness likeness = hsm.accepted[0] == '\0'                                  ? NONE_ACCEPTED
+                           : strcmp(pin, hsm.accepted) == 0                         ? SAME_PIN
+                           : strncmp(pin, hsm.accepted, strcspn(pin, ":") + 1) == 0 ? SAME_USER
+                                                                                    : OTHER_USER;
   pthread_mutex_unlock(&hsm.lock);
-  if (!fits) key_error(CLOUDHSM_R_NO_PIN, "a PIN has at most %d bytes", PIN_SIZE - 1);
-  return fits;
+  return likeness;
+}
+
+static bool refuse_other_pin(void) {
+  key_error(CLOUDHSM_R_OTHER_PIN,
+            "this process has logged in with another PIN, and can have only one login. Use the same PIN for all keys, "
+            "or restart the program");
+  return false;
+}
+
+// Unlike take_session, this does not accept a login that another PIN has made.
+static bool prove_pin(const char *pin) {
+  CK_SESSION_HANDLE session;
+  CK_RV rv = open_session(&session);
+  bool is_open = rv == CKR_OK;
+  if (is_open) rv = log_in_with(session, pin, false);
+  bool good = rv == CKR_OK || (rv == CKR_USER_ALREADY_LOGGED_IN && compare_with_accepted(pin) == SAME_PIN);
+  if (good) {
+    give_back(session);
+    return true;
+  }
+  if (rv == CKR_USER_ALREADY_LOGGED_IN || rv == CKR_USER_ANOTHER_ALREADY_LOGGED_IN) refuse_other_pin();
+  else key_error(CLOUDHSM_R_HSM_REFUSED, "login: %s: %s", sr_rv_name(rv), sr_last_cause());
+  if (is_open) C_CloseSession(session);
+  return false;
+}
+
+static bool require_usual_pin(void) {
+  char pin[PIN_SIZE];
+  bool good = !read_pin(pin) || compare_with_accepted(pin) == SAME_PIN || prove_pin(pin);
+  explicit_bzero(pin, sizeof pin);
+  return good;
+}
+
+bool hsm_require_pin(const char *given) {
+  if (given == NULL) return require_usual_pin();
+  if (given[0] == '\0' || strlen(given) >= PIN_SIZE) {
+    key_error(CLOUDHSM_R_NO_PIN, "a PIN must have 1 to %d bytes", PIN_SIZE - 1);
+    return false;
+  }
+  enum likeness likeness = compare_with_accepted(given);
+  if (likeness == OTHER_USER) return refuse_other_pin();
+  if (likeness != SAME_PIN && !prove_pin(given)) return false;
+  pthread_mutex_lock(&hsm.lock);
+  strcpy(hsm.pin, given);
+  hsm.has_given_pin = true;
+  pthread_mutex_unlock(&hsm.lock);
+  return true;
 }
 
 bool hsm_log_in(void) {

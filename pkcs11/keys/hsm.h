@@ -18,8 +18,10 @@ bool hsm_prepare(void);
 // while the HSM is unavailable.
 bool hsm_start(void);
 
-// Logs in with this PIN from now on. False: the error is set.
-bool hsm_set_pin(const char *pin);
+// Makes sure that the following calls use a login with this PIN (NULL: the PIN that was given before, or else that of
+// the environment). A process has one login, so another PIN is accepted only after that login has ended. A given PIN
+// must also be for the same user, because keys that are already loaded need that user. False: the error is set.
+bool hsm_require_pin(const char *given);
 
 // Logs in now, so that a wrong PIN is known before it is needed; it is tried even if it was refused before. False: the
 // OpenSSL error is set.

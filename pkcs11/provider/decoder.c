@@ -61,7 +61,7 @@ static size_t look_up(const struct pem_block *block, uint8_t out[REFERENCE_ROOM]
   memcpy(text, uri, size);
   text[size] = '\0';
   uint8_t info[HSM_MAX_PUBLIC_KEY];
-  if (!find_handles(text, handles, &count, &are_private) || count == 0 || !are_private ||
+  if (!find_handles(text, handles, &count, &are_private) || !are_private ||
       !hsm_read_public_key(handles[0], info, &size))
     return 0;
   return reference_write(handles[0], info, size, out);

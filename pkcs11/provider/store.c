@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "algorithms.h"
-#include "errors.h"
 #include "find.h"
 #include "hsm.h"
 
@@ -15,12 +14,12 @@ struct store {
 
 static void *open_uri(void *context, const char *uri) {
   (void)context;
+  // OSSL_STORE_open_ex has set a mark and tried the URI as a file name. That error quotes the URI with its password.
+  host.ERR_pop_to_mark();
+  host.ERR_set_mark();
   struct store *s = calloc(1, sizeof *s);
   if (s == NULL) return NULL;
-  if (find_handles(uri, s->handles, &s->count, &s->are_private)) {
-    if (s->count > 0) return s;
-    key_error(CLOUDHSM_R_URI, "%s: this user has no such key in the cluster", uri);
-  }
+  if (find_handles(uri, s->handles, &s->count, &s->are_private)) return s;
   free(s);
   return NULL;
 }

@@ -58,24 +58,25 @@ static bool read_part(char *name, struct uri *out) {
   else if (strcmp(name, "token") == 0) out->search.token = value;
   else if (strcmp(name, "serial") == 0) out->search.serial = value;
   else if (strcmp(name, "type") == 0) return read_type(value, out);
-  else if (strcmp(name, "pin-value") == 0) out->pin = value;
+  else if (strcmp(name, "pin-value") == 0 && out->pin == NULL) out->pin = value;
   else if (strcmp(name, "id") == 0) out->search.id = (uint8_t *)value, out->search.id_size = (size_t)size;
   else return is_ignored(name);
   return true;
 }
 
 bool uri_parse(const char *text, struct uri *out) {
-  *out = (struct uri){.search.class = CKO_PRIVATE_KEY, .text = strdup(text)};
+  *out = (struct uri){.search.class = CKO_PRIVATE_KEY, .text = strdup(text), .text_size = strlen(text)};
   if (out->text == NULL) return false;
   bool good = strncmp(text, scheme, sizeof scheme - 1) == 0;
   char *rest = good ? out->text + sizeof scheme - 1 : NULL, *part;
-  while (good && (part = strsep(&rest, ";?&")) != NULL) {
+  for (unsigned number = 1; good && (part = strsep(&rest, ";?&")) != NULL; number++) {
     good = part[0] == '\0' || read_part(part, out);
+    // The part may be the end of a password that contains a separator, so only its number is named.
     if (!good)
       key_error(CLOUDHSM_R_URI,
-                "the provider can't look for \"%s\"; it knows object, id, type, token, serial "
-                "and pin-value",
-                part);
+                "the provider can't use attribute %u of the URI. It knows object, id, type (private or public), token, "
+                "serial and one pin-value. In values, write ; ? & and %% as %%3B %%3F %%26 and %%25",
+                number);
   }
   if (good) return true;
   uri_free(out);
@@ -83,7 +84,7 @@ bool uri_parse(const char *text, struct uri *out) {
 }
 
 void uri_free(struct uri *uri) {
-  if (uri->pin != NULL) explicit_bzero(uri->pin, strlen(uri->pin));
+  explicit_bzero(uri->text, uri->text_size);
   free(uri->text);
   uri->text = uri->pin = NULL;
 }

@@ -9,6 +9,7 @@ struct uri {
   bool names_class;
   char *pin;  // pin-value; NULL: none
   char *text;
+  size_t text_size;
 };
 
 // False, with the error set, if it is not such a URI, or names what the provider can't look for.

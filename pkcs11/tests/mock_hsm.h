@@ -24,7 +24,7 @@ enum mock_fault {
 enum {
   MOCK_CREATIONS = 4096,      // number of created keys that it remembers
   MOCK_FIRST_CREATED = 1000,  // the handle of the first of them; the next has the next number
-  MOCK_FOUND = 600,           // each search finds the handles 1 to 600
+  MOCK_FOUND = 600,           // each search finds the handles 1 to 600, unless its template contains "missing"
   MOCK_UNCACHED_KEY = 7,      // a key whose permission the library must request before each operation
   MOCK_MISSING_KEY = 404,     // a handle without a key; every other handle is a key with all permissions
   MOCK_PLACES = 4,

@@ -208,6 +208,11 @@ static void Wrong_references_sign_nothing(void) {
   }
   CHECK(ENGINE_load_private_key(engine, "/no/such/file", NULL, NULL) == NULL);
   CHECK(has_error("can't be read"));
+  const char *detail = "";
+  CHECK(ENGINE_load_private_key(engine, "pkcs11:object=web;pin-value=user:secret", NULL, NULL) == NULL);
+  CHECK(ERR_get_error_all(NULL, NULL, NULL, &detail, NULL) != 0);
+  CHECK(strstr(detail, "use the OpenSSL provider") != NULL && strstr(detail, "secret") == NULL);
+  ERR_clear_error();
   char path[] = "/tmp/sr-own-XXXXXX";
   FILE *file = fdopen(mkstemp(path), "w");
   EVP_PKEY *own = EVP_EC_gen("P-256");

@@ -8,6 +8,7 @@
 #include <openssl/store.h>
 #include <openssl/x509.h>
 #include <pthread.h>
+#include <stdbool.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -150,6 +151,69 @@ static void A_URI_finds_keys_of_the_HSM(void) {
   ERR_clear_error();
 }
 
+static bool opens(const char *uri) {
+  OSSL_STORE_CTX *store = OSSL_STORE_open(uri, NULL, NULL, NULL, NULL);
+  OSSL_STORE_close(store);
+  return store != NULL;
+}
+
+// The mock's log is next to its configuration.
+static bool is_logged(const char *text) {
+  const char *config = getenv("STRONGROOM_PKCS11_CONFIG");
+  char line[2048];
+  snprintf(line, sizeof line, "%.*s/log", (int)(strrchr(config, '/') - config), config);
+  FILE *log = fopen(line, "r");
+  bool found = false;
+  while (log != NULL && fgets(line, sizeof line, log) != NULL)
+    found |= strstr(line, text) != NULL && strstr(line, "wrong user or password") == NULL;
+  if (log != NULL) fclose(log);
+  return found;
+}
+
+static void No_password_of_a_URI_reaches_an_error_or_the_log(void) {
+  static const char *const uris[] = {
+      "pkcs11:object=missing?pin-value=user:password",
+      "pkcs11:object=missing,pin-value=user:password",
+      "pkcs11:object=missing%3Fpin-value%3Duser%3Apassword",
+      "pkcs11:object=web?pin-value:user:password",
+      "pkcs11:object=web?pin=user:password",
+      "pkcs11:object=web?pin-value=user:a;password",
+      "pkcs11:object=web?pin-value=user:a&password=b",
+      "pkcs11:object=web?pin-value=user:%password",
+      "pkcs11:object=web?pin-value=other:password",
+      "pkcs11:object=web?pin-value=other:a&pin-value=user:password",
+  };
+  for (size_t i = 0; i < sizeof uris / sizeof *uris; i++) {
+    CHECK(!opens(uris[i]) && ERR_peek_error() != 0);
+    for (const char *detail; ERR_get_error_all(NULL, NULL, NULL, &detail, NULL) != 0;) {
+      if (strstr(detail, "password") != NULL) fprintf(stderr, "    %s: %s\n", uris[i], detail);
+      CHECK(strstr(detail, "password") == NULL);
+    }
+  }
+  CHECK(is_logged("(object=missing)") && !is_logged("password"));
+}
+
+static void A_second_PIN_is_not_served_by_the_first_login(void) {
+  static const struct {
+    const char *uri, *environment;
+    bool opens;
+  } cases[] = {
+      {"pkcs11:type=private", "user:password", true},
+      {"pkcs11:type=private", "other:password", false},
+      {"pkcs11:type=private?pin-value=other:password", "user:password", false},
+      {"pkcs11:type=private?pin-value=user:wrong", "user:password", false},
+      {"pkcs11:type=private?pin-value=", "user:password", false},
+      {"pkcs11:type=private?pin-value=user%3Apassword", "other:password", true},
+  };
+  for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+    setenv("CLOUDHSM_PIN", cases[i].environment, 1);
+    bool is_opened = opens(cases[i].uri);
+    if (is_opened != cases[i].opens) fprintf(stderr, "    %s with %s:\n", cases[i].uri, cases[i].environment);
+    CHECK_EQUAL(is_opened, cases[i].opens);
+  }
+  CHECK(!opens("pkcs11:type=private?pin-value=other:password") && has_error("another PIN"));
+}
+
 static void Damaged_files_are_refused(void) {
   static const char *const labels[] = {"CLOUDHSM KEY REFERENCE", "PKCS#11 PROVIDER URI", "EC PRIVATE KEY",
                                        "PRIVATE KEY"};
@@ -213,6 +277,8 @@ int main(void) {
   RUN(A_duplicate_signs_as_its_original);
   RUN(Keys_that_are_not_in_the_HSM_still_work);
   RUN(A_URI_finds_keys_of_the_HSM);
+  RUN(A_second_PIN_is_not_served_by_the_first_login);
+  RUN(No_password_of_a_URI_reaches_an_error_or_the_log);
   RUN(Damaged_files_are_refused);
   RUN(Threads_and_a_forked_child_share_a_key);
   RUN(The_provider_can_be_unloaded_and_loaded_again);

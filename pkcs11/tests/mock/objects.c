@@ -80,10 +80,11 @@ void mock_set_attributes(sr_writer *w, struct request *q) {
 void mock_find_objects(sr_writer *w, struct request *q) {
   uint64_t after = 0, limit = 0;
   sr_get_uint(&q->fields, &q->session);
+  bool finds_nothing = memmem(q->fields.data, q->fields.size, "missing", 7) != NULL;
   mock_skip(&q->fields);
   sr_get_uint(&q->fields, &after);
   sr_get_uint(&q->fields, &limit);
-  uint64_t left = after < MOCK_FOUND ? MOCK_FOUND - after : 0, count = left < limit ? left : limit;
+  uint64_t left = after < MOCK_FOUND && !finds_nothing ? MOCK_FOUND - after : 0, count = left < limit ? left : limit;
   mock_begin_reply(w, q, 2, CKR_OK);
   sr_put_array(w, count);
   for (uint64_t i = 1; i <= count; i++) sr_put_uint(w, after + i);
