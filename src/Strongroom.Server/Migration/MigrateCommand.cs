@@ -60,7 +60,7 @@ internal static class MigrateCommand
                 {
                     if (isComplete || !report.IsEmpty)
                     {
-                        report.Print();
+                        report.Print(isComplete);
                     }
                 }
             },

@@ -12,7 +12,7 @@ internal enum MoveOutcome
     /// <summary>The target has a different key with the same names.</summary>
     Replaced,
 
-    /// <summary>The object can't be moved. That is expected, and does not change the exit status.</summary>
+    /// <summary>The object can't be moved. That is expected, but the other system is still needed.</summary>
     Stays,
 
     Failed,

@@ -8,6 +8,13 @@ migrate() {
     [ "$status" -eq "$1" ] || fail "Exit status $status of: migrate ${*:2}"$'\n'"$(jq -c '.[] | select(.result == "failed")' report.json; cat report.err)"
 }
 
+# incomplete TEXT COMMAND…: the command must print the text, and end with the status that says that the old keys are still needed.
+incomplete() {
+    local output status=0
+    output=$("${@:2}" 2>&1) || status=$?
+    [ "$status" -eq 2 ] && grep -F -- "$1" <<<"$output" || fail "Expected the status 2 and \"$1\" from: ${*:2}"$'\n'"$output"
+}
+
 # counts TEXT: the numbers of results in the last report, such as "moved=3 stays=1"
 counts() {
     local found

@@ -106,6 +106,10 @@ internal sealed class FileContents(string? passphraseFile, MigrationReport repor
                 );
                 CryptographicOperations.ZeroMemory(der);
             }
+            else if (!kind.EndsWith("PARAMETERS", StringComparison.Ordinal) && !kind.Contains("PUBLIC KEY", StringComparison.Ordinal))
+            {
+                report.Add("entry", path, MoveResult.Stays($"its block {kind} is neither a private key nor a certificate"));
+            }
         }
 
         if (isEmpty)

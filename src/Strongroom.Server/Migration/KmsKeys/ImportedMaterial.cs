@@ -4,17 +4,59 @@ using System.Text.Json.Nodes;
 namespace Strongroom.Server.Migration.KmsKeys;
 
 /// <summary>Imports the material of a key again, if its owner imported it into the source. No KMS gives out other material.</summary>
-internal sealed class ImportedMaterial(KmsCalls source, KmsCalls target, JsonObject key, string? folder)
+/// <param name="source">The KMS of the original.</param>
+/// <param name="target">The KMS of the counterpart.</param>
+/// <param name="key">The original's metadata.</param>
+/// <param name="folder">The folder with the material, or null.</param>
+/// <param name="isAwaited">Whether an earlier counterpart has <see cref="Counterparts.WaitingTag"/>.</param>
+internal sealed class ImportedMaterial(KmsCalls source, KmsCalls target, JsonObject key, string? folder, bool isAwaited)
 {
     public const string Symmetric = "SYMMETRIC_DEFAULT";
     public const string Imported = "EXTERNAL";
     private const int Largest = 16 << 10;
+    private readonly byte[] _challenge = Challenge.Create();
+
+    public bool LacksFile => IsImported && (folder is null || new FileInfo(FilePath) is not { Exists: true, Length: > 0 and <= Largest });
+
+    private bool IsImported => key.Field("Origin") == Imported;
 
     private string FileName => $"{Path.GetFileName(key.Field("KeyId"))}.bin";
 
+    private string FilePath => Path.Combine(folder!, FileName);
+
     private bool IsSecretKey => SpecOf(key) == Symmetric || key.Field("KeyUsage") == "GENERATE_VERIFY_MAC";
 
+    private string? WhyIncomparable =>
+        SpecOf(key) == Symmetric ? "each KMS has its own ciphertexts; re-encrypt its data"
+        : key.Field("KeyState") != "Enabled" ? "the key is not enabled"
+        : null;
+
     public static string SpecOf(JsonObject key) => new[] { key.Field("KeySpec"), key.Field("CustomerMasterKeySpec"), Symmetric }.First(spec => spec.Length > 0);
+
+    /// <summary>Returns why the file must not be imported, or null. A key never accepts other material later, so this runs before the key is created.</summary>
+    public async Task<MoveResult?> CheckAsync(JsonObject? copy, bool loosens)
+    {
+        if (!IsImported || !IsMissingIn(copy) || LacksFile)
+        {
+            return null;
+        }
+
+        if (copy is not null && !isAwaited && !loosens)
+        {
+            return Loosening.Refuse($"the material of its copy {copy.Field("Arn")} may have been deleted on purpose", "imports it");
+        }
+
+        if (WhyIncomparable is not null)
+        {
+            return null;
+        }
+
+        var answer = await AskAsync(source, key).ConfigureAwait(false);
+        var material = File.ReadAllBytes(FilePath);
+        var isSame = MaterialCheck.Gives(SpecOf(key), material, _challenge, answer);
+        CryptographicOperations.ZeroMemory(material);
+        return isSame == false ? MoveResult.Failed($"{FileName} is not the material of this key, and was not imported; correct the file") : null;
+    }
 
     /// <param name="copy">The counterpart's metadata. Null in a dry run, if the counterpart does not exist.</param>
     /// <param name="isDryRun">Whether to change nothing.</param>
@@ -24,7 +66,7 @@ internal sealed class ImportedMaterial(KmsCalls source, KmsCalls target, JsonObj
             copy is null ? ""
             : copy.Field("Arn") == key.Field("Arn") ? "same ARN; "
             : $"now {copy.Field("Arn")}; ";
-        if (key.Field("Origin") != Imported)
+        if (!IsImported)
         {
             var duty = key.Field("KeyUsage") switch
             {
@@ -35,40 +77,44 @@ internal sealed class ImportedMaterial(KmsCalls source, KmsCalls target, JsonObj
             return new(MoveOutcome.Replaced, $"{where}its material can't leave the KMS; {duty}");
         }
 
-        var isMissing = copy is null || copy.Field("KeyState") == "PendingImport";
-        if (isMissing && (folder is null || new FileInfo(Path.Combine(folder, FileName)) is not { Exists: true, Length: > 0 and <= Largest }))
+        var isMissing = IsMissingIn(copy);
+        if (isMissing && LacksFile)
         {
             return MoveResult.Stays($"{where}its material was imported; give --material a folder with {FileName}");
         }
 
-        if (copy is null || (isMissing && isDryRun))
+        if (isAwaited && !isDryRun)
         {
-            return new(MoveOutcome.Moved, "");
+            await target.UntagAsync(copy!.Field("KeyId"), [Counterparts.WaitingTag]).ConfigureAwait(false);
         }
 
-        if (isMissing)
+        if (isMissing && !isDryRun)
         {
-            await ImportAsync(copy.Field("KeyId")).ConfigureAwait(false);
+            await ImportAsync(copy!.Field("KeyId")).ConfigureAwait(false);
         }
 
         var outcome = isMissing ? MoveOutcome.Moved : MoveOutcome.Present;
-        return SpecOf(key) == Symmetric ? new(outcome, $"{where}not verified, because each KMS has its own ciphertexts; re-encrypt its data")
-            : key.Field("KeyState") != "Enabled" || copy.Field("KeyState") == "Disabled" ? new(outcome, $"{where}not verified, because the key is not enabled")
-            : await IsSameAsync(copy.Field("KeyId")).ConfigureAwait(false) ? new(outcome, $"{where}verified by {(IsSecretKey ? "a MAC" : "its public key")}")
-            : MoveResult.Failed($"{where}its material differs from the original's; schedule the deletion of the new key, and correct {FileName}");
+        return (WhyIncomparable ?? (copy?.Field("KeyState") == "Disabled" ? "the copy is not enabled" : null)) is { } reason
+                ? new(outcome, $"{where}not verified, because {reason}", NeedsOriginal: true)
+            : isMissing && isDryRun ? new(outcome, "")
+            : await VerifyAsync(copy!, isDryRun).ConfigureAwait(false) ? new(outcome, $"{where}verified by {(IsSecretKey ? "a MAC" : "its public key")}")
+            : MoveResult.Failed(
+                $"{where}the copy has other material{(isDryRun ? "" : ", so it was disabled")}; schedule its deletion, correct {FileName}, and add --loosen"
+            );
     }
+
+    private static bool IsMissingIn(JsonObject? copy) => copy is null || copy.Field("KeyState") == "PendingImport";
 
     private async Task ImportAsync(string copyId)
     {
-        var path = Path.Combine(folder!, FileName);
-        var material = File.ReadAllBytes(path);
+        var material = File.ReadAllBytes(FilePath);
         try
         {
             await target.ImportAsync(copyId, material, IsSecretKey, key.Pick("ValidTo")).ConfigureAwait(false);
         }
         catch (Exception error) when (error is CryptographicException or FormatException)
         {
-            throw new RefusalException($"Cannot wrap {path}: {error.Message}", "The file must contain only the key's bytes.", error);
+            throw new RefusalException($"Cannot wrap {FilePath}: {error.Message}", "The file must contain only the key's bytes.", error);
         }
         finally
         {
@@ -76,14 +122,18 @@ internal sealed class ImportedMaterial(KmsCalls source, KmsCalls target, JsonObj
         }
     }
 
-    private async Task<bool> IsSameAsync(string copyId)
+    // A copy that differs is disabled, because it may already have the original's aliases.
+    private async Task<bool> VerifyAsync(JsonObject copy, bool isDryRun)
     {
-        var message = Convert.ToBase64String(Challenge.Create());
-        var algorithm = SpecOf(key).Replace("HMAC_", "HMAC_SHA_", StringComparison.Ordinal);
-        async Task<string> AskAsync(KmsCalls kms, string id) =>
-            IsSecretKey
-                ? (await kms.CallAsync("GenerateMac", id, new() { ["Message"] = message, ["MacAlgorithm"] = algorithm }).ConfigureAwait(false)).Field("Mac")
-                : (await kms.CallAsync("GetPublicKey", id).ConfigureAwait(false)).Field("PublicKey");
-        return await AskAsync(source, key.Field("Arn")).ConfigureAwait(false) == await AskAsync(target, copyId).ConfigureAwait(false);
+        var (expected, found) = (await AskAsync(source, key).ConfigureAwait(false), await AskAsync(target, copy).ConfigureAwait(false));
+        var isSame = expected is not [] && expected.SequenceEqual(found);
+        if (!isSame && !isDryRun)
+        {
+            await target.CallAsync("DisableKey", copy.Field("KeyId")).ConfigureAwait(false);
+        }
+
+        return isSame;
     }
+
+    private Task<byte[]> AskAsync(KmsCalls kms, JsonObject which) => MaterialCheck.AskAsync(kms, which.Field("Arn"), SpecOf(key), _challenge);
 }

@@ -8,19 +8,18 @@ namespace Strongroom.Server.Migration.KmsKeys;
 /// <param name="target">The KMS of the counterpart.</param>
 /// <param name="report">Gets the results.</param>
 /// <param name="targetAliases">The target's aliases before this run.</param>
-/// <param name="counterparts">The keys that migrations have created, by the ARN of their original.</param>
-internal sealed class KeyAttachments(
-    KmsCalls source,
-    KmsCalls target,
-    MigrationReport report,
-    List<JsonObject> targetAliases,
-    Dictionary<string, JsonObject> counterparts
-)
+/// <param name="counterparts">The keys that migrations have created.</param>
+internal sealed class KeyAttachments(KmsCalls source, KmsCalls target, MigrationReport report, List<JsonObject> targetAliases, Counterparts counterparts)
 {
+    /// <summary>Returns the ids of the keys that these aliases name in the target.</summary>
+    public IEnumerable<string> TargetsOf(List<string> aliases) =>
+        targetAliases.Where(alias => aliases.Contains(alias.Field("AliasName"))).Select(alias => alias.TargetKeyId());
+
     /// <param name="key">The original's metadata.</param>
     /// <param name="copy">The counterpart's metadata. Null in a dry run, if the counterpart does not exist.</param>
     /// <param name="aliases">The original's aliases.</param>
-    public async Task CopyAsync(JsonObject key, JsonObject? copy, IEnumerable<string> aliases)
+    /// <param name="mayLoosen">Whether grants may be created.</param>
+    public async Task CopyAsync(JsonObject key, JsonObject? copy, IEnumerable<string> aliases, bool mayLoosen)
     {
         var copyId = copy?.Field("KeyId") ?? "";
         foreach (var alias in aliases)
@@ -28,7 +27,20 @@ internal sealed class KeyAttachments(
             report.Add("alias", alias, await CopyAliasAsync(alias, copyId).ConfigureAwait(false));
         }
 
-        var present = copy is null ? [] : await target.GrantsAsync(copyId).ConfigureAwait(false);
+        // A failure here must not keep the caller from disabling the copy.
+        try
+        {
+            await CopyGrantsAsync(key, copyId, mayLoosen).ConfigureAwait(false);
+        }
+        catch (KmsClientException refused)
+        {
+            report.Add("grants", key.Field("Arn"), MoveResult.Failed(refused.Message));
+        }
+    }
+
+    private async Task CopyGrantsAsync(JsonObject key, string copyId, bool mayLoosen)
+    {
+        var present = copyId is "" ? [] : await target.GrantsAsync(copyId).ConfigureAwait(false);
         foreach (var grant in await source.GrantsAsync(key.Field("Arn")).ConfigureAwait(false))
         {
             var (terms, same) = (TermsOf(grant), present.Find(other => JsonNode.DeepEquals(TermsOf(other), TermsOf(grant))));
@@ -36,6 +48,7 @@ internal sealed class KeyAttachments(
                 same is not null && present.Remove(same) ? new(MoveOutcome.Present, "")
                 : grant.Field("GranteePrincipal") is "" || grant.Field("GranteePrincipal").EndsWith(".amazonaws.com", StringComparison.Ordinal)
                     ? MoveResult.Stays("its grantee is an AWS service")
+                : !mayLoosen ? Loosening.Refuse("only the source has this grant", "copies it")
                 : await ChangeAsync(() => target.CallAsync("CreateGrant", copyId, terms)).ConfigureAwait(false);
             report.Add("grant", NameOf(key, grant), result);
         }
@@ -63,8 +76,7 @@ internal sealed class KeyAttachments(
         var now = targetAliases.Find(other => other.Field("AliasName") == alias)?.TargetKeyId();
         var request = new JsonObject { ["AliasName"] = alias, ["TargetKeyId"] = copyId };
         return now == copyId ? new(MoveOutcome.Present, "")
-            : now is not null && !counterparts.Values.Any(key => key.Field("KeyId") == now)
-                ? MoveResult.Failed($"in the target, it names the key {now}, which was not migrated")
+            : now is not null && !counterparts.Contains(now) ? MoveResult.Failed($"in the target, it names the key {now}, which was not migrated")
             : await ChangeAsync(() => target.CallAsync(now is null ? "CreateAlias" : "UpdateAlias", request)).ConfigureAwait(false);
     }
 

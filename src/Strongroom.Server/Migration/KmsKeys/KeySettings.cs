@@ -1,78 +1,143 @@
 using System.Text.Json.Nodes;
+using Strongroom.Aws.Clients;
 
 namespace Strongroom.Server.Migration.KmsKeys;
 
 /// <summary>Gives a counterpart the present description, tags, rotation, state and policy of its original.</summary>
-internal sealed class KeySettings(KmsCalls source, KmsCalls target)
+/// <param name="source">The KMS of the original.</param>
+/// <param name="target">The KMS of the counterpart.</param>
+/// <param name="report">Gets the results.</param>
+/// <param name="key">The original's metadata.</param>
+/// <param name="copyId">The counterpart's id.</param>
+/// <param name="isNew">Whether this run has created the counterpart. Otherwise each change has its own line in the report.</param>
+/// <param name="mayLoosen">Whether changes may give more access.</param>
+internal sealed class KeySettings(KmsCalls source, KmsCalls target, MigrationReport report, JsonObject key, string copyId, bool isNew, bool mayLoosen)
 {
     // LocalStack accepts a key's material in this tag.
     private const string MaterialTag = "_custom_key_material_";
 
+    private string Arn => key.Field("Arn");
+
     public static bool IsCopied(JsonObject tag) =>
-        tag.Field("TagKey") is not (KmsMigration.OriginTag or MaterialTag) && !tag.Field("TagKey").StartsWith("aws:", StringComparison.Ordinal);
+        tag.Field("TagKey") is not (Counterparts.OriginTag or Counterparts.WaitingTag or MaterialTag)
+        && !tag.Field("TagKey").StartsWith("aws:", StringComparison.Ordinal);
 
-    public async Task CopyAsync(JsonObject key, string copyId)
+    /// <summary>Must run before grants and rotation are copied, because a disabled key accepts neither.</summary>
+    public Task EnableAsync() => key.Field("KeyState") == "Enabled" ? ApplyAsync("state", CompareStateAsync) : Task.CompletedTask;
+
+    public async Task CopyAsync()
     {
-        var (arn, copy) = (key.Field("Arn"), await target.DescribeAsync(copyId).ConfigureAwait(false));
-        if (key.Field("Description") != copy.Field("Description"))
+        await ApplyAsync("description", CompareDescriptionAsync).ConfigureAwait(false);
+        await ApplyAsync("tags", CompareTagsAsync).ConfigureAwait(false);
+        await ApplyAsync("rotation", CompareRotationAsync).ConfigureAwait(false);
+        if (key.Field("KeyState") != "Enabled")
         {
-            await target.CallAsync("UpdateKeyDescription", copyId, new() { ["Description"] = key.Field("Description") }).ConfigureAwait(false);
-        }
-
-        await CopyTagsAsync(arn, copyId).ConfigureAwait(false);
-        if (
-            ImportedMaterial.SpecOf(key) == ImportedMaterial.Symmetric
-            && key.Field("Origin") != ImportedMaterial.Imported
-            && copy.Field("KeyState") == "Enabled"
-        )
-        {
-            await CopyRotationAsync(arn, copyId).ConfigureAwait(false);
-        }
-
-        if ((key.Field("KeyState"), copy.Field("KeyState")) is ("Enabled", "Disabled") or ("Disabled", "Enabled"))
-        {
-            await target.CallAsync(key.Field("KeyState") == "Enabled" ? "EnableKey" : "DisableKey", copyId).ConfigureAwait(false);
+            await ApplyAsync("state", CompareStateAsync).ConfigureAwait(false);
         }
 
         // The policy comes last, because it may take the rights for the other changes away.
-        var policy = await source.PolicyAsync(arn).ConfigureAwait(false);
-        if (policy != await target.PolicyAsync(copyId).ConfigureAwait(false))
+        await ApplyAsync("policy", ComparePolicyAsync).ConfigureAwait(false);
+    }
+
+    private async Task ApplyAsync(string name, Func<Task<Change?>> compare)
+    {
+        try
         {
-            await target.CallAsync("PutKeyPolicy", copyId, new() { ["PolicyName"] = "default", ["Policy"] = policy }).ConfigureAwait(false);
+            var change = await compare().ConfigureAwait(false);
+            if (change is { CanLoosen: true } && !mayLoosen)
+            {
+                report.Add(name, Arn, Loosening.Refuse(change.Difference, $"copies the {name}"));
+            }
+            else if (change is not null)
+            {
+                await (report.IsDryRun ? Task.CompletedTask : change.Apply()).ConfigureAwait(false);
+                if (!isNew)
+                {
+                    report.Add(name, Arn, new(MoveOutcome.Moved, change.Difference));
+                }
+            }
+        }
+        catch (KmsClientException refused)
+        {
+            report.Add(name, Arn, KmsMigration.Failure(refused));
         }
     }
 
-    // Tags that the original has lost are removed, because policies can grant access by tags.
-    private async Task CopyTagsAsync(string arn, string copyId)
+    private async Task<string> ReadCopyAsync(string member) => (await target.DescribeAsync(copyId).ConfigureAwait(false)).Field(member);
+
+    private async Task<Change?> CompareDescriptionAsync() =>
+        key.Field("Description") is var wanted && wanted != await ReadCopyAsync("Description").ConfigureAwait(false)
+            ? new("the descriptions differ", false, () => target.CallAsync("UpdateKeyDescription", copyId, new() { ["Description"] = wanted }))
+            : null;
+
+    // An original without material can't be used either.
+    private async Task<Change?> CompareStateAsync() =>
+        (key.Field("KeyState"), await ReadCopyAsync("KeyState").ConfigureAwait(false)) switch
+        {
+            ("Enabled", "Disabled") => new("the original is enabled, and the copy is disabled", true, () => target.CallAsync("EnableKey", copyId)),
+            ("Disabled" or "PendingImport", "Enabled") => new("the original is not enabled", false, () => target.CallAsync("DisableKey", copyId)),
+            _ => null,
+        };
+
+    private async Task<Change?> ComparePolicyAsync()
     {
-        var wanted = (await source.TagsAsync(arn).ConfigureAwait(false)).FindAll(IsCopied);
+        var (wanted, present) = (await source.PolicyAsync(Arn).ConfigureAwait(false), await target.PolicyAsync(copyId).ConfigureAwait(false));
+        var canLoosen = !PolicyOrder.IsWithin(wanted, present);
+        return !canLoosen && PolicyOrder.IsWithin(present, wanted)
+            ? null
+            : new(canLoosen ? "the original's policy may allow more than the copy's" : "the original's policy is stricter", canLoosen, () =>
+                target.CallAsync("PutKeyPolicy", copyId, new() { ["PolicyName"] = "default", ["Policy"] = wanted })
+            );
+    }
+
+    // Policies can allow and deny by tags, so both adding and removing a tag can give access.
+    private async Task<Change?> CompareTagsAsync()
+    {
+        var wanted = (await source.TagsAsync(Arn).ConfigureAwait(false)).FindAll(IsCopied);
         var present = (await target.TagsAsync(copyId).ConfigureAwait(false)).FindAll(IsCopied);
         var surplus = present.Select(tag => tag.Field("TagKey")).Except(wanted.Select(tag => tag.Field("TagKey"))).ToList();
-        if (surplus is not [])
-        {
-            await target
-                .CallAsync("UntagResource", copyId, new() { ["TagKeys"] = new JsonArray([.. surplus.Select(name => JsonValue.Create(name))]) })
-                .ConfigureAwait(false);
-        }
+        var missing = wanted.FindAll(tag => !present.Exists(other => JsonNode.DeepEquals(tag, other)));
+        var names = string.Join(", ", missing.Select(tag => tag.Field("TagKey")).Concat(surplus));
+        return surplus is [] && missing is [] ? null : new($"these tags differ: {names}", true, CopyTagsAsync);
 
-        if (wanted.FindAll(tag => !present.Exists(other => JsonNode.DeepEquals(tag, other))) is [_, ..] missing)
+        async Task CopyTagsAsync()
         {
-            await target
-                .CallAsync("TagResource", copyId, new() { ["Tags"] = new JsonArray([.. missing.Select(tag => tag.DeepClone())]) })
-                .ConfigureAwait(false);
+            if (surplus is not [])
+            {
+                await target.UntagAsync(copyId, surplus).ConfigureAwait(false);
+            }
+
+            if (missing is not [])
+            {
+                await target
+                    .CallAsync("TagResource", copyId, new() { ["Tags"] = new JsonArray([.. missing.Select(tag => tag.DeepClone())]) })
+                    .ConfigureAwait(false);
+            }
         }
     }
 
-    private async Task CopyRotationAsync(string arn, string copyId)
+    private async Task<Change?> CompareRotationAsync()
     {
         const string Enabled = "KeyRotationEnabled";
         const string Period = "RotationPeriodInDays";
-        var wanted = await source.CallAsync("GetKeyRotationStatus", arn).ConfigureAwait(false);
-        var present = await target.CallAsync("GetKeyRotationStatus", copyId).ConfigureAwait(false);
-        var rotates = wanted.Field(Enabled) == "true";
-        if (rotates != (present.Field(Enabled) == "true") || (rotates && wanted.Field(Period) is { Length: > 0 } days && days != present.Field(Period)))
+        if (
+            ImportedMaterial.SpecOf(key) != ImportedMaterial.Symmetric
+            || key.Field("Origin") == ImportedMaterial.Imported
+            || await ReadCopyAsync("KeyState").ConfigureAwait(false) != "Enabled"
+        )
         {
-            await target.CallAsync(rotates ? "EnableKeyRotation" : "DisableKeyRotation", copyId, rotates ? wanted.Pick(Period) : null).ConfigureAwait(false);
+            return null;
         }
+
+        var wanted = await source.CallAsync("GetKeyRotationStatus", Arn).ConfigureAwait(false);
+        var present = await target.CallAsync("GetKeyRotationStatus", copyId).ConfigureAwait(false);
+        var (rotates, copyRotates) = (wanted.Field(Enabled) == "true", present.Field(Enabled) == "true");
+        return rotates != copyRotates || (rotates && wanted.Field(Period) is { Length: > 0 } days && days != present.Field(Period))
+            ? new(rotates ? "the original rotates on another schedule" : "the original does not rotate", copyRotates, () =>
+                target.CallAsync(rotates ? "EnableKeyRotation" : "DisableKeyRotation", copyId, rotates ? wanted.Pick(Period) : null)
+            )
+            : null;
     }
+
+    private sealed record Change(string Difference, bool CanLoosen, Func<Task> Apply);
 }

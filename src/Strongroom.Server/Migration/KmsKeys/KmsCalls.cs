@@ -131,6 +131,9 @@ internal sealed class KmsCalls(KmsAccess access, CancellationToken cancel) : IDi
 
     public Task<List<JsonObject>> TagsAsync(string key) => ListAsync("Tags", key, "ListResourceTags");
 
+    public Task UntagAsync(string key, IEnumerable<string> names) =>
+        CallAsync("UntagResource", key, new() { ["TagKeys"] = new JsonArray([.. names.Select(name => JsonValue.Create(name))]) });
+
     public async Task<string> PolicyAsync(string key) =>
         (await CallAsync("GetKeyPolicy", key, new() { ["PolicyName"] = "default" }).ConfigureAwait(false)).Field("Policy");
 

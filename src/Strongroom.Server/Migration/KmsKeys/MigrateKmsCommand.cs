@@ -20,6 +20,7 @@ internal static class MigrateKmsCommand
             "strongroom migrate kms --dry-run",
             RunAsync,
             Material,
+            Loosening.Option,
             MigrateCommand.Out
         );
 
@@ -40,7 +41,14 @@ internal static class MigrateKmsCommand
         using var alone = MigrateCommand.Lock($"{to.Endpoint} {to.Region}");
         using var source = new KmsCalls(from, cancel);
         using var target = new KmsCalls(to, cancel);
-        await new KmsMigration(source, target, report, parsed.GetValue(Material), keepsIds: !parsed.GetValue(MigrateCommand.Out))
+        await new KmsMigration(
+            source,
+            target,
+            report,
+            parsed.GetValue(Material),
+            keepsIds: !parsed.GetValue(MigrateCommand.Out),
+            parsed.GetValue(Loosening.Option)
+        )
             .RunAsync()
             .ConfigureAwait(false);
     }

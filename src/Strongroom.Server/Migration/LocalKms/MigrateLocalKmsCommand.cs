@@ -19,7 +19,8 @@ internal static class MigrateLocalKmsCommand
             "local-kms",
             "Create the keys and aliases of a seed file of local-kms in the KMS, with their ids.",
             "strongroom migrate local-kms seed.yaml",
-            RunAsync
+            RunAsync,
+            Loosening.Option
         );
         command.Add(Seed);
         return command;
@@ -38,7 +39,7 @@ internal static class MigrateLocalKmsCommand
         try
         {
             var seed = YamlTree.Parse(await SavedText.ReadFileAsync(path, cancel).ConfigureAwait(false)) as JsonObject ?? [];
-            await new SeedMigration(kms, report).RunAsync(seed).ConfigureAwait(false);
+            await new SeedMigration(kms, report, parsed.GetValue(Loosening.Option)).RunAsync(seed).ConfigureAwait(false);
         }
         catch (FormatException wrong)
         {

@@ -6,7 +6,7 @@ using Strongroom.Server.Migration.KmsKeys;
 namespace Strongroom.Server.Migration.LocalKms;
 
 /// <summary>Creates the keys and aliases of a seed file of local-kms. The keys keep their ids, so a later run finds them.</summary>
-internal sealed class SeedMigration(KmsCalls kms, MigrationReport report)
+internal sealed class SeedMigration(KmsCalls kms, MigrationReport report, bool loosens)
 {
     /// <exception cref="FormatException">The file has no keys.</exception>
     public async Task RunAsync(JsonObject seed)
@@ -25,6 +25,10 @@ internal sealed class SeedMigration(KmsCalls kms, MigrationReport report)
             }
 
             report.Add("key", entry.Id, result);
+            if (entry.Material["BackingKeys"] is JsonArray { Count: > 1 } versions)
+            {
+                report.Add("older backing keys", entry.Id, MoveResult.Stays($"only the last of {versions.Count} is imported"));
+            }
         }
 
         var present = await kms.ListAsync("Aliases").ConfigureAwait(false);
@@ -81,9 +85,17 @@ internal sealed class SeedMigration(KmsCalls kms, MigrationReport report)
             }
 
             var isMissing = copy is null || copy.Field("KeyState") == "PendingImport";
+            if (copy is not null && isMissing && !loosens)
+            {
+                return Loosening.Refuse("the KMS has this key, but its material may have been deleted on purpose", "imports it");
+            }
+
+            var outcome = isMissing ? MoveOutcome.Moved : MoveOutcome.Present;
+            MoveResult? symmetric =
+                key.Spec == ImportedMaterial.Symmetric ? new(outcome, "each KMS has its own ciphertexts; re-encrypt its data", NeedsOriginal: true) : null;
             if (report.IsDryRun)
             {
-                return new(isMissing ? MoveOutcome.Moved : MoveOutcome.Present, "");
+                return symmetric ?? new(outcome, isMissing ? "" : "not verified in a dry run", NeedsOriginal: !isMissing);
             }
 
             if (copy is null)
@@ -100,8 +112,7 @@ internal sealed class SeedMigration(KmsCalls kms, MigrationReport report)
                 await kms.ImportAsync(id, key.Material, key.IsSecretKey, []).ConfigureAwait(false);
             }
 
-            var outcome = isMissing ? MoveOutcome.Moved : MoveOutcome.Present;
-            return key.Spec == ImportedMaterial.Symmetric ? new(outcome, "each KMS has its own ciphertexts; re-encrypt its data")
+            return symmetric is not null ? symmetric.Value
                 : !isComparable ? new(outcome, "")
                 : await IsSameAsync(id, key).ConfigureAwait(false) ? new(outcome, $"verified by {(key.PublicKey is null ? "a MAC" : "its public key")}")
                 : MoveResult.Failed("the KMS has other material under this id");

@@ -62,6 +62,7 @@ internal static class Ck
         PublicExponent = Cka.PublicExponent,
         ValueLength = Cka.ValueLen,
         Extractable = Cka.Extractable,
+        Local = Cka.Local,
         Modifiable = Cka.Modifiable,
         Copyable = Cka.Copyable,
         Destroyable = Cka.Destroyable,

@@ -22,13 +22,13 @@ internal static class KeyReplacement
 
     public static bool IsPossible(ObjectAttributes key) => GeneratorOf(key.KeyType) is not null;
 
-    public static void Generate(TokenObject old, Pkcs11Token target)
+    /// <summary>Returns the handle of the secret or private key.</summary>
+    public static ulong Generate(TokenObject old, Pkcs11Token target)
     {
         var (key, template, generator) = (old.Attributes, old.Template(), GeneratorOf(old.Attributes.KeyType)!.Value);
         if (key.Class == Ck.Class.SecretKey)
         {
-            target.Generate(generator, key.KeyType == Ck.KeyType.Des3 ? template : template.Copy(key, ValueLength));
-            return;
+            return target.Generate(generator, key.KeyType == Ck.KeyType.Des3 ? template : template.Copy(key, ValueLength));
         }
 
         var publicKey = PublicHalf.Template(key).Copy(key, EcParameters);
@@ -37,7 +37,7 @@ internal static class KeyReplacement
             publicKey.Set(ModulusBits, (ulong)Math.Max(key[Modulus].AsSpan().TrimStart((byte)0).Length * 8, FewestRsaBits)).Set(PublicExponent, [1, 0, 1]);
         }
 
-        target.GeneratePair(generator, publicKey, template);
+        return target.GeneratePair(generator, publicKey, template).Private;
     }
 
     private static Ck.Mechanism? GeneratorOf(Ck.KeyType type) =>

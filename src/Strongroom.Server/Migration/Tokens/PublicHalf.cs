@@ -17,12 +17,13 @@ internal static class PublicHalf
             .Set(Wrap, privateKey.Is(Unwrap));
 
     /// <summary>Creates the public key of a private key in Strongroom, unless it exists.</summary>
-    public static void Ensure(Pkcs11Token token, ulong privateKey)
+    public static void Ensure(Pkcs11Token token, ulong privateKey, bool onlyVerifies = false)
     {
         var key = TokenObject.Read(token, privateKey).Attributes;
         if (token.Find(ObjectAttributes.Of(Ck.Class.PublicKey).Allow(Token).Copy(key, Label, Id, Modulus, EcPoint)) is [])
         {
-            token.Create(Template(key).Copy(key, Modulus, PublicExponent, EcParameters, EcPoint));
+            var template = onlyVerifies ? Template(key).Allow(Verify).Set(Encrypt, false) : Template(key);
+            token.Create(template.Copy(key, Modulus, PublicExponent, EcParameters, EcPoint));
         }
     }
 }

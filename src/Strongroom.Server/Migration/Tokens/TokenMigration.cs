@@ -7,26 +7,38 @@ namespace Strongroom.Server.Migration.Tokens;
 /// Copies the objects of one token to another. It keeps no state between runs: an object counts as moved if the target has the same object under the same
 /// names.
 /// </summary>
-internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, MigrationReport report, bool replaces)
+internal sealed class TokenMigration
 {
-    private readonly Lazy<TokenChannel> _channel = new(() => new TokenChannel(source, target));
-
-    // Objects of the target that are known to be the copy of some object. Several objects can have the same names, or none.
-    private readonly HashSet<ulong> _claimed = [];
+    private readonly Pkcs11Token _source;
+    private readonly Pkcs11Token _target;
+    private readonly MigrationReport _report;
+    private readonly bool _replaces;
+    private readonly Lazy<TokenChannel> _channel;
+    private readonly TokenCopies _copies;
     private readonly List<TokenObject> _privateKeysLeft = [];
+    private readonly List<TokenObject> _privateKeysAssumed = [];
+
+    public TokenMigration(Pkcs11Token source, Pkcs11Token target, MigrationReport report, bool replaces)
+    {
+        (_source, _target, _report, _replaces) = (source, target, report, replaces);
+        _channel = new(() => new TokenChannel(source, target));
+        _copies = new(target, _channel);
+    }
 
     /// <param name="labels">Only objects with one of these labels are moved. Empty: all objects.</param>
     public void Run(string[] labels)
     {
-        var handles = labels is [] ? source.Find(new ObjectAttributes().Allow(Token)) : labels.Distinct().SelectMany(WithLabel);
+        var handles = labels is [] ? _source.Find(new ObjectAttributes().Allow(Token)) : labels.Distinct().SelectMany(WithLabel);
 
         // Secret and private keys come first, because public keys and certificates follow their private key.
-        var objects = handles.Select(handle => TokenObject.Read(source, handle)).ToList();
+        var objects = handles.Select(handle => TokenObject.Read(_source, handle)).ToList();
         var namesakes = objects.ToLookup(item => (item.Attributes.Class, item.Name));
+        var obstacles = objects.ToDictionary(item => item.Handle, item => Try(() => Compare(item)));
         foreach (var item in objects.OrderByDescending(item => item.Attributes.Class).ThenBy(item => item.Name, StringComparer.Ordinal))
         {
-            var result = TryMove(item, hasOwnName: item.Name.Length > 0 && namesakes[(item.Attributes.Class, item.Name)].Count() == 1);
-            report.Add(item.Kind, item.Name, result);
+            var hasOwnName = item.Name.Length > 0 && namesakes[(item.Attributes.Class, item.Name)].Count() == 1;
+            var result = obstacles[item.Handle] ?? Try(() => Move(item, hasOwnName))!.Value;
+            _report.Add(item.Kind, item.Name, result);
             if (item.Attributes.Class == Ck.Class.PrivateKey && result.Outcome is not (MoveOutcome.Moved or MoveOutcome.Present))
             {
                 _privateKeysLeft.Add(item);
@@ -35,15 +47,15 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
     }
 
     private List<ulong> WithLabel(string label) =>
-        source.Find(new ObjectAttributes().Allow(Token).Set(Label, label)) is [_, ..] found
+        _source.Find(new ObjectAttributes().Allow(Token).Set(Label, label)) is [_, ..] found
             ? found
-            : throw new RefusalException($"{source.Label} has no object with the label {label}.", "--dry-run without --label lists all objects.");
+            : throw new RefusalException($"{_source.Label} has no object with the label {label}.", "--dry-run without --label lists all objects.");
 
-    private MoveResult TryMove(TokenObject item, bool hasOwnName)
+    private static MoveResult? Try(Func<MoveResult?> step)
     {
         try
         {
-            return Move(item, hasOwnName);
+            return step();
         }
         catch (Pkcs11Exception refused) when (!refused.IsTokenLost)
         {
@@ -51,28 +63,39 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
         }
     }
 
-    private MoveResult Move(TokenObject item, bool hasOwnName)
+    /// <summary>Returns null if the object can go on to <see cref="Move"/>.</summary>
+    private MoveResult? Compare(TokenObject item)
     {
         if (!item.HasKnownType)
         {
             return MoveResult.Stays("this type is not supported");
         }
 
+        _copies.Compare(item);
+        return null;
+    }
+
+    private MoveResult Move(TokenObject item, bool hasOwnName)
+    {
         // Next to a new key with the same id, the old public key or certificate would mislead applications.
         if (_privateKeysLeft.Exists(item.BelongsTo))
         {
             return MoveResult.Stays("its private key was not moved");
         }
 
-        var namesakes = target.Find(item.Names).Where(handle => !_claimed.Contains(handle)).ToList();
-        foreach (var handle in namesakes)
+        if (_copies.TakeCopy(item) is var (copy, by))
         {
-            var comparison = new ObjectComparison(item, TokenObject.Read(target, handle), _channel).Run();
-            if (comparison is not { IsSame: false })
+            if (by is null && item.Attributes.Class == Ck.Class.PrivateKey)
             {
-                _claimed.Add(handle);
-                return new(MoveOutcome.Present, Describe(item, comparison?.By));
+                _privateKeysAssumed.Add(item);
             }
+
+            return Describe(MoveOutcome.Present, item, copy, by);
+        }
+
+        if (_privateKeysAssumed.Exists(item.BelongsTo))
+        {
+            return MoveResult.Stays($"the private key in {_target.Label} is not verified; delete it there to copy both again");
         }
 
         if (item.HasTemplate)
@@ -81,14 +104,17 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
         }
 
         byte[] wrapped = [];
-        if (item.IsSecret && Wrap(item, out wrapped) is { } obstacle)
-        {
-            return Replace(item, obstacle, namesakes);
-        }
-
-        return hasOwnName && namesakes is not [] ? MoveResult.Failed($"{target.Label} has another object with this label and id; rename one of them")
-            : report.IsDryRun ? new(MoveOutcome.Moved, "")
-            : Verify(item, item.IsSecret ? _channel.Value.Unwrap(item, wrapped) : target.Create(item.Template()));
+        var obstacle = item.IsSecret ? Wrap(item, out wrapped) : null;
+        return obstacle is not null && _copies.TakeReplacement(item)
+                ? new(
+                    MoveOutcome.Replaced,
+                    $"{obstacle}, and {_target.Label} has generated another key with its names; {KeyReplacement.Duties(item.Attributes)}"
+                )
+            : hasOwnName && _copies.Namesakes(item) is not []
+                ? MoveResult.Failed($"{_target.Label} has another object with this label and id; rename one of them")
+            : obstacle is not null ? Replace(item, obstacle)
+            : _report.IsDryRun ? new(MoveOutcome.Moved, "")
+            : Verify(item, item.IsSecret ? _channel.Value.Unwrap(item, wrapped) : _target.Create(item.Template()));
     }
 
     /// <summary>Returns why the key can't leave its token, or null.</summary>
@@ -111,43 +137,42 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
         }
     }
 
-    private MoveResult Replace(TokenObject key, string obstacle, List<ulong> namesakes)
+    private MoveResult Replace(TokenObject key, string obstacle)
     {
-        var duties = KeyReplacement.Duties(key.Attributes);
-        if (namesakes is [var earlier, ..])
-        {
-            _claimed.Add(earlier);
-            return new(MoveOutcome.Replaced, $"{obstacle}, and another key has its names; {duties}");
-        }
-
-        if (!replaces || !KeyReplacement.IsPossible(key.Attributes))
+        if (!_replaces || !KeyReplacement.IsPossible(key.Attributes))
         {
             return MoveResult.Stays(KeyReplacement.IsPossible(key.Attributes) ? $"{obstacle}; --replace generates a new key with its names" : obstacle);
         }
 
-        if (!report.IsDryRun)
+        if (!_report.IsDryRun)
         {
-            KeyReplacement.Generate(key, target);
-            _claimed.UnionWith(target.Find(key.Names));
+            _copies.Claim(KeyReplacement.Generate(key, _target));
         }
 
-        return new(MoveOutcome.Replaced, $"{obstacle}; {duties}");
+        return new(MoveOutcome.Replaced, $"{obstacle}; {KeyReplacement.Duties(key.Attributes)}");
     }
 
-    private MoveResult Verify(TokenObject item, ulong copy)
+    private MoveResult Verify(TokenObject item, ulong handle)
     {
-        var comparison = new ObjectComparison(item, TokenObject.Read(target, copy), _channel).Run();
+        var copy = TokenObject.Read(_target, handle);
+        var comparison = new ObjectComparison(item, copy, _channel).Run();
         if (comparison is { IsSame: false })
         {
-            target.Destroy(copy);
+            _target.Destroy(handle);
             return MoveResult.Failed($"{comparison.Value.By} showed that the copy differs, so the copy was deleted");
         }
 
-        _claimed.Add(copy);
-        return new(MoveOutcome.Moved, Describe(item, comparison?.By));
+        _copies.Claim(handle);
+        return Describe(MoveOutcome.Moved, item, copy, comparison?.By);
     }
 
-    private static string Describe(TokenObject item, string? verifiedBy) =>
-        (verifiedBy is null ? "not verified, because the key allows no suitable operation" : $"verified by {verifiedBy}")
-        + (item.Attributes.Is(Trusted) ? "; an admin must mark the copy as trusted" : "");
+    private static MoveResult Describe(MoveOutcome outcome, TokenObject item, TokenObject copy, string? verifiedBy)
+    {
+        var lost = item.UsesMissingIn(copy);
+        var detail =
+            (verifiedBy is null ? "not verified, because the key allows no suitable operation" : $"verified by {verifiedBy}")
+            + (lost is [] ? "" : $"; the copy does not allow: {string.Join(", ", lost)}")
+            + (item.Attributes.Is(Trusted) ? "; an admin must mark the copy as trusted" : "");
+        return new(outcome, detail, NeedsOriginal: verifiedBy is null || lost is not []);
+    }
 }

@@ -8,6 +8,7 @@ namespace Strongroom.Server.Migration.Tokens;
 internal sealed record TokenObject(Pkcs11Token Owner, ulong Handle, ObjectAttributes Attributes)
 {
     private static readonly Ck.Attribute[] OfKeys = [KeyType, Id, StartDate, EndDate, Derive, AllowedMechanisms];
+    private static readonly Ck.Attribute[] Uses = [Encrypt, Decrypt, Sign, Verify, Wrap, Unwrap, Derive, Encapsulate, Decapsulate];
     private static readonly Ck.Attribute[] Protection = [Sensitive, Extractable, WrapWithTrusted];
     private static readonly Ck.Attribute[] PublicNumbers = [Modulus, PublicExponent, EcParameters, EcPoint, ParameterSet];
     private static readonly Ck.Attribute[] Templates = [WrapTemplate, UnwrapTemplate, DeriveTemplate, EncapsulateTemplate, DecapsulateTemplate];
@@ -85,6 +86,8 @@ internal sealed record TokenObject(Pkcs11Token Owner, ulong Handle, ObjectAttrib
                     && !(UsuallyFalse.Contains(name) && !Attributes.Is(name))
                 )
             );
+
+    public List<Ck.Attribute> UsesMissingIn(TokenObject other) => [.. Uses.Where(use => Attributes.Is(use) && !other.Attributes.Is(use))];
 
     /// <summary>Whether this public key or certificate belongs to the private key. Applications pair them by id, or else by label.</summary>
     public bool BelongsTo(TokenObject privateKey) =>

@@ -20,7 +20,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
         var names = (await vault.CallAsync(HttpMethod.Get, "keys?list=true").ConfigureAwait(false))["keys"] as JsonArray ?? [];
         try
         {
-            foreach (var name in names.Select(name => $"{name}").Where(name => !name.StartsWith(RecipientPrefix, StringComparison.Ordinal)))
+            foreach (var name in names.Select(name => $"{name}").Where(name => !IsRecipient(name)))
             {
                 await MoveAsync(name).ConfigureAwait(false);
             }
@@ -34,6 +34,14 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
             }
         }
     }
+
+    private bool IsRecipient(string name) =>
+        name.StartsWith(RecipientPrefix, StringComparison.Ordinal)
+        && name.Length == _recipient.Length
+        && name[RecipientPrefix.Length..].All(char.IsAsciiHexDigitLower);
+
+    // The use that Vault's min_encryption_version takes from older versions.
+    private static Ck.Attribute WritingUseOf(ObjectAttributes key) => key.KeyType == Ck.KeyType.Aes ? Encrypt : Sign;
 
     private static ObjectAttributes? TemplateOf(string type) =>
         type switch
@@ -50,10 +58,12 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
     {
         var key = await vault.CallAsync(HttpMethod.Get, $"keys/{Uri.EscapeDataString(name)}").ConfigureAwait(false);
         var type = $"{key["type"]}";
+        int Number(string member) => int.TryParse($"{key[member]}", out var number) ? number : 0;
         var obstacle =
             TemplateOf(type) is null ? "the HSM does not have this type"
             : $"{key["derived"]}" == "true" ? "Vault derives a key from it for each context"
             : $"{key["exportable"]}" != "true" ? "it is not exportable; Vault's setting exportable=true can't be undone"
+            : Number("latest_version") < 1 ? "Vault names no version of it"
             : null;
         if (obstacle is not null)
         {
@@ -61,49 +71,101 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
             return;
         }
 
-        _ = int.TryParse($"{key["min_decryption_version"]}", out var first);
-        _ = int.TryParse($"{key["latest_version"]}", out var last);
-        for (var version = Math.Max(first, 1); version <= last; version++)
+        for (var version = Math.Max(Number("min_available_version"), 1); version <= Number("latest_version"); version++)
         {
             var label = $"{name}-v{version}";
+            var template = TemplateOf(type)!.Set(Label, label).Set(Id, label);
             try
             {
-                report.Add(
-                    $"{type} key",
-                    label,
-                    await MoveAsync(Uri.EscapeDataString(name), version, TemplateOf(type)!.Set(Label, label).Set(Id, label)).ConfigureAwait(false)
-                );
+                var result =
+                    version < Number("min_decryption_version")
+                        ? DescribeArchived(template)
+                        : await MoveAsync(Uri.EscapeDataString(name), version, template, isRetired: version < Number("min_encryption_version"))
+                            .ConfigureAwait(false);
+                report.Add($"{type} key", label, result);
             }
             catch (Exception refused) when (refused is Pkcs11Exception { IsTokenLost: false } or RefusalException { InnerException: null } or FormatException)
             {
                 report.Add($"{type} key", label, MoveResult.Failed(refused.Message));
             }
         }
+
+        if (type != "hmac")
+        {
+            report.Add(
+                "HMAC keys",
+                name,
+                MoveResult.Stays("each version has a second key for transit/hmac, which Vault can't wrap; if you use it, compute the MACs again")
+            );
+        }
     }
 
-    private async Task<MoveResult> MoveAsync(string name, int version, ObjectAttributes template)
+    private List<ulong> Find(ObjectAttributes template) => token.Find(ObjectAttributes.Of(template.Class).Allow(Token).Copy(template, Label));
+
+    private MoveResult DescribeArchived(ObjectAttributes template) =>
+        Find(template) is []
+            ? MoveResult.Stays("it is below min_decryption_version; lower that setting to move it, or trim it in Vault")
+            : MoveResult.Failed("it is below min_decryption_version, but the HSM has a key with its label; delete that key, or lower the setting");
+
+    private async Task<MoveResult> MoveAsync(string name, int version, ObjectAttributes template, bool isRetired)
     {
-        var same = token.Find(ObjectAttributes.Of(template.Class).Allow(Token).Copy(template, Label));
+        var (same, use) = (Find(template), WritingUseOf(template));
         if (same is [] && report.IsDryRun)
         {
             return new(MoveOutcome.Moved, "");
         }
 
-        var handle = same is [var found, ..] ? found : await ImportAsync(name, version, template.Allow(Token)).ConfigureAwait(false);
-        if (!await IsAcceptedAsync(name, version, template.KeyType, handle).ConfigureAwait(false))
+        var handle = same is [var found, ..] ? found : await ImportAsync(name, version, template.Allow(Token).Set(use, !isRetired)).ConfigureAwait(false);
+        var canWrite = token.Read(handle, use).Is(use);
+        if (!canWrite && report.IsDryRun)
+        {
+            return new(MoveOutcome.Present, "not verified in a dry run", NeedsOriginal: true);
+        }
+
+        if (!await (canWrite ? IsAcceptedAsync(name, version, template.KeyType, handle) : IsSameAsync(name, version, template, handle)).ConfigureAwait(false))
         {
             return MoveResult.Failed("the HSM has another key with this label; rename or delete it");
         }
 
-        if (template.Class == Ck.Class.PrivateKey && !report.IsDryRun)
+        var attribute = use == Encrypt ? "encrypt" : "sign";
+        if (canWrite && isRetired)
         {
-            PublicHalf.Ensure(token, handle);
+            return MoveResult.Failed($"it is below min_encryption_version, but its copy can {attribute}; set the copy's attribute {attribute} to false");
         }
 
+        if (template.Class == Ck.Class.PrivateKey && !report.IsDryRun)
+        {
+            PublicHalf.Ensure(token, handle, onlyVerifies: !canWrite);
+        }
+
+        var by = template.KeyType == Ck.KeyType.Aes ? "encryption" : "a signature";
         return new(
             same is [] ? MoveOutcome.Moved : MoveOutcome.Present,
-            template.KeyType == Ck.KeyType.Aes ? "verified by encryption" : "verified by a signature"
+            canWrite ? $"verified by {by}" : $"verified by {by}; the copy can't {attribute}{(isRetired ? ", as in Vault" : "")}",
+            NeedsOriginal: !canWrite && !isRetired
         );
+    }
+
+    // Vault can't check a key that may not encrypt or sign. So Vault checks a temporary copy, and the HSM compares the two.
+    private async Task<bool> IsSameAsync(string name, int version, ObjectAttributes template, ulong key)
+    {
+        var twin = await ImportAsync(name, version, template.Set(Token, false).Allow(WritingUseOf(template))).ConfigureAwait(false);
+        try
+        {
+            var challenge = Challenge.Create();
+            bool Equal(Ck.Attribute part) => token.Read(twin, part)[part] is [_, ..] value && value.SequenceEqual(token.Read(key, part)[part]);
+            return await IsAcceptedAsync(name, version, template.KeyType, twin).ConfigureAwait(false)
+                && template.KeyType switch
+                {
+                    Ck.KeyType.Aes => token.Decrypt(Ck.Mechanism.AesEcb, key, token.Encrypt(Ck.Mechanism.AesEcb, twin, challenge)).SequenceEqual(challenge),
+                    Ck.KeyType.Generic => token.Verify(Ck.Mechanism.Sha256Hmac, key, challenge, token.Sign(Ck.Mechanism.Sha256Hmac, twin, challenge)),
+                    _ => Equal(template.KeyType == Ck.KeyType.Rsa ? Modulus : EcPoint),
+                };
+        }
+        finally
+        {
+            token.Destroy(twin);
+        }
     }
 
     private async Task<ulong> ImportAsync(string name, int version, ObjectAttributes template)
