@@ -10,12 +10,20 @@ internal static class ClientScripts
 {
     private const string Region = "xx-central-1";
     private static readonly Lazy<string> NodeFolder = new(InstallPackages);
+    private static readonly Lazy<string> BotocoreFolder = new(UnpackBotocore);
 
     /// <summary>Runs a script against a server and returns what it prints.</summary>
     public static string Run(AccessKey user, Uri server, string script, params string[] arguments)
     {
         var isNode = script.EndsWith(".mjs", StringComparison.Ordinal);
         return Run(isNode ? "node" : "/usr/bin/python3", [Path.Combine(isNode ? NodeFolder.Value : Sources(), script), .. arguments], user, server);
+    }
+
+    /// <summary>Runs a Python script with a current boto3. For CBOR, the files in the folder cbor change the protocol in botocore's models.</summary>
+    public static string RunNewBoto3(AccessKey user, Uri server, bool isCbor, string script, params string[] arguments)
+    {
+        string[] models = isCbor ? [$"AWS_DATA_PATH={Path.Combine(Sources(), "cbor")}"] : [];
+        return Run("env", [$"PYTHONPATH={BotocoreFolder.Value}", .. models, "/usr/bin/python3", Path.Combine(Sources(), script), .. arguments], user, server);
     }
 
     private static string Run(string program, string[] arguments, AccessKey? user = null, Uri? server = null, string? folder = null)
@@ -73,6 +81,14 @@ internal static class ClientScripts
             File.WriteAllText(stamp, wanted);
         }
 
+        return folder;
+    }
+
+    private static string UnpackBotocore()
+    {
+        var folder = Path.GetFullPath(Path.Combine(Sources(), "../../artifacts/botocore"));
+        using var alone = TakeTurn(folder + ".lock");
+        Run(Path.Combine(Sources(), "new-botocore.sh"), [folder]);
         return folder;
     }
 

@@ -1,10 +1,10 @@
-"""boto3, as Debian has it: a cluster of the CloudHSM API from nothing to its end, with paginators and errors."""
+"""boto3, old and new: a cluster of the CloudHSM API from nothing to its end, with paginators and errors."""
 import os
 import time
 
 import boto3
 
-# This version does not know the variable.
+# Debian 12's version does not know the variable.
 hsm = boto3.client("cloudhsmv2", endpoint_url=os.environ["AWS_ENDPOINT_URL"])
 
 

@@ -4,8 +4,9 @@ import crypto from "node:crypto";
 import {
     CreateKeyCommand, DecapsulateCommand, DeriveSharedSecretCommand, EncapsulateCommand, GetKeyLastUsageCommand, GetPublicKeyCommand, KMSClient, ListKeyRotationsCommand, RotateKeyOnDemandCommand,
 } from "@aws-sdk/client-kms";
+import { AwsSmithyRpcV2CborProtocol } from "@aws-sdk/core/protocols";
 
-const kms = new KMSClient({});
+const kms = new KMSClient(process.argv[2] === "cbor" ? { protocol: AwsSmithyRpcV2CborProtocol } : {});
 const keyOf = async (input) => (await kms.send(new CreateKeyCommand(input))).KeyMetadata.KeyId;
 
 // A secret agreed on with somebody who has a key of their own.

@@ -15,10 +15,10 @@ internal static class RequestLimits
     /// <summary>How much data of a connection is received before its request is processed, in bytes. The headers must fit.</summary>
     public const int Unread = 64 * 1024;
 
-    /// <summary>Maximum nesting depth of JSON. The models' requests have at most 5 levels.</summary>
+    /// <summary>Maximum nesting depth of JSON and CBOR. The models' requests have at most 5 levels.</summary>
     public const int Depth = 16;
 
-    /// <summary>Maximum number of values in a JSON document. Even the shortest value takes about 100 bytes of memory.</summary>
+    /// <summary>Maximum number of values in a JSON or CBOR document. Even the shortest value takes about 100 bytes of memory.</summary>
     public const int Values = 10_000;
 
     /// <summary>Maximum number of simultaneous connections.</summary>

@@ -7,6 +7,8 @@ public sealed class ServiceModel
 
     private static readonly Lazy<ServiceModel> KmsModel = new(() => ServiceModelReader.ReadResource("kms-2014-11-01.json", "kms-strongroom.json"));
 
+    private static readonly Lazy<ServiceModel> StsModel = new(() => ServiceModelReader.ReadResource("sts-2011-06-15.json"));
+
     internal ServiceModel(
         string name,
         string targetPrefix,
@@ -20,6 +22,12 @@ public sealed class ServiceModel
 
     /// <summary>KMS, 2014-11-01, with operations that only Strongroom has.</summary>
     public static ServiceModel Kms => KmsModel.Value;
+
+    /// <summary>STS, 2011-06-15. It has only types, because the operations check the values themselves.</summary>
+    internal static ServiceModel Sts => StsModel.Value;
+
+    /// <summary>The namespace of the API's shapes in Smithy, such as com.amazonaws.cloudhsmv2.</summary>
+    internal string Namespace { get; init; } = "";
 
     /// <summary>For example AWS CloudHSM V2.</summary>
     public string Name { get; }

@@ -39,7 +39,10 @@ internal static class ServiceModelReader
             metadata.TryGetProperty("signingName", out var signingName) ? signingName.GetString()! : prefix,
             All("operations").ToDictionary(operation => operation.Name, operation => ReadOperation(operation, shapes), StringComparer.Ordinal),
             described.Where(shape => Has(shape.Value, "exception")).ToDictionary(shape => shape.Name, shape => shapes[shape.Name], StringComparer.Ordinal)
-        );
+        )
+        {
+            Namespace = $"com.amazonaws.{prefix}",
+        };
 
         JsonProperty[] All(string part) =>
             [.. model.GetProperty(part).EnumerateObject(), .. more is { } own ? own.GetProperty(part).EnumerateObject() : Enumerable.Empty<JsonProperty>()];

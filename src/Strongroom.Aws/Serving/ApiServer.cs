@@ -8,7 +8,8 @@ using Strongroom.Aws.Sts;
 namespace Strongroom.Aws.Serving;
 
 /// <summary>
-/// One listener for all AWS-style APIs. The header X-Amz-Target selects the API. Requests without it are for STS.
+/// One listener for all AWS-style APIs. The headers select the protocol: Smithy-Protocol for CBOR, X-Amz-Target for JSON, and neither for
+/// STS's query protocol.
 /// The web server starts when the first client connects. Starting takes half a second of processor time and 25 MB of memory, which
 /// deployments without AWS clients do not need.
 /// </summary>
@@ -56,11 +57,12 @@ public sealed class ApiServer : IAsyncDisposable
             new StsProtocol(services, authentication, time),
             loggers.CreateLogger("api")
         );
+        var cbor = new CborProtocol(apis, sts, services, authentication, time);
         var watched = new WatchedServer(
             ServedCall.Unknown,
             calls ?? new CallCounters(),
             WatchedServer.Check(cancel => FindTroubleAsync(identities, apis, cancel), time),
-            (http, call) => AnswerAsync(http, call, json, sts, log)
+            (http, call) => AnswerAsync(http, call, json, cbor, sts, log)
         );
         var answer = new WebOrigins(origins ?? (() => []), watched.AnswerAsync);
         return new ApiServer(LazyWebServer.Start(endPoint, certificate, answer.AnswerAsync, loggers), uses, certificate is null ? "http" : "https");
@@ -94,14 +96,17 @@ public sealed class ApiServer : IAsyncDisposable
         return null;
     }
 
-    private static async Task AnswerAsync(HttpContext http, ServedCall call, JsonProtocol json, StsProtocol sts, ILogger log)
+    private static async Task AnswerAsync(HttpContext http, ServedCall call, JsonProtocol json, CborProtocol cbor, StsProtocol sts, ILogger log)
     {
         var requestId = RequestId.Next();
         http.Response.Headers["x-amzn-RequestId"] = requestId;
+        var isCbor = CborProtocol.IsMeant(http.Request);
         try
         {
             await (
-                http.Request.Headers.ContainsKey(JsonProtocol.TargetHeader) ? json.AnswerAsync(http, call, requestId) : sts.AnswerAsync(http, call, requestId)
+                isCbor ? cbor.AnswerAsync(http, call, requestId)
+                : http.Request.Headers.ContainsKey(JsonProtocol.TargetHeader) ? json.AnswerAsync(http, call, requestId)
+                : sts.AnswerAsync(http, call, requestId)
             ).ConfigureAwait(false);
         }
         catch (Exception) when (http.RequestAborted.IsCancellationRequested)
@@ -116,7 +121,7 @@ public sealed class ApiServer : IAsyncDisposable
             call.Error = JsonProtocol.Failure;
             if (!http.Response.HasStarted)
             {
-                await json.WriteFailureAsync(http).ConfigureAwait(false);
+                await (isCbor ? cbor.WriteFailureAsync(http) : json.WriteFailureAsync(http)).ConfigureAwait(false);
             }
         }
     }

@@ -8,6 +8,7 @@ namespace Strongroom.Aws.Serving;
 /// <summary>Runs a call after its caller is identified. Checks the request against the model, then the caller's rights.</summary>
 internal static class CheckedCall
 {
+    /// <summary>Runs a call whose input is JSON.</summary>
     /// <exception cref="AwsException">The request is not valid, or the caller is not authorised.</exception>
     public static Task<JsonObject> AnswerAsync(
         IAwsApi api,
@@ -18,18 +19,45 @@ internal static class CheckedCall
         string requestId,
         DateTimeOffset now,
         CancellationToken cancel
+    ) => AnswerAsync(api, operation, JsonInput.Read(body, operation.Input), who, origin, requestId, now, cancel);
+
+    /// <summary>Runs a call whose input was parsed with the operation's shape.</summary>
+    /// <exception cref="AwsException">The request is not valid, or the caller is not authorised.</exception>
+    public static Task<JsonObject> AnswerAsync(
+        IAwsApi api,
+        ServiceOperation operation,
+        JsonObject input,
+        (Caller Caller, KnownIdentities Identities) who,
+        CallOrigin origin,
+        string requestId,
+        DateTimeOffset now,
+        CancellationToken cancel
     )
     {
-        var input = JsonInput.Read(body, operation.Input);
         InputValidation.Check(input, operation.Input);
+        return api.AnswerAsync(Authorize(api, operation.Name, input, who, origin, requestId, now), cancel);
+    }
+
+    /// <summary>Checks that the caller's own policies allow an operation.</summary>
+    /// <exception cref="AwsException">They do not.</exception>
+    public static AwsCall Authorize(
+        IAwsApi api,
+        string operation,
+        JsonObject input,
+        (Caller Caller, KnownIdentities Identities) who,
+        CallOrigin origin,
+        string requestId,
+        DateTimeOffset now
+    )
+    {
         var rights = new CallerRights(who.Identities, who.Caller, origin, now, api.Model.SigningName);
-        var call = new AwsCall(operation.Name, input, who.Caller, origin.Region, requestId) { Rights = rights };
+        var call = new AwsCall(operation, input, who.Caller, origin.Region, requestId) { Rights = rights };
         api.AddConditions(call);
         foreach (var resource in api.ResourcesOf(call))
         {
-            call.Rights.Require($"{api.Model.SigningName}:{operation.Name}", resource);
+            call.Rights.Require($"{api.Model.SigningName}:{operation}", resource);
         }
 
-        return api.AnswerAsync(call, cancel);
+        return call;
     }
 }

@@ -14,6 +14,9 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
     /// <summary>The code of an error whose cause the client does not learn.</summary>
     public const string Failure = "InternalFailure";
 
+    /// <summary>The message of <see cref="Failure"/>.</summary>
+    public const string FailureMessage = "The request processing has failed because of an unknown error, exception or failure.";
+
     // By the value of the header X-Amz-Target.
     private readonly FrozenDictionary<string, (IAwsApi Api, ServiceOperation Operation)> _targets = apis.SelectMany(api =>
             api.Model.Operations.Values.Select(operation => (Api: api, Operation: operation))
@@ -53,13 +56,12 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
         }
     }
 
-    public Task WriteFailureAsync(HttpContext http) =>
-        WriteErrorAsync(http, ApiOf(http.Request), Failure, "The request processing has failed because of an unknown error, exception or failure.");
+    public Task WriteFailureAsync(HttpContext http) => WriteErrorAsync(http, ApiOf(http.Request), Failure, FailureMessage);
 
     private IAwsApi? ApiOf(HttpRequest request) =>
         apis.FirstOrDefault(api => api.Model.TargetPrefix == request.Headers[TargetHeader].ToString().Split('.', 2)[0]);
 
-    private static string CodeOf(SignatureProblem problem) =>
+    public static string CodeOf(SignatureProblem problem) =>
         problem switch
         {
             SignatureProblem.Missing => "MissingAuthenticationTokenException",
@@ -69,6 +71,11 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
             _ => "InvalidSignatureException",
         };
 
+    public static int StatusOf(ServiceModel? model, string code) =>
+        code == Failure || model?.Errors.GetValueOrDefault(code) is { IsFault: true }
+            ? StatusCodes.Status500InternalServerError
+            : StatusCodes.Status400BadRequest;
+
     // The models spell this member differently: CloudHSM has Message, KMS has message.
     private static Task WriteErrorAsync(HttpContext http, IAwsApi? api, string code, string message)
     {
@@ -77,14 +84,13 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
             ?.Errors.Values.SelectMany(error => error.Members.Keys)
             .FirstOrDefault(name => name.Equals("message", StringComparison.OrdinalIgnoreCase))
             ?? "message";
-        var isFault = code == Failure || (model?.Errors.GetValueOrDefault(code)?.IsFault ?? false);
         var error = new JsonObject { ["__type"] = api?.NameOfError(code) ?? code };
         if (message.Length > 0)
         {
             error[member] = message;
         }
 
-        return WriteAsync(http, isFault ? StatusCodes.Status500InternalServerError : StatusCodes.Status400BadRequest, error);
+        return WriteAsync(http, StatusOf(model, code), error);
     }
 
     private static Task WriteAsync(HttpContext http, int status, JsonObject? body)

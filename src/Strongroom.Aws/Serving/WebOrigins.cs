@@ -14,8 +14,8 @@ public sealed class WebOrigins(Func<IReadOnlyList<string>> read, RequestDelegate
     /// <summary>Allows all pages, as AWS does.</summary>
     public const string All = "*";
 
-    // SDKs read the request's id, and correct their clock by the date.
-    private const string ReadableHeaders = "x-amzn-RequestId, Date";
+    // SDKs read the request's id, correct their clock by the date, and refuse a response in CBOR if they can't read its protocol.
+    private const string ReadableHeaders = $"x-amzn-RequestId, Date, {CborProtocol.ProtocolHeader}";
     private const string SecondsToRemember = "600";
 
     /// <summary>Returns an origin in the form in which browsers send it, or null if the text is not an origin.</summary>

@@ -4,7 +4,7 @@ namespace Strongroom.Aws.Signatures;
 
 /// <summary>The parts of an HTTP request that Signature Version 4 covers, except the body.</summary>
 /// <param name="Method">GET or POST.</param>
-/// <param name="Path">/ for AWS's APIs. No path of this server has characters that would need encoding.</param>
+/// <param name="Path">For example /. No path of this server has characters that would need encoding.</param>
 /// <param name="Query">As sent, without the question mark.</param>
 /// <param name="Headers">As sent.</param>
 internal sealed record SignedRequest(string Method, string Path, string Query, IHeaderDictionary Headers)

@@ -39,17 +39,7 @@ internal sealed class StsProtocol(ServedServices services, Authentication authen
             var parameters = Read(http.Request, authenticated.Body);
             var action = parameters.GetValueOrDefault("Action", "");
             call.Operation = Array.Find(Actions, known => known == action) ?? ServedCall.Unknown;
-            var result = (action, parameters.GetValueOrDefault("Version")) switch
-            {
-                ("GetCallerIdentity", Version) => Identity(authenticated),
-                ("GetSessionToken", Version) => Session(authenticated, parameters),
-                ("AssumeRole", Version) => AssumeRole(http, authenticated, parameters),
-                var (_, version) => throw new StsException(
-                    "InvalidAction",
-                    StatusCodes.Status400BadRequest,
-                    $"Could not find operation {action} for version {version ?? "NO_VERSION_SPECIFIED"}"
-                ),
-            };
+            var result = Run(http, authenticated, parameters);
             await StsAnswer.WriteAsync(http, action, result, requestId).ConfigureAwait(false);
         }
         catch (StsException refusal)
@@ -59,16 +49,8 @@ internal sealed class StsProtocol(ServedServices services, Authentication authen
         }
         catch (SignatureException refusal)
         {
-            call.Error = CodeOf(refusal.Problem);
-            await StsAnswer
-                .WriteErrorAsync(
-                    http,
-                    requestId,
-                    refusal.Problem == SignatureProblem.Incomplete ? StatusCodes.Status400BadRequest : StatusCodes.Status403Forbidden,
-                    call.Error,
-                    refusal.Message
-                )
-                .ConfigureAwait(false);
+            (call.Error, var status) = ErrorOf(refusal.Problem);
+            await StsAnswer.WriteErrorAsync(http, requestId, status, call.Error, refusal.Message).ConfigureAwait(false);
         }
         catch (AwsException refusal)
         {
@@ -76,6 +58,40 @@ internal sealed class StsProtocol(ServedServices services, Authentication authen
             await StsAnswer.WriteErrorAsync(http, requestId, StatusCodes.Status400BadRequest, refusal.Code, refusal.Message).ConfigureAwait(false);
         }
     }
+
+    /// <summary>Runs an operation whose input another protocol has parsed.</summary>
+    /// <exception cref="StsException">The request is refused.</exception>
+    public JsonObject Run(HttpContext http, Authentication.Authenticated authenticated, string operation, JsonObject input)
+    {
+        var parameters = input.SelectMany(member => Flatten(member.Key, member.Value!)).ToDictionary(StringComparer.Ordinal);
+        (parameters["Action"], parameters["Version"]) = (operation, Version);
+        return Run(http, authenticated, parameters);
+    }
+
+    public static (string Code, int Status) ErrorOf(SignatureProblem problem) =>
+        (CodeOf(problem), problem == SignatureProblem.Incomplete ? StatusCodes.Status400BadRequest : StatusCodes.Status403Forbidden);
+
+    // Returns the parameters that the query protocol has for a value, such as Tags.member.1.Key.
+    private static IEnumerable<(string Name, string Value)> Flatten(string name, JsonNode value) =>
+        value switch
+        {
+            JsonObject members => members.SelectMany(member => Flatten($"{name}.{member.Key}", member.Value!)),
+            JsonArray items => items.SelectMany((item, index) => Flatten(string.Create(CultureInfo.InvariantCulture, $"{name}.member.{index + 1}"), item!)),
+            _ => [(name, value.ToString())],
+        };
+
+    private JsonObject Run(HttpContext http, Authentication.Authenticated authenticated, Dictionary<string, string> parameters) =>
+        (parameters.GetValueOrDefault("Action", ""), parameters.GetValueOrDefault("Version")) switch
+        {
+            ("GetCallerIdentity", Version) => Identity(authenticated),
+            ("GetSessionToken", Version) => Session(authenticated, parameters),
+            ("AssumeRole", Version) => AssumeRole(http, authenticated, parameters),
+            var (action, version) => throw new StsException(
+                "InvalidAction",
+                StatusCodes.Status400BadRequest,
+                $"Could not find operation {action} for version {version ?? "NO_VERSION_SPECIFIED"}"
+            ),
+        };
 
     // The credential contains the service: keyid/date/region/service/aws4_request.
     private static bool IsForOtherService(HttpRequest request) =>

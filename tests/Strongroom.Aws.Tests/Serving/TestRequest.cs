@@ -13,9 +13,14 @@ internal sealed class TestRequest
 
     public string Method { get; set; } = "POST";
 
+    public string Path { get; set; } = "/";
+
     public string Query { get; set; } = "";
 
     public string Body { get; set; } = "{}";
+
+    /// <summary>The body to sign and send instead of <see cref="Body"/>.</summary>
+    public byte[]? BinaryBody { get; set; }
 
     /// <summary>The body to send instead of the signed one.</summary>
     public byte[]? SentBody { get; set; }
@@ -68,6 +73,13 @@ internal sealed class TestRequest
     /// <summary>Sends the request and returns the status and text of the response.</summary>
     public async Task<(int Status, string Text)> SendAsync(Uri server)
     {
+        using var answer = await ExchangeAsync(server);
+        return ((int)answer.StatusCode, await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken));
+    }
+
+    public async Task<HttpResponseMessage> ExchangeAsync(Uri server)
+    {
+        var body = BinaryBody ?? Encoding.UTF8.GetBytes(Body);
         var time = Time.UtcDateTime.ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
         Headers.TryAdd("X-Amz-Date", time);
         Headers["Host"] = server.Authority;
@@ -77,15 +89,16 @@ internal sealed class TestRequest
             .OrderBy(header => header.Name, StringComparer.Ordinal)
             .ToArray();
         var names = string.Join(';', signed.Select(header => header.Name));
-        var canonical = $"{Method}\n/\n{Query}\n{string.Concat(signed.Select(header => $"{header.Name}:{header.Value}\n"))}\n{names}\n{Hash(Body)}";
+        var canonical =
+            $"{Method}\n{Path}\n{Query}\n{string.Concat(signed.Select(header => $"{header.Name}:{header.Value}\n"))}\n{names}\n{Convert.ToHexStringLower(SHA256.HashData(body))}";
         var scope = $"{Date ?? time[..8]}/{Region}/{Service}/{Terminator}";
         var signature = Sign(Key, time, scope, canonical);
 
-        using var message = new HttpRequestMessage(new HttpMethod(Method), new Uri(server, Query.Length > 0 ? "/?" + Query : "/"));
+        using var message = new HttpRequestMessage(new HttpMethod(Method), new Uri(server, Query.Length > 0 ? $"{Path}?{Query}" : Path));
         if (Method == "POST")
         {
-            message.Content = new ByteArrayContent(SentBody ?? Encoding.UTF8.GetBytes(Body));
-            message.Content.Headers.ContentType = MediaTypeHeaderValue.Parse(Headers["Content-Type"]);
+            message.Content = new ByteArrayContent(SentBody ?? body);
+            message.Content.Headers.ContentType = Headers.TryGetValue("Content-Type", out var type) ? MediaTypeHeaderValue.Parse(type) : null;
         }
 
         foreach (var (name, value) in Headers.Where(header => !header.Key.Equals("Content-Type", StringComparison.OrdinalIgnoreCase)))
@@ -98,9 +111,9 @@ internal sealed class TestRequest
             message.Headers.TryAddWithoutValidation("Authorization", authorization);
         }
 
-        using var answer = await Http.SendAsync(message, TestContext.Current.CancellationToken);
+        var answer = await Http.SendAsync(message, TestContext.Current.CancellationToken);
         Assert.True(answer.Headers.Contains("x-amzn-RequestId") && answer.Headers.Date is not null);
-        return ((int)answer.StatusCode, await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken));
+        return answer;
     }
 
     private static string Sign(AccessKey owner, string time, string scope, string canonical)

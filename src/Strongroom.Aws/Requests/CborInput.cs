@@ -1,0 +1,161 @@
+using System.Formats.Cbor;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Services;
+
+namespace Strongroom.Aws.Requests;
+
+/// <summary>
+/// Parses a request in CBOR according to the API's model. The result is the same as that of <see cref="JsonInput"/> for the same request in JSON.
+/// </summary>
+internal sealed class CborInput
+{
+    private readonly CborReader _reader;
+    private int _values;
+
+    // The strict mode refuses invalid UTF-8. It accepts indefinite lengths, and numbers that are longer than necessary.
+    private CborInput(ReadOnlyMemory<byte> body) => _reader = new CborReader(body, CborConformanceMode.Strict);
+
+    /// <exception cref="AwsException">SerializationException: the request is not CBOR or is too large, or a value has the wrong type.</exception>
+    public static JsonObject Read(ReadOnlyMemory<byte> body, Shape shape)
+    {
+        if (body.IsEmpty)
+        {
+            return [];
+        }
+
+        try
+        {
+            var input = new CborInput(body);
+            var read = input.ReadValue(shape) as JsonObject ?? throw Malformed("Start of structure or map expected.");
+            return input._reader.BytesRemaining > 0 ? throw Malformed("There is data after the end of the request.") : read;
+        }
+        catch (Exception wrong) when (wrong is CborContentException or InvalidOperationException)
+        {
+            // CborReader throws the second for the reserved bytes FC to FE.
+            throw Malformed("The request is not valid CBOR, or a member occurs twice.");
+        }
+        catch (OverflowException)
+        {
+            throw Malformed("A number is too large.");
+        }
+    }
+
+    private static AwsException Malformed(string message) => new("SerializationException", message);
+
+    private static bool IsInteger(CborReaderState found) => found is CborReaderState.UnsignedInteger or CborReaderState.NegativeInteger;
+
+    private static bool IsNumber(CborReaderState found) =>
+        IsInteger(found) || found is CborReaderState.HalfPrecisionFloat or CborReaderState.SinglePrecisionFloat or CborReaderState.DoublePrecisionFloat;
+
+    private JsonNode? ReadValue(Shape shape)
+    {
+        if (++_values > RequestLimits.Values)
+        {
+            throw Malformed($"The request has more than {RequestLimits.Values} values.");
+        }
+
+        var found = Peek();
+        return (found, shape.Kind) switch
+        {
+            // Smithy: servers read undefined as null.
+            (CborReaderState.Null or CborReaderState.SimpleValue, _) => _reader.ReadSimpleValue() is CborSimpleValue.Null or CborSimpleValue.Undefined
+                ? null
+                : throw Malformed("The request has an unknown simple value."),
+            (CborReaderState.StartMap, ShapeKind.Structure or ShapeKind.Map) => ReadMap(shape),
+            (CborReaderState.StartArray, ShapeKind.List) => ReadList(shape.Item!),
+            (CborReaderState.TextString or CborReaderState.StartIndefiniteLengthTextString, ShapeKind.String) => JsonValue.Create(_reader.ReadTextString()),
+            (CborReaderState.ByteString or CborReaderState.StartIndefiniteLengthByteString, ShapeKind.Blob) => JsonText.Blob(_reader.ReadByteString()),
+            (CborReaderState.Boolean, ShapeKind.Boolean) => JsonValue.Create(_reader.ReadBoolean()),
+            (CborReaderState.Tag, ShapeKind.Timestamp) => _reader.ReadTag() == CborTag.UnixTimeSeconds && IsNumber(Peek())
+                ? JsonValue.Create(ReadFraction())
+                : throw Malformed("A timestamp must be a number with the tag 1."),
+            (_, ShapeKind.Integer) when IsNumber(found) => JsonValue.Create(checked((int)ReadWhole())),
+            (_, ShapeKind.Long) when IsNumber(found) => JsonValue.Create(ReadWhole()),
+            (_, ShapeKind.Float or ShapeKind.Double) when IsNumber(found) => JsonValue.Create(ReadFraction()),
+            _ => throw Malformed($"{found} can not be converted to a {shape.Kind}"),
+        };
+    }
+
+    private JsonObject ReadMap(Shape shape)
+    {
+        var read = new JsonObject();
+        _reader.ReadStartMap();
+        while (Peek() is var found and not CborReaderState.EndMap)
+        {
+            var name = found is CborReaderState.TextString or CborReaderState.StartIndefiniteLengthTextString
+                ? _reader.ReadTextString()
+                : throw Malformed("The name of a member is not a text string.");
+            if ((shape.Kind == ShapeKind.Map ? shape.Item : shape.Members.GetValueOrDefault(name)) is not { } member)
+            {
+                Skip();
+            }
+            else if (ReadValue(member) is { } value && !read.TryAdd(name, value))
+            {
+                throw Malformed($"The member {name} occurs twice.");
+            }
+        }
+
+        _reader.ReadEndMap();
+        return read;
+    }
+
+    private JsonArray ReadList(Shape item)
+    {
+        var read = new JsonArray();
+        _reader.ReadStartArray();
+        while (Peek() != CborReaderState.EndArray)
+        {
+            if (ReadValue(item) is { } value)
+            {
+                read.Add(value);
+            }
+        }
+
+        _reader.ReadEndArray();
+        return read;
+    }
+
+    // CborReader.SkipValue does not limit the depth, and each level takes memory.
+    private void Skip()
+    {
+        var depth = _reader.CurrentDepth;
+        CborReaderState found;
+        do
+        {
+            switch (found = Peek())
+            {
+                case CborReaderState.Tag:
+                    _reader.ReadTag();
+                    break;
+                case CborReaderState.StartMap:
+                    _reader.ReadStartMap();
+                    break;
+                case CborReaderState.EndMap:
+                    _reader.ReadEndMap();
+                    break;
+                case CborReaderState.StartArray:
+                    _reader.ReadStartArray();
+                    break;
+                case CborReaderState.EndArray:
+                    _reader.ReadEndArray();
+                    break;
+                default:
+                    _reader.SkipValue();
+                    break;
+            }
+        } while (found == CborReaderState.Tag || _reader.CurrentDepth > depth);
+    }
+
+    private CborReaderState Peek() => _reader.CurrentDepth <= RequestLimits.Depth ? _reader.PeekState() : throw Malformed("The request is nested too deeply.");
+
+    // As in JSON, 5.0 is also an integer.
+    private long ReadWhole() =>
+        IsInteger(Peek()) ? _reader.ReadInt64()
+        : _reader.ReadDouble() is var number && double.IsInteger(number) ? checked((long)number)
+        : throw Malformed("A number is not an integer.");
+
+    private double ReadFraction() =>
+        IsInteger(Peek()) ? _reader.ReadInt64()
+        : _reader.ReadDouble() is var number && double.IsFinite(number) ? number
+        : throw Malformed("A number is not finite.");
+}
