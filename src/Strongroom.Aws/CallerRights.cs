@@ -52,6 +52,9 @@ public sealed class CallerRights
     public Decision Decide(string action, string resource) =>
         Policy.Decide(_policies, NeedsValues ? new PolicyRequest(action, resource, Context) : PolicyRequest.WithoutValues(action, resource));
 
+    /// <summary>Returns the same caller's rights without the values that an API has added, to decide about another resource.</summary>
+    public CallerRights ForOtherResource() => Origin is { } origin ? new(_identities!, _caller!, origin, _now, _service!) : this;
+
     /// <summary>Whether a principal in a policy exists in this deployment.</summary>
     /// <param name="name">An account, its root, or the ARN of a user, a role or a role's session.</param>
     public bool Knows(string name) => _identities?.Record.HasPrincipal(name) == true;

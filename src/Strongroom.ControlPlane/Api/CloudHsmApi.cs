@@ -131,11 +131,13 @@ public sealed class CloudHsmApi : IAwsApi, IDisposable
 
     public void AddConditions(AwsCall call) => TagConditions.Add(call, _records.Current);
 
-    public Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel)
+    public async Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel)
     {
         _watch.FollowDeployment();
         _backupSteps.FollowFiles();
-        return _operations[call.Operation](call, cancel);
+        var answer = await _operations[call.Operation](call, cancel).ConfigureAwait(false);
+        ActivationCodes.HideUnlessPermitted(call, answer, _records.Current);
+        return answer;
     }
 
     public Task<Trouble?> FindTroubleAsync(CancellationToken cancel)
