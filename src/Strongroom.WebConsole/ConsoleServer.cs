@@ -6,6 +6,7 @@ using Strongroom.Aws.Serving;
 using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Endpoint;
+using Strongroom.WebConsole.Logins;
 
 namespace Strongroom.WebConsole;
 
@@ -46,6 +47,7 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
             {
                 await Task.Delay(Interval, time, stop);
                 await site.Sessions.EndExpiredAsync();
+                await Withdrawals.SweepAsync(site);
                 site.Waiting.ForgetExpired();
             }
 

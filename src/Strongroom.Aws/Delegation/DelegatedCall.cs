@@ -11,6 +11,8 @@ namespace Strongroom.Aws.Delegation;
 /// <param name="Input">The input as a client would send it.</param>
 public sealed record DelegatedCall(string PrincipalId, string? SessionName, DateTimeOffset Began, string Api, string Operation, JsonObject Input)
 {
+    private static readonly string[] Reading = ["Describe", "Get", "List", "Lookup", "Simulate"];
+
     /// <summary>The browser's IP address. So a policy with aws:SourceIp also applies in the console.</summary>
     public required string Address { get; init; }
 
@@ -20,6 +22,37 @@ public sealed record DelegatedCall(string PrincipalId, string? SessionName, Date
     public required string Region { get; init; }
 
     public string? UserAgent { get; init; }
+
+    public DelegatedKind Kind { get; init; }
+
+    /// <summary>The permission that a check or an act needs, such as cloudhsm:InitializeCluster. Null if it needs none.</summary>
+    public string? Permission { get; init; }
+
+    /// <summary>Whether an operation changes nothing.</summary>
+    public static bool IsReading(string operation) => Array.Exists(Reading, beginning => operation.StartsWith(beginning, StringComparison.Ordinal));
+}
+
+public enum DelegatedKind
+{
+    /// <summary>The server runs an operation of an API.</summary>
+    Call,
+
+    /// <summary>The server only checks a permission.</summary>
+    Check,
+
+    /// <summary>The server checks a permission, lets the console do something itself, and logs the outcome.</summary>
+    Act,
+}
+
+/// <summary>How an act of the console has ended.</summary>
+/// <param name="Operation">The event's name.</param>
+/// <param name="Details">Texts that the event adds to the call's input.</param>
+/// <param name="Code">The error's code. Null if the act has succeeded.</param>
+/// <param name="Message">The error's message.</param>
+public sealed record ActOutcome(string Operation, JsonObject Details, string? Code = null, string Message = "")
+{
+    /// <summary>The code of an act that was interrupted. It may have had its effect.</summary>
+    public const string Unknown = "OutcomeUnknown";
 }
 
 /// <param name="Output">The operation's output. Null if the call was refused.</param>

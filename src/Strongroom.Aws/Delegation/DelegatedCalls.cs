@@ -21,6 +21,7 @@ public static class DelegatedCalls
                 ? new Caller(user.Account, user.Arn, user.Id) { SessionBegan = call.Began }
                 : null;
 
+    /// <summary>Runs a call. For a check or an act, it only checks the permission, which must belong to <paramref name="api"/>.</summary>
     public static async Task<DelegatedAnswer> RunAsync(
         DelegatedCall call,
         IAwsApi api,
@@ -32,12 +33,22 @@ public static class DelegatedCalls
         var request = RequestId.Next();
         try
         {
+            var origin = new CallOrigin(call.Address, call.IsSecure, call.Region) { UserAgent = call.UserAgent };
+            if (call.Kind != DelegatedKind.Call && RegionName.IsValid(call.Region))
+            {
+                if (call.Permission is { } permission)
+                {
+                    CheckedCall.Authorize(api, permission.Split(':')[^1], call.Input, who, origin, request, now);
+                }
+
+                return new DelegatedAnswer([], Request: request);
+            }
+
             if (!api.Model.Operations.TryGetValue(call.Operation, out var operation) || !RegionName.IsValid(call.Region))
             {
                 throw new AwsException("UnknownOperationException", $"There is no operation {call.Api}:{call.Operation} in the region {call.Region}.");
             }
 
-            var origin = new CallOrigin(call.Address, call.IsSecure, call.Region) { UserAgent = call.UserAgent };
             var output = await CheckedCall.AnswerAsync(api, operation, JsonText.Bytes(call.Input), who, origin, request, now, cancel).ConfigureAwait(false);
             return new DelegatedAnswer(output, Request: request);
         }

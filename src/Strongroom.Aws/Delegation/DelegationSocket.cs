@@ -7,16 +7,23 @@ namespace Strongroom.Aws.Delegation;
 /// <summary>
 /// The Unix socket between the console and the APIs' server. Each connection carries one call and its answer as JSON. Only the deployment's owner can
 /// connect. That user can read all access keys anyway, so the server believes which person a call names.
+/// For a permitted act, the server first sends an empty line. The console then acts and sends the outcome.
 /// </summary>
 public static class DelegationSocket
 {
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromMinutes(10);
 
+    /// <summary>Answers a call. Must not throw.</summary>
+    /// <param name="call">The call.</param>
+    /// <param name="letAct">Lets the console do an act. Returns null if the console does not report the outcome.</param>
+    /// <param name="cancel">Cancelled when the console no longer waits.</param>
+    public delegate Task<DelegatedAnswer> Answerer(DelegatedCall call, Func<Task<ActOutcome?>> letAct, CancellationToken cancel);
+
     /// <summary>Serves until it is stopped.</summary>
     /// <param name="path">The socket's path.</param>
-    /// <param name="answer">Must not throw. Its token is cancelled when the console no longer waits.</param>
+    /// <param name="answer">Answers each call.</param>
     /// <param name="stop">Stops the server.</param>
-    public static async Task ServeAsync(string path, Func<DelegatedCall, CancellationToken, Task<DelegatedAnswer>> answer, CancellationToken stop)
+    public static async Task ServeAsync(string path, Answerer answer, CancellationToken stop)
     {
         using var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         File.Delete(path);
@@ -37,7 +44,11 @@ public static class DelegationSocket
         }
     }
 
-    public static async Task<DelegatedAnswer> AskAsync(string path, DelegatedCall call, CancellationToken cancel)
+    /// <param name="path">The socket's path.</param>
+    /// <param name="call">The call.</param>
+    /// <param name="act">Runs if the server permits the act. Must not throw. Null if the call is not an act.</param>
+    /// <param name="cancel">Stops waiting for the answer.</param>
+    public static async Task<DelegatedAnswer> AskAsync(string path, DelegatedCall call, Func<Task<ActOutcome>>? act, CancellationToken cancel)
     {
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -46,8 +57,19 @@ public static class DelegationSocket
         {
             await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), deadline.Token).ConfigureAwait(false);
             using var stream = new NetworkStream(socket);
-            byte[] line = [.. JsonSerializer.SerializeToUtf8Bytes(call, DelegationJson.Default.DelegatedCall), (byte)'\n'];
-            await stream.WriteAsync(line, deadline.Token).ConfigureAwait(false);
+            await WriteLineAsync(stream, JsonSerializer.SerializeToUtf8Bytes(call, DelegationJson.Default.DelegatedCall), deadline.Token).ConfigureAwait(false);
+            if (act is not null)
+            {
+                using var reader = new StreamReader(stream, leaveOpen: true);
+                if (await reader.ReadLineAsync(deadline.Token).ConfigureAwait(false) is var refusal and not "")
+                {
+                    return JsonSerializer.Deserialize(refusal ?? "", DelegationJson.Default.DelegatedAnswer)!;
+                }
+
+                var outcome = JsonSerializer.SerializeToUtf8Bytes(await act().ConfigureAwait(false), DelegationJson.Default.ActOutcome);
+                await WriteLineAsync(stream, outcome, deadline.Token).ConfigureAwait(false);
+            }
+
             return (await JsonSerializer.DeserializeAsync(stream, DelegationJson.Default.DelegatedAnswer, deadline.Token).ConfigureAwait(false))!;
         }
         catch (Exception failed)
@@ -57,7 +79,7 @@ public static class DelegationSocket
         }
     }
 
-    private static async Task AnswerAsync(Socket connection, Func<DelegatedCall, CancellationToken, Task<DelegatedAnswer>> answer, CancellationToken stop)
+    private static async Task AnswerAsync(Socket connection, Answerer answer, CancellationToken stop)
     {
         using var stream = new NetworkStream(connection, ownsSocket: true);
         using var reader = new StreamReader(stream);
@@ -68,10 +90,10 @@ public static class DelegationSocket
             var line = await reader.ReadLineAsync(deadline.Token).ConfigureAwait(false);
             var call = JsonSerializer.Deserialize(line ?? "", DelegationJson.Default.DelegatedCall)!;
 
-            // The console sends nothing more, so this read ends when the console leaves. The answer is computed on another thread, because it may block.
-            var left = stream.ReadAsync(new byte[1], deadline.Token).AsTask();
-            var answering = Task.Run(() => answer(call, deadline.Token), CancellationToken.None);
-            if (await Task.WhenAny(answering, left).ConfigureAwait(false) == left)
+            // This read ends with an act's outcome, or when the console leaves. The answer is computed on another thread, because it may block.
+            var next = reader.ReadLineAsync(deadline.Token).AsTask();
+            var answering = Task.Run(() => answer(call, () => LetActAsync(stream, next, deadline.Token), deadline.Token), CancellationToken.None);
+            if (call.Kind != DelegatedKind.Act && await Task.WhenAny(answering, next).ConfigureAwait(false) == next)
             {
                 await deadline.CancelAsync().ConfigureAwait(false);
             }
@@ -86,9 +108,26 @@ public static class DelegationSocket
             // Nobody waits for the answer.
         }
     }
+
+    private static async Task<ActOutcome?> LetActAsync(NetworkStream stream, Task<string?> outcome, CancellationToken cancel)
+    {
+        try
+        {
+            await WriteLineAsync(stream, [], cancel).ConfigureAwait(false);
+            return JsonSerializer.Deserialize(await outcome.ConfigureAwait(false) ?? "", DelegationJson.Default.ActOutcome);
+        }
+        catch (Exception left) when (left is SocketException or IOException or JsonException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
+    private static ValueTask WriteLineAsync(NetworkStream stream, byte[] json, CancellationToken cancel) =>
+        stream.WriteAsync((byte[])[.. json, (byte)'\n'], cancel);
 }
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(DelegatedCall))]
 [JsonSerializable(typeof(DelegatedAnswer))]
+[JsonSerializable(typeof(ActOutcome))]
 internal sealed partial class DelegationJson : JsonSerializerContext;

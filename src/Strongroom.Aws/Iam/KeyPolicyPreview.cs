@@ -65,15 +65,11 @@ internal static class KeyPolicyPreview
                 ["Loses"] = Names(before.Except(after)),
             };
 
-        // The policies of other accounts are not the caller's business. So their principals are only named.
-        var foreign = proposed
-            .Principals.Except(current.Principals)
-            .Where(principal => principal != account && !principal.Contains($":{account}:", StringComparison.Ordinal));
         var stranger = new Caller("000000000000", "arn:aws:iam::000000000000:user/stranger", "AIDASTRANGER");
         return new JsonObject
         {
             ["Changes"] = Members.Array(changes),
-            ["OtherAccounts"] = Names(foreign),
+            ["OtherAccounts"] = Members.Array(OtherAccounts(proposed, account)),
             ["IsPublic"] = Allowed(stranger, proposed, Decision.Allowed).Length > 0,
             ["LocksOut"] = !Allowed(call.Caller, proposed).Contains("PutKeyPolicy"),
         };
@@ -90,6 +86,23 @@ internal static class KeyPolicyPreview
             });
         }
     }
+
+    // Conditions can be true in some request, and denials can have exceptions. So this lists all that a statement could allow to another account.
+    private static IEnumerable<JsonObject> OtherAccounts(ResourcePolicy policy, string account) =>
+        from statement in policy.Statements
+        where !statement.IsDenial && !Array.Exists(statement.Conditions, condition => condition.AdmitsOnly(account))
+        let widest = statement with
+        {
+            Conditions = [],
+            Resources = ["*"],
+            ExceptResources = false,
+        }
+        from principal in statement.Principals!.Names
+        where principal != account && principal.Split(':').ElementAtOrDefault(4) != account
+        from action in Actions
+        where widest.AppliesTo(PolicyRequest.WithoutValues($"kms:{action}", "*"))
+        group action by principal into allowed
+        select new JsonObject { ["Principal"] = allowed.Key, ["Actions"] = Names(allowed.Distinct()) };
 
     private static (ResourcePolicy Current, ResourcePolicy Proposed) Parse(AwsCall call)
     {

@@ -10,6 +10,7 @@ internal sealed class Condition
     private readonly Quantifier _quantifier;
     private readonly bool _holdsWithoutValue;
     private readonly bool _isNamedByClient;
+    private readonly bool _needsMatch;
     private readonly string _key;
     private readonly string[] _wanted;
 
@@ -39,6 +40,7 @@ internal sealed class Condition
 
         _holdsWithoutValue = rest.EndsWith(IfExists, StringComparison.Ordinal);
         rest = _holdsWithoutValue ? rest[..^IfExists.Length] : rest;
+        _needsMatch = rest is "StringEquals" or "StringEqualsIgnoreCase" or "StringLike" or "ArnEquals" or "ArnLike";
         if (rest != "Null" || _holdsWithoutValue)
         {
             _operator = ConditionOperator.Find(rest) ?? throw new PolicyException($"{name} is not a condition operator.");
@@ -67,6 +69,16 @@ internal sealed class Condition
 
     /// <summary>Whether a value in the policy contains a variable.</summary>
     public bool HasVariables => Array.Exists(_wanted, Wildcards.HasVariables);
+
+    /// <summary>Whether the condition is certainly false for the callers of all other accounts.</summary>
+    public bool AdmitsOnly(string account) =>
+        _needsMatch
+        && _key.ToUpperInvariant() switch
+        {
+            "KMS:CALLERACCOUNT" or "AWS:PRINCIPALACCOUNT" => Array.TrueForAll(_wanted, wanted => wanted == account),
+            "AWS:PRINCIPALARN" => Array.TrueForAll(_wanted, wanted => wanted.StartsWith($"arn:aws:iam::{account}:", StringComparison.Ordinal)),
+            _ => false,
+        };
 
     /// <param name="context">The request's values of condition keys.</param>
     /// <param name="isDenial">Whether the condition belongs to a Deny statement.</param>

@@ -15,6 +15,8 @@ public sealed class ResourcePolicy
     /// <summary>All accounts and users in the policy.</summary>
     public IEnumerable<string> Principals => _statements.SelectMany(statement => statement.Principals!.Names).Where(name => name != "*").Distinct();
 
+    internal IReadOnlyList<Statement> Statements => _statements;
+
     /// <summary>Length of a policy as AWS counts it: without white space.</summary>
     public static int LengthOf(string document) => document.Count(letter => !char.IsWhiteSpace(letter));
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
@@ -15,7 +14,8 @@ using Strongroom.WebConsole.Logins;
 namespace Strongroom.Server.WebConsole;
 
 /// <summary>
-/// Answers the console's calls in the process of the APIs. The KMS logs its calls itself. This class logs all other calls that change something.
+/// Answers the console's calls in the process of the APIs. The KMS logs its calls itself. This class logs all other calls that change something,
+/// and the acts of the console itself.
 /// </summary>
 /// <param name="layout">The deployment's paths.</param>
 /// <param name="served">Returns the APIs that the endpoint serves now.</param>
@@ -24,41 +24,36 @@ namespace Strongroom.Server.WebConsole;
 /// <param name="time">The clock for policies and events.</param>
 internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> served, CallCounters calls, ILogger log, TimeProvider time)
 {
-    private const int LongestText = 1024;
-
-    private static readonly string[] Reading = ["Describe", "Get", "List", "Lookup", "Simulate"];
-
     private readonly ConsoleFiles _files = new(layout);
     private readonly LoadHistory _load = new(layout, calls, time);
 
     /// <summary>Serves as soon as the deployment has a console.</summary>
     public Task RunAsync(CancellationToken stop) => LastingServer.RunAsync("the console's calls", ServeAsync, log, stop);
 
-    private static JsonObject EventOf(DelegatedCall call, Caller caller) =>
-        new()
-        {
-            ["eventVersion"] = "1.11",
-            ["userIdentity"] = new JsonObject
+    // The event is written after the act, but the act begins only if the log has room for the event.
+    private async Task<DelegatedAnswer> RunLoggedAsync(
+        DelegatedCall call,
+        IAwsApi api,
+        (Caller Caller, KnownIdentities Identities) who,
+        SeparateTrail trail,
+        Func<Task<ActOutcome?>> letAct
+    )
+    {
+        var logged = new ConsoleEvent(call, who.Caller);
+        return await trail
+            .RunAsync(logged.Json, async () =>
             {
-                ["type"] = caller.RoleArn is null ? "IAMUser" : "AssumedRole",
-                ["principalId"] = caller.UserId,
-                ["arn"] = caller.Arn,
-                ["accountId"] = caller.AccountId,
-            },
-            ["eventSource"] = $"{call.Api}.amazonaws.com",
-            ["eventName"] = call.Operation,
-            ["awsRegion"] = call.Region,
-            ["sourceIPAddress"] = call.Address,
-            ["userAgent"] = Shorten(call.UserAgent ?? ""),
-            ["requestParameters"] = new JsonObject(
-                call.Input.Select(member => KeyValuePair.Create(char.ToLowerInvariant(member.Key[0]) + member.Key[1..], member.Value?.DeepClone()))
-            ),
-            ["readOnly"] = false,
-            ["eventType"] = "AwsConsoleAction",
-            ["recipientAccountId"] = caller.AccountId,
-        };
+                var answer = await DelegatedCalls.RunAsync(call, api, who, time.GetUtcNow(), CancellationToken.None).ConfigureAwait(false);
+                if (call.Kind == DelegatedKind.Act && answer.Output is not null)
+                {
+                    logged.Add(await letAct().ConfigureAwait(false));
+                }
 
-    private static string Shorten(string text) => string.Concat(text.EnumerateRunes().Take(LongestText));
+                logged.Finish(answer, time.GetUtcNow());
+                return answer;
+            })
+            .ConfigureAwait(false);
+    }
 
     private async Task<bool> ServeAsync(CancellationToken stop)
     {
@@ -76,7 +71,9 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
         var sampling = _load.RunAsync(ending.Token);
         try
         {
-            await DelegationSocket.ServeAsync(_files.Socket, (call, cancel) => AnswerAsync(call, identities, own, trail, cancel), stop).ConfigureAwait(false);
+            await DelegationSocket
+                .ServeAsync(_files.Socket, (call, letAct, cancel) => AnswerAsync(call, identities, own, trail, letAct, cancel), stop)
+                .ConfigureAwait(false);
             return true;
         }
         finally
@@ -105,15 +102,15 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
                     passwords.Delete(id);
                     return new JsonObject { ["Id"] = id };
                 }),
-            // These operations only write an event.
-            new ConsoleApi("signin")
-                .With("ConsoleLogin", "Method", null, _ => [])
-                .With("ChangePassword", "", null, _ => [])
-                .With("ClusterLogin", "ClusterId User", null, _ => []),
+            // This operation only writes an event.
+            new ConsoleApi("signin").With("ConsoleLogin", "Method", null, _ => []),
             new ConsoleApi("cloudtrail").With("LookupEvents", "Limit User? Key? Action? Show? From? Until?", _ => "*", activity.LookUpAsync),
             new ConsoleApi("strongroom")
                 .With("DescribeDeployment", "", _ => "*", new DeploymentReport(layout, _load, time).WriteAsync)
-                .With("VerifyTrail", "", _ => "*", _ => activity.Verify()),
+                .With("VerifyTrail", "", _ => "*", _ => activity.Verify())
+                // Sessions are in the console's memory, so only these permissions are checked here.
+                .With("ListSessions", "", _ => "*", _ => [])
+                .With("EndSession", "", _ => "*", _ => []),
         ];
     }
 
@@ -122,6 +119,7 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
         IdentityStore identities,
         Lazy<IAwsApi[]> own,
         SeparateTrail trail,
+        Func<Task<ActOutcome?>> letAct,
         CancellationToken cancel
     )
     {
@@ -133,12 +131,13 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
                 return new DelegatedAnswer(null, "AccessDeniedException", "The console is off, or your user or role no longer exists.");
             }
 
-            if (served().Concat(own.Value).FirstOrDefault(api => api.Model.SigningName == call.Api) is not { } api)
+            var prefix = call.Permission?.Split(':')[0] ?? call.Api;
+            if (served().Concat(own.Value).FirstOrDefault(api => api.Model.SigningName == prefix) is not { } api)
             {
                 return new DelegatedAnswer(null, "ServiceUnavailable", "The endpoint does not serve. Try again, or run: strongroom status");
             }
 
-            if (call.Api == "kms" || Array.Exists(Reading, beginning => call.Operation.StartsWith(beginning, StringComparison.Ordinal)))
+            if (call.Kind == DelegatedKind.Check || (call.Kind == DelegatedKind.Call && (call.Api == "kms" || DelegatedCall.IsReading(call.Operation))))
             {
                 // The KMS logs no call that is cancelled, so only the other APIs' searches end when the browser leaves.
                 return await DelegatedCalls
@@ -146,21 +145,7 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
                     .ConfigureAwait(false);
             }
 
-            var logged = EventOf(call, caller);
-            return await trail
-                .RunAsync(logged, async () =>
-                {
-                    var answer = await DelegatedCalls.RunAsync(call, api, (caller, known), time.GetUtcNow(), CancellationToken.None).ConfigureAwait(false);
-                    logged["eventTime"] = time.GetUtcNow().ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
-                    (logged["requestID"], logged["eventID"]) = (answer.Request, answer.Request);
-                    if (answer.Output is null)
-                    {
-                        (logged["errorCode"], logged["errorMessage"]) = (answer.Code, Shorten(answer.Message));
-                    }
-
-                    return answer;
-                })
-                .ConfigureAwait(false);
+            return await RunLoggedAsync(call, api, (caller, known), trail, letAct).ConfigureAwait(false);
         }
 #pragma warning disable CA1031 // Whatever fails, the console gets an answer, and the log gets the cause.
         catch (Exception failure)

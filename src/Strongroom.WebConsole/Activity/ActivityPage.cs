@@ -111,6 +111,8 @@ internal static class ActivityPage
     private static string Address(Visit visit, string path, params (string, string?)[] more) =>
         To(path, [.. Filters.Select(name => (name, (string?)visit[name])), .. more]);
 
+    private static string AddressOfKey(string arn) => To("key", ("id", arn), ("region", arn.Split(':').ElementAtOrDefault(3)));
+
     private static Html Verification(JsonNode? last) =>
         last is null ? Notice("quiet", "The log of calls has not been verified in the console yet.")
         : last["Break"] is null ? Notice("good", $"<p>Verified on {Time(last.Moment("Time"))}: all {Count(last.Number("Events"))} calls are unchanged.</p>")
@@ -126,7 +128,7 @@ internal static class ActivityPage
                     one.User.ShortName(),
                     $"<details class=\"event\"><summary>{one.Action} {Quiet(one.Source)}</summary>{Code(one.Logged.Indented())}</details>",
                     one.Target.Contains(":key/", StringComparison.Ordinal)
-                        ? H($"<a href=\"{To("key", one.Target)}\"><code>{one.Target.ShortName()}</code></a>")
+                        ? H($"<a href=\"{AddressOfKey(one.Target)}\"><code>{one.Target.ShortName()}</code></a>")
                         : Id(one.Target),
                     one.Error.Length == 0 ? Badge("OK") : Badge(one.Error, "bad"),
                 }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Strongroom.Client;
 using Strongroom.ControlPlane.Users;
+using Strongroom.WebConsole.Logins;
 using Strongroom.Wire;
 
 namespace Strongroom.WebConsole.Clusters;
@@ -41,27 +42,35 @@ internal static class ApprovalsTab
     /// <summary>Makes a change at once if it needs no approvals. Otherwise the change waits for them.</summary>
     public static async Task<Reply> RunOrRequestAsync(Visit visit, ShownCluster cluster, ClusterLogin login, ClusterChange change, string next)
     {
-        if (change.Quorum.Needed <= 1)
+        var service = visit.Access?.Quorum ?? throw new InvalidOperationException($"The route {visit.Path} names no quorum service.");
+        visit.EventDetails["Change"] = change.Text;
+        if (change.Needed <= 1)
         {
             await RunAsync(change);
             return new Done(next, $"Done: {change.Text}.");
         }
 
+        visit.EventName = "RequestApproval";
         var life = TimeSpan.FromSeconds((await login.Client.GetQuorumSettingsAsync(visit.Cancel)).GeneratedFor);
         var data = await change.Request();
-        visit.Site.Waiting.Add(new WaitingChanges.Entry(cluster.Id, visit.Session, login, change, data.ToArray(), visit.Site.Time.GetUtcNow() + life));
-        return new Done(
-            cluster.Address("approvals"),
-            $"This change needs {change.Quorum.Needed} approvals. Stay logged in to the cluster until it has them.",
-            "warn"
+        visit.Site.Waiting.Add(
+            new WaitingChanges.Entry(cluster.Id, visit.Session, login, change, data.ToArray(), visit.Site.Time.GetUtcNow() + life) { Service = service }
         );
+        return new Done(cluster.Address("approvals"), $"This change needs {change.Needed} approvals. Stay logged in to the cluster until it has them.", "warn");
     }
 
     public static async Task<Reply> DownloadAsync(Visit visit)
     {
         var (_, entry) = await FindAsync(visit);
         var key = ApprovalRequest.Read(entry.ApprovalData).Key;
-        var file = QuorumTokenFile.New(entry.Change.Quorum.Service, entry.ApprovalData, key == 0 ? null : ClusterKeysTab.ReferenceOf(key));
+        var service = entry.Service switch
+        {
+            QuorumService.User => "user-management",
+            QuorumService.Quorum => "quorum-management",
+            QuorumService.KeyManagement => "key-management",
+            var other => throw new InvalidOperationException($"The quorum service {other} has no name for token files."),
+        };
+        var file = QuorumTokenFile.New(service, entry.ApprovalData, key == 0 ? null : ClusterKeysTab.ReferenceOf(key));
         return new Download("approval.token", "application/json", QuorumTokenFile.Format(file));
     }
 
@@ -81,7 +90,8 @@ internal static class ApprovalsTab
             ?? throw new RefusedException($"The file has no signature of {login.User}. Sign it with the command above.");
         entry.Approvals[login.User] = new WireApproval(login.User, (ulong)login.Role, QuorumTokenFile.Bytes(own, "signature", "The file"));
         var next = ShownCluster.AddressOf(entry.Cluster, "approvals");
-        if ((ulong)entry.Approvals.Count < entry.Change.Quorum.Needed)
+        visit.EventDetails["State"] = "waiting";
+        if ((ulong)entry.Approvals.Count < entry.Change.Needed)
         {
             return new Done(next, "Your approval was added.");
         }
@@ -96,12 +106,15 @@ internal static class ApprovalsTab
             return new Done(next, $"The HSM refused the approvals: {refusal.Cause}. All approvers must upload their files again.", "bad");
         }
 
-        if (visit.Site.Waiting.Take(entry))
+        if (!visit.Site.Waiting.Take(entry))
         {
-            await RunAsync(entry.Change);
-            entry.Session.Tell(Notice("good", $"Approved and done: {entry.Change.Text}."));
+            throw NoLongerWaits();
         }
 
+        visit.EventDetails["State"] = "approved";
+        await RunAsync(entry.Change);
+        visit.EventDetails["State"] = "done";
+        entry.Session.Tell(Notice("good", $"Approved and done: {entry.Change.Text}."));
         return new Done(next, $"Approved and done: {entry.Change.Text}.");
     }
 
@@ -132,12 +145,17 @@ internal static class ApprovalsTab
     private static async Task<(ClusterLogin Login, WaitingChanges.Entry Entry)> FindAsync(Visit visit)
     {
         var (cluster, login) = await ClusterLogin.RequireAsync(visit);
-        var entry = Array.Find(visit.Site.Waiting.Of(cluster.Id), entry => entry.Id == visit["item"] && entry.Login.Role == login.Role);
-        return (
-            login,
-            entry ?? throw new RefusedException("This change no longer waits. It was made or withdrawn, it has expired, or its requester has logged out.")
-        );
+        var entry = Array.Find(visit.Site.Waiting.Of(cluster.Id), entry => entry.Id == visit["item"] && entry.Login.Role == login.Role)
+            ?? throw NoLongerWaits();
+        (visit.EventDetails["Change"], visit.EventDetails["Requester"]) = (entry.Change.Text, entry.Session.Person.Name);
+
+        // The change runs with the requester's rights, which may have been withdrawn since the last sweep.
+        await Withdrawals.CheckAsync(visit.Site, entry.Session, null, visit.Cancel);
+        return visit.Site.Waiting.Of(cluster.Id).Contains(entry) ? (login, entry) : throw NoLongerWaits();
     }
+
+    private static RefusedException NoLongerWaits() =>
+        new("This change no longer waits. It was made or withdrawn, it has expired, or its requester's login has ended.");
 
     private static Html Show(ShownCluster cluster, ClusterLogin login, WaitingChanges.Entry entry) =>
         Card(
@@ -145,7 +163,7 @@ internal static class ApprovalsTab
             Join(
                 Facts(
                     ("Requested by", $"{RoleName.Of(entry.Login.Role)} {entry.Login.User}"),
-                    ("Approvals", Below($"{entry.Approvals.Count} of {(long)entry.Change.Quorum.Needed}", string.Join(", ", entry.Approvals.Keys))),
+                    ("Approvals", Below($"{entry.Approvals.Count} of {(long)entry.Change.Needed}", string.Join(", ", entry.Approvals.Keys))),
                     ("Expires", Time(entry.Expires))
                 ),
                 Hint("To approve, download the token file, sign it on your machine, and upload it. The command shows what your signature allows."),

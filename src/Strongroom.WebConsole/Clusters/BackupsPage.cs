@@ -11,7 +11,7 @@ internal static class BackupsPage
         var known = Directory.Exists(folder) ? Directory.GetDirectories(folder).Select(Path.GetFileName).OfType<string>().Where(RegionName.IsValid) : [];
         List<Html> cards = [ClusterListPage.Menu("Backups")];
         List<string> states = [];
-        foreach (var region in known.Order(StringComparer.Ordinal).Prepend(visit.Session.Region).Distinct())
+        foreach (var region in known.Order(StringComparer.Ordinal).Prepend(visit.Region).Distinct())
         {
             cards.Add(await CardAsync("Backups in " + region, async () =>
                 {
@@ -27,7 +27,7 @@ internal static class BackupsPage
         return new Page(ClusterListPage.Section, "Backups", Join(cards))
         {
             Watch = states.Contains("CREATE_IN_PROGRESS") ? string.Join(' ', states) : "",
-            Commands = ["aws cloudhsmv2 describe-backups", $"strongroom backup --region {visit.Session.Region}"],
+            Commands = ["aws cloudhsmv2 describe-backups", $"strongroom backup --region {visit.Region}"],
         };
     }
 
@@ -41,7 +41,7 @@ internal static class BackupsPage
             "RestoreBackup" => "The backup is kept.",
             _ => throw new RefusedException($"The console can't call '{operation}'."),
         };
-        await visit.CloudHsmAsync(operation, new() { ["BackupId"] = visit.Id, ["DestinationRegion"] = destination.OrNull() }, visit["region"]);
+        await visit.CloudHsmAsync(operation, new() { ["BackupId"] = visit.Id, ["DestinationRegion"] = destination.OrNull() }, visit["in"].OrNull());
         return new Done("backups", message);
     }
 
@@ -49,7 +49,7 @@ internal static class BackupsPage
     {
         var (id, state) = (backup.Text("BackupId"), backup.Text("BackupState"));
         var restore =
-            region == visit.Session.Region
+            region == visit.Region
                 ? Form.Dialog(
                     "Restore",
                     $"Create a cluster from {id}",
@@ -77,6 +77,6 @@ internal static class BackupsPage
             },
         ];
 
-        string Change(string operation) => To("backups/change", ("id", id), ("region", region), ("do", operation));
+        string Change(string operation) => To("backups/change", ("id", id), ("in", region), ("do", operation));
     }
 }

@@ -28,11 +28,13 @@ internal static class ClusterKeyChanges
         await using var session = await client.OpenSessionAsync(readWrite: true, visit.Cancel);
         if (act == "create")
         {
+            visit.EventDetails["Label"] = visit["label"];
             await CreateAsync(visit, session);
             return new Done(next, "The key was created.");
         }
 
         var key = ClusterKeysTab.HandleOf(visit["item"]) ?? throw new RefusedException($"'{visit["item"]}' is not a key reference.");
+        visit.EventDetails["KeyReference"] = ClusterKeysTab.ReferenceOf(key);
         if (act == "delete")
         {
             visit.RequireConfirmation("delete");
@@ -42,7 +44,7 @@ internal static class ClusterKeyChanges
 
         var change = new ClusterChange(
             $"{(act == "share" ? "share" : "stop sharing")} the key {ClusterKeysTab.ReferenceOf(key)} with {user}",
-            ("key-management", (await client.GetKeyInfoAsync(key, visit.Cancel)).ManageQuorum),
+            (await client.GetKeyInfoAsync(key, visit.Cancel)).ManageQuorum,
             () => client.GenerateQuorumTokenAsync(QuorumService.KeyManagement, key),
             () => act == "share" ? client.ShareKeyAsync(key, user) : client.UnshareKeyAsync(key, user)
         );

@@ -24,7 +24,7 @@ internal static class ClusterListPage
             Field.Number("Days to keep backups", "days", 90, 7, 379),
             Hint("Next you create the first HSM, have your CA sign the cluster's certificate, and set the admin's password.")
         );
-        return new Page(Section, Section, Join(Menu("Clusters"), Card("Clusters in " + visit.Session.Region, TableOf(clusters))))
+        return new Page(Section, Section, Join(Menu("Clusters"), Card("Clusters in " + visit.Region, TableOf(clusters))))
         {
             Actions = [create],
             Watch = string.Concat(clusters.Select(cluster => cluster.Watch)),

@@ -7,7 +7,7 @@ using Strongroom.Files;
 
 namespace Strongroom.WebConsole.Clusters;
 
-/// <summary>The login to a cluster. A cluster has its own users, so no IAM permission can replace this login.</summary>
+/// <summary>The login to a cluster. A cluster has its own users, so an IAM permission is needed for this login, but can't replace it.</summary>
 internal static class ClusterLoginForm
 {
     /// <summary>Shows a tab that needs a login, or the form for that login.</summary>
@@ -62,12 +62,19 @@ internal static class ClusterLoginForm
     public static async Task<Reply> LogInAsync(Visit visit)
     {
         var (cluster, role) = (await ShownCluster.ReadAsync(visit), RoleName.Parse(visit["role"]));
-        var login = new ClusterLogin(await ClusterLogin.ConnectAsync(visit, cluster), visit["user"].ToLowerInvariant(), role);
+        var login = new ClusterLogin(await ClusterLogin.ConnectAsync(visit, cluster), visit["user"].ToLowerInvariant(), role)
+        {
+            Region = visit.Region,
+            Calls = visit.Calls,
+        };
         var isKept = false;
         try
         {
+            await NameUserAsync(visit, login);
             if (visit.IsSet("second-factor"))
             {
+                // The HSM checks the password only together with the signature.
+                visit.EventName = "GetLoginChallenge";
                 login.Challenge = (await login.Client.BeginMfaLoginAsync(login.UserType, login.User, visit.Cancel)).ToArray();
             }
             else
@@ -75,8 +82,6 @@ internal static class ClusterLoginForm
                 await WithPasswordAsync(visit, password => login.Client.LoginAsync(login.UserType, login.User, password, visit.Cancel));
             }
 
-            // The HSM's audit log names the cluster's user. This event says which person that was.
-            await visit.CallAsync("signin", "ClusterLogin", new() { ["ClusterId"] = cluster.Id, ["User"] = login.User });
             await visit.Session.LeaveAsync(cluster.Id);
             isKept = visit.Session.Clusters.TryAdd(cluster.Id, login);
             return new Done(cluster.Address(visit["tab"]));
@@ -96,6 +101,7 @@ internal static class ClusterLoginForm
     public static async Task<Reply> FinishAsync(Visit visit)
     {
         var login = Begun(visit);
+        await NameUserAsync(visit, login);
         var signature = QuorumTokenFile.Bytes(QuorumTokenFile.Only(TokenOf(visit), "The file"), "signed", "The file");
         await WithPasswordAsync(visit, password =>
             login.Client.LoginWithMfaAsync(login.UserType, login.User, password, login.Challenge, signature, visit.Cancel)
@@ -120,6 +126,16 @@ internal static class ClusterLoginForm
         catch (JsonException wrong)
         {
             throw new RefusedException($"This is not a token file: {wrong.Message}");
+        }
+    }
+
+    // People sometimes type a password into the field for the name, or USER:PASSWORD. So the event gets only the name of a user who exists.
+    private static async Task NameUserAsync(Visit visit, ClusterLogin login)
+    {
+        var name = login.User.Split(':')[0];
+        if ((await login.Client.ListUsersAsync(visit.Cancel)).Any(user => user.Name == name))
+        {
+            visit.EventDetails["User"] = name;
         }
     }
 

@@ -90,7 +90,7 @@ internal static class ClusterUsersTab
         var number = Enum.Parse<QuorumService>(service.Value ?? throw new RefusedException("Choose what the quorum is for."));
         return new ClusterChange(
             $"require {value} approvals for {service.Text.ToLowerInvariant()}",
-            ("quorum-management", needed),
+            needed,
             () => login.Client.GenerateQuorumTokenAsync(QuorumService.Quorum, null),
             () => login.Client.SetQuorumValueAsync(number, value)
         );
@@ -108,7 +108,7 @@ internal static class ClusterUsersTab
                 client.ChangePasswordAsync(name, role, password)
             ) with
             {
-                Quorum = ("user-management", isOwn && role != Role.Admin ? 1 : needed),
+                Needed = isOwn && role != Role.Admin ? 1 : needed,
             },
             "delete" when heir.Length > 0 => Of($"delete {user} and give its keys to {heir}", ApprovedOperation.DeleteKeyOwner, $"{name} {heir}", () =>
                 client.DeleteUserAsync(name, heir)
@@ -124,7 +124,7 @@ internal static class ClusterUsersTab
                 visit.RequireConfirmation(name);
             }
 
-            return new(text, ("user-management", needed), () => client.GenerateQuorumTokenAsync(operation, target, role), run) { Secret = password };
+            return new(text, needed, () => client.GenerateQuorumTokenAsync(operation, target, role), run) { Secret = password };
         }
     }
 

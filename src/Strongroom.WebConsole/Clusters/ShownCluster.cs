@@ -26,8 +26,9 @@ internal sealed record ShownCluster(JsonNode Details)
             "Clusters"
         )
             is [var found]
+        && found.Text("ClusterId") == visit.Id
             ? new ShownCluster(found)
-            : throw new RefusedException($"Your account has no cluster '{visit.Id}' in {visit.Session.Region}.");
+            : throw new RefusedException($"Your account has no cluster '{visit.Id}' in {visit.Region}.");
 
     public static async Task<ShownCluster[]> ListAsync(Visit visit) =>
         [.. (await ListAllAsync(visit, "Clusters", null)).Select(found => new ShownCluster(found)).Where(cluster => cluster.State != "DELETED")];

@@ -29,6 +29,8 @@ internal sealed class WaitingChanges(TimeProvider time)
 
     internal sealed record Entry(string Cluster, BrowserSession Session, ClusterLogin Login, ClusterChange Change, byte[] ApprovalData, DateTimeOffset Expires)
     {
+        public required QuorumService Service { get; init; }
+
         public string Id { get; } = RandomNumberGenerator.GetHexString(16, lowercase: true);
 
         /// <summary>The signatures that were uploaded, by user. The HSM checks them when there are enough.</summary>

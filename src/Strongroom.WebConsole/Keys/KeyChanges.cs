@@ -30,6 +30,11 @@ internal static class KeyChanges
             await KeyPolicyTab.RequireUnchangedAsync(visit);
         }
 
+        if (operation == "DeleteAlias")
+        {
+            await RequireAliasOfKeyAsync(visit, item);
+        }
+
         change.Input["KeyId"] = operation.EndsWith("Alias", StringComparison.Ordinal) ? null : visit.Id;
         await visit.KmsAsync(operation, change.Input);
         return new Done(To("key", ("id", visit.Id), ("tab", change.Tab)), change.Message);
@@ -39,6 +44,15 @@ internal static class KeyChanges
 
     public static JsonArray Tags(Visit visit) =>
         new([.. visit.Pairs("tags").Select(tag => new JsonObject { ["TagKey"] = tag.Name, ["TagValue"] = tag.Value })]);
+
+    // DeleteAlias names no key, and somebody may have moved the alias since the page was shown.
+    private static async Task RequireAliasOfKeyAsync(Visit visit, string alias)
+    {
+        if (!(await new ShownKey(visit.Id, new JsonObject()).ListAsync(visit, "ListAliases", "Aliases")).Exists(one => one.Text("AliasName") == alias))
+        {
+            throw new RefusedException($"Nothing was changed, because {alias} no longer belongs to this key. Load the page again.");
+        }
+    }
 
     private static JsonObject Grant(Visit visit) =>
         new()

@@ -24,7 +24,7 @@ internal static class KeyListPage
             Field.Choice("State", "state", States, visit["state"])
         );
         var list = await CardAsync(
-            "Keys in " + visit.Session.Region,
+            "Keys in " + visit.Region,
             async () =>
             {
                 var found = await FindAsync(visit, visit["after"], PageSize);

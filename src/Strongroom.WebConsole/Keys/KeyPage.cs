@@ -51,12 +51,19 @@ internal static class KeyPage
                 When(key.State == "Disabled", Form.Button("Enable", key.Change("EnableKey"))),
                 When(
                     key.State == "Enabled",
-                    Form.Dialog("Disable", $"Disable {title}?", key.Change("DisableKey"), Hint("Programs can't use the key until you enable it again."))
+                    Form.Dialog(
+                        "Disable",
+                        $"Disable {title}?",
+                        key.Change("DisableKey"),
+                        key.Identity,
+                        Hint("Programs can't use the key until you enable it again.")
+                    )
                 ),
                 Form.Danger(
                     "Schedule deletion",
                     $"Delete {title}?",
                     key.Change("ScheduleKeyDeletion"),
+                    key.Identity,
                     Hint(
                         "Programs can't use the key from now on. You can cancel the deletion during the waiting period. After it, data encrypted under the key is lost."
                     ),

@@ -39,16 +39,13 @@ internal static class KeyPolicyTab
                 ["Proposed"] = visit["policy"],
             }
         );
+        var others = preview.Items("OtherAccounts");
         return new Fragment(
             Join(
-                preview.Flag("LocksOut")
-                    ? Notice("bad", "With this policy, you could not change the policy again. The KMS will refuse it.")
-                    : Notice("good", "The policy is valid."),
+                When(preview.Flag("LocksOut"), Notice("bad", "With this policy, you could not change the policy again. The KMS will refuse it.")),
                 When(preview.Flag("IsPublic"), Notice("bad", "This policy gives access to every account.")),
-                When(
-                    preview.Texts("OtherAccounts").Length > 0,
-                    Notice("warn", $"New principals of other accounts: {string.Join(", ", preview.Texts("OtherAccounts"))}")
-                ),
+                When(others.Length > 0, Notice("warn", $"<p>This policy can give access to other accounts:</p>{others.Select(OtherAccount)}")),
+                When(!preview.Flag("LocksOut") && others.Length == 0, Notice("good", "The policy is valid, and admits no other account.")),
                 Table(
                     ["User or role", "Gains", "Loses"],
                     preview
@@ -65,6 +62,9 @@ internal static class KeyPolicyTab
 
     private static async Task<string> ReadAsync(Visit visit, string key) =>
         (await visit.KmsAsync("GetKeyPolicy", new() { ["KeyId"] = key, ["PolicyName"] = "default" })).Text("Policy");
+
+    private static Html OtherAccount(JsonNode other) =>
+        $"""<div>{(other.Text("Principal") == "*" ? "Each caller who meets the conditions" : other.Text("Principal"))}: {Permissions(other.Texts("Actions"))}</div>""";
 
     private static Html Permissions(string[] names)
     {

@@ -7,6 +7,9 @@ internal sealed record ShownKey(string Name, JsonNode Details)
 {
     public string State => Details.Text("KeyState");
 
+    /// <summary>For dialogs. The replicas of a multi-Region key have the same id, and often the same alias.</summary>
+    public Html Identity => Facts(("Key id", Details.Text("KeyId")), ("Region", Details.Text("Arn").Split(':')[3]));
+
     public static async Task<ShownKey> ReadAsync(Visit visit)
     {
         var details = (await visit.KmsAsync("DescribeKey", new() { ["KeyId"] = visit.Id }))["KeyMetadata"]!;

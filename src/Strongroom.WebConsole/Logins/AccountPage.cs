@@ -12,10 +12,10 @@ internal static class AccountPage
             ("Principal", Id(person.Arn)),
             ("Account", Id(person.Account)),
             ("Logged in", Below(Time(session.Began), $"with {session.Method}")),
-            ("Region", session.Region)
+            ("Region", visit.Region)
         );
         var body = Join(
-            Card("This session", facts, Form.Dialog("Change region", "Change the region", "account/region", Field.Text("Region", "region", session.Region))),
+            Card("This session", facts, Form.Dialog("Change region", "Change the region", "account/region", Field.Text("Region", "region", visit.Region))),
             person.SessionName is null ? Card("Password and authenticator app", LoginForm(visit)) : null
         );
         return Task.FromResult<Reply>(new Page("Account", person.Name, body) { Commands = ["aws sts get-caller-identity"] });
@@ -34,7 +34,6 @@ internal static class AccountPage
             await LoginPages.CheckPasswordAsync(visit, session.Person.Id, visit.Exact("current"), visit["current-code"]);
         }
 
-        await visit.CallAsync("signin", "ChangePassword", []);
         visit.Site.Passwords.Set(session.Person.Id, password, session.NewTotpKey, visit["code"]);
         session.NewTotpKey = Totp.NewKey();
         await visit.Site.Sessions.EndAsync(other => other.Person == session.Person && other != session);
@@ -43,10 +42,11 @@ internal static class AccountPage
 
     public static Task<Reply> SetRegionAsync(Visit visit)
     {
-        visit.Session.Region = RegionName.IsValid(visit["region"])
-            ? visit["region"]
-            : throw new RefusedException($"'{visit["region"]}' is not the name of a region, such as {visit.Site.Region}.");
-        return Task.FromResult<Reply>(new Done("account", $"The console now shows {visit.Session.Region}."));
+        var region = visit.Exact("region").Trim();
+        visit.Session.ChangeRegion(
+            RegionName.IsValid(region) ? region : throw new RefusedException($"'{region}' is not the name of a region, such as {visit.Site.Region}.")
+        );
+        return Task.FromResult<Reply>(new Done(To("account", ("region", region)), $"This tab and new tabs now show {region}."));
     }
 
     // A one-time address is also the way to replace a forgotten password.

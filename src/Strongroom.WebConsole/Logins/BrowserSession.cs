@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using Strongroom.WebConsole.Clusters;
 
 namespace Strongroom.WebConsole.Logins;
@@ -15,6 +16,7 @@ internal sealed class BrowserSession(Person person, string method, DateTimeOffse
         ByProvider = "OpenID Connect";
 
     private Html? _message;
+    private volatile string? _chosenRegion;
 
     public Person Person => person;
 
@@ -24,13 +26,28 @@ internal sealed class BrowserSession(Person person, string method, DateTimeOffse
 
     public TimeSpan Life => life;
 
-    public required string Region { get; set; }
+    /// <summary>Names the session in lists. It is not a secret.</summary>
+    public string Id { get; } = RandomNumberGenerator.GetHexString(16, lowercase: true);
+
+    /// <summary>The browser's IP address at the login.</summary>
+    public string Client { get; init; } = "";
+
+    /// <summary>The region of addresses that name none.</summary>
+    public required string Region
+    {
+        get => _chosenRegion ?? field;
+        init;
+    }
+
+    public bool HasChangedRegion => _chosenRegion is not null;
 
     /// <summary>The TOTP key that the account page offers.</summary>
     public byte[] NewTotpKey { get; set; } = Totp.NewKey();
 
     /// <summary>The logins to clusters, by cluster id.</summary>
     public ConcurrentDictionary<string, ClusterLogin> Clusters { get; } = new();
+
+    public void ChangeRegion(string region) => _chosenRegion = region;
 
     /// <summary>Keeps a message for the next page.</summary>
     public void Tell(Html message) => _message = message;

@@ -9,6 +9,8 @@ internal sealed class BrowserSessions(TimeSpan idle, TimeProvider time)
 
     private readonly ConcurrentDictionary<string, Entry> _all = new();
 
+    public IEnumerable<BrowserSession> All => _all.Values.Where(entry => !HasExpired(entry)).Select(entry => entry.Session);
+
     /// <summary>Adds a session. If the person has too many, the oldest ones end.</summary>
     /// <returns>The value of the cookie.</returns>
     public async Task<string> BeginAsync(BrowserSession session)

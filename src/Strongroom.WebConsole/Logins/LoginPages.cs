@@ -91,8 +91,8 @@ internal static class LoginPages
     /// <summary>Begins a session, which replaces the browser's previous one. A login that can't be written to the log of calls fails.</summary>
     public static async Task BeginAsync(Visit visit, Person person, string method, TimeSpan life)
     {
-        var session = new BrowserSession(person, method, visit.Site.Time.GetUtcNow(), life) { Region = visit.Site.Region };
-        await new Visit(visit.Site, visit.Http, "", session).CallAsync("signin", "ConsoleLogin", new() { ["Method"] = method });
+        var session = new BrowserSession(person, method, visit.Site.Time.GetUtcNow(), life) { Region = visit.Site.Region, Client = visit.Client };
+        await visit.CallsOf(session).CallAsync("signin:ConsoleLogin", new() { ["Method"] = method }, session.Region, visit.Cancel);
         await visit.Site.Sessions.EndAsync(previous => visit.IsLoggedIn && previous == visit.Session);
         Cookies.Session.Write(visit, await visit.Site.Sessions.BeginAsync(session));
     }

@@ -13,6 +13,9 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
         MostFailures = 5,
         PauseMinutes = 5;
 
+    // The longest password still fits into the login form, which has a few kilobytes.
+    private const int MaxPassword = 512;
+
     // OWASP's number for PBKDF2-HMAC-SHA-512.
     private const int Iterations = 210_000,
         Format = 1;
@@ -36,16 +39,16 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
 
     public void Delete(string userId) => Replace(userId, _ => null);
 
-    /// <exception cref="RefusedException">The password is too short, or the code does not belong to the key.</exception>
+    /// <exception cref="RefusedException">The password is too short or too long, or the code does not belong to the key.</exception>
     internal void Set(string userId, string password, byte[] totpKey, string code)
     {
         var (step, salt) = (Totp.Check(totpKey, code, time.GetUtcNow()), RandomNumberGenerator.GetBytes(16));
-        if (password.Length < ShortestPassword || step == 0)
+        if (password.Length is < ShortestPassword or > MaxPassword || step == 0)
         {
             throw new RefusedException(
                 step == 0
                     ? "The code is wrong. Check the key in your app, and your device's clock."
-                    : $"The password must have at least {ShortestPassword} characters."
+                    : $"The password must have {ShortestPassword} to {MaxPassword} characters."
             );
         }
 

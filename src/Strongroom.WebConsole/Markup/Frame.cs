@@ -39,7 +39,7 @@ internal static class Frame
             <body class="inside" data-idle="{visit.Site.Settings.IdleMinutes * 60}"><a class="skip" href="{visit.Address}#main">Skip to the content</a>
             <header class="side">{Brand}
             <nav aria-label="Sections">{Sections.Select(section => NavigationLink(section.Address, section.Name, section.Name == page.Section))}</nav>
-            <div class="person"><div>{Below(Link("account", session.Person.Name), session.Region)}</div>{Form.Button("Log out", "logout")}</div></header>
+            <div class="person"><div>{Below(Link("account", session.Person.Name), visit.Region)}</div>{Form.Button("Log out", "logout")}</div></header>
             <main id="main" data-watch="{page.Watch}">{NoScript}
             <div id="idle" role="alert" hidden>{Notice(
                 "warn",

@@ -17,6 +17,9 @@ internal static class PeoplePage
     public static string Change(string kind, string operation, string? name = null, string? item = null) =>
         To("people/change", ("kind", kind), ("do", operation), ("id", name), ("item", item));
 
+    public static Html Menu(string current) =>
+        Tabs(current, ("Users", "people"), ("Groups", "people?kind=Group"), ("Roles", "people?kind=Role"), ("Sessions", "sessions"));
+
     public static async Task<Reply> ShowAsync(Visit visit)
     {
         var kind = KindOf(visit);
@@ -38,8 +41,7 @@ internal static class PeoplePage
             );
         });
         var trust = When(kind == "Role", Field.Area("Trust policy", "document", UsualTrust(visit), rows: 12, "It names who may assume the role."));
-        var menu = Tabs(kind + "s", ("Users", "people"), ("Groups", "people?kind=Group"), ("Roles", "people?kind=Role"));
-        return new Page(Section, Section, Join(menu, list))
+        return new Page(Section, Section, Join(Menu(kind + "s"), list))
         {
             Actions = [Form.Dialog($"Create {word}", $"Create a {word}", Change(kind, "Create" + kind), Field.Text("Name", "id"), trust)],
             Commands = [$"strongroom iam {word} list"],

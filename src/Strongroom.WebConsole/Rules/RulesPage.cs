@@ -25,7 +25,7 @@ internal static class RulesPage
         List<Html> cards = [];
         if (rules.OfAccount(visit.Session.Person.Account) is not null)
         {
-            cards.Add(await CardAsync("KMS keys in " + visit.Session.Region, () => KmsKeysAsync(visit, rules)));
+            cards.Add(await CardAsync("KMS keys in " + visit.Region, () => KmsKeysAsync(visit, rules)));
         }
 
         var clusters = rules.Clusters.Count > 0 ? (await visit.TryAsync("cloudhsm", "DescribeClusters", [])).Items("Clusters") : [];

@@ -1,18 +1,20 @@
-using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Http;
-using Strongroom.Aws.Identities;
-using Strongroom.Client;
-using Strongroom.ControlPlane;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.WebUtilities;
+using Strongroom.Aws.Serving;
 using Strongroom.WebConsole.Logins;
 
 namespace Strongroom.WebConsole.Serving;
 
-/// <summary>Every request passes here. This class checks origin and session, runs the route, and writes the reply with the security headers.</summary>
+/// <summary>Every request passes here. This class checks origin and session, reads the form, and writes the reply with the security headers.</summary>
 internal sealed class Gate(Site site)
 {
     private const string ContentPolicy =
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'self'; frame-ancestors 'none'";
+
+    // In bytes. Anybody can send the form of a route that needs no session.
+    private const int MaxOpenForm = 8192;
 
     private readonly Uri _public = site.Settings.PublicAddress;
 
@@ -31,10 +33,11 @@ internal sealed class Gate(Site site)
             return;
         }
 
-        var visit = new Visit(site, http, path, site.Sessions.Find(Cookies.Session.Read(site, http), isActivity: !IsWatching(http)));
+        var route = Routes.Find(http.Request.Method, path, http.Request.Query["do"].ToString());
+        var visit = new Visit(site, http, path, route?.Access, site.Sessions.Find(Cookies.Session.Read(site, http), isActivity: !IsWatching(http)));
         try
         {
-            await WriteAsync(visit, await ReplyAsync(visit, $"{http.Request.Method} {path}"));
+            await WriteAsync(visit, await ReplyAsync(visit, route));
         }
         catch (Exception) when (http.RequestAborted.IsCancellationRequested)
         {
@@ -44,7 +47,7 @@ internal sealed class Gate(Site site)
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            var refusal = Explain(failure, path);
+            var refusal = Failures.Explain(visit, failure);
             var status = refusal.Code switch
             {
                 "InternalFailure" => StatusCodes.Status500InternalServerError,
@@ -71,13 +74,36 @@ internal sealed class Gate(Site site)
         return http.Response.Body.WriteAsync(content, http.RequestAborted).AsTask();
     }
 
-    private static Task WriteAsync(HttpContext http, Html html) => WriteAsync(http, "text/html; charset=utf-8", Encoding.UTF8.GetBytes(html.ToString()));
+    private static Task WriteHtmlAsync(Visit visit, Html html) =>
+        WriteAsync(visit.Http, "text/html; charset=utf-8", Encoding.UTF8.GetBytes(visit.IsInRegion ? RegionLinks.Add(html, visit.Region) : html.ToString()));
+
+    // RequestBody limits the memory for all unfinished forms together. The script sends no multipart forms.
+    private static async Task<IFormCollection> ReadFormAsync(HttpRequest request, bool isOpen)
+    {
+        if (
+            HttpMethods.IsGet(request.Method)
+            || request.ContentType?.StartsWith("application/x-www-form-urlencoded", StringComparison.OrdinalIgnoreCase) != true
+        )
+        {
+            return FormCollection.Empty;
+        }
+
+        if (isOpen)
+        {
+            request.HttpContext.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = MaxOpenForm;
+        }
+
+        var body = await RequestBody.ReadAsync(request)
+            ?? throw new RefusedException($"The form has more than {(isOpen ? MaxOpenForm : RequestBody.Limit) / 1024} KiB. Shorten its text.");
+        using var reader = new FormReader(Encoding.UTF8.GetString(body));
+        return new FormCollection(reader.ReadForm());
+    }
 
     // Some proxies remove the sub-path of the public address, and others pass it on.
     private string PathOf(HttpRequest request) =>
         (request.Path.StartsWithSegments(_public.AbsolutePath.TrimEnd('/'), out var rest) ? rest : request.Path).Value?.TrimStart('/') ?? "";
 
-    private async Task<Reply> ReplyAsync(Visit visit, string route)
+    private async Task<Reply> ReplyAsync(Visit visit, ConsoleRoute? route)
     {
         var (request, own) = (visit.Http.Request, _public.GetLeftPart(UriPartial.Authority));
         var isGet = HttpMethods.IsGet(request.Method);
@@ -88,57 +114,26 @@ internal sealed class Gate(Site site)
             return Problem(visit, StatusCodes.Status403Forbidden, "", Notice("bad", cause));
         }
 
-        if (!Routes.Open.TryGetValue(route, out var run))
+        if (route is { Access.Kind: RouteAccess.Guard.Open })
         {
-            if (!visit.IsLoggedIn || !await IsStillKnownAsync(visit.Session))
-            {
-                return isGet && !IsWatching(visit.Http)
-                    ? new Done(To("login", ("next", visit.Address)))
-                    : Problem(visit, StatusCodes.Status401Unauthorized, "Your session has ended", LoginPages.SessionEnded);
-            }
-
-            if (!Routes.Closed.TryGetValue(route, out run))
-            {
-                return Problem(
-                    visit,
-                    StatusCodes.Status404NotFound,
-                    "There is no such page",
-                    Notice("quiet", "Check the address, or choose a page in the menu.")
-                );
-            }
+            visit.Form = await ReadFormAsync(request, isOpen: true);
+            return await route.Run(visit);
         }
 
-        visit.Form = !isGet && request.HasFormContentType ? await request.ReadFormAsync(visit.Cancel) : FormCollection.Empty;
-        return await run(visit);
-    }
-
-    private async Task<bool> IsStillKnownAsync(BrowserSession session)
-    {
-        var isKnown = session.Person.IsIn(site.Identities.Read().Record);
-        if (!isKnown)
+        if (!visit.IsLoggedIn || !await Withdrawals.CheckAsync(site, visit.Session, visit.Calls, visit.Cancel))
         {
-            await site.Sessions.EndAsync(other => other == session);
+            return isGet && !IsWatching(visit.Http)
+                ? new Done(To("login", ("next", visit.Address)))
+                : Problem(visit, StatusCodes.Status401Unauthorized, "Your session has ended", LoginPages.SessionEnded);
         }
 
-        return isKnown;
-    }
-
-    private RefusedException Explain(Exception failure, string path)
-    {
-        switch (failure)
+        if (route is null)
         {
-            case RefusedException refusal:
-                return refusal;
-            case HsmRefusedException refusal:
-                return new RefusedException($"The HSM refused: {refusal.Cause}", $"CKR 0x{refusal.Rv:X8}");
-            case HsmUnreachableException or HsmNotTrustedException or ControlPlaneException or IdentityException:
-            case InvalidDataException or BadHttpRequestException:
-                return new RefusedException(failure.Message);
-            default:
-                var id = RandomNumberGenerator.GetHexString(16, lowercase: true);
-                site.Log.PageFailed(failure, path, id);
-                return new RefusedException("The console failed. To see the cause, run: strongroom logs --hsm console", "InternalFailure", id);
+            return Problem(visit, StatusCodes.Status404NotFound, "There is no such page", Notice("quiet", "Check the address, or choose a page in the menu."));
         }
+
+        visit.Form = await ReadFormAsync(request, isOpen: false);
+        return await Authorizer.RunAsync(visit, route);
     }
 
     private Task WriteAsync(Visit visit, Reply reply)
@@ -149,10 +144,10 @@ internal sealed class Gate(Site site)
             case Page page:
                 return IsWatching(http)
                     ? WriteAsync(http, "text/plain; charset=utf-8", Encoding.UTF8.GetBytes(page.Watch))
-                    : WriteAsync(http, Frame.Of(page, visit));
+                    : WriteHtmlAsync(visit, Frame.Of(page, visit));
             case Fragment fragment:
                 headers["Console-Fragment"] = "1";
-                return WriteAsync(http, fragment.Body);
+                return WriteHtmlAsync(visit, fragment.Body);
             case Download file:
                 headers.ContentDisposition = $"attachment; filename=\"{file.Name}\"";
                 return WriteAsync(http, file.Type, file.Content);
@@ -165,7 +160,8 @@ internal sealed class Gate(Site site)
         }
 
         var isGet = HttpMethods.IsGet(http.Request.Method);
-        headers[isGet ? "Location" : "Console-Location"] = new Uri(_public, done.Address).AbsoluteUri;
+        var address = !isGet && visit.IsInRegion ? RegionLinks.With(done.Address, visit.Region) : done.Address;
+        headers[isGet ? "Location" : "Console-Location"] = new Uri(_public, address).AbsoluteUri;
         http.Response.StatusCode = isGet ? StatusCodes.Status303SeeOther : StatusCodes.Status204NoContent;
         return Task.CompletedTask;
     }

@@ -6,74 +6,114 @@ using Strongroom.WebConsole.Logins;
 using Strongroom.WebConsole.Overview;
 using Strongroom.WebConsole.People;
 using Strongroom.WebConsole.Rules;
+using Strongroom.Wire;
+using static Strongroom.WebConsole.Serving.RouteAccess;
+using Handler = System.Func<Strongroom.WebConsole.Serving.Visit, System.Threading.Tasks.Task<Strongroom.WebConsole.Serving.Reply>>;
 
 namespace Strongroom.WebConsole.Serving;
 
-/// <summary>All addresses of the console, by method and path.</summary>
+/// <summary>All pages and actions of the console, each with its permission and quorum service.</summary>
 internal static class Routes
 {
-    /// <summary>The only routes that need no session.</summary>
-    public static Dictionary<string, Func<Visit, Task<Reply>>> Open { get; } =
-        new()
-        {
-            ["GET login"] = LoginPages.ShowAsync,
-            ["POST login"] = LoginPages.WithPasswordAsync,
-            ["GET login/once"] = LoginPages.WithAddressAsync,
-            ["GET login/company"] = CompanyLogin.BeginAsync,
-            ["GET login/callback"] = CompanyLogin.ReturnAsync,
-            ["GET login/finish"] = CompanyLogin.FinishAsync,
-            ["POST logout"] = LoginPages.LogOutAsync,
-        };
+    private const string Login = "It is a step of a login, which checks its own proof.",
+        Parts = "It changes nothing, and the APIs check each part that it shows.",
+        Own = "It concerns only the person's own session or login.",
+        Proof = "The HSMs check the cluster user's password and second factor.",
+        Approval = "It is a step of a quorum's approval.",
+        Owner = "The HSMs let a crypto user create and delete its own keys without approvals.",
+        InCluster = ClusterLogin.Permission;
 
-    public static Dictionary<string, Func<Visit, Task<Reply>>> Closed { get; } =
-        new()
-        {
-            ["GET "] = OverviewPage.ShowAsync,
-            ["POST stay"] = _ => Task.FromResult<Reply>(new Fragment("")),
-            ["GET account"] = AccountPage.ShowAsync,
-            ["POST account/login"] = AccountPage.SetLoginAsync,
-            ["POST account/region"] = AccountPage.SetRegionAsync,
+    public static IReadOnlyList<ConsoleRoute> All { get; } =
+    [
+        Get("login", LoginPages.ShowAsync, Open(Login)),
+        Post("login", LoginPages.WithPasswordAsync, Open(Login)),
+        Get("login/once", LoginPages.WithAddressAsync, Open(Login)),
+        Get("login/company", CompanyLogin.BeginAsync, Open(Login)),
+        Get("login/callback", CompanyLogin.ReturnAsync, Open(Login)),
+        Get("login/finish", CompanyLogin.FinishAsync, Open(Login)),
+        Post("logout", LoginPages.LogOutAsync, Open(Own)),
+        // The person
+        Get("", OverviewPage.ShowAsync, Session(Parts)),
+        Post("stay", _ => Task.FromResult<Reply>(new Fragment("")), Session(Own)),
+        Get("account", AccountPage.ShowAsync, Session(Own)),
+        Post("account/login", AccountPage.SetLoginAsync, Session(Own, "signin:ChangePassword")),
+        Post("account/region", AccountPage.SetRegionAsync, Session(Own)),
+        // KMS keys
+        Get("keys", KeyListPage.ShowAsync, Api("kms:ListKeys")),
+        Get("keys/export", KeyListPage.ExportAsync, Api("kms:ListKeys")),
+        Get("keys/new", NewKeyPage.ShowAsync, Session(Parts)),
+        Post("keys/new", NewKeyPage.CreateAsync, Api("kms:CreateKey", "kms:CreateAlias")),
+        Post("keys/new/policy", NewKeyPage.ShowPolicyAsync, Session("It only shows the form's input as a policy.")),
+        Get("key", KeyPage.ShowAsync, Api("kms:DescribeKey")),
+        .. Calls("key/change", KeyChanges.RunAsync, "kms", "EnableKey DisableKey ScheduleKeyDeletion CancelKeyDeletion UpdateKeyDescription"),
+        .. Calls("key/change", KeyChanges.RunAsync, "kms", "RotateKeyOnDemand EnableKeyRotation DisableKeyRotation"),
+        .. Calls("key/change", KeyChanges.RunAsync, "kms", "CreateAlias DeleteAlias TagResource UntagResource PutKeyPolicy CreateGrant RevokeGrant"),
+        Post("key/preview", KeyPolicyTab.PreviewAsync, Api("iam:SimulatePrincipalPolicy", "kms:GetKeyPolicy")),
+        Post("key/encrypt", KeyTrialTab.EncryptAsync, Api("kms:Encrypt")),
+        Post("key/decrypt", KeyTrialTab.DecryptAsync, Api("kms:Decrypt")),
+        // Key stores
+        Get("stores", KeyStoresPage.ShowAsync, Api("kms:DescribeCustomKeyStores")),
+        Post("stores/change", KeyStoreChanges.RunAsync, Api("kms:CreateCustomKeyStore"), "create-cluster"),
+        Post("stores/change", KeyStoreChanges.RunAsync, Api("kms:CreateCustomKeyStore"), "create-external"),
+        Post("stores/change", KeyStoreChanges.RunAsync, Api("kms:UpdateCustomKeyStore"), "update"),
+        Post("stores/change", KeyStoreChanges.RunAsync, Api("kms:ConnectCustomKeyStore"), "connect"),
+        Post("stores/change", KeyStoreChanges.RunAsync, Api("kms:DisconnectCustomKeyStore"), "disconnect"),
+        Post("stores/change", KeyStoreChanges.RunAsync, Api("kms:DeleteCustomKeyStore"), "delete"),
+        // Clusters, through the CloudHSM API
+        Get("clusters", ClusterListPage.ShowAsync, Api("cloudhsm:DescribeClusters")),
+        Post("clusters/new", ClusterChanges.CreateAsync, Api("cloudhsm:CreateCluster")),
+        Get("backups", BackupsPage.ShowAsync, Api("cloudhsm:DescribeBackups")),
+        .. Calls("backups/change", BackupsPage.ChangeAsync, "cloudhsm", "CopyBackupToRegion DeleteBackup RestoreBackup"),
+        Get("cluster", ClusterPage.ShowAsync, Api("cloudhsm:DescribeClusters")),
+        Get("cluster/certificate", ClusterSetup.DownloadAsync, Api("cloudhsm:DescribeClusters")),
+        .. Calls("cluster/change", ClusterChanges.RunAsync, "cloudhsm", "CreateHsm DeleteHsm InitializeCluster ModifyCluster DeleteCluster"),
+        // Clusters, at their HSMs
+        Post(
+            "cluster/activate",
+            ClusterSetup.ActivateAsync,
+            Cluster("cloudhsm:InitializeCluster", "strongroom:ActivateCluster", "A cluster has no admins who could approve before it is active.")
+        ),
+        Post("cluster/login", ClusterLoginForm.LogInAsync, Cluster(InCluster, "signin:ClusterLogin", Proof)),
+        Get("cluster/challenge", ClusterLoginForm.DownloadChallengeAsync, Cluster(InCluster, null, Proof)),
+        Post("cluster/second-factor", ClusterLoginForm.FinishAsync, Cluster(InCluster, "signin:ClusterLogin", Proof)),
+        Post("cluster/logout", ClusterLoginForm.LogOutAsync, Session(Own)),
+        Post("cluster/user", ClusterUsersTab.ChangeAsync, Cluster(InCluster, "strongroom:CreateClusterUser", QuorumService.User), "create"),
+        Post("cluster/user", ClusterUsersTab.ChangeAsync, Cluster(InCluster, "strongroom:SetClusterPassword", QuorumService.User), "password"),
+        Post("cluster/user", ClusterUsersTab.ChangeAsync, Cluster(InCluster, "strongroom:DeleteClusterUser", QuorumService.User), "delete"),
+        Post("cluster/user", ClusterUsersTab.ChangeAsync, Cluster(InCluster, "strongroom:SetClusterQuorum", QuorumService.Quorum), "quorum"),
+        Post("cluster/key", ClusterKeyChanges.RunAsync, Cluster(InCluster, "strongroom:CreateClusterKey", Owner), "create"),
+        Post("cluster/key", ClusterKeyChanges.RunAsync, Cluster(InCluster, "strongroom:DeleteClusterKey", Owner), "delete"),
+        Post("cluster/key", ClusterKeyChanges.RunAsync, Cluster(InCluster, "strongroom:ShareClusterKey", QuorumService.KeyManagement), "share"),
+        Post("cluster/key", ClusterKeyChanges.RunAsync, Cluster(InCluster, "strongroom:UnshareClusterKey", QuorumService.KeyManagement), "unshare"),
+        Get("cluster/token", ApprovalsTab.DownloadAsync, Cluster(InCluster, null, Approval)),
+        Post("cluster/approve", ApprovalsTab.ApproveAsync, Cluster(InCluster, "strongroom:ApproveClusterChange", Approval)),
+        Post("cluster/withdraw", ApprovalsTab.WithdrawAsync, Cluster(InCluster, "strongroom:WithdrawClusterChange", Approval)),
+        // People and programs. The parameter kind selects users, groups or roles, and so their own List and Get permissions.
+        Get("people", PeoplePage.ShowAsync, Api("iam:ListUsers", "iam:ListGroups", "iam:ListRoles")),
+        Get("person", IdentityPage.ShowAsync, Api("iam:GetUser", "iam:GetGroup", "iam:GetRole")),
+        .. Calls("people/change", PeopleChanges.RunAsync, "iam", "CreateUser DeleteUser PutUserPolicy DeleteUserPolicy"),
+        .. Calls("people/change", PeopleChanges.RunAsync, "iam", "CreateAccessKey UpdateAccessKey DeleteAccessKey CreateLoginProfile DeleteLoginProfile"),
+        .. Calls("people/change", PeopleChanges.RunAsync, "iam", "CreateGroup DeleteGroup PutGroupPolicy DeleteGroupPolicy AddUserToGroup RemoveUserFromGroup"),
+        .. Calls("people/change", PeopleChanges.RunAsync, "iam", "CreateRole DeleteRole PutRolePolicy DeleteRolePolicy UpdateAssumeRolePolicy"),
+        Get("sessions", SessionsPage.ShowAsync, Console("strongroom:ListSessions", null)),
+        Post("sessions/end", SessionsPage.EndAsync, Console("strongroom:EndSession", "strongroom:EndSession")),
+        // Oversight
+        Get("rules", RulesPage.ShowAsync, Session(Parts)),
+        Get("activity", ActivityPage.ShowAsync, Api("cloudtrail:LookupEvents")),
+        Get("activity/export", ActivityPage.ExportAsync, Api("cloudtrail:LookupEvents")),
+        Post("activity/verify", ActivityPage.VerifyAsync, Api("strongroom:VerifyTrail")),
+    ];
 
-            ["GET keys"] = KeyListPage.ShowAsync,
-            ["GET keys/export"] = KeyListPage.ExportAsync,
-            ["GET keys/new"] = NewKeyPage.ShowAsync,
-            ["POST keys/new"] = NewKeyPage.CreateAsync,
-            ["POST keys/new/policy"] = NewKeyPage.ShowPolicyAsync,
-            ["GET key"] = KeyPage.ShowAsync,
-            ["POST key/change"] = KeyChanges.RunAsync,
-            ["POST key/preview"] = KeyPolicyTab.PreviewAsync,
-            ["POST key/encrypt"] = KeyTrialTab.EncryptAsync,
-            ["POST key/decrypt"] = KeyTrialTab.DecryptAsync,
+    private static Dictionary<(string Method, string Path, string Act), ConsoleRoute> ByAddress { get; } =
+        All.ToDictionary(route => (route.Method, route.Path, route.Act));
 
-            ["GET stores"] = KeyStoresPage.ShowAsync,
-            ["POST stores/change"] = KeyStoreChanges.RunAsync,
+    public static ConsoleRoute? Find(string method, string path, string act) => ByAddress.GetValueOrDefault((method, path, act));
 
-            ["GET clusters"] = ClusterListPage.ShowAsync,
-            ["POST clusters/new"] = ClusterChanges.CreateAsync,
-            ["GET backups"] = BackupsPage.ShowAsync,
-            ["POST backups/change"] = BackupsPage.ChangeAsync,
-            ["GET cluster"] = ClusterPage.ShowAsync,
-            ["GET cluster/certificate"] = ClusterSetup.DownloadAsync,
-            ["POST cluster/change"] = ClusterChanges.RunAsync,
-            ["POST cluster/activate"] = ClusterSetup.ActivateAsync,
-            ["POST cluster/login"] = ClusterLoginForm.LogInAsync,
-            ["GET cluster/challenge"] = ClusterLoginForm.DownloadChallengeAsync,
-            ["POST cluster/second-factor"] = ClusterLoginForm.FinishAsync,
-            ["POST cluster/logout"] = ClusterLoginForm.LogOutAsync,
-            ["POST cluster/user"] = ClusterUsersTab.ChangeAsync,
-            ["POST cluster/key"] = ClusterKeyChanges.RunAsync,
-            ["GET cluster/token"] = ApprovalsTab.DownloadAsync,
-            ["POST cluster/approve"] = ApprovalsTab.ApproveAsync,
-            ["POST cluster/withdraw"] = ApprovalsTab.WithdrawAsync,
+    private static ConsoleRoute Get(string path, Handler run, RouteAccess access) => new("GET", path, run, access);
 
-            ["GET people"] = PeoplePage.ShowAsync,
-            ["GET person"] = IdentityPage.ShowAsync,
-            ["POST people/change"] = PeopleChanges.RunAsync,
+    private static ConsoleRoute Post(string path, Handler run, RouteAccess access, string act = "") => new("POST", path, run, access) { Act = act };
 
-            ["GET rules"] = RulesPage.ShowAsync,
-
-            ["GET activity"] = ActivityPage.ShowAsync,
-            ["GET activity/export"] = ActivityPage.ExportAsync,
-            ["POST activity/verify"] = ActivityPage.VerifyAsync,
-        };
+    // Actions that have the name of the one operation that they call.
+    private static IEnumerable<ConsoleRoute> Calls(string path, Handler run, string api, string operations) =>
+        operations.Split(' ').Select(operation => Post(path, run, Api($"{api}:{operation}"), operation));
 }

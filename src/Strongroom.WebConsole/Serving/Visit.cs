@@ -1,17 +1,22 @@
 using System.Globalization;
 using System.Net;
 using Microsoft.AspNetCore.Http;
-using Strongroom.Aws.Delegation;
+using Strongroom.Aws.Signatures;
 using Strongroom.WebConsole.Logins;
 
 namespace Strongroom.WebConsole.Serving;
 
 /// <summary>One request of a browser. Pages read its input here, and call the APIs as the person who is logged in.</summary>
-internal sealed class Visit(Site site, HttpContext http, string path, BrowserSession? session)
+internal sealed class Visit(Site site, HttpContext http, string path, RouteAccess? access, BrowserSession? session)
 {
     public Site Site => site;
 
     public HttpContext Http => http;
+
+    public string Path => path;
+
+    /// <summary>The permission and quorum service of the request's route. Null if there is no such route.</summary>
+    public RouteAccess? Access => access;
 
     public CancellationToken Cancel => http.RequestAborted;
 
@@ -21,6 +26,24 @@ internal sealed class Visit(Site site, HttpContext http, string path, BrowserSes
 
     /// <summary>The request's address, relative to the console's public address.</summary>
     public string Address => (path.Length == 0 ? "./" : path) + http.Request.QueryString;
+
+    /// <summary>The region in the request's address, which may be invalid. Null if there is none.</summary>
+    public string? NamedRegion => http.Request.Query["region"].FirstOrDefault();
+
+    /// <summary>The region that the request is about.</summary>
+    public string Region => NamedRegion is { } named && RegionName.IsValid(named) ? named : Session.Region;
+
+    /// <summary>Whether the request has a region. The steps of a login have none.</summary>
+    public bool IsInRegion => IsLoggedIn && access?.Kind != RouteAccess.Guard.Open;
+
+    /// <summary>For <see cref="Authorizer"/> and <see cref="Withdrawals"/>. Routes use <see cref="CallAsync"/>.</summary>
+    public PersonCalls Calls => CallsOf(Session);
+
+    /// <summary>The name of the route's event. A route changes it if it does something else than the name says.</summary>
+    public string EventName { get; set; } = "";
+
+    /// <summary>Parameters of the route's event. Never add text that could be a password.</summary>
+    public JsonObject EventDetails { get; } = [];
 
     public IFormCollection Form { get; set; } = FormCollection.Empty;
 
@@ -36,6 +59,17 @@ internal sealed class Visit(Site site, HttpContext http, string path, BrowserSes
         : site.Settings.Proxies.Contains(peer) && IPAddress.TryParse(http.Request.Headers["X-Forwarded-For"].ToString().Split(',')[^1].Trim(), out var browser)
             ? browser.ToString()
         : peer;
+
+    public PersonCalls CallsOf(BrowserSession person) => new(site, person, Client, http.Request.Headers.UserAgent);
+
+    /// <summary>Pages may read from a cluster's HSMs. A form may reach them only after its permission for the cluster was checked.</summary>
+    public void RequireClusterAccess()
+    {
+        if (!HttpMethods.IsGet(http.Request.Method) && access?.Kind != RouteAccess.Guard.Cluster)
+        {
+            throw new InvalidOperationException($"The route {path} names no permission for a cluster.");
+        }
+    }
 
     /// <summary>A field of the form as it was typed.</summary>
     public string Exact(string name) => Form[name].FirstOrDefault() ?? "";
@@ -79,18 +113,10 @@ internal sealed class Visit(Site site, HttpContext http, string path, BrowserSes
 
     /// <summary>Calls an API. Members that are null are left out.</summary>
     /// <exception cref="RefusedException">The API refused, or its server does not run.</exception>
-    public async Task<JsonObject> CallAsync(string api, string operation, JsonObject input, string? region = null)
-    {
-        var call = new DelegatedCall(Session.Person.Id, Session.Person.SessionName, Session.Began, api, operation, Aws.Members.Compact(input))
-        {
-            Address = Client,
-            IsSecure = site.Settings.PublicAddress.Scheme == Uri.UriSchemeHttps,
-            Region = region ?? Session.Region,
-            UserAgent = http.Request.Headers.UserAgent,
-        };
-        var answer = await DelegationSocket.AskAsync(site.Files.Socket, call, Cancel);
-        return answer.Output ?? throw new RefusedException(answer.Message, answer.Code, answer.Request);
-    }
+    public Task<JsonObject> CallAsync(string api, string operation, JsonObject input, string? region = null) =>
+        access?.AllowsCall(api, operation) == true
+            ? Calls.CallAsync($"{api}:{operation}", input, region ?? Region, Cancel)
+            : throw new InvalidOperationException($"The route {path} does not name the permission {api}:{operation}.");
 
     /// <summary>Returns null if the call is refused. For data that only makes a form easier to fill in.</summary>
     public async Task<JsonObject?> TryAsync(string api, string operation, JsonObject input)

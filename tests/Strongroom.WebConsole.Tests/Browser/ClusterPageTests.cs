@@ -1,15 +1,19 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.RegularExpressions;
+using Strongroom.Aws.Identities;
 using Strongroom.Client;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.Wire;
+using Role = Strongroom.Wire.Role;
 
 namespace Strongroom.WebConsole.Tests.Browser;
 
 [Collection<InBrowser>]
 public sealed class ClusterPageTests(ServedConsole console) : IDisposable
 {
-    private const string Password = "a-password-1";
+    private const string Password = "a-password-1",
+        Account = "222222222222";
 
     private static readonly (string, string)[] NewPassword = [("New password", Password), ("Repeat", Password)];
 
@@ -19,7 +23,7 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
     [Fact]
     public async Task Empty_account_gets_a_cluster_with_users_keys_a_key_store_approvals_and_backups()
     {
-        console.AddUserIn("222222222222", "operator", "*");
+        console.AddUserIn(Account, "operator", "*");
         await using var tab = await console.LogInAsync("operator");
         await tab.SeeAsync("There are no clusters yet");
         foreach (var (page, empty) in new[] { ("keys", "There are no keys yet"), ("stores", "No key stores yet"), ("backups", "There are no backups") })
@@ -64,6 +68,7 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
         await using var other = await console.LogInAsync();
         await other.GoAsync($"cluster?id={cluster}&tab=users");
         await other.SeeAsync($"Your account has no cluster '{cluster}'");
+        await WithdrawAsync(cluster);
         await ChangeHsmsAsync(tab, cluster);
     }
 
@@ -237,6 +242,47 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
         await second.SeeAsync("Approved and done: create the crypto-user carol");
         await second.FollowAsync("Users");
         Assert.Contains("carol", await second.TextAsync("table"), StringComparison.Ordinal);
+    }
+
+    // All changes of users and of the quorum need two approvals now. Each requester is then deleted, or loses the permission.
+    private async Task WithdrawAsync(string cluster)
+    {
+        const string Login = $"role=admin&password={Password}&user=";
+        using var approver = await HttpPerson.LogInAsync(console, "operator");
+        await approver.PostAsync($"cluster/login?id={cluster}", Login + "second");
+        string[] outcomes =
+        [
+            "ActivateCluster OK",
+            "GetLoginChallenge OK",
+            "ShareClusterKey OK",
+            "DeleteClusterKey InvalidInput",
+            "RequestApproval OK",
+            "ApproveClusterChange Refused",
+            "ApproveClusterChange OK",
+        ];
+        Assert.Empty(outcomes.Except((await approver.EventsAsync("operator")).Select(HttpPerson.OutcomeOf)));
+
+        var (clusters, cancel) = (new ClusterControl(console.Layout), TestContext.Current.CancellationToken);
+        await using var admin = await clusters.ConnectAsync(clusters.Find(cluster), cancel);
+        await admin.LoginAsync(UserType.So, "second", Encoding.UTF8.GetBytes(Password), cancel);
+        foreach (var (index, route) in Serving.Routes.All.Where(route => route.Access.Quorum is QuorumService.User or QuorumService.Quorum).Index())
+        {
+            var (name, user) = ($"leaver{index}", route.Act == "create" ? "dave" : "carol");
+            console.AddUserIn(Account, name, "cloudhsm:DescribeClusters", "cloudhsm:ClusterLogin");
+            using var leaver = await HttpPerson.LogInAsync(console, name);
+            await leaver.PostAsync($"cluster/login?id={cluster}", Login + "admin");
+            await admin.DeleteQuorumTokensAsync(all: true, cancel); // a user can have only one token for each service
+            var form = $"user={user}&confirmation={user}&role=crypto-user&password={Password}&repeat={Password}&service=Cluster&value=2";
+            Assert.Contains("tab=approvals", (await leaver.PostAsync($"{route.Path}?id={cluster}&do={route.Act}", form)).Next, StringComparison.Ordinal);
+
+            var token = Regex
+                .Match(await approver.GetAsync($"cluster?id={cluster}&tab=approvals"), "cluster/token[^\"]*")
+                .Value.Replace("&amp;", "&", StringComparison.Ordinal);
+            Assert.Contains("approval_data", await approver.GetAsync(token), StringComparison.Ordinal);
+            console.Change(all => index % 2 == 0 ? all.WithoutUser(all.Find(Account, name)) : all.WithPolicies(all.Find(Account, name), []));
+            Assert.Contains("no longer waits", await approver.GetAsync(token), StringComparison.Ordinal);
+            await approver.GetUntilAsync($"cluster?id={cluster}&tab=approvals", page => page.Contains("Nothing waits", StringComparison.Ordinal));
+        }
     }
 
     private async Task SignAsync(Tab tab, string user, string? key = null)

@@ -39,6 +39,8 @@ public sealed class KeyPageTests(ServedConsole console)
         await PreviewAsync(tab, policy.Replace(alice, alice + "x", StringComparison.Ordinal), $"do not exist: {alice}x");
         await PreviewAsync(tab, policy.Replace("kms:Put*", "kms:Get*", StringComparison.Ordinal), "you could not change the policy again");
         await PreviewAsync(tab, policy.Replace(alice, "*", StringComparison.Ordinal), "gives access to every account");
+        console.AddUserIn("444455556666", "partner");
+        await PreviewAsync(tab, policy.Replace(alice, "444455556666", StringComparison.Ordinal), "444455556666: Decrypt, Encrypt");
         await PreviewAsync(tab, policy.Replace(alice, bob, StringComparison.Ordinal), "The policy is valid");
         Assert.StartsWith("Decrypt, Encrypt", await tab.TextAsync("tr:has-text('user/bob') [data-label=Gains]"), StringComparison.Ordinal);
         Assert.StartsWith("Decrypt, Encrypt", await tab.TextAsync("tr:has-text('user/alice') [data-label=Loses]"), StringComparison.Ordinal);

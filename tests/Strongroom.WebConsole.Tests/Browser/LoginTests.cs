@@ -42,7 +42,7 @@ public sealed class LoginTests(ServedConsole console)
                 UseCookies = false,
             }
         );
-        foreach (var route in Serving.Routes.Closed.Keys.Select(route => route.Split(' ')))
+        foreach (var route in Serving.Routes.All.Where(route => route.Access.Kind != Serving.RouteAccess.Guard.Open).Select(MethodAndAddress))
         {
             Assert.Equal(route[0] == "GET" ? HttpStatusCode.SeeOther : HttpStatusCode.Unauthorized, await SendAsync(route, own, "wrong"));
 
@@ -50,7 +50,7 @@ public sealed class LoginTests(ServedConsole console)
             Assert.True(await SendAsync(route, own, cookie.Value) < HttpStatusCode.InternalServerError, route[1]);
         }
 
-        foreach (var route in Serving.Routes.Closed.Keys.Concat(Serving.Routes.Open.Keys).Select(route => route.Split(' ')).Where(route => route[0] == "POST"))
+        foreach (var route in Serving.Routes.All.Select(MethodAndAddress).Where(route => route[0] == "POST"))
         {
             Assert.Equal(HttpStatusCode.Forbidden, await SendAsync(route, own + "0", cookie.Value));
             Assert.Equal(HttpStatusCode.Forbidden, await SendAsync(route, null, cookie.Value));
@@ -58,6 +58,8 @@ public sealed class LoginTests(ServedConsole console)
 
         await tab.SubmitAsync("Log out");
         Assert.Equal(HttpStatusCode.SeeOther, await SendAsync(["GET", "keys"], own, cookie.Value));
+
+        static string[] MethodAndAddress(Serving.ConsoleRoute route) => [route.Method, $"{route.Path}?do={route.Act}"];
 
         async Task<HttpStatusCode> SendAsync(string[] route, string? origin, string session)
         {

@@ -1,0 +1,57 @@
+using Strongroom.Aws.Identities;
+using Strongroom.WebConsole.Clusters;
+
+namespace Strongroom.WebConsole.Logins;
+
+/// <summary>
+/// Ends the sessions of users and roles that were deleted, and the cluster logins of people who have lost the permission. A waiting change ends with
+/// its cluster login.
+/// </summary>
+internal static class Withdrawals
+{
+    private static readonly TimeSpan SweepWithin = TimeSpan.FromSeconds(5);
+
+    /// <summary>Checks one session before it is used, and returns whether it continues.</summary>
+    /// <param name="site">The running console.</param>
+    /// <param name="session">The session.</param>
+    /// <param name="calls">Those of the person's present request. Null if the session is checked for another reason.</param>
+    /// <param name="cancel">Stops the check.</param>
+    /// <exception cref="RefusedException">The server of the APIs does not answer, so a permission can't be checked.</exception>
+    public static async Task<bool> CheckAsync(Site site, BrowserSession session, PersonCalls? calls, CancellationToken cancel)
+    {
+        if (!session.Person.IsIn(site.Identities.Read().Record))
+        {
+            await site.Sessions.EndAsync(other => other == session);
+            return false;
+        }
+
+        foreach (var (cluster, login) in session.Clusters)
+        {
+            try
+            {
+                await (calls ?? login.Calls).RequireAsync(ClusterLogin.Permission, new() { ["ClusterId"] = cluster }, login.Region, cancel);
+            }
+            catch (RefusedException refusal) when (refusal.Code == "AccessDeniedException")
+            {
+                await session.LeaveAsync(cluster);
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Checks all sessions, including those that send no requests.</summary>
+    public static async Task SweepAsync(Site site)
+    {
+        using var deadline = new CancellationTokenSource(SweepWithin, site.Time);
+        try
+        {
+            await Task.WhenAll(site.Sessions.All.Select(session => CheckAsync(site, session, null, deadline.Token)));
+        }
+        catch (Exception failed)
+            when (failed is RefusedException or OperationCanceledException or IdentityException or IOException or UnauthorizedAccessException)
+        {
+            // Each use of a session repeats the check, and is refused while the check fails.
+        }
+    }
+}

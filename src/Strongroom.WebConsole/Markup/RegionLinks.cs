@@ -1,0 +1,27 @@
+using System.Text.RegularExpressions;
+
+namespace Strongroom.WebConsole.Markup;
+
+/// <summary>Adds a page's region to all its links and forms. So a tab stays in its region, whatever other tabs do.</summary>
+internal static partial class RegionLinks
+{
+    /// <summary>The patterns find only markup, because <see cref="Html"/> escapes quotes and angle brackets in all other text.</summary>
+    /// <param name="page">A page or a part of it.</param>
+    /// <param name="region">A valid name of a region. Such a name needs no escaping.</param>
+    public static string Add(Html page, string region) =>
+        OwnAddress()
+            .Replace(page.ToString(), found => $"{found.Groups[1]}=\"{With(found.Groups[2].Value, region, "&amp;")}\"")
+            // Browsers replace the query of a filter's address by its fields.
+            .Replace("role=\"search\">", $"role=\"search\">{Field.Hidden("region", region)}", StringComparison.Ordinal);
+
+    /// <summary>Returns an address with a region, unless it already names one.</summary>
+    public static string With(string address, string region, string separator = "&") =>
+        NamesRegion().IsMatch(address) ? address : $"{address}{(address.Contains('?', StringComparison.Ordinal) ? separator : "?")}region={region}";
+
+    // Addresses of other sites have a colon, and places within the page have #.
+    [GeneratedRegex("(<a [^>]*?href|<form [^>]*?action| formaction)=\"([^\"#:]*)\"")]
+    private static partial Regex OwnAddress();
+
+    [GeneratedRegex("[?&;]region=")]
+    private static partial Regex NamesRegion();
+}

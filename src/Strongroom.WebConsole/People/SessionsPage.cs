@@ -1,0 +1,43 @@
+using Strongroom.WebConsole.Logins;
+
+namespace Strongroom.WebConsole.People;
+
+/// <summary>The console sessions of the person's account.</summary>
+internal static class SessionsPage
+{
+    public static Task<Reply> ShowAsync(Visit visit)
+    {
+        var rows =
+            from session in OfAccount(visit)
+            orderby session.Began descending
+            select new[]
+            {
+                Below(session.Person.Name, session == visit.Session ? "this session" : ""),
+                Below(Time(session.Began), $"with {session.Method}"),
+                Id(session.Client),
+                Join(session.Clusters.Where(one => one.Value.Challenge is null).Select(one => H($"<div>{one.Value.User} in {one.Key}</div>"))),
+                When(
+                    session != visit.Session,
+                    Form.Danger(
+                        "End session",
+                        $"End this session of {session.Person.Name}?",
+                        To("sessions/end", session.Id),
+                        Hint("Its cluster logins and waiting changes end too. The person can log in again.")
+                    )
+                ),
+            };
+        var list = Card($"Sessions of account {visit.Session.Person.Account}", Table(["Person", "Logged in", "From", "Cluster logins", "Action"], rows, ""));
+        return Task.FromResult<Reply>(new Page(PeoplePage.Section, PeoplePage.Section, Join(PeoplePage.Menu("Sessions"), list)));
+    }
+
+    public static async Task<Reply> EndAsync(Visit visit)
+    {
+        var session = OfAccount(visit).FirstOrDefault(session => session.Id == visit.Id) ?? throw new RefusedException("This session has already ended.");
+        visit.EventDetails["UserName"] = session.Person.Name;
+        await visit.Site.Sessions.EndAsync(other => other == session);
+        return new Done("sessions", $"The session of {session.Person.Name} has ended.");
+    }
+
+    private static IEnumerable<BrowserSession> OfAccount(Visit visit) =>
+        visit.Site.Sessions.All.Where(session => session.Person.Account == visit.Session.Person.Account);
+}

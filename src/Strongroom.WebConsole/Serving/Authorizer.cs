@@ -1,0 +1,85 @@
+using Microsoft.AspNetCore.Http;
+using Strongroom.Aws.Delegation;
+using Strongroom.Aws.Signatures;
+using Strongroom.Client;
+using static Strongroom.WebConsole.Serving.RouteAccess;
+
+namespace Strongroom.WebConsole.Serving;
+
+/// <summary>The console's one authorisation point. It runs a route as the route's <see cref="RouteAccess"/> allows, and logs the console's own acts.</summary>
+internal static class Authorizer
+{
+    /// <summary>Runs a route for a person whose session is valid.</summary>
+    /// <exception cref="RefusedException">The person does not have the route's permission.</exception>
+    public static async Task<Reply> RunAsync(Visit visit, ConsoleRoute route)
+    {
+        var access = route.Access;
+        CheckRegion(visit, access);
+        var permission = access.Kind is Guard.Console or Guard.Cluster ? access.Permissions[0] : null;
+        var input = new JsonObject { ["ClusterId"] = access.Kind == Guard.Cluster ? visit.Id : null };
+        if (access.Logged is { } logged)
+        {
+            return await ActAsync(visit, route, logged, permission, input);
+        }
+
+        if (permission is not null)
+        {
+            await visit.Calls.RequireAsync(permission, input, visit.Region, visit.Cancel);
+        }
+
+        return await route.Run(visit);
+    }
+
+    // Another tab can change the session's region. So that region must not decide what a form acts on.
+    private static void CheckRegion(Visit visit, RouteAccess access)
+    {
+        if (visit.NamedRegion is { } region && !RegionName.IsValid(region))
+        {
+            throw new RefusedException($"'{region}' is not the name of a region, such as {visit.Site.Region}.");
+        }
+
+        if (visit.NamedRegion is null && visit.Session.HasChangedRegion && access.IsRegional && !HttpMethods.IsGet(visit.Http.Request.Method))
+        {
+            throw new RefusedException("Nothing was changed, because this form does not name its region. Load the page again.");
+        }
+    }
+
+    private static async Task<Reply> ActAsync(Visit visit, ConsoleRoute route, string logged, string? permission, JsonObject input)
+    {
+        (Reply? reply, RefusedException? refusal) = (null, null);
+        visit.EventName = logged.Split(':')[1];
+        try
+        {
+            await visit.Calls.ActAsync(logged, permission, input, visit.Region, RunRouteAsync);
+        }
+        catch (RefusedException) when (reply is not null)
+        {
+            // No cluster login may continue without its event.
+            await visit.Session.LeaveAsync(visit.Id);
+            throw new RefusedException(
+                "The server of the APIs did not confirm that it logged this. Check whether the change was made, and run: strongroom status"
+            );
+        }
+
+        return reply ?? throw refusal ?? new RefusedException("The server of the APIs runs another release. Restart the deployment.");
+
+        async Task<ActOutcome> RunRouteAsync()
+        {
+            try
+            {
+                reply = await route.Run(visit);
+                return reply is Done { Tone: "bad" } failed ? Outcome("Refused", failed.Message) : Outcome(null, "");
+            }
+#pragma warning disable CA1031 // Every failure is logged as the act's outcome, and then thrown again.
+            catch (Exception failure)
+#pragma warning restore CA1031
+            {
+                refusal = Failures.Explain(visit, failure);
+                var isInterrupted = failure is HsmUnreachableException or OperationCanceledException;
+                return Outcome(isInterrupted ? ActOutcome.Unknown : refusal.Code.OrNull() ?? "InvalidInput", refusal.Message);
+            }
+        }
+
+        ActOutcome Outcome(string? code, string message) => new(visit.EventName, visit.EventDetails, code, message);
+    }
+}

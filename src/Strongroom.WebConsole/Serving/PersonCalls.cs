@@ -1,0 +1,42 @@
+using Strongroom.Aws.Delegation;
+using Strongroom.WebConsole.Logins;
+
+namespace Strongroom.WebConsole.Serving;
+
+/// <summary>Sends a person's calls to the server of the APIs, which checks the person's permissions.</summary>
+/// <param name="site">The running console.</param>
+/// <param name="session">The person's session.</param>
+/// <param name="address">The browser's IP address.</param>
+/// <param name="userAgent">The browser's header User-Agent.</param>
+internal sealed class PersonCalls(Site site, BrowserSession session, string address, string? userAgent)
+{
+    /// <summary>Calls an API. Members that are null are left out.</summary>
+    /// <exception cref="RefusedException">The API refused, or its server does not run.</exception>
+    public Task<JsonObject> CallAsync(string operation, JsonObject input, string region, CancellationToken cancel) =>
+        AskAsync(CallOf(operation, input, region), null, cancel);
+
+    /// <summary>Checks a permission for the resource that the input names.</summary>
+    /// <exception cref="RefusedException">The person does not have it, or the server does not run.</exception>
+    public Task RequireAsync(string permission, JsonObject input, string region, CancellationToken cancel) =>
+        AskAsync(CallOf(permission, input, region) with { Kind = DelegatedKind.Check, Permission = permission }, null, cancel);
+
+    /// <summary>Runs an act if the person has its permission, and logs its outcome or the refusal. This continues if the browser leaves.</summary>
+    /// <exception cref="RefusedException">The act was refused, or the server did not confirm its event.</exception>
+    public Task ActAsync(string logged, string? permission, JsonObject input, string region, Func<Task<ActOutcome>> act) =>
+        AskAsync(CallOf(logged, input, region) with { Kind = DelegatedKind.Act, Permission = permission }, act, CancellationToken.None);
+
+    private DelegatedCall CallOf(string name, JsonObject input, string region) =>
+        new(session.Person.Id, session.Person.SessionName, session.Began, name.Split(':')[0], name.Split(':')[1], Aws.Members.Compact(input))
+        {
+            Address = address,
+            IsSecure = site.Settings.PublicAddress.Scheme == Uri.UriSchemeHttps,
+            Region = region,
+            UserAgent = userAgent,
+        };
+
+    private async Task<JsonObject> AskAsync(DelegatedCall call, Func<Task<ActOutcome>>? act, CancellationToken cancel)
+    {
+        var answer = await DelegationSocket.AskAsync(site.Files.Socket, call, act, cancel);
+        return answer.Output ?? throw new RefusedException(answer.Message, answer.Code, answer.Request);
+    }
+}

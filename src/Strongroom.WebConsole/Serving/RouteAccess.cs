@@ -1,0 +1,72 @@
+using Strongroom.Aws.Delegation;
+using Strongroom.Wire;
+
+namespace Strongroom.WebConsole.Serving;
+
+/// <summary>
+/// A route's permission and quorum service, or the reason why it has none. <see cref="Authorizer"/> and <see cref="Visit"/>
+/// enforce them.
+/// </summary>
+internal sealed class RouteAccess
+{
+    private RouteAccess(Guard kind, string[] permissions, QuorumService? quorum, string reason, string? logged)
+    {
+        if (permissions.Length == 0 || quorum is null)
+        {
+            ArgumentException.ThrowIfNullOrWhiteSpace(reason);
+        }
+
+        (Kind, Permissions, Quorum, Reason, Logged) = (kind, permissions, quorum, reason, logged);
+    }
+
+    public enum Guard
+    {
+        /// <summary>The route needs no session, and can't call an API.</summary>
+        Open,
+
+        /// <summary>The route needs only a session. It can call only operations that read, and the APIs check each call.</summary>
+        Session,
+
+        /// <summary>The APIs check the permissions and log the calls. The route can change nothing with other operations.</summary>
+        Api,
+
+        /// <summary>The console acts itself. The permission is checked before the route runs.</summary>
+        Console,
+
+        /// <summary>The console acts at a cluster's HSMs. The permission is checked for that cluster before the route runs.</summary>
+        Cluster,
+    }
+
+    public Guard Kind { get; }
+
+    /// <summary>The first is always needed. The others are needed for optional fields.</summary>
+    public IReadOnlyList<string> Permissions { get; }
+
+    /// <summary>The service whose approvals the HSMs may require. Only a route that has one can request approvals.</summary>
+    public QuorumService? Quorum { get; }
+
+    /// <summary>Why the route has no permission or no quorum service.</summary>
+    public string Reason { get; }
+
+    /// <summary>The source and the name of the event for an act of the console, such as signin:ClusterLogin. Null if the route has no event of its own.</summary>
+    public string? Logged { get; }
+
+    /// <summary>Whether the region decides what the route acts on.</summary>
+    public bool IsRegional => Permissions.Any(permission => permission.Split(':')[0] is "kms" or "cloudhsm");
+
+    public static RouteAccess Open(string reason) => new(Guard.Open, [], null, reason, null);
+
+    public static RouteAccess Session(string reason, string? logged = null) => new(Guard.Session, [], null, reason, logged);
+
+    public static RouteAccess Api(string permission, params string[] optional) =>
+        new(Guard.Api, [permission, .. optional], null, "AWS's APIs have no approvals.", null);
+
+    public static RouteAccess Console(string permission, string? logged) => new(Guard.Console, [permission], null, "Only clusters have quorums.", logged);
+
+    public static RouteAccess Cluster(string permission, string? logged, string whyNoQuorum) => new(Guard.Cluster, [permission], null, whyNoQuorum, logged);
+
+    public static RouteAccess Cluster(string permission, string logged, QuorumService quorum) => new(Guard.Cluster, [permission], quorum, "", logged);
+
+    public bool AllowsCall(string api, string operation) =>
+        Kind != Guard.Open && (DelegatedCall.IsReading(operation) || (Kind == Guard.Api && Permissions.Contains($"{api}:{operation}")));
+}
