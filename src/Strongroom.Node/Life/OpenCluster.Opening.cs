@@ -181,7 +181,7 @@ internal sealed partial class OpenCluster
         // gets. So the key is stored only after the commit, and the other HSMs get it from the store.
         (EpochKey, Member?)? BeginEpoch(IReadOnlyList<Member> members)
         {
-            if (decision is not { Accepted: var accepted } || (opened!.Position != accepted.Head && opened.Damaged.Count == 0))
+            if (decision is not { Accepted: var accepted } || (!accepted.IsFor(opened!.Position) && opened.Damaged.Count == 0))
             {
                 return null; // The epoch has already begun, or somebody has restored another store, which needs no acceptance.
             }

@@ -99,7 +99,7 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
             await module
                 .Audit.RecordAsync(
                     AuditOperation.AcceptStore,
-                    $"by {admin}: the store at {accepted.Head} after {(accepted.IsOfBackup ? "a restored backup" : $"the anchor at {accepted.Anchor}")}"
+                    $"by {admin}: the store at {accepted.Head} after {(accepted.IsOfBackup ? "a restored backup" : accepted.IsOfDisk ? "a rollback of the disk" : $"the anchor at {accepted.Anchor}")}"
                 )
                 .ConfigureAwait(false);
         }

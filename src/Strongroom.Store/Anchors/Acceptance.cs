@@ -17,6 +17,21 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
     /// <summary>Whether the store was restored from a backup into a state directory that had no store before.</summary>
     public bool IsOfBackup => Anchor.Sequence == ulong.MaxValue;
 
+    /// <summary>Whether a TPM has shown that the state directory, and with it the anchor, is an older copy.</summary>
+    public bool IsOfDisk => Anchor == AfterRollbackOfDisk(Anchor.Epoch);
+
+    /// <summary>Returns the position that an HSM remembers after such a rollback. No commit of that epoch can reach it.</summary>
+    public static HeadPosition AfterRollbackOfDisk(ulong epoch) => new(epoch, ulong.MaxValue - 1);
+
+    /// <summary>
+    /// Whether the decision applies to a store at this position. After the rollback of one HSM's disk, the other HSMs may keep writing while
+    /// the admins decide, so later heads of the same epoch count too.
+    /// </summary>
+    public bool IsFor(HeadPosition head) => head == Head || (IsOfDisk && head.Epoch == Head.Epoch && head > Head);
+
+    /// <summary>Whether the decision answers this question about the store's age.</summary>
+    internal bool Answers(Acceptance asked) => asked == OfAge || (asked.Anchor == Anchor && asked.Head != Head && IsFor(asked.Head));
+
     /// <summary>
     /// The damaged records that the admins agreed to give up. Each has a line with its path, a space and the SHA-256 of its damaged bytes. Empty: none.
     /// </summary>

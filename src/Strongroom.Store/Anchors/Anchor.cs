@@ -117,7 +117,7 @@ public sealed class Anchor : IDisposable
     internal void Check(HeadPosition position, HeadHash hash, Acceptance? accepted = null)
     {
         var asked = Ask(position, hash);
-        if (asked == accepted?.OfAge)
+        if (accepted?.Answers(asked) == true)
         {
             return;
         }

@@ -12,7 +12,9 @@ public sealed class RollbackException : UnacceptedStoreException
     public RollbackException(Acceptance acceptable, string found)
         : base(
             acceptable.IsOfBackup
-                ? $"The store was restored from a backup that ends at {acceptable.Head}. Later changes are not in it. It is served once an admin has accepted it."
+                    ? $"The store was restored from a backup that ends at {acceptable.Head}. Later changes are not in it. It is served once an admin has accepted it."
+                : acceptable.IsOfDisk
+                    ? $"The TPM shows that this HSM's disk was rolled back, so deleted keys and old passwords may be back. The store is at {acceptable.Head}. It is served once an admin has accepted it."
                 : $"The store was rolled back: this HSM's anchor is at {acceptable.Anchor}, the store is at {acceptable.Head}; {found}.",
             acceptable
         ) => (Anchor, Store) = (acceptable.Anchor, acceptable.Head);

@@ -55,7 +55,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         var scan = await new FullScan(store, vault, consumer).PassingDamage().RunAsync(_index, consumer.Apply, cancel).ConfigureAwait(false);
         anchor.Check(scan.Head.Position, scan.Head.Hash, accepted);
         var asked = anchor.Ask(scan.Head.Position, scan.Head.Hash);
-        if (asked != accepted?.OfAge)
+        if (accepted?.Answers(asked) != true)
         {
             await HeadChain.CheckAsync(store, vault, anchor, scan, cancel).ConfigureAwait(false);
         }
