@@ -38,6 +38,40 @@ public static class RootsOfTrust
     /// <summary>Returns the id of the set of shares that opens an HSM, or null if it has none.</summary>
     public static string? SetOf(string stateDirectory) => Read(stateDirectory, file => file["shares"]?["set"]?["id"]);
 
+    /// <summary>Returns the names of all holders of an HSM's shares and the number that is needed, or null if it has no shares.</summary>
+    public static (string[] Holders, int Threshold)? HoldersOf(string stateDirectory) =>
+        ReadAs(stateDirectory, file =>
+            file["shares"]?["set"] is { } set && set["holders"] is JsonArray holders
+                ? Tuple.Create(holders.Select(holder => (string?)holder?["name"] ?? "").ToArray(), (int?)set["threshold"] ?? 0)
+                : null
+        )
+            ?.ToValueTuple();
+
+    /// <summary>
+    /// Returns the PCRs to which an HSM's key is bound, and for each whether the machine has measured anything into it. Returns null if the HSM
+    /// uses no TPM.
+    /// </summary>
+    public static IReadOnlyDictionary<string, bool>? PcrsOf(string stateDirectory) =>
+        ReadAs(stateDirectory, file =>
+            file["tpm"]?["pcrs"]?.AsObject().ToDictionary(pcr => pcr.Key, pcr => Convert.FromBase64String((string?)pcr.Value ?? "").Distinct().Count() > 1)
+        );
+
+    /// <summary>Whether an HSM has recorded a key or counter in a TPM that it has not removed yet.</summary>
+    public static bool HasTpmLeftovers(string stateDirectory)
+    {
+        try
+        {
+            return Directory.EnumerateFiles(stateDirectory, "tpm-entry-*.json").Any();
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return false; // The HSM itself reports what is wrong with its directory.
+        }
+    }
+
+    /// <summary>Whether an HSM was zeroized, so that it never starts again.</summary>
+    public static bool IsZeroized(string stateDirectory) => File.Exists(Path.Combine(stateDirectory, "zeroized"));
+
     /// <summary>Writes an HSM's present root of trust into strongroom.json and hsm.json. The caller must have the deployment's turn.</summary>
     public static void Follow(Layout layout, HsmRecord hsm)
     {
@@ -66,21 +100,35 @@ public static class RootsOfTrust
     /// </summary>
     internal static async Task ReleaseTpmAsync(string stateDirectory, CancellationToken cancel)
     {
-        if (Read(stateDirectory, file => file["tpm"]?["device"]) is not null)
-        {
-            using var process = Process.Start(HsmProgram.StartInfo(["zeroize", "--state", stateDirectory, "--hsm", Path.GetFileName(stateDirectory)]))!;
-            await process.WaitForExitAsync(cancel).ConfigureAwait(false);
-        }
+        using var process = StartRelease(stateDirectory);
+        await (process?.WaitForExitAsync(cancel) ?? Task.CompletedTask).ConfigureAwait(false);
     }
 
-    private static string? Read(string stateDirectory, Func<JsonNode, JsonNode?> field)
+    /// <inheritdoc cref="ReleaseTpmAsync"/>
+    internal static void ReleaseTpm(string stateDirectory)
+    {
+        using var process = StartRelease(stateDirectory);
+        process?.WaitForExit();
+    }
+
+    private static Process? StartRelease(string stateDirectory) =>
+        Read(stateDirectory, file => file["tpm"]?["device"]) is not null
+        || File.Exists(Path.Combine(stateDirectory, "left-in-tpm.json"))
+        || HasTpmLeftovers(stateDirectory)
+            ? Process.Start(HsmProgram.StartInfo(["zeroize", "--state", stateDirectory, "--hsm", Path.GetFileName(stateDirectory)]))
+            : null;
+
+    private static string? Read(string stateDirectory, Func<JsonNode, JsonNode?> field) => ReadAs(stateDirectory, file => field(file)?.GetValue<string>());
+
+    private static T? ReadAs<T>(string stateDirectory, Func<JsonNode, T?> field)
+        where T : class
     {
         try
         {
             var path = Path.Combine(stateDirectory, "root.json");
-            return File.Exists(path) && SavedJson.ReadNode(path) is { } file ? field(file)?.GetValue<string>() : null;
+            return File.Exists(path) && SavedJson.ReadNode(path) is { } file ? field(file) : null;
         }
-        catch (Exception broken) when (broken is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException)
+        catch (Exception broken) when (broken is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or FormatException)
         {
             return null; // The HSM itself reports what is wrong with the file.
         }

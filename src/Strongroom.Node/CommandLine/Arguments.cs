@@ -27,7 +27,7 @@ internal sealed class Arguments
     {
         ["run"] = ["--exit-with-parent"],
         ["create"] = ["--passphrase-stdin", "--store-exists"],
-        ["unseal"] = ["--passphrase-stdin", "--shares", "--siblings"],
+        ["unseal"] = ["--passphrase-stdin", "--shares", "--siblings", "--unattended"],
         ["set-root-of-trust"] = ["--passphrase-stdin", "--shares"],
         ["restore"] = ["--passphrase-stdin"],
     };

@@ -23,7 +23,8 @@ internal static class CreateCommand
         fips?.Load();
         SecretArena.Initialize();
         SelfTests.Run();
-        var choice = ReadChoice(arguments, default, arguments.Find("--like") is { } other ? Like(other) : null);
+        var like = arguments.Find("--like") is { } other ? Like(other) : null;
+        var choice = ReadChoice(arguments, default, like);
         var path = Path.GetFullPath(arguments["--state"]);
         var hsm = new HsmFile(
             arguments["--hsm"],
@@ -45,6 +46,12 @@ internal static class CreateCommand
         var passphrase = choice.Kind.HasPassphrase() ? PassphraseInput.ReadNew(hsm.Hsm, arguments.Has("--passphrase-stdin")) : default;
         try
         {
+            // Without a TPM, the new HSM does nothing until somebody has unsealed it. That shows that its passphrase or shares work.
+            if (choice.Kind.HasTpm() && choice.NeedsProofOfShares(like, arePresentSharesGiven: false))
+            {
+                RequireRecoveryShares(choice.Set!, hsm.Hsm, arguments.Has("--passphrase-stdin"));
+            }
+
             using var state = StateDirectory.Create(path, hsm);
             using var root = await RootOfTrust.CreateAsync(choice, path, hsm.Hsm, passphrase, CancellationToken.None).ConfigureAwait(false);
             using var identity = CreateIdentity(state, root);
@@ -80,6 +87,20 @@ internal static class CreateCommand
             arguments.Find("--pcrs"),
             existing
         );
+
+    private static void RequireRecoveryShares(ShareSet set, string hsm, bool fromPipe)
+    {
+        Console.Error.WriteLine($"Only the recovery shares open {hsm} if its TPM fails, and only they open its backups. So they are checked now.");
+        var combined = ShareInput.ReadEnough(set, fromPipe, "to check the recovery shares");
+        try
+        {
+            ShareSlot.RequireWorking(set, combined.Span, hsm);
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(combined.Span);
+        }
+    }
 
     // The caller deletes the directory of an unfinished HSM, and with it the only record of the HSM's entries in the TPM.
     private static HardwareIdentity CreateIdentity(StateDirectory state, RootKey root)

@@ -17,15 +17,25 @@ internal static class PassphraseInput
     /// </summary>
     /// <param name="hsm">The id of the HSM that gets the passphrase.</param>
     /// <param name="fromPipe">Whether to read the first line of standard input instead.</param>
-    /// <exception cref="PassphraseException">There is no terminal, the passphrase is empty or has more than 1024 bytes, or the two entries
-    /// differ.</exception>
+    /// <exception cref="PassphraseException">There is no terminal, the passphrase is empty or has more than 1024 bytes, the two entries
+    /// differ, or the text is not secret.</exception>
     public static Memory<byte> ReadNew(string hsm, bool fromPipe)
     {
-        if (fromPipe)
+        var passphrase = fromPipe ? FromPipe(isNew: true)[0] : AskTwice(hsm);
+        if (PublicText.Describe(passphrase.Span) is not { } what)
         {
-            return FromPipe(isNew: true)[0];
+            return passphrase;
         }
 
+        CryptographicOperations.ZeroMemory(passphrase.Span);
+        throw new PassphraseException(
+            $"the new passphrase is refused, because it is {what}. "
+                + (fromPipe ? "Give only as many shares as are needed, and put the passphrase on a line of its own" : "Choose another one")
+        );
+    }
+
+    private static Memory<byte> AskTwice(string hsm)
+    {
         Console.Error.WriteLine($"Choose a passphrase for {hsm}. It is needed after every start; without it the keys are lost.");
         var first = FromTerminal("New passphrase: ");
         var second = FromTerminal("The same again: ");
@@ -35,21 +45,16 @@ internal static class PassphraseInput
     }
 
     /// <summary>
-    /// Asks for an existing passphrase, or reads it from standard input, and sends it. It is sent in its normalised Unicode form first. If
-    /// this is refused, other forms are sent, because earlier releases did not normalise passphrases: they used the text as it was typed.
-    /// The first release used the exact bytes of the line, including a byte-order mark and a carriage return.
+    /// Asks for an existing passphrase, or reads it from standard input. Returns its normalised Unicode form first. Other forms can follow,
+    /// because earlier releases did not normalise passphrases: they used the text as it was typed. The first release used the exact bytes
+    /// of the line, including a byte-order mark and a carriage return.
     /// </summary>
     /// <param name="fromPipe">Whether to read the first line of standard input.</param>
     /// <param name="prompt">The text to show on standard error.</param>
-    /// <param name="send">Sends the passphrase. Returns the cause if it was refused.</param>
-    /// <returns>Null if the passphrase was accepted, otherwise the cause of the first refusal.</returns>
-    public static Task<string?> SendExistingAsync(bool fromPipe, string prompt, Func<ReadOnlyMemory<byte>, Task<string?>> send) =>
-        SendEachAsync(ReadExisting(fromPipe, prompt), send);
-
-    /// <summary>The first half of <see cref="SendExistingAsync"/>: returns the forms of the passphrase.</summary>
     public static Memory<byte>[] ReadExisting(bool fromPipe, string prompt) => fromPipe ? FromPipe(isNew: false) : Forms(FromTerminal(prompt).Span);
 
-    /// <summary>The second half of <see cref="SendExistingAsync"/>: sends the forms until one is accepted, and clears them.</summary>
+    /// <summary>Sends the forms of a passphrase until one is accepted, and clears them. Use it only where refusals are not counted.</summary>
+    /// <returns>Null if a form was accepted, otherwise the cause of the first refusal.</returns>
     public static async Task<string?> SendEachAsync(Memory<byte>[] passphrases, Func<ReadOnlyMemory<byte>, Task<string?>> send)
     {
         try

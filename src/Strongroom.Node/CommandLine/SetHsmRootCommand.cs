@@ -44,8 +44,9 @@ internal static class SetHsmRootCommand
             passphrases = usesPassphrase ? PassphraseInput.ReadExisting(fromPipe, "Present passphrase: ") : passphrases;
             shares = usesShares ? ShareInput.ReadEnough(presentSet!, fromPipe, "to allow the change") : default;
             newPassphrase = choice.Kind.HasPassphrase() && !keepsPassphrase ? PassphraseInput.ReadNew(hsm.Hsm, fromPipe) : default;
-            newShares =
-                choice.Set is { } set && set.Statement != presentSet?.Statement ? ShareInput.ReadEnough(set, fromPipe, "to check the new set") : default;
+            newShares = choice.NeedsProofOfShares(present.Described, usesShares)
+                ? ShareInput.ReadEnough(choice.Set!, fromPipe, "to check the new set")
+                : default;
             var refused = await PassphraseInput.SendEachAsync(passphrases, SendAsync).ConfigureAwait(false);
             if (refused is not null)
             {
@@ -75,7 +76,10 @@ internal static class SetHsmRootCommand
             if (refused is null)
             {
                 await Console.Error.WriteLineAsync($"the root of trust is now {reply.Description}").ConfigureAwait(false);
-                await Console.Error.WriteAsync(reply.Warning.Length > 0 ? $"warning: of the previous one, {reply.Warning}\n" : "").ConfigureAwait(false);
+                foreach (var warning in new[] { reply.Warning, RootOfTrust.Of(choice.Kind, state, hsm.Hsm).Banner }.Where(text => text is { Length: > 0 }))
+                {
+                    await Console.Error.WriteLineAsync($"warning: {warning}").ConfigureAwait(false);
+                }
             }
 
             return refused;

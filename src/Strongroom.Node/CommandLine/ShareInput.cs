@@ -10,9 +10,29 @@ internal static class ShareInput
 {
     private const int Longest = 1024;
 
-    /// <summary>Reads the text of the next share. The caller must dispose it.</summary>
+    /// <summary>Reads the text of the next share, which can have several lines. The caller must dispose it.</summary>
     /// <returns>Null if the pipe has ended, or the person has only pressed Enter.</returns>
     public static SecretBuffer? Read(bool fromPipe, string prompt)
+    {
+        var text = ReadLine(fromPipe, prompt);
+        while (text is { Length: < Longest } && Share.IsUnfinished(text.Span))
+        {
+            using var rest = ReadLine(fromPipe, "The rest of this share, or Enter if there is no more: ");
+            if (rest is null)
+            {
+                break;
+            }
+
+            using var beginning = text;
+            text = SecretBuffer.Allocate(beginning.Length + rest.Length);
+            beginning.Span.CopyTo(text.Span);
+            rest.Span.CopyTo(text.Span[beginning.Length..]);
+        }
+
+        return text;
+    }
+
+    private static SecretBuffer? ReadLine(bool fromPipe, string prompt)
     {
         if (!fromPipe)
         {

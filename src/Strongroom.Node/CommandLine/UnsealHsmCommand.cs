@@ -1,4 +1,6 @@
 using System.Security.Cryptography;
+using Strongroom.Crypto;
+using Strongroom.Files;
 using Strongroom.Node.Control;
 using Strongroom.Node.Start;
 using Strongroom.Node.State;
@@ -23,13 +25,54 @@ internal static class UnsealHsmCommand
 
         var refused = arguments.Has("--shares")
             ? "this HSM has no shares. Leave out --shares"
-            : await PassphraseInput
-                .SendExistingAsync(fromPipe, "Passphrase: ", passphrase =>
-                    OwnRequests.SendAsync<UnsealRequest, UnsealReply>(state, new UnsealRequest(passphrase))
-                )
-                .ConfigureAwait(false);
+            : await GivePassphraseAsync(state, fromPipe, arguments.Has("--unattended")).ConfigureAwait(false);
         await Console.Error.WriteLineAsync(refused is null ? "unsealed" : $"strongroom-hsm: {refused}").ConfigureAwait(false);
         return refused is null ? 0 : 1;
+    }
+
+    // The HSM counts each wrong passphrase towards zeroizing, so it must get only a person's guess, and that only once. Everything else is
+    // tried here first. This gives nobody a new way to guess: a program that can read the state directory can always guess offline.
+    private static async Task<string?> GivePassphraseAsync(string state, bool fromPipe, bool isUnattended)
+    {
+        var forms = PassphraseInput.ReadExisting(fromPipe, "Passphrase: ");
+        try
+        {
+            var publicText = PublicText.Describe(forms[0].Span);
+            var isGuess = !isUnattended && publicText is null;
+            var right = isGuess && forms.Length == 1 ? null : await FindRightFormAsync(state, forms, isGuess).ConfigureAwait(false);
+            return right is not null || isGuess
+                    ? await OwnRequests.SendAsync<UnsealRequest, UnsealReply>(state, new UnsealRequest(right ?? forms[0])).ConfigureAwait(false)
+                : publicText is null ? "the stored passphrase is wrong, and was not sent to the HSM. Store the HSM's present passphrase"
+                : $"this HSM needs its passphrase, but the input is {publicText}. To use recovery shares, add --shares";
+        }
+        finally
+        {
+            Array.ForEach(forms, form => CryptographicOperations.ZeroMemory(form.Span));
+        }
+    }
+
+    private static async Task<Memory<byte>?> FindRightFormAsync(string state, Memory<byte>[] forms, bool isGuess)
+    {
+        var hsm = HsmFile.Read(Path.Combine(state, StateDirectory.HsmFileName));
+        var trust = RootOfTrust.Of(hsm.RootOfTrust, state, hsm.Hsm);
+        if (!trust.Kind.HasPassphrase())
+        {
+            throw new StateException($"this HSM has no passphrase: its root of trust is {trust.Name}");
+        }
+
+        hsm.Fips?.Load();
+        SecretArena.Initialize();
+
+        // A guess is sent in its first form if no other form is right.
+        foreach (var form in isGuess ? forms[1..] : forms)
+        {
+            if (await trust.IsPassphraseAsync(form, CancellationToken.None).ConfigureAwait(false))
+            {
+                return form;
+            }
+        }
+
+        return null;
     }
 
     // Succeeds if the input ends after an accepted share, because each holder may run the command separately.

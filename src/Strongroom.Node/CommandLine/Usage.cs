@@ -10,11 +10,13 @@ internal static class Usage
             Draws the identity of a new HSM. The passphrase is asked for on the terminal. With --store-exists it refuses if there is no store yet.
             --fips-module FILE --fips-config FILE [--fips-certificate NUMBER] choose a FIPS provider. --fips-like DIRECTORY takes that of another HSM.
             TYPE is file, passphrase, shares, tpm2 or tpm2+passphrase. --like takes the share set, TPM and PCRs from another HSM's directory, or the set from a backup.
+            With a TPM, it also asks for the recovery shares, unless --like names an HSM or backup with the same set.
         strongroom-hsm run --state DIRECTORY [--exit-with-parent]
             Serves. With --exit-with-parent it stops when its standard input ends. It starts with a cleared environment only.
-        strongroom-hsm unseal --state DIRECTORY [--shares] [--siblings] [--passphrase-stdin]
+        strongroom-hsm unseal --state DIRECTORY [--shares] [--siblings] [--unattended] [--passphrase-stdin]
             Gives the passphrase or shares to the HSM that runs on this directory. --shares uses recovery shares.
             --siblings also gives each share to the sealed HSMs in the neighbouring directories that use the same set.
+            --unattended is for scripts and services: a wrong passphrase is not sent, so it does not count towards zeroizing.
         strongroom-hsm create-shares --out FOLDER --holders NAME[=password|=card:FILE|=age1…],… --threshold NUMBER
             Creates a set of shares and the transcript of the ceremony.
         strongroom-hsm set-root-of-trust --state DIRECTORY [--root-of-trust TYPE] [--share-set FOLDER] [--tpm TPM] [--pcrs LIST] [--shares] [--passphrase-stdin]

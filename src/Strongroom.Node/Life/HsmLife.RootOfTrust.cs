@@ -15,7 +15,7 @@ namespace Strongroom.Node.Life;
 // Changes the root of trust, advances the TPM's counter, and zeroizes the HSM.
 internal sealed partial class HsmLife
 {
-    // A TPM's flash memory lasts for about 500,000 writes. At this rate, that is more than nine years.
+    // A TPM's flash memory lasts for about 500,000 writes. At this rate, that is more than nine years if only one HSM uses the TPM.
     private static readonly TimeSpan CountAtMostEvery = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan LookForNewHead = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ZeroizeWithin = TimeSpan.FromSeconds(1);
@@ -37,12 +37,11 @@ internal sealed partial class HsmLife
             async () =>
             {
                 _ = Unsealed();
-                var (previous, root) = (Trust, _root!);
-                RootChoice choice;
-                DescribedRootOfTrust next;
+                var change = $"root of trust of {_state.Hsm.Hsm}: from {Trust.Name} to ";
+                var (wanted, previous) = (RootOfTrustKinds.Find(request.RootOfTrust)?.Name() ?? "an unknown type", Trust);
                 try
                 {
-                    choice = ChoiceOf(request);
+                    var choice = ChoiceOf(request);
                     if (!await IsProvenAsync(request, choice, cancel).ConfigureAwait(false))
                     {
                         await _guesses.PunishAsync(cancel).ConfigureAwait(false);
@@ -51,23 +50,22 @@ internal sealed partial class HsmLife
                     }
 
                     _guesses.Forgive();
-                    RequireWorkingShares(choice.Set, request.NewShares.Span);
-
-                    // Log the event first, so that no change is missing from the log.
-                    await RecordAsync(AuditOperation.ChangeSetting, $"root of trust of {_state.Hsm.Hsm}: from {previous.Name} to {choice}")
-                        .ConfigureAwait(false);
-                    next = await DescribedRootOfTrust
-                        .PrepareAsync(_state.Path, _state.Hsm.Hsm, root, choice, request.NewPassphrase, _cluster?.Module.Newest ?? default, cancel)
-                        .ConfigureAwait(false);
+                    await ChangeAsync(request, choice, change + choice, cancel).ConfigureAwait(false);
+                    Log.RootOfTrustChanged(_logger, choice.ToString());
+                    return new SetRootOfTrustReply(choice.ToString(), LifeSteps.Shorten(TpmLeftovers.RemoveUnused(_state.Path) ?? ""));
                 }
-                catch (Exception refused) when (refused is StateException or TpmException)
+                catch (Exception refused) when (refused is StateException or TpmException && IsInstalled(previous))
                 {
                     throw new NotNowException(LifeSteps.Shorten($"the root of trust was not changed: {refused.Message}"));
                 }
-
-                Install(next, root);
-                Log.RootOfTrustChanged(_logger, choice.ToString());
-                return new SetRootOfTrustReply(choice.ToString(), LifeSteps.Shorten(previous.Retire(root) ?? ""));
+                finally
+                {
+                    if (IsInstalled(previous))
+                    {
+                        _ = TpmLeftovers.RemoveUnused(_state.Path);
+                        await (_cluster?.Module.Audit.RecordFailureAsync(AuditOperation.ChangeSetting, change + wanted) ?? default).ConfigureAwait(false);
+                    }
+                }
             },
             cancel
         );
@@ -169,31 +167,26 @@ internal sealed partial class HsmLife
         }
     }
 
-    // A set whose shares were lost or encrypted for wrong keys would lock everybody out at the next start.
-    private void RequireWorkingShares(ShareSet? set, ReadOnlySpan<byte> combined)
+    private async Task ChangeAsync(SetRootOfTrustRequest request, RootChoice choice, string change, CancellationToken cancel)
     {
-        if (set is not null && set.Statement != Trust.Described?.Shares?.Set.Statement)
+        if (choice.NeedsProofOfShares(Trust.Described, arePresentSharesGiven: !request.Shares.IsEmpty))
         {
-            using var opened = ShareSlot.Seal(set, _root!, _state.Hsm.Hsm).TryOpen(combined, _state.Hsm.Hsm)
-                ?? throw new StateException($"the shares of the new {set.Summary} were not given");
-        }
-    }
-
-    private void Install(DescribedRootOfTrust next, RootKey root)
-    {
-        try
-        {
-            next.Install();
-        }
-        catch (StateException full) when (full.IsFullDisk && RootFile.Find(_state.Path)?.Tag.AsSpan().SequenceEqual(next.Described.Tag) != true)
-        {
-            _ = next.Retire(root);
-            throw;
+            ShareSlot.RequireWorking(choice.Set!, request.NewShares.Span, _state.Hsm.Hsm);
         }
 
+        var next = await DescribedRootOfTrust
+            .PrepareAsync(_state.Path, _state.Hsm.Hsm, _root!, choice, request.NewPassphrase, _cluster?.Module.Newest ?? default, cancel)
+            .ConfigureAwait(false);
+
+        // The event comes before the last step, so that no change is missing from the log.
+        await RecordAsync(AuditOperation.ChangeSetting, change).ConfigureAwait(false);
+        next.Install();
         (_trust, _isRecovered, _tpmTrouble) = (next, false, null);
         BeginCounting();
     }
+
+    // Reads the disk, because writing root.json can fail after the file was replaced.
+    private bool IsInstalled(RootOfTrust trust) => RootFile.Find(_state.Path)?.Tag.AsSpan().SequenceEqual(trust.Described?.Tag) ?? trust.Described is null;
 
     private async Task RecordAsync(AuditOperation operation, string text)
     {

@@ -105,6 +105,11 @@ internal sealed partial class HsmLife
             _ = refused.IsTemporary ? AskTpmLaterAsync(cancel) : null;
         }
 
+        if ((earlierTrouble is null || root is not null) && TpmLeftovers.RemoveUnused(_state.Path) is { } left)
+        {
+            Log.Banner(_logger, left);
+        }
+
         if (root is not null)
         {
             ForgetShares();
@@ -170,24 +175,18 @@ internal sealed partial class HsmLife
     private async Task OpenWithSharesAsync(GivenShares given, ShareSet set, CancellationToken cancel)
     {
         var holders = given.Holders;
-        RootKey? root;
+        RootKey root;
         using (var combined = given.Combine())
         {
             ForgetShares();
-            root = Trust.OpenWithShares(combined.Span);
+            root = Trust.OpenWithShares(combined.Span)
+                ?? throw new StateException($"the shares are right, but {_state.File(RootFile.Item)} was changed. Put back a copy of it, or restore a backup");
         }
 
+        DiskRollback.RequireAcceptanceIfFound(_state, Trust, root);
         _isRecovered = Trust.Kind.HasTpm();
         var kind = _isRecovered ? "recovery shares" : "shares";
-        await OpenForPeopleAsync(
-                root
-                    ?? throw new StateException(
-                        $"the shares are right, but {_state.File(RootFile.Item)} was changed. Put back a copy of it, or restore a backup"
-                    ),
-                holders.Select(holder => $"{kind} of set {set.Id}: {holder}"),
-                cancel
-            )
-            .ConfigureAwait(false);
+        await OpenForPeopleAsync(root, holders.Select(holder => $"{kind} of set {set.Id}: {holder}"), cancel).ConfigureAwait(false);
     }
 
     // Writes one event for each holder, because the text of an event has a maximum length.
@@ -199,9 +198,14 @@ internal sealed partial class HsmLife
         await OpenOnceAsync(root, cancel).ConfigureAwait(false);
         _tpmTrouble = null;
         Log.Reached(_logger, _state.Hsm.Hsm, State.ToString());
-        foreach (var text in _cluster is null ? [] : events)
+        if (_unaccepted is not null)
         {
-            await _cluster!.Module.Audit.RecordAsync(AuditOperation.Unseal, text).ConfigureAwait(false);
+            new PendingEvents(_state, root).Add(AuditOperation.Unseal, events);
+        }
+
+        foreach (var text in events)
+        {
+            await RecordAsync(AuditOperation.Unseal, text).ConfigureAwait(false);
         }
     }
 

@@ -14,11 +14,17 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
     public override RootFile Described => file;
 
     public override string? Banner =>
-        file.Tpm is { Pcrs.Count: 0 } ? "The root key is bound to no PCR, so any system that boots on this machine can get the TPM's part of it." : null;
+        file.Tpm switch
+        {
+            { Pcrs.Count: 0 } => "The root key is bound to no PCR, so any system that boots on this machine can get the TPM's part of it.",
+            { EmptyPcrs: [_, ..] empty } =>
+                $"This machine measures nothing into PCR {string.Join(", ", empty)}, so any system that boots on it can have the same value there. Choose other PCRs with --pcrs.",
+            _ => null,
+        };
 
     /// <summary>
     /// Prepares a root of trust for a root key: it stores the TPM's part, and checks that the TPM returns it. Nothing uses the result until
-    /// <see cref="Install"/> is called. If the result is not installed, call <see cref="Retire"/>.
+    /// <see cref="Install"/> is called. Afterwards, call <see cref="TpmLeftovers.RemoveUnused"/>, whether it was installed or not.
     /// </summary>
     /// <param name="directory">The state directory.</param>
     /// <param name="hsm">The HSM's id.</param>
@@ -47,18 +53,18 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
         using var secret = choice.Device is null ? null : SecretBuffer.Random(Aead.KeySize);
         using var wrapping = Wrapping(secret, known, hsm);
         var shares = choice.Set is null ? null : ShareSlot.Seal(choice.Set, root, hsm);
-        var (tpm, count) = choice.Device is null ? default : TpmSlot.Create(choice.Device, choice.Pcrs, secret!, root);
-        var file = new RootFile(1, choice.Kind.Name(), shares, tpm, parameters, wrapping?.Seal(PassphraseRootOfTrust.Item, root.Bytes), []).SignedBy(root);
-        var prepared = new DescribedRootOfTrust(directory, hsm, file);
         try
         {
+            var (tpm, count) = choice.Device is null ? default : TpmSlot.Create(directory, choice.Device, choice.Pcrs, secret!, root);
+            var file = new RootFile(1, choice.Kind.Name(), shares, tpm, parameters, wrapping?.Seal(PassphraseRootOfTrust.Item, root.Bytes), []).SignedBy(root);
+            var prepared = new DescribedRootOfTrust(directory, hsm, file);
             prepared.CounterOf(root)?.Write(count, head);
             using var opened = tpm is null ? null : prepared.Open(known) ?? throw new TpmException("the TPM returned another secret than it was given");
             return prepared;
         }
         catch (Exception failed) when (failed is TpmException or StateException)
         {
-            _ = prepared.Retire(root);
+            _ = TpmLeftovers.RemoveUnused(directory);
             throw;
         }
     }
@@ -66,6 +72,12 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
     /// <summary>Makes this the HSM's root of trust in one step, and overwrites the files of the previous one.</summary>
     public void Install()
     {
+        if (RootFile.Find(directory)?.Tpm is { } replaced)
+        {
+            TpmLeftovers.Record(directory, replaced.Device, replaced.Secret);
+            TpmLeftovers.Record(directory, replaced.Device, replaced.Counter);
+        }
+
         var path = Path.Combine(directory, RootFile.Item);
         using var previous = File.Exists(path) ? File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete) : null;
         StateFile.Write(path, file.Encode());
@@ -80,12 +92,6 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
     /// <summary>Destroys root.key and root.sealed. They can be left if a change was interrupted.</summary>
     public override void RemoveEarlierFiles() => Zeroization.Shred(directory, FileRootOfTrust.Item, PassphraseRootOfTrust.Item);
 
-    public override string? Retire(RootKey root)
-    {
-        CounterOf(root)?.DeleteFile();
-        return file.Tpm?.TryRemove();
-    }
-
     public override RollbackCounter? CounterOf(RootKey root) => file.Tpm is null ? null : new RollbackCounter(directory, file.Tpm, root);
 
     public override RootKey? OpenUnattended() =>
@@ -95,6 +101,13 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
     {
         using var known = await StretchAsync(file.Passphrase, passphrase, cancel).ConfigureAwait(false);
         return known is null ? null : Open(known);
+    }
+
+    public override async Task<bool> IsPassphraseAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
+    {
+        using var known = await StretchAsync(file.Passphrase, passphrase, cancel).ConfigureAwait(false);
+        using var root = known is null ? null : Open(known, checksCounter: false);
+        return root is not null;
     }
 
     public override RootKey? OpenWithShares(ReadOnlySpan<byte> combined) => file.Shares?.TryOpen(combined, hsm) is { } root ? Verified(root, false) : null;
@@ -115,11 +128,11 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
         : (secret ?? known) is { } only ? new RootKey(SecretBuffer.CopyOf(only.Span), hsm)
         : null;
 
-    private RootKey? Open(SecretBuffer? known)
+    private RootKey? Open(SecretBuffer? known, bool checksCounter = true)
     {
         using var secret = file.Tpm?.Unseal();
         using var wrapping = Wrapping(secret, known, hsm)!;
-        return wrapping.TryOpen(PassphraseRootOfTrust.Item, file.SealedKey) is { } key ? Verified(new RootKey(key, hsm), true) : null;
+        return wrapping.TryOpen(PassphraseRootOfTrust.Item, file.SealedKey) is { } key ? Verified(new RootKey(key, hsm), checksCounter) : null;
     }
 
     private RootKey Verified(RootKey root, bool checksCounter)

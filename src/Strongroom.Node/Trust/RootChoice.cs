@@ -50,6 +50,15 @@ internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? D
             : new(kind, set, null, []);
     }
 
+    /// <summary>
+    /// Whether the holders must show their shares before an HSM gets this root of trust. They must if the set is new, or if it becomes the
+    /// only way to start the HSM.
+    /// </summary>
+    /// <param name="present">The root of trust that the HSM has, or from which it takes its set.</param>
+    /// <param name="arePresentSharesGiven">Whether the same command checks the shares of <paramref name="present"/>.</param>
+    public bool NeedsProofOfShares(RootFile? present, bool arePresentSharesGiven) =>
+        Set is not null && (Set.Statement != present?.Shares?.Set.Statement || (Kind == RootOfTrustKind.Shares && !arePresentSharesGiven));
+
     /// <summary>Describes the choice for people and the audit log.</summary>
     public override string ToString() =>
         Kind.Name() + (Device is null ? "" : $", PCRs {(Pcrs.Length == 0 ? "none" : string.Join(',', Pcrs))}") + (Set is null ? "" : $", {Set.Summary}");

@@ -16,4 +16,5 @@ namespace Strongroom.Node.Trust;
 [JsonSerializable(typeof(ShareSet))]
 [JsonSerializable(typeof(ShareSlot))]
 [JsonSerializable(typeof(TpmSlot))]
+[JsonSerializable(typeof(TpmLeftovers.Leftover))]
 internal sealed partial class RootJson : JsonSerializerContext;

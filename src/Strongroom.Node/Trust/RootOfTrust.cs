@@ -1,3 +1,4 @@
+using Strongroom.Audit.Records;
 using Strongroom.Node.State;
 using Strongroom.Node.Trust.Shares;
 using Strongroom.Node.Trust.Tpm;
@@ -17,6 +18,16 @@ internal abstract class RootOfTrust
 
     /// <summary>The content of root.json. Null if this root of trust has no such file.</summary>
     public virtual RootFile? Described => null;
+
+    /// <summary>
+    /// Adds this root of trust to the text of the audit event Start, where <c>strongroom evidence</c> reads it. The version is shortened if
+    /// the event has no room for both.
+    /// </summary>
+    public string AddTo(string version)
+    {
+        var root = $"; root of trust {Name}{(Described?.Tpm is { } tpm ? $", PCRs {tpm.PcrList}" : "")}";
+        return version[..Math.Min(version.Length, RecordLayout.LongestText - "version ".Length - root.Length)] + root;
+    }
 
     /// <summary>Returns the root of trust of a state directory.</summary>
     /// <param name="configured">The type in hsm.json. It applies only if there is no root.json.</param>
@@ -51,6 +62,7 @@ internal abstract class RootOfTrust
                 break;
             default:
                 (await DescribedRootOfTrust.PrepareAsync(directory, hsm, root, choice, passphrase, default, cancel).ConfigureAwait(false)).Install();
+                _ = TpmLeftovers.RemoveUnused(directory);
                 break;
         }
 
@@ -66,6 +78,14 @@ internal abstract class RootOfTrust
     /// <exception cref="TpmException">The TPM does not release the key.</exception>
     public abstract Task<RootKey?> UnsealAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel);
 
+    /// <summary>Whether a passphrase is right. It changes nothing, so other processes can call it while the HSM runs.</summary>
+    /// <exception cref="TpmException">The TPM does not release the key.</exception>
+    public virtual async Task<bool> IsPassphraseAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
+    {
+        using var root = await UnsealAsync(passphrase, cancel).ConfigureAwait(false);
+        return root is not null;
+    }
+
     /// <summary>Returns the key for the combined shares. Returns null if they are wrong.</summary>
     public virtual RootKey? OpenWithShares(ReadOnlySpan<byte> combined) => null;
 
@@ -74,10 +94,6 @@ internal abstract class RootOfTrust
 
     /// <summary>Destroys the files of an earlier root of trust. Call it only after this one has opened the HSM.</summary>
     public virtual void RemoveEarlierFiles() { }
-
-    /// <summary>Removes the TPM's part of a root of trust that is not used any more.</summary>
-    /// <returns>Null, or the cause why it could not be removed.</returns>
-    public virtual string? Retire(RootKey root) => null;
 
     /// <summary>
     /// Returns what a backup must contain so that <see cref="OpenElsewhereAsync"/> can open it on another machine. The data is useless without

@@ -47,19 +47,19 @@ internal static class Zeroization
     public static string? DestroyRootKey(string directory)
     {
         var slot = FindTpmSlot(directory);
-        var removal = slot is null ? Task.FromResult<string?>(null) : Task.Run(slot.TryRemove);
-        if (!removal.Wait(TpmGoesFirstFor) || removal.Result is not null)
+        var removal = Task.Run(() => (Own: slot?.TryRemove(), Left: TpmLeftovers.RemoveAll(directory)));
+        if (slot is not null && (!removal.Wait(TpmGoesFirstFor) || removal.Result.Own is not null))
         {
-            TryCreate(directory, LeftInTpmItem, JsonSerializer.SerializeToUtf8Bytes(slot!, RootJson.Default.TpmSlot));
+            TryCreate(directory, LeftInTpmItem, JsonSerializer.SerializeToUtf8Bytes(slot, RootJson.Default.TpmSlot));
         }
 
         Shred(directory, [.. new[] { RootFile.Item, FileRootOfTrust.Item, PassphraseRootOfTrust.Item }.SelectMany(item => new[] { item, item + ".new" })]);
-        if (slot is not null && removal.Result is null)
+        if (slot is not null && removal.Result.Own is null)
         {
             File.Delete(Path.Combine(directory, LeftInTpmItem));
         }
 
-        return removal.Result;
+        return removal.Result.Own ?? removal.Result.Left;
     }
 
     /// <summary>Overwrites and deletes the files that exist.</summary>

@@ -61,7 +61,7 @@ internal static class SharesCommand
         Screen.Line(
             "Give each share to its holder, and delete it from the folder. Print transcript.txt and have it signed. Keep share-set.json, which is public."
         );
-        Screen.Line("Next, create a cluster that uses the set:");
+        Screen.Line("Next, create a cluster that uses the set. The holders must then enter their shares once:");
         Screen.Command(OwnCommand.Of("cluster create", "--root-of-trust", threshold > 1 ? "shares" : "tpm2", "--share-set", folder));
         return 0;
     }

@@ -78,7 +78,17 @@ internal static class SetRootOfTrustCommand
             await ChangeAsync(layout, hsm, options, cancel).ConfigureAwait(false);
         }
 
-        Screen.Line("Earlier backups still open with the earlier passphrase, shares or root.key. Make a new backup, and delete the earlier ones:");
+        if (clusters.Hsms(cluster).Any(hsm => RootsOfTrust.HasPassphrase(hsm.RootOfTrust)))
+        {
+            Screen.Line(
+                "If the service's credential contains an earlier passphrase, replace it (docs/installing.md). Otherwise the HSM stays sealed after its next start."
+            );
+        }
+
+        Screen.Line(
+            $"Earlier backups still open with the earlier passphrase, shares or root.key. This includes the automatic ones in {layout.Regions} and in the region's store."
+        );
+        Screen.Line("Make a new backup, and delete the earlier ones:");
         Screen.Command(OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster));
         return 0;
     }

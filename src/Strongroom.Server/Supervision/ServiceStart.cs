@@ -18,8 +18,8 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     public const string Passphrase = "passphrase";
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    // The pause after the first refusal, which may have a temporary cause. Later pauses are longer, because a wrong passphrase stays wrong, and because each
-    // wrong passphrase also delays a person who types the right one.
+    // The pause after the first refusal, which may have a temporary cause. Later pauses are longer, because a wrong passphrase stays wrong until
+    // somebody replaces the file. The HSM never gets a wrong one, so these attempts don't count towards zeroizing.
     private static readonly RetryPause FirstPause = new(TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(10));
 
     // After this time, the service reports that it is ready in any case. The unit's TimeoutStartSec is much longer.
@@ -64,7 +64,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
             var status = await reader.ReadHsmsAsync(cancel).ConfigureAwait(false);
             foreach (var hsm in status.Hsms.Where(hsm => credential is not null && hsm.State == "sealed" && MayTry(hsm)))
             {
-                // Not awaited: an HSM delays its answer to a wrong passphrase, and the other HSMs need their passphrases meanwhile.
+                // Not awaited: an attempt can wait for the TPM or the store, and the other HSMs need their passphrases meanwhile.
                 var pause = _attempts.TryGetValue(hsm.Hsm, out var last) && last.Pid == hsm.Pid ? last.Pause.Next.Next : FirstPause;
                 _attempts[hsm.Hsm] = new Attempt(UnsealAsync(hsm.Hsm, credential!, cancel), hsm.Pid, pause, Environment.TickCount64, WasRefused(hsm));
             }

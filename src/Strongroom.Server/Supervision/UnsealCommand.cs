@@ -31,12 +31,15 @@ internal static class UnsealCommand
         var layout = parsed.Layout();
         var reader = new StatusReader(layout);
         var before = await reader.ReadAsync(cancel).ConfigureAwait(false);
-        if (before.Hsms.FirstOrDefault(hsm => hsm.State == "down") is { } down)
+        var zeroized = before.Hsms.Where(hsm => RootsOfTrust.IsZeroized(layout.Hsm(HsmId.Parse(hsm.Hsm)))).ToArray();
+        foreach (var hsm in zeroized)
         {
-            throw new RefusalException($"{down.Hsm} is down: {down.Cause}", NextCommand.For(layout.Root, down));
+            Screen.Warning($"{hsm.Hsm} was zeroized and can't be unsealed. Remove it from its cluster, or restore a backup.");
         }
 
-        var waiting = before.Hsms.Where(hsm => hsm.State == "sealed").ToArray();
+        // An HSM that is down or refuses must not keep the others sealed.
+        var waiting = before.Hsms.Except(zeroized).Where(hsm => hsm.State == "sealed").ToArray();
+        var refused = new List<string>();
         var askedSets = new HashSet<string>();
         foreach (var hsm in waiting)
         {
@@ -51,8 +54,23 @@ internal static class UnsealCommand
             string[] shares = set is not null || parsed.GetValue(Shares) ? ["--shares", "--siblings"] : [];
             if (!await HsmCommand.RunAsync(["unseal", "--state", state, .. shares], takesPassphrase: true, cancel).ConfigureAwait(false))
             {
-                throw new RefusalException($"{hsm.Hsm} is still sealed; the line above says why.");
+                refused.Add(hsm.Hsm);
             }
+        }
+
+        if (refused.Count > 0)
+        {
+            throw new RefusalException($"{string.Join(", ", refused)} {(refused.Count == 1 ? "is" : "are")} still sealed; the lines above say why.");
+        }
+
+        if (zeroized.Length > 0 && !before.Hsms.Except(zeroized).Any())
+        {
+            throw new RefusalException("Nothing was unsealed, because every HSM on this machine was zeroized.");
+        }
+
+        if (before.Hsms.Except(zeroized).FirstOrDefault(hsm => hsm.State == "down") is { } down)
+        {
+            throw new RefusalException($"{down.Hsm} is down: {down.Cause}", NextCommand.For(layout.Root, down));
         }
 
         if (waiting.Length == 0)

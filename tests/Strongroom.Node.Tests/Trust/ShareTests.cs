@@ -40,7 +40,9 @@ public sealed class ShareTests
         {
             var mistyped = line.ToArray();
             mistyped[at] = line[at] == '7' ? (byte)'8' : (byte)'7';
-            Assert.Throws<ShareException>(() => Share.Parse(mistyped));
+            var group = line.AsSpan(0, at).Count((byte)'-');
+            var refused = Assert.Throws<ShareException>(() => Share.Parse(mistyped));
+            Assert.Contains(group == 0 ? "not a share" : $"in group {group} ", refused.Message, StringComparison.Ordinal);
         }
     }
 
@@ -50,6 +52,7 @@ public sealed class ShareTests
         using var given = new GivenShares(ThreeOfFive.Set);
         given.Add(Bytes(ThreeOfFive.Lines[1]));
         Assert.Equal("ben", given.Add(Bytes(" " + ThreeOfFive.Lines[1].ToUpperInvariant().Replace('-', ' '))).Name);
+        Assert.Equal("ben", given.Add(Bytes(ThreeOfFive.Lines[1].Replace('0', 'O').Replace('1', 'l'))).Name);
         Assert.Equal(1, given.Count);
     }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Strongroom.Audit;
 using Strongroom.Wire;
 using static Strongroom.Node.Trust.TrustedHsm;
 
@@ -64,6 +65,58 @@ public sealed class SharesHsmTests
         await hsm.RestartAsync();
         await SucceedsAsync(hsm.DoAsync("unseal", Passphrase));
         await hsm.CreateUserAsync("still_works");
+    }
+
+    [Fact]
+    public async Task Text_of_a_share_never_becomes_the_passphrase()
+    {
+        await using var hsm = new TrustedHsm();
+        var files = _shares
+            .Lines.Select((line, index) => $"# Strongroom key share {index + 1} of {_shares.Set.Summary}\n# Holder: somebody.\n{line}")
+            .ToArray();
+        string[] set = ["--share-set", _shares.WriteTo(hsm.Folder)];
+        await FailsAsync(hsm.CreateAsync("passphrase", files[0]), "header of a key share");
+        await FailsAsync(hsm.CreateAsync("tpm2+passphrase", _shares.Enough, ["--tpm", "swtpm:path=" + hsm.Folder.File("none"), .. set]), "it is a key share");
+        await SucceedsAsync(hsm.CreateAsync("shares", "", set));
+        await hsm.StartAsync();
+
+        // A share can be continued on the next line.
+        await SucceedsAsync(hsm.DoAsync("unseal", _shares.Lines[0].Insert(70, "\n") + _shares.Lines[1]));
+        (string Input, string Cause)[] pipes =
+        [
+            (string.Concat(files), "header of a key share"),
+            (string.Concat(files) + Passphrase, "header of a key share"),
+            (string.Concat(_shares.Lines) + Passphrase, "it is a key share"),
+            (files[0] + files[1], "no passphrase was given"),
+            (files[0] + Passphrase, "this is not a share"),
+            (files[0] + files[1] + "-----BEGIN AGE ENCRYPTED FILE-----\n", "age file"),
+        ];
+        foreach (var (input, cause) in pipes)
+        {
+            await FailsAsync(hsm.DoAsync("set-root-of-trust", input, "--root-of-trust", "passphrase"), cause);
+        }
+
+        await SucceedsAsync(hsm.DoAsync("set-root-of-trust", files[0] + files[1] + "#" + Passphrase, "--root-of-trust", "passphrase"));
+    }
+
+    [Fact]
+    public async Task Refused_change_is_logged_as_a_failure()
+    {
+        await using var hsm = new TrustedHsm();
+        await SucceedsAsync(hsm.CreateAsync("file", ""));
+        await hsm.StartAsync();
+        await hsm.ActivateAsync();
+        string[] tpm = ["--root-of-trust", "tpm2", "--tpm", "swtpm:path=" + hsm.Folder.File("none"), "--share-set", _shares.WriteTo(hsm.Folder)];
+        await FailsAsync(hsm.DoAsync("set-root-of-trust", "short\n", "--root-of-trust", "passphrase"), "was not changed");
+        await FailsAsync(hsm.DoAsync("set-root-of-trust", _shares.Enough, tpm), "can't be reached");
+        await SucceedsAsync(hsm.DoAsync("set-root-of-trust", Passphrase, "--root-of-trust", "passphrase"));
+        await FailsAsync(hsm.DoAsync("set-root-of-trust", "a wrong passphrase\n" + Passphrase), "was not changed");
+        await hsm.StopAsync();
+
+        Assert.Equal(
+            [("from file to passphrase", false), ("from file to tpm2", false), ("from file to passphrase", true), ("from passphrase to passphrase", false)],
+            hsm.Events(AuditOperation.ChangeSetting).Select(e => (e.Detail.Split(": ")[1], e.Result == 0))
+        );
     }
 
     [Fact]

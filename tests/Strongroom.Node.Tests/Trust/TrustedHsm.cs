@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Net;
 using System.Text;
+using Strongroom.Audit;
+using Strongroom.Audit.Records;
 using Strongroom.Client;
 using Strongroom.Wire;
 
@@ -85,6 +87,10 @@ internal sealed class TrustedHsm : IAsyncDisposable
     public Task<DescribeHsmReply> DescribeAsync() => Process.WaitForAsync(State, _ => true);
 
     public async Task<HsmState> StateAsync() => (HsmState)(await DescribeAsync()).State;
+
+    /// <summary>Returns the events of one operation in the audit log.</summary>
+    public EventRecord[] Events(AuditOperation operation) =>
+        [.. SegmentEntries.Of(Path.Combine(State, "audit")).Select(entry => entry.Event).Where(e => e.Operation == operation)];
 
     public ControlClient Control() => new(Path.Combine(State, "control.sock"));
 

@@ -61,6 +61,33 @@ public sealed class ZeroizeTests
     }
 
     [Fact]
+    public async Task Only_the_guess_of_a_person_counts_towards_zeroizing_and_only_once()
+    {
+        await using var hsm = new TrustedHsm();
+        await SucceedsAsync(hsm.CreateAsync("passphrase", Passphrase));
+        var (settings, count) = (Path.Combine(hsm.State, "hsm.json"), Path.Combine(hsm.State, "failed-unseals"));
+        await File.WriteAllTextAsync(settings, "{ \"zeroizeAfterFailedUnseals\": 3," + (await File.ReadAllTextAsync(settings, Cancel))[1..], Cancel);
+        await hsm.StartAsync();
+        const string ThreeForms = "\uFEFFa wrong passphrase\u0301\r\n";
+        (string Input, string[] Options, string Cause, int Counted)[] attempts =
+        [
+            ("a wrong passphrase\n", ["--unattended"], "was not sent", 0),
+            (ThreeForms, ["--unattended"], "was not sent", 0),
+            ("# Strongroom key share 1 of set 0123456789abcdef (2 of 3)\n", [], "add --shares", 0),
+            (ThreeForms, [], "passphrase is wrong", 1),
+            ("a wrong passphrase\n", [], "passphrase is wrong", 2),
+            ("a wrong passphrase\n", ["--unattended"], "was not sent", 2),
+        ];
+        foreach (var (input, options, cause, counted) in attempts)
+        {
+            await FailsAsync(hsm.DoAsync("unseal", input, options), cause);
+            Assert.Equal($"{counted}", File.Exists(count) ? await File.ReadAllTextAsync(count, Cancel) : "0");
+        }
+
+        await SucceedsAsync(hsm.DoAsync("unseal", Passphrase, "--unattended"));
+    }
+
+    [Fact]
     [Trait("Time", "real")]
     public async Task Sealed_hsm_waits_for_a_slow_disk_when_it_zeroizes_itself()
     {

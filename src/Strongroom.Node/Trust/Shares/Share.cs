@@ -32,42 +32,37 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
 
     private static ReadOnlySpan<byte> Prefix => "share1"u8;
 
-    /// <summary>Reads a share's text. Case, spaces and hyphens do not matter.</summary>
+    // The number of bytes in each group of the text.
+    private static int[] Groups => [SetSize, 1, .. Enumerable.Repeat(GroupSize, Size / GroupSize), ChecksumSize];
+
+    /// <summary>Whether a text is the beginning of a share. The rest may be on the next line.</summary>
+    public static bool IsUnfinished(ReadOnlySpan<byte> text)
+    {
+        using var digits = SecretBuffer.Allocate(text.Length + 1);
+        return ReadDigits(text, digits.Span) < 2 * (Checked + ChecksumSize);
+    }
+
+    /// <summary>Reads a share's text. Case, spaces and hyphens do not matter. O is read as 0, and l and I are read as 1.</summary>
     /// <exception cref="ShareException">The text is not a share, or has a typing error.</exception>
     public static Share Parse(ReadOnlySpan<byte> text)
     {
-        text = text.Trim(" \t"u8);
-        if (text.Length < Prefix.Length || !Ascii.EqualsIgnoreCase(text[..Prefix.Length], Prefix))
-        {
-            throw new ShareException(
+        using var digits = SecretBuffer.Allocate(text.Length + 1);
+        var count = ReadDigits(text, digits.Span)
+            ?? throw new ShareException(
                 text.IndexOf("AGE ENCRYPTED"u8) >= 0
                     ? "this share is encrypted. Decrypt it into a pipe: age --decrypt FILE | strongroom unseal"
                     : "this is not a share: a share begins with share1-"
             );
-        }
-
-        using var digits = SecretBuffer.Allocate(text.Length);
-        var count = 0;
-        foreach (var letter in text[Prefix.Length..])
-        {
-            if (letter is not ((byte)'-' or (byte)' ' or (byte)'\t'))
-            {
-                digits.Span[count++] = letter;
-            }
-        }
-
         using var bytes = SecretBuffer.Allocate(Checked + ChecksumSize);
         if (count != 2 * bytes.Length)
         {
-            throw new ShareException($"this share has {count} digits after share1, not {2 * bytes.Length}. Enter the whole share on one line");
+            throw new ShareException($"this share has {count} digits after share1, not {2 * bytes.Length}. Enter the whole share");
         }
 
-        if (
-            Convert.FromHexString(digits.Span[..count], bytes.Span, out _, out _) != OperationStatus.Done
-            || !CryptographicOperations.FixedTimeEquals(Hash(bytes.Span).AsSpan(0, ChecksumSize), bytes.Span[Checked..])
-        )
+        if (!TryDecode(digits.Span[..count], bytes.Span))
         {
-            throw new ShareException("this share has a typing error: its checksum is wrong. Enter it again");
+            var place = FindMistypedGroup(digits.Span[..count], bytes.Span) is { } group ? $" in group {group} after share1" : "";
+            throw new ShareException($"this share has a typing error{place}: its checksum is wrong. Enter it again");
         }
 
         var decimalDigits = bytes.Span[SetSize];
@@ -89,7 +84,7 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
     public SecretBuffer ToText()
     {
         using var bytes = Bytes();
-        int[] groups = [SetSize, 1, .. Enumerable.Repeat(GroupSize, Size / GroupSize), ChecksumSize];
+        var groups = Groups;
         var text = SecretBuffer.Allocate(Prefix.Length + groups.Length + (2 * bytes.Length) + 1);
         Prefix.CopyTo(text.Span);
         var (from, to) = (0, Prefix.Length);
@@ -105,6 +100,61 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
     }
 
     public void Dispose() => value.Dispose();
+
+    // Copies the digits after the prefix, and returns their number. Returns null if the prefix is missing.
+    private static int? ReadDigits(ReadOnlySpan<byte> text, Span<byte> digits)
+    {
+        text = text.Trim(" \t"u8);
+        if (text.Length < Prefix.Length || !Ascii.EqualsIgnoreCase(text[..(Prefix.Length - 1)], Prefix[..^1]) || Digit(text[Prefix.Length - 1]) != Prefix[^1])
+        {
+            return null;
+        }
+
+        var count = 0;
+        foreach (var letter in text[Prefix.Length..])
+        {
+            if (letter is not ((byte)'-' or (byte)' ' or (byte)'\t'))
+            {
+                digits[count++] = Digit(letter);
+            }
+        }
+
+        return count;
+    }
+
+    private static byte Digit(byte letter) =>
+        (char)letter switch
+        {
+            'O' or 'o' => (byte)'0',
+            'I' or 'i' or 'L' or 'l' => (byte)'1',
+            _ => letter,
+        };
+
+    private static bool TryDecode(ReadOnlySpan<byte> digits, Span<byte> bytes) =>
+        Convert.FromHexString(digits, bytes, out _, out _) == OperationStatus.Done
+        && CryptographicOperations.FixedTimeEquals(Hash(bytes).AsSpan(0, ChecksumSize), bytes[Checked..]);
+
+    // Returns the number of the group, from 1, in which one other digit makes the checksum right. Returns null if more digits are wrong.
+    private static int? FindMistypedGroup(Span<byte> digits, Span<byte> bytes)
+    {
+        var groupOfByte = Groups.SelectMany((length, index) => Enumerable.Repeat(index + 1, length)).ToArray();
+        for (var at = 0; at < digits.Length; at++)
+        {
+            var typed = digits[at];
+            foreach (var other in "0123456789abcdef"u8)
+            {
+                digits[at] = other;
+                if (TryDecode(digits, bytes))
+                {
+                    return groupOfByte[at / 2];
+                }
+            }
+
+            digits[at] = typed;
+        }
+
+        return null;
+    }
 
     private static byte[] Hash(ReadOnlySpan<byte> bytes)
     {

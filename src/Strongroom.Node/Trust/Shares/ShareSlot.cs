@@ -10,6 +10,14 @@ internal sealed record ShareSlot(ShareSet Set, byte[] Envelope)
 {
     public static ShareSlot Seal(ShareSet set, RootKey root, string hsm) => new(set, KeyEnvelope.Seal(set.PublicKey, Purpose(hsm), root.Bytes));
 
+    /// <summary>Checks that combined shares open what is encrypted for a set. A set whose shares are lost would lock everybody out.</summary>
+    /// <exception cref="StateException">The shares are missing or wrong.</exception>
+    public static void RequireWorking(ShareSet set, ReadOnlySpan<byte> combined, string hsm)
+    {
+        using var trial = RootKey.Generate(hsm);
+        using var opened = Seal(set, trial, hsm).TryOpen(combined, hsm) ?? throw new StateException($"the shares of {set.Summary} were not given");
+    }
+
     /// <summary>Reads the result of <see cref="Encode"/> from a backup.</summary>
     /// <exception cref="StateException">The bytes were changed.</exception>
     public static ShareSlot Decode(byte[] encoded)

@@ -14,10 +14,12 @@ internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey ro
 {
     private const int HashAt = 3 * sizeof(ulong);
 
-    // Each slot has its own file, so that replacing root.json switches to the new counter in one step.
-    private string Item => $"counter-{slot.Counter.Handle:x8}.sealed";
+    private string Item => ItemOf(slot.Counter);
 
     private string FilePath => Path.Combine(directory, Item);
+
+    /// <summary>Each counter has its own file, so that replacing root.json switches to the new counter in one step.</summary>
+    public static string ItemOf(TpmEntry counter) => $"counter-{counter.Handle:x8}.sealed";
 
     /// <summary>Returns the head that the counter protects. Null if the file is missing or damaged, which <see cref="Check"/> refuses.</summary>
     public (HeadPosition Position, HeadHash Hash)? ReadHead() => Read()?.Head;
@@ -48,7 +50,28 @@ internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey ro
             return next;
         });
 
-    public void DeleteFile() => File.Delete(FilePath);
+    /// <summary>Asks the TPM whether the disk is an older copy. This works whatever the values of the PCRs are.</summary>
+    /// <returns>The reason and the TPM's value. Null if the disk is current, or if the TPM was cleared, replaced or does not answer.</returns>
+    public (string Cause, ulong Value)? FindRollback()
+    {
+        try
+        {
+            return slot.Use<(string, ulong)?>(tpm =>
+            {
+                if (tpm.Find(slot.Counter) is null)
+                {
+                    return ("the disk names a counter that was removed from the TPM", 0);
+                }
+
+                var (stored, value) = (Read()?.Value, TpmCounter.Open(tpm, slot.Counter, root).Read());
+                return stored >= value ? null : ($"the TPM's counter is {value}, and the disk has {(stored is null ? "no valid value" : $"{stored}")}", value);
+            });
+        }
+        catch (TpmException)
+        {
+            return null;
+        }
+    }
 
     private ulong Match(TpmCounter counter)
     {

@@ -14,8 +14,8 @@ internal static unsafe class SealedObject
     private const uint FirstHandle = 0x81008000;
     private const uint Handles = 0x8000;
 
-    /// <summary>Stores a secret under the present values of the PCRs.</summary>
-    public static TpmEntry Store(TpmConnection tpm, ReadOnlySpan<byte> secret, IEnumerable<int> pcrs)
+    /// <summary>Stores a secret under the present values of the PCRs. Calls <paramref name="record"/> before the TPM keeps it.</summary>
+    public static TpmEntry Store(TpmConnection tpm, ReadOnlySpan<byte> secret, IEnumerable<int> pcrs, Action<TpmEntry> record)
     {
         var policy = StartPolicy(tpm, pcrs, Encrypts.Nothing);
         tpm.Must(Esys_PolicyGetDigest(tpm.Context, policy, None, None, None, out var digest));
@@ -31,7 +31,11 @@ internal static unsafe class SealedObject
         tpm.Must(code);
 
         var name = tpm.NameOf(tpm.Loaded(loaded));
-        var handle = TpmEntry.StoreAnywhere(tpm, FirstHandle, Handles, at => Esys_EvictControl(tpm.Context, Owner, loaded, Password, None, None, at, out _));
+        var handle = TpmEntry.StoreAnywhere(tpm, FirstHandle, Handles, at =>
+        {
+            record(new TpmEntry(at, name));
+            return Esys_EvictControl(tpm.Context, Owner, loaded, Password, None, None, at, out _);
+        });
         tpm.Unload(loaded);
         return new TpmEntry(handle, name);
     }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Text.Json.Serialization;
 using Strongroom.Crypto;
 
 namespace Strongroom.Node.Trust.Tpm;
@@ -10,6 +11,12 @@ internal sealed record TpmEntry(uint Handle, byte[] Name)
 {
     private const uint PlaceIsTaken = 0x14C;
     private const int Attempts = 16;
+
+    /// <summary>Whether the handle is an NV index (TPM_HT_NV_INDEX). Otherwise it is a persistent object.</summary>
+    [JsonIgnore]
+    public bool IsCounter => Handle >> 24 == 1;
+
+    public bool IsSameAs(TpmEntry other) => Handle == other.Handle && Name.AsSpan().SequenceEqual(other.Name);
 
     /// <summary>Stores an entry at a random free handle, because other HSMs and programs use the same TPM.</summary>
     /// <param name="tpm">The TPM.</param>

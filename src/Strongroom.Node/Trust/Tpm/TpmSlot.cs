@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
 using Strongroom.Crypto;
+using Strongroom.Node.State;
 
 namespace Strongroom.Node.Trust.Tpm;
 
@@ -21,6 +22,10 @@ internal sealed record TpmSlot(string Device, byte[] StorageKey, SortedDictionar
     /// <summary>The PCRs as the command line names them.</summary>
     [JsonIgnore]
     public string PcrList => Pcrs.Count == 0 ? NoPcrs : string.Join(',', Pcrs.Keys);
+
+    /// <summary>The PCRs that had their initial value, all zeros or all ones, when the secret was stored.</summary>
+    [JsonIgnore]
+    public int[] EmptyPcrs => [.. Pcrs.Where(pcr => pcr.Value.Distinct().ToArray() is [0] or [0xFF]).Select(pcr => pcr.Key)];
 
     /// <summary>All fields in a fixed form, for authentication.</summary>
     [JsonIgnore]
@@ -47,22 +52,25 @@ internal sealed record TpmSlot(string Device, byte[] StorageKey, SortedDictionar
                     .Distinct(),
             ];
 
-    /// <summary>Stores a secret and a new counter in a TPM.</summary>
+    /// <summary>Stores a secret and a new counter in a TPM, and records them as <see cref="TpmLeftovers"/> of the state directory.</summary>
     /// <returns>The slot, and the counter's value.</returns>
-    public static (TpmSlot Slot, ulong Count) Create(string device, int[] pcrs, SecretBuffer secret, RootKey root) => TpmConnection.Run(device, tpm =>
+    public static (TpmSlot Slot, ulong Count) Create(string directory, string device, int[] pcrs, SecretBuffer secret, RootKey root) =>
+        TpmConnection.Run(device, tpm =>
         {
             var values = new SortedDictionary<int, byte[]>(pcrs.ToDictionary(pcr => pcr, pcr => SealedObject.ReadPcr(tpm, pcr)));
-            var stored = SealedObject.Store(tpm, secret.Span, pcrs);
+            var stored = SealedObject.Store(tpm, secret.Span, pcrs, entry => TpmLeftovers.Record(directory, device, entry));
+            var (counter, count) = TpmCounter.Create(tpm, root);
             try
             {
-                var (counter, count) = TpmCounter.Create(tpm, root);
-                return (new TpmSlot(device, tpm.NameOf(tpm.StorageKey), values, stored, counter), count);
+                TpmLeftovers.Record(directory, device, counter); // The counter's name is not known earlier.
             }
-            catch (TpmException)
+            catch (StateException)
             {
-                SealedObject.Remove(tpm, stored);
+                TpmCounter.Remove(tpm, counter);
                 throw;
             }
+
+            return (new TpmSlot(device, tpm.NameOf(tpm.StorageKey), values, stored, counter), count);
         });
 
     /// <summary>Connects to the TPM, checks that it is the right one, and runs a task.</summary>

@@ -1,0 +1,44 @@
+using System.Text;
+
+namespace Strongroom.Files;
+
+/// <summary>
+/// Recognises lines that other people know or can guess, and that therefore must not become a passphrase or password. Such a line arrives
+/// when a pipe has one file too many or one line too few, or when an option names the wrong file.
+/// </summary>
+public static class PublicText
+{
+    private const int MinShareDigits = 16;
+
+    private static readonly (string Beginning, string Name)[] Lines =
+    [
+        ("# ", "a comment, such as the header of a key share"),
+        ("-----BEGIN ", "the first line of a PEM or age file"),
+        ("-----END ", "the last line of a PEM or age file"),
+        ("age-encryption.org/", "the first line of an age file"),
+        ("Strongroom share ceremony", "the first line of a ceremony's transcript"),
+    ];
+
+    /// <summary>Returns what a line is, for a message. Returns null if the line can be a secret.</summary>
+    public static string? Describe(ReadOnlySpan<byte> line)
+    {
+        line = line.Trim(" \t"u8);
+        foreach (var (beginning, name) in Lines)
+        {
+            if (line.Length >= beginning.Length && Ascii.Equals(line[..beginning.Length], beginning))
+            {
+                return name;
+            }
+        }
+
+        return line.IsEmpty ? "only white space"
+            : line is [(byte)'{'] ? "the first line of a JSON file"
+            : IsShare(line) ? "a key share, which its holder knows"
+            : null;
+    }
+
+    private static bool IsShare(ReadOnlySpan<byte> line) =>
+        line is [_, _, _, _, _, (byte)'1' or (byte)'l' or (byte)'I', .. { Length: >= MinShareDigits } digits]
+        && Ascii.EqualsIgnoreCase(line[..5], "share"u8)
+        && !digits.ContainsAnyExcept("0123456789abcdefABCDEFoOiIlL- \t"u8);
+}
