@@ -56,7 +56,8 @@ public sealed class HsmCreation(Layout layout, Func<IReadOnlyList<string>, bool,
                 record.Zone,
                 .. cluster.Mode == DeployedCluster.UnknownMode ? ["--store-exists"] : Array.Empty<string>(),
             ];
-            await run(arguments, RootsOfTrust.HasPassphrase(record.RootOfTrust), cancel).ConfigureAwait(false);
+            var checksShares = record.RootOfTrust == RootsOfTrust.Tpm && wanted.Options.Contains("--share-set");
+            await run(arguments, RootsOfTrust.HasPassphrase(record.RootOfTrust) || checksShares, cancel).ConfigureAwait(false);
             draft.Place();
             Directory.CreateDirectory(layout.Cluster(id), PrivateFile.OwnerOnlyDirectory);
             DeploymentFile.Change(layout, deployment =>

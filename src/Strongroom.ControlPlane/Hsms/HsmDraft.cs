@@ -42,6 +42,7 @@ internal sealed class HsmDraft
     {
         try
         {
+            RootsOfTrust.ReleaseTpm(Path);
             Directory.Delete(Path, recursive: true);
         }
         catch (IOException)
@@ -62,6 +63,7 @@ internal sealed class HsmDraft
             }
             else if (File.Exists(MarkIn(folder)) || IsDraft(System.IO.Path.GetFileName(folder)))
             {
+                RootsOfTrust.ReleaseTpm(folder);
                 Directory.Delete(folder, recursive: true);
             }
         }

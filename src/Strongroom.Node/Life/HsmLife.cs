@@ -251,6 +251,7 @@ internal sealed partial class HsmLife : IAsyncDisposable
         var position = cluster.Module.Position;
         Log.Opened(_logger, cluster.Identity.Cluster.Value, position.Epoch, position.Sequence, watch.ElapsedMilliseconds);
         Keep(cluster);
+        await new PendingEvents(_state, root).LogAsync(cluster.Module).ConfigureAwait(false);
         if (cluster.Identity.IsInitialized)
         {
             await ServeAsync(cluster).ConfigureAwait(false);

@@ -204,7 +204,9 @@ internal sealed partial class OpenCluster : IAsyncDisposable
                     options with
                     {
                         Passed = passed,
-                        Version = state.Hsm.Fips is { } fips ? $"{options.Version} with {fips.Describe()}" : options.Version,
+                        Version = RootOfTrust
+                            .Of(state.Hsm.RootOfTrust, state.Path, state.Hsm.Hsm)
+                            .AddTo(state.Hsm.Fips is { } fips ? $"{options.Version} with {fips.Describe()}" : options.Version),
                     },
                     hardware.AuditSigner
                 ),

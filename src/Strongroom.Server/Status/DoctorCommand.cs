@@ -33,6 +33,7 @@ internal static class DoctorCommand
         DoctorFinding[] findings =
         [
             .. MachineChecks.Run(layout),
+            .. Clusters.RootOfTrustChecks.Run(layout),
             .. File.Exists(layout.DeploymentFile)
                 ? [.. Judge(await new StatusReader(layout).ReadAsync(cancel).ConfigureAwait(false)), .. Backups(layout), .. ServiceFolders.Check(layout)]
                 : Array.Empty<DoctorFinding>(),

@@ -39,7 +39,10 @@ internal static class HsmCommand
         }
     }
 
-    /// <summary>Uses a shell that connects the file to the HSM's program, so that the passphrase is never in this process.</summary>
+    /// <summary>
+    /// Uses a shell that connects the file to the HSM's program, so that the passphrase is never in this process. A stored passphrase is not a
+    /// person's guess, so it never counts towards zeroizing.
+    /// </summary>
     public static ProcessStartInfo FromFile(IEnumerable<string> arguments, string passphraseFile)
     {
         var start = HsmProgram.StartInfo([]);
@@ -53,6 +56,7 @@ internal static class HsmCommand
                     program,
                     passphraseFile,
                     .. arguments,
+                    .. arguments.First() == "unseal" ? ["--unattended"] : Array.Empty<string>(),
                 ]
         )
         {

@@ -99,6 +99,11 @@ internal static class SecretInput
             throw new RefusalException($"Cannot read {origin}: {fault}");
         }
 
+        if (isNew && !line.Text.IsEmpty && PublicText.Describe(line.Text.Span) is { } what)
+        {
+            throw new RefusalException($"The new password or passphrase from {origin} is refused, because it is {what}.", "Put the secret on that line.");
+        }
+
         var text = NotEmpty(line.Text.ToArray(), $"the first line of {origin}");
         var saved = line.SavedBytes.Span;
         saved = saved.EndsWith("\r"u8) ? saved[..^1] : saved;
