@@ -231,6 +231,7 @@ internal sealed class KeyOperations(KeyRing ring, Logins logins, OracleGuard gua
                 Key = wrappingKey,
                 SecondKey = handle,
                 Result = done.Rv,
+                Detail = done.IsOk ? WrapDetail.Of(ring, caller, wrappingKey, handle) : null,
             }
         );
         return done;
