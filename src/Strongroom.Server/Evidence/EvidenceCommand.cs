@@ -64,7 +64,7 @@ internal static class EvidenceCommand
         [
             .. (parsed.GetValue(Logs) ?? []).SelectMany(export => StoredLog.InExport(export, cluster, isRestoreTest: false)),
             .. (parsed.GetValue(RestoreTests) ?? []).SelectMany(export => StoredLog.InExport(export, cluster, isRestoreTest: true)),
-            .. StoredLog.OfLostHsms(layout, cluster),
+            .. StoredLog.OfRemovedHsms(layout, cluster),
         ];
         using var folder = new EvidenceFolder(parsed.GetValue(Out)!);
         await using var admin = await Actor.LoginAdminAsync(parsed, cancel).ConfigureAwait(false);

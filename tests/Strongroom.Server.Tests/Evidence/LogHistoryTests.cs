@@ -140,7 +140,7 @@ public sealed class LogHistoryTests : IDisposable
 
         var excerpt = Find()!;
 
-        Assert.Equal(4, excerpt.Records.Count); // the login, closing, opening and subject
+        Assert.Equal(5, excerpt.Records.Count); // the login, closing, opening and two subjects
         Assert.Equal(
             excerpt.Head.Chain.ToArray(),
             excerpt.Records.Aggregate(excerpt.Before.ToArray(), (chain, record) => SHA256.HashData([.. chain, .. record]))

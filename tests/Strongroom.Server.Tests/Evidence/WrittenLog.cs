@@ -9,7 +9,6 @@ namespace Strongroom.Server.Tests.Evidence;
 /// <summary>Writes a signed audit log whose events have chosen times. A real HSM can't log events in the past.</summary>
 internal sealed class WrittenLog : IDisposable
 {
-    public const string Hsm = "hsm-abcdefghijk";
     private const string Cluster = "cluster-abcdefghijk";
 
     private readonly TemporaryDirectory _folder = new();
@@ -19,18 +18,23 @@ internal sealed class WrittenLog : IDisposable
     private uint _segment;
     private ulong _sequence;
 
-    public WrittenLog()
+    private uint _starts = 1;
+
+    public WrittenLog(string hsm = "hsm-abcdefghijk")
     {
+        Hsm = hsm;
         using var certificate = new CertificateRequest("CN=test", _key, HashAlgorithmName.SHA384).CreateSelfSigned(Day(0), Day(1));
         File.WriteAllText(_folder[LogFiles.Certificates], certificate.ExportCertificatePem());
         Open();
     }
 
+    public string Hsm { get; }
+
     public string Folder => _folder.Path;
 
     public static DateTimeOffset Day(double number) => new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero).AddDays(number);
 
-    public void Add(double day, AuditOperation operation, ulong key = 0, ulong second = 0, string? user = null, string? detail = null)
+    public void Add(double day, AuditOperation operation, ulong key = 0, ulong second = 0, string? user = null, string? detail = null, uint result = 0)
     {
         var fields = new EventFields
         {
@@ -42,6 +46,8 @@ internal sealed class WrittenLog : IDisposable
             TargetUser = user,
             TargetRole = 2,
             Detail = detail,
+            Result = result,
+            Subject = operation == AuditOperation.MakeKeyToken ? 1u : 0,
         };
         Append(RecordWriter.Event(_record, fields));
     }
@@ -49,6 +55,14 @@ internal sealed class WrittenLog : IDisposable
     public void NextSegment()
     {
         Append(RecordWriter.Closing(_record, new ClosingRecord(false, Day(0))));
+        Open();
+    }
+
+    public void Restart()
+    {
+        Sign();
+        Append(RecordWriter.Closing(_record, new ClosingRecord(true, Day(0))));
+        _starts++;
         Open();
     }
 
@@ -61,18 +75,18 @@ internal sealed class WrittenLog : IDisposable
         Append(RecordWriter.Cut(_record, new CutRecord(1, _sequence, ((OpeningRecord)RecordReader.Read(reader.Record)).Before, Day(0), "too old")));
     }
 
-    public void Sign()
+    public void Sign(double day = 0)
     {
         var marked = _chain;
-        var length = RecordWriter.Mark(_record, _sequence, Day(0));
+        var length = RecordWriter.Mark(_record, _sequence, Day(day));
         RecordWriter.PatchMark(_record, marked);
         Append(length);
-        var signed = AuditHead.SignedBytes(Cluster, Hsm, 1, _sequence, marked, Day(0));
+        var signed = AuditHead.SignedBytes(Cluster, Hsm, _starts, _sequence, marked, Day(day));
         var signature = _key.SignData(signed, HashAlgorithmName.SHA384, DSASignatureFormat.Rfc3279DerSequence);
-        Append(RecordWriter.Head(_record, new HeadRecord(_sequence, Day(0), marked, signature)));
+        Append(RecordWriter.Head(_record, new HeadRecord(_sequence, Day(day), marked, signature)));
     }
 
-    public CopiedLog Verify() => CopiedLog.Verify(Hsm, Folder, isRestoreTest: false, []);
+    public CopiedLog Verify(bool isCurrent = true) => CopiedLog.Verify(Hsm, Folder, isRestoreTest: false, []) with { IsCurrent = isCurrent };
 
     public void Dispose()
     {
@@ -84,8 +98,9 @@ internal sealed class WrittenLog : IDisposable
     {
         File.WriteAllBytes(_folder[LogFiles.NameOf(++_segment, compressed: false)], RecordLayout.Magic);
         var signer = AuditDigest.From(SHA256.HashData(_key.ExportSubjectPublicKeyInfo()));
-        Append(RecordWriter.Opening(_record, new OpeningRecord(1, _segment, 1, _sequence + 1, Day(0), _chain, signer, Guid.Empty, Cluster, Hsm)));
+        Append(RecordWriter.Opening(_record, new OpeningRecord(1, _segment, _starts, _sequence + 1, Day(0), _chain, signer, Guid.Empty, Cluster, Hsm)));
         Append(RecordWriter.Subject(_record, 0, 1, new byte[32], "alice", "127.0.0.1"));
+        Append(RecordWriter.Subject(_record, 1, 5, new byte[32], "kms-a", "127.0.0.1"));
     }
 
     private void Append(int length)

@@ -14,6 +14,9 @@ namespace Strongroom.Server.Evidence.Gathering;
 /// <param name="KeySha256">SHA-256 of the HSM's identity key, in hexadecimal.</param>
 internal sealed record CopiedLog(string Hsm, string Folder, bool IsRestoreTest, VerificationReport Report, string KeySha256)
 {
+    /// <summary>Whether this command has read the log from the running HSM. Other copies end at some earlier time.</summary>
+    public bool IsCurrent { get; init; }
+
     /// <exception cref="RefusalException">The HSM's certificates can't be read.</exception>
     public static CopiedLog Verify(string hsm, string folder, bool isRestoreTest, IReadOnlyList<AuditHead> anchors)
     {

@@ -41,6 +41,8 @@ internal static class LogCopies
             }
         }
 
+        var current = ends.Select(end => end.Hsm).ToHashSet();
+
         // The newest copy of a segment is the most complete one. So the HSMs' own segments come first, and then the newest export.
         foreach (var log in stored.OrderByDescending(log => log.End?.Sequence ?? ulong.MaxValue))
         {
@@ -52,7 +54,10 @@ internal static class LogCopies
         [
             .. ends.GroupBy(end => (end.Hsm, end.IsRestoreTest), end => end.End)
                 .Select(log =>
-                    CopiedLog.Verify(log.Key.Hsm.Value, FolderOf(log.Key.Hsm, log.Key.IsRestoreTest), log.Key.IsRestoreTest, [.. log.OfType<AuditHead>()])
+                    CopiedLog.Verify(log.Key.Hsm.Value, FolderOf(log.Key.Hsm, log.Key.IsRestoreTest), log.Key.IsRestoreTest, [.. log.OfType<AuditHead>()]) with
+                    {
+                        IsCurrent = current.Contains(log.Key.Hsm),
+                    }
                 )
                 .OrderBy(log => log.Hsm, StringComparer.Ordinal),
         ];

@@ -8,6 +8,8 @@ internal sealed class LogHistory
 {
     private const ulong SessionBit = 1UL << 62; // of the handle of a session object
 
+    private const int KmsServerRole = 5;
+
     // Threads read the clock before their events get a number. So the times of neighbouring events can be slightly out of order.
     private static readonly TimeSpan SmallestClockStep = TimeSpan.FromSeconds(5);
 
@@ -29,6 +31,18 @@ internal sealed class LogHistory
 
     /// <summary>The oldest signed entry of each HSM.</summary>
     public Dictionary<string, AuditEntry> FirstEntries { get; } = [];
+
+    /// <summary>The newest signed entry of each HSM.</summary>
+    public Dictionary<string, AuditEntry> LastEntries { get; } = [];
+
+    /// <summary>
+    /// The entries in which an HSM reports on the state of its log, also outside the period. Each has the time of the last entry before the
+    /// HSM's start, or null if there is none.
+    /// </summary>
+    public List<(AuditEntry Entry, DateTimeOffset? EarlierRunEnded)> LogReports { get; } = [];
+
+    /// <summary>The names of the KMS servers that have used the cluster in the period.</summary>
+    public HashSet<string> KmsServers { get; } = [];
 
     /// <summary>The restores in the logs of restore tests, in the period.</summary>
     public List<AuditEntry> RestoreTests { get; } = [];
@@ -70,6 +84,7 @@ internal sealed class LogHistory
     private void Read(CopiedLog log)
     {
         AuditEntry? previous = null;
+        DateTimeOffset? earlierRunEnded = null;
         foreach (var entry in log.SignedEntries())
         {
             var isInPeriod = Period.Contains(entry.Event.Time);
@@ -82,6 +97,17 @@ internal sealed class LogHistory
                 ClockSteps.Add((previous, entry));
             }
 
+            earlierRunEnded = entry.Log.Reboot != previous?.Log.Reboot ? previous?.Event.Time : earlierRunEnded;
+            if (!log.IsRestoreTest && entry.Event.Operation is AuditOperation.AuditRecovery or AuditOperation.AuditRefusals)
+            {
+                LogReports.Add((entry, earlierRunEnded));
+            }
+
+            if (!log.IsRestoreTest && isInPeriod && entry.Subject.Role == KmsServerRole)
+            {
+                KmsServers.Add(entry.Subject.User);
+            }
+
             previous = entry;
             if (!log.IsRestoreTest && ShownEvents.All.TryGetValue(entry.Event.Operation, out var shown))
             {
@@ -91,6 +117,11 @@ internal sealed class LogHistory
             {
                 RestoreTests.Add(entry);
             }
+        }
+
+        if (previous is not null)
+        {
+            LastEntries[log.Hsm] = previous;
         }
     }
 

@@ -3,7 +3,7 @@ using Strongroom.Audit;
 namespace Strongroom.Server.Evidence.Gathering;
 
 /// <summary>
-/// The operations that evidence shows. In a text, {key}, {second} and {user} are the fields of the event. verify-logs.py has its own list
+/// The operations that evidence shows. In a text, {hsm} is the HSM of the log, and {key}, {second} and {user} are the fields of the event. verify-logs.py has its own list
 /// of the operations that must not be left out.
 /// </summary>
 internal static class ShownEvents
@@ -13,9 +13,9 @@ internal static class ShownEvents
         {
             [AuditOperation.CreateCluster] = (Topic.Hsms, "Creation of the cluster"),
             [AuditOperation.InitializeCluster] = (Topic.Hsms, "Initialization of the cluster"),
-            [AuditOperation.Start] = (Topic.Hsms, "Start"),
-            [AuditOperation.Stop] = (Topic.Hsms, "Stop"),
-            [AuditOperation.Unseal] = (Topic.Hsms, "Unsealing"),
+            [AuditOperation.Start] = (Topic.Hsms, "Start of {hsm}"),
+            [AuditOperation.Stop] = (Topic.Hsms, "Stop of {hsm}"),
+            [AuditOperation.Unseal] = (Topic.Hsms, "Unsealing of {hsm}"),
             [AuditOperation.AdmitHsm] = (Topic.Hsms, "Admission of an HSM"),
             [AuditOperation.WithdrawHsm] = (Topic.Hsms, "Removal of an HSM"),
             [AuditOperation.EraseHsm] = (Topic.Hsms, "Erasure of an HSM"),
@@ -23,7 +23,7 @@ internal static class ShownEvents
             [AuditOperation.AuditAlarm] = (Topic.Logs, "Warning that the log is nearly full"),
             [AuditOperation.AuditRefusals] = (Topic.Logs, "Count of operations that were refused or not logged while the log was full"),
             [AuditOperation.AuditCut] = (Topic.Logs, "Deletion of old segments"),
-            [AuditOperation.AuditRecovery] = (Topic.Logs, "Recovery of the log after a crash"),
+            [AuditOperation.AuditRecovery] = (Topic.Logs, "Recovery of the log of {hsm}"),
             [AuditOperation.Activate] = (Topic.Users, "Activation of the first admin"),
             [AuditOperation.CreateUser] = (Topic.Users, "Creation of {user}"),
             [AuditOperation.DeleteUser] = (Topic.Users, "Deletion of {user}"),
@@ -64,6 +64,7 @@ internal static class ShownEvents
             [AuditOperation.ShareKey] = (Topic.KeyChange, "Sharing of {key} with {user}"),
             [AuditOperation.UnshareKey] = (Topic.KeyChange, "End of the sharing of {key} with {user}"),
             [AuditOperation.Login] = (Topic.FailedLogins, "Login as {user}"),
+            [AuditOperation.BackupBegin] = (Topic.Backups, "Beginning of a backup"),
             [AuditOperation.BackupEnd] = (Topic.Backups, "Backup"),
             [AuditOperation.RestoreEnd] = (Topic.Backups, "Restore"),
             [AuditOperation.AcceptStore] = (Topic.Backups, "Acceptance of an older or damaged store"),

@@ -6,7 +6,7 @@ using Strongroom.Files;
 
 namespace Strongroom.Server.Evidence.Gathering;
 
-/// <summary>The audit log of one HSM in a folder: an export, or the log that was kept when a lost HSM was removed.</summary>
+/// <summary>The audit log of one HSM in a folder: an export, or the log that was kept when the HSM was removed.</summary>
 /// <param name="Hsm">The HSM that the log's first record names.</param>
 /// <param name="Folder">The folder with the segments and hsm.crt.</param>
 /// <param name="End">The signed end of an export. Null if the folder has none.</param>
@@ -29,8 +29,8 @@ internal sealed record StoredLog(HsmId Hsm, string Folder, AuditHead? End, bool 
         return logs.Count > 0 ? logs : throw new RefusalException($"{export} does not contain an audit log.", Remedy);
     }
 
-    /// <summary>Returns the logs that the deployment has kept of the cluster's lost HSMs.</summary>
-    public static IReadOnlyList<StoredLog> OfLostHsms(Layout layout, string cluster)
+    /// <summary>Returns the logs that the deployment has kept of the cluster's removed HSMs.</summary>
+    public static IReadOnlyList<StoredLog> OfRemovedHsms(Layout layout, string cluster)
     {
         var kept = Path.GetDirectoryName(layout.LostAudit(HsmId.New()))!;
         return

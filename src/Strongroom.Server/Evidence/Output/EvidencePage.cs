@@ -21,6 +21,7 @@ internal static class EvidencePage
         h2 { margin: 2rem 0 .4rem; font-size: 1.2em; break-after: avoid; }
         table { border-collapse: collapse; width: 100%; }
         th, td { text-align: left; vertical-align: top; padding: .3em .6em .3em 0; border-bottom: 1px solid #ccc; overflow-wrap: anywhere; }
+        th { white-space: nowrap; }
         tr { break-inside: avoid; }
         th:first-child { width: 3.5em; }
         th:nth-child(3) { width: 6em; }

@@ -79,15 +79,16 @@ internal static class ClusterStatements
         facts["mode"] = info.Mode;
         facts["fips_provider"] = info.FipsProvider;
         facts["root_of_trust"] = info.RootOfTrust;
+        var weakness = RootOfTrustStatements.Weakness(info.RootOfTrust);
         var module = info.FipsProvider ? "OpenSSL's FIPS provider is loaded" : "It uses OpenSSL without a FIPS provider, which is not a validated module";
         return new EvidenceStatement(
-            $"{id} at {address} in zone {zone} runs version {info.Version} in mode {info.Mode}. {module}. Its root of trust is {info.RootOfTrust}.",
+            $"{id} at {address} in zone {zone} runs version {info.Version} in mode {info.Mode}. {module}. Its root of trust is now {info.RootOfTrust}.{weakness}",
             EvidenceStatement.Observed,
             facts,
             start
         )
         {
-            NeedsAttention = info.RootOfTrust == "file", // Its key is stored beside the data.
+            NeedsAttention = weakness.Length > 0,
         };
     }
 }

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Strongroom.Audit;
 using Strongroom.Audit.Exports;
 using Strongroom.ControlPlane.KeyRules;
+using Strongroom.Pkcs11;
 using Strongroom.Server.Evidence.Gathering;
 
 namespace Strongroom.Server.Evidence.Sections;
@@ -15,12 +16,13 @@ internal static class EventStatement
         var act = ShownEvents
             .All[e.Operation]
             .Text.Replace("{key}", Key(e.Key), StringComparison.Ordinal)
+            .Replace("{hsm}", entry.Log.Hsm, StringComparison.Ordinal)
             .Replace("{second}", Key(e.SecondKey), StringComparison.Ordinal)
             .Replace("{user}", Target(entry), StringComparison.Ordinal);
         var mechanism = e.Mechanism is { } number ? $" ({StandardNames.OfMechanism(number)})" : "";
         var actor = entry.Subject.User.Length > 0 ? $" by {User(entry.Subject.Role, entry.Subject.User)}" : "";
         var detail = e.Detail.Length > 0 ? $": {e.Detail}" : "";
-        var refusal = e.Result == 0 ? "" : $" The HSM refused it with {StandardNames.OfResult(e.Result)}.";
+        var refusal = e.Result == 0 ? "" : $" {(e.Result == Ckr.FunctionFailed ? "It failed" : "The HSM refused it")} with {StandardNames.OfResult(e.Result)}.";
         return new EvidenceStatement(
             $"{Period.Text(e.Time)}: {act}{mechanism}{actor}{detail}.{refusal}",
             EvidenceStatement.Logged,
@@ -28,7 +30,12 @@ internal static class EventStatement
             entry
         )
         {
-            NeedsAttention = e.Result != 0 || e.Operation is AuditOperation.ReadSecretValue or AuditOperation.AuditRefusals or AuditOperation.AcceptStore,
+            NeedsAttention =
+                e.Result != 0
+                || ShownEvents.All[e.Operation].Topic == Topic.KeyExport
+                || e.Operation is AuditOperation.AuditRefusals or AuditOperation.AcceptStore
+                || (e.Operation == AuditOperation.Unseal && e.Detail.StartsWith("recovery shares", StringComparison.Ordinal))
+                || LogCoverage.ReportsLoss(entry),
         };
     }
 

@@ -15,7 +15,7 @@ internal static class LogStatements
     /// </summary>
     public static IEnumerable<EvidenceStatement> Verification(LogHistory history, List<string> gaps)
     {
-        gaps.AddRange(Gaps(history));
+        gaps.AddRange(new LogCoverage(history).Gaps());
         return
         [
             .. history.Logs.Select(log => Of(log, history.FirstEntries.GetValueOrDefault(log.Hsm))),
@@ -66,50 +66,6 @@ internal static class LogStatements
             };
         }
     }
-
-    private static IEnumerable<string> Gaps(LogHistory history)
-    {
-        const string Remedy = "Add an export of the missing log with --logs, or choose a later --since.";
-        var since = history.Period.Since;
-        foreach (var log in history.Logs)
-        {
-            if (!log.Report.IsIntact)
-            {
-                yield return $"The log of {log.Hsm} is not intact: {log.Report.Findings[0]}. Later entries are left out.";
-            }
-            else if (HasUnsignedEnd(log) && !(log.Report.CompleteUpTo?.Time >= history.Period.Until))
-            {
-                yield return $"The last entries in the log of {log.Hsm} are not signed, and are left out.";
-            }
-
-            if (!log.IsRestoreTest && history.FirstEntries.GetValueOrDefault(log.Hsm)?.Event is { Sequence: > 1 } first && !(first.Time <= since))
-            {
-                yield return $"The entries of {log.Hsm} before {Period.Text(first.Time)} were deleted. {Remedy}";
-            }
-        }
-
-        var removed = history
-            .Ever(Topic.Hsms)
-            .Where(entry => entry.Event is { Operation: AuditOperation.WithdrawHsm, Result: 0 } && !(entry.Event.Time < since))
-            .Select(entry => entry.Event.Detail.Split(' ', ',', ':')[0]);
-        foreach (var hsm in removed.Except(history.Logs.Select(log => log.Hsm)))
-        {
-            yield return $"{hsm} was removed from the cluster, and its log is missing. {Remedy}";
-        }
-
-        // A restored cluster begins with a new HSM and an empty log.
-        var restore = history.Ever(Topic.Backups).FirstOrDefault(entry => entry.Event.Operation == AuditOperation.RestoreEnd && !(entry.Event.Time < since));
-        if (restore is not null && !history.Logs.Any(log => !log.IsRestoreTest && log.Hsm != restore.Log.Hsm && BeginsBefore(log, restore)))
-        {
-            yield return $"The cluster was restored at {Period.Text(restore.Event.Time)}, and the logs from before that are missing. {Remedy}";
-        }
-
-        bool BeginsBefore(CopiedLog log, AuditEntry entry) => history.FirstEntries.GetValueOrDefault(log.Hsm)?.Event.Time < entry.Event.Time;
-    }
-
-    // An HSM that is still a member signs its log when the command lists it. Only the log of a lost HSM can end without a signature.
-    private static bool HasUnsignedEnd(CopiedLog log) =>
-        !File.Exists(Path.Combine(log.Folder, LogFiles.End)) && log.Report.LastSequence > (log.Report.CompleteUpTo?.Sequence ?? 0);
 
     private static EvidenceStatement Of(CopiedLog log, AuditEntry? first)
     {

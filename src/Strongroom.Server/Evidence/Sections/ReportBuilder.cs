@@ -11,10 +11,12 @@ internal static class ReportBuilder
     public static EvidenceReport Build(Layout layout, PresentState state, LogHistory history, KeyRuleFile rules, List<string> gaps)
     {
         var keys = new PresentKeyStatements(state, history, rules);
+        var roots = state.Hsms.Where(hsm => hsm.Info is not null).ToDictionary(hsm => hsm.Place.Hsm, hsm => hsm.Info!.Value.RootOfTrust);
         EvidenceSection[] sections =
         [
             new("violations", "Rules for keys and their violations", [.. keys.Violations(gaps)]),
             new("hsms", "HSMs, versions and cryptographic module", [.. ClusterStatements.Hsms(state, history)]),
+            new("roots_of_trust", "Roots of trust", [.. RootOfTrustStatements.OfPeriod(history, roots), .. RootOfTrustStatements.Holders(layout, state)]),
             new("roles", "Users and their roles", [.. UserStatements.Roles(state.Users, history)]),
             new("user_changes", "Changes of users", Events(Topic.Users)),
             new("failed_logins", "Failed logins", [.. UserStatements.FailedLogins(history)]),
