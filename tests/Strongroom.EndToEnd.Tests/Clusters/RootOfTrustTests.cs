@@ -34,14 +34,18 @@ public sealed class RootOfTrustTests : IDisposable
         var health = Programs.Run(Path.Combine(_deployment.Dir, "bin", "cloudhsm-cli"), ["cluster", "health"], _deployment.Variables).MustSucceed();
         Assert.Contains("\"root-of-trust\": \"tpm2\"", health.Output, StringComparison.Ordinal);
 
+        _deployment.WaitForText("doctor", "PCR 7, into which this machine measures nothing");
+
         QuoteVerifiesOnlyIfTheCeremonyHasCertifiedTheTpm(first);
         QuoteChecksTheMakerOfTheTpm(first);
         RecoversFromChangedPcr(ana, cem);
+        AcceptsOneOlderDiskWhileTheOtherHsmWrites(first, ana + cem, password);
         IsRestoredWithShares(ana + cem);
 
         _deployment.Strongroom("hsm", "zeroize", "--hsm", first).MustFail("--yes");
         _deployment.Strongroom("hsm", "zeroize", "--hsm", first, "--yes").MustSucceed();
         Assert.Equal(2, _tpm.Entries);
+        Assert.Contains("was zeroized", _deployment.Strongroom("unseal").MustSucceed().Errors, StringComparison.Ordinal);
         _deployment.Strongroom("hsm", "remove", "--hsm", first, "--as-password-file", password).MustSucceed();
         Assert.Equal(["tpm2 active"], States(_deployment));
         _deployment.Strongroom("cluster", "delete", "--cluster", _deployment.OnlyHsm().GetProperty("cluster").GetString()!, "--yes").MustSucceed();
@@ -133,6 +137,32 @@ public sealed class RootOfTrustTests : IDisposable
         _deployment.WaitForText("doctor", "runs without its TPM");
         _deployment.Strongroom("hsm", "set-root-of-trust").MustSucceed();
         Assert.DoesNotContain("runs without its TPM", _deployment.Strongroom("doctor").Errors, StringComparison.Ordinal);
+    }
+
+    private void AcceptsOneOlderDiskWhileTheOtherHsmWrites(string hsm, string shares, string password)
+    {
+        const string ChangeStore = "cloudhsm-cli key generate-symmetric aes --key-length-bytes 32 --label any";
+        var state = Path.Combine(_deployment.Dir, "hsms", hsm);
+        _deployment.Strongroom("stop").MustSucceed();
+        Shell($"cp -a {state} older").MustSucceed();
+        _deployment.Strongroom("up").MustSucceed();
+        Shell(ChangeStore).MustSucceed();
+        _deployment.Strongroom("stop").MustSucceed();
+        Shell($"rm -r {state}; mv older {state}").MustSucceed();
+        _ = _deployment.Strongroom("up");
+        _deployment.StrongroomWith(shares, "unseal").MustSucceed();
+        Assert.Equal(["tpm2 active", "tpm2 unaccepted"], States(_deployment).Order(StringComparer.Ordinal));
+
+        Shell(ChangeStore).MustSucceed();
+        Assert.Contains("epoch 2 has begun", _deployment.Strongroom("store", "accept", "--as-password-file", password).MustSucceed().Output, StringComparison.Ordinal);
+        Shell(ChangeStore).MustSucceed();
+        Waiting.Until(() => States(_deployment) is ["tpm2 active", "tpm2 active"], "the other HSM has restarted with the new epoch");
+
+        var evidence = _deployment.Strongroom("evidence", "--out", _scratch["evidence"], "--as-password-file", password);
+        Assert.Equal(2, evidence.ExitCode);
+        Assert.Contains("the disk was rolled back", evidence.Errors, StringComparison.Ordinal);
+        Assert.Contains($"can open {hsm} and its backups: ana, ben, cem.", File.ReadAllText(_scratch["evidence/evidence.html"]), StringComparison.Ordinal);
+        Shell("python3 evidence/verify-logs.py").MustSucceed();
     }
 
     private void IsRestoredWithShares(string shares)

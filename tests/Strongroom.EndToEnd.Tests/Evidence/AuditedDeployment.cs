@@ -28,6 +28,9 @@ public sealed class AuditedDeployment : QuickstartDeployment
         aes fixed --attributes extractable=false wrap=true
         aes gone --attributes extractable=true
         cloudhsm-cli key wrap aes-no-pad --payload-filter attr.label=gone --wrapping-filter attr.label=fixed --path gone.wrapped
+        openssl genrsa 2048 | openssl pkey -pubout -out recipient.pem
+        openssl pkey -pubin -in recipient.pem -outform DER | sha256sum | cut -c 1-64 >recipient.sha256
+        cloudhsm-cli key export --filter attr.label=gone --recipient recipient.pem --path gone.exported
         cloudhsm-cli key delete --filter attr.label=gone
         kms CreateKey '{}' | jq -r .KeyMetadata.KeyId >rotated.id
         kms RotateKeyOnDemand "{\"KeyId\": \"$(cat rotated.id)\"}"

@@ -27,13 +27,15 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
 
         Assert.Equal(["CreateUser", "DeleteUser"], Operations(evidence, Single(evidence, "roles", "user", "carol")));
         Assert.Equal(["Login"], Operations(evidence, Single(evidence, "failed_logins", "user", "carol")));
-        var gone = (string)Single(evidence, "key_exports", "operation", "WrapKey")["facts"]!["secondKeyReference"]!;
+        var gone = (string)Single(evidence, "key_exports", "detail", "label \"gone\"")["facts"]!["secondKeyReference"]!;
         Assert.Equal(["GenerateKey"], Operations(evidence, Single(evidence, "key_creations", "keyReference", gone)));
         Assert.Equal(["DestroyObject"], Operations(evidence, Single(evidence, "key_destructions", "keyReference", gone)));
         Assert.Empty(Where(evidence, "key_ages", "key", gone));
         Assert.Equal(["GenerateKey"], Operations(evidence, Single(evidence, "key_ages", "name", "fixed")));
         Assert.Contains("BackupEnd", Operations(evidence, evidence["sections"]!["backups"]![0]!));
         Assert.Equal(2, Where(evidence, "hsms", "root_of_trust", "file").Length);
+        Assert.All(Where(evidence, "roots_of_trust", "root_of_trust", "file"), root => Assert.Equal(["Start"], Operations(evidence, root)));
+        Assert.Equal(2, evidence["sections"]!["roots_of_trust"]!.AsArray().Count(root => (bool)root!["attention"]!));
         Assert.Equal(2, Where(evidence, "logs", "intact", "true").Length);
         Assert.Equal(2, Where(evidence, "time", "seconds_ahead", "0").Length);
         Assert.Equal(1, (int)Single(evidence, "quorum", "service", "user")["facts"]!["approvals"]!);
@@ -44,6 +46,13 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
         var made = evidence["entries"]![(string)rotation["entries"]![0]!]!["time"]!.GetValue<DateTimeOffset>();
         var since = Single(evidence, "key_ages", "key", Text("rotated.id"))["facts"]!["material_since"]!.GetValue<DateTimeOffset>();
         Assert.True(since >= made.AddMilliseconds(-1), $"{since:O} is before {made:O}");
+    }
+
+    [Fact]
+    public void Export_names_the_key_and_its_recipient()
+    {
+        var export = Single(Read("evidence"), "key_exports", "detail", $"label \"gone\", for the key SHA-256 {Text("recipient.sha256")}");
+        Assert.True((bool)export["attention"]!);
     }
 
     [Fact]
