@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 
 namespace Strongroom.Files;
@@ -9,6 +10,8 @@ namespace Strongroom.Files;
 public static class PublicText
 {
     private const int MinShareDigits = 16;
+
+    private static readonly SearchValues<byte> ShareLetters = SearchValues.Create("0123456789abcdefABCDEFoOiIlL- \t"u8);
 
     private static readonly (string Beginning, string Name)[] Lines =
     [
@@ -40,5 +43,5 @@ public static class PublicText
     private static bool IsShare(ReadOnlySpan<byte> line) =>
         line is [_, _, _, _, _, (byte)'1' or (byte)'l' or (byte)'I', .. { Length: >= MinShareDigits } digits]
         && Ascii.EqualsIgnoreCase(line[..5], "share"u8)
-        && !digits.ContainsAnyExcept("0123456789abcdefABCDEFoOiIlL- \t"u8);
+        && !digits.ContainsAnyExcept(ShareLetters);
 }

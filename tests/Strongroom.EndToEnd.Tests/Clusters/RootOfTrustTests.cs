@@ -154,7 +154,11 @@ public sealed class RootOfTrustTests : IDisposable
         Assert.Equal(["tpm2 active", "tpm2 unaccepted"], States(_deployment).Order(StringComparer.Ordinal));
 
         Shell(ChangeStore).MustSucceed();
-        Assert.Contains("epoch 2 has begun", _deployment.Strongroom("store", "accept", "--as-password-file", password).MustSucceed().Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "epoch 2 has begun",
+            _deployment.Strongroom("store", "accept", "--as-password-file", password).MustSucceed().Output,
+            StringComparison.Ordinal
+        );
         Shell(ChangeStore).MustSucceed();
         Waiting.Until(() => States(_deployment) is ["tpm2 active", "tpm2 active"], "the other HSM has restarted with the new epoch");
 
