@@ -35,6 +35,7 @@ internal static class DoctorCommand
         DoctorFinding[] findings =
         [
             .. MachineChecks.Run(layout),
+            .. Clusters.RootOfTrustChecks.Run(layout),
             .. status is null
                 ? Array.Empty<DoctorFinding>()
                 :
