@@ -48,6 +48,9 @@ internal sealed class KeyTokenKeys : IDisposable
     /// <summary>The newest epoch whose key this HSM has; 0 if there is none.</summary>
     public ulong Newest => _opened.Keys.CurrentEpoch;
 
+    /// <summary>The epochs whose keys are in the file.</summary>
+    public IReadOnlyCollection<ulong> Kept => _opened.Kept;
+
     public bool Has(ulong epoch) => _opened.Keys.Has(epoch);
 
     /// <summary>Whether the key is also in the file.</summary>
@@ -55,6 +58,9 @@ internal sealed class KeyTokenKeys : IDisposable
 
     /// <summary>Whether this HSM has the key that the cluster uses for this epoch.</summary>
     public bool Has(ulong epoch, ReadOnlyMemory<byte> check) => _opened.Checks.GetValueOrDefault(epoch) is { } own && own.AsSpan().SequenceEqual(check.Span);
+
+    /// <summary>Returns the value that identifies this HSM's key of an epoch.</summary>
+    public ReadOnlyMemory<byte> CheckOf(ulong epoch) => _opened.Checks[epoch];
 
     /// <summary>Returns a value that identifies a key without revealing anything about it.</summary>
     public static byte[] CheckOf(ReadOnlySpan<byte> key)

@@ -25,6 +25,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
 
     private readonly OpenedCache<SealedName, KeyToken> _live = new(Capacity);
     private readonly ConcurrentDictionary<ulong, bool> _used = new();
+    private readonly HeldEpochs _held = new(state.Kms, secrets.Epochs);
 
     /// <summary>Checks whether the caller is an enrolled KMS server.</summary>
     public Outcome Admit(CallingInstance caller)
@@ -34,7 +35,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
         Outcome permitted = Permissions.Check(server, Permission.UseKeyTokens);
         return !permitted.IsOk ? permitted
             : !secrets.Follow() ? Refusals.NotAKmsServer
-            : secrets.Epochs.Has(state.Kms.SealingEpoch) ? permitted
+            : _held.CanSeal ? permitted
             : Refusals.KmsKeysComing;
     }
 
@@ -50,13 +51,9 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
 
         try
         {
-            if (Sealer.EpochOf(token) == state.Kms.SealingEpoch)
-            {
-                return token;
-            }
-
+            // A token that is new enough is decrypted too, because the KMS finds its unusable keys in this way.
             using Crypto.SecretBuffer encoded = secrets.Epochs.Tokens.OpenSecret(id.ToString(), token);
-            return (ReadOnlyMemory<byte>)secrets.Seal(id.ToString(), encoded.Span);
+            return Sealer.EpochOf(token) == state.Kms.SealingEpoch ? token : (ReadOnlyMemory<byte>)secrets.Seal(id.ToString(), encoded.Span);
         }
         catch (Exception wrong) when (wrong is FormatException or UnknownEpochException)
         {
@@ -136,6 +133,10 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
             opened.TryRetain();
             _live.Keep(name, opened);
             return Used(opened);
+        }
+        catch (UnknownEpochException) when (state.Kms.Epochs.GetValueOrDefault(Sealer.EpochOf(token)) is { Begun: null })
+        {
+            return Refusals.KmsKeysComing;
         }
         catch (Exception wrong) when (wrong is FormatException or UnknownEpochException)
         {

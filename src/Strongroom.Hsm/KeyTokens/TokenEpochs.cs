@@ -16,7 +16,8 @@ namespace Strongroom.Hsm.KeyTokens;
 /// epoch starts, and the KMS has all other keys re-encrypted under it. When the old epoch is not needed any more, every HSM destroys its
 /// key. Then the deleted key can't be decrypted from any copy of the KMS's records.
 /// A single mistake must not destroy all keys. So an epoch's key is destroyed only under two conditions: every KMS server has reported that
-/// it has no token of the epoch, and no such token was used for as long as copies of the records are kept.
+/// it has no token of the epoch, and no such token was used for as long as copies of the records are kept. <see cref="HeldEpochs"/> decides
+/// about keys that the store does not list.
 /// </summary>
 internal sealed class TokenEpochs : IDisposable
 {
@@ -37,6 +38,7 @@ internal sealed class TokenEpochs : IDisposable
     private readonly KeyTokenSecrets _secrets;
     private readonly KeyTokenRing _ring;
     private readonly TokenKeyExchange _exchange;
+    private readonly HeldEpochs _held;
     private readonly Journal _journal;
     private readonly Clock _clock;
     private readonly PassedTime _passed;
@@ -70,6 +72,7 @@ internal sealed class TokenEpochs : IDisposable
             passed,
             notice
         );
+        _held = new HeldEpochs(_view, secrets.Epochs);
         _view.Changed = Wake;
     }
 
@@ -93,7 +96,7 @@ internal sealed class TokenEpochs : IDisposable
     public async ValueTask FollowAsync(CancellationToken cancel)
     {
         _passed.Look();
-        if (_view.Servers.IsEmpty)
+        if (_view.Secrets.IsEmpty)
         {
             return;
         }
@@ -156,17 +159,23 @@ internal sealed class TokenEpochs : IDisposable
     private TokenEpoch? Next(TokenEpoch epoch) =>
         _view.Epochs.Values.Where(other => other.Number > epoch.Number && other.Begun is not null).MinBy(other => other.Number);
 
-    // Does the first step that is due. Returns false if there is none, or if it failed.
+    // Does the first step that is due. Returns false if there is none, or if it failed. Unlisted keys come before all other steps, because
+    // those steps could give their numbers to other keys.
     private async ValueTask<bool> StepAsync(CancellationToken cancel) =>
-        await AdoptAsync(cancel).ConfigureAwait(false)
-        || DestroyKeys()
-        || await _exchange.FollowAsync(cancel).ConfigureAwait(false)
-        || await _exchange.AnswerAsync(cancel).ConfigureAwait(false)
-        || await UseNewestAsync(cancel).ConfigureAwait(false)
-        || await BeginAsync(cancel).ConfigureAwait(false)
-        || await NoteUsesAsync(cancel).ConfigureAwait(false)
-        || await EndAsync(cancel).ConfigureAwait(false)
-        || await ForgetEndsAsync(cancel).ConfigureAwait(false);
+        _held.HasUnlisted
+            ? await ListKeysAsync(cancel).ConfigureAwait(false)
+            : await AdoptAsync(cancel).ConfigureAwait(false)
+                || _held.DestroyEnded()
+                || await _exchange.FollowAsync(cancel).ConfigureAwait(false)
+                || await _exchange.AnswerAsync(cancel).ConfigureAwait(false)
+                || await UseNewestAsync(cancel).ConfigureAwait(false)
+                || await BeginAsync(cancel).ConfigureAwait(false)
+                || await NoteUsesAsync(cancel).ConfigureAwait(false)
+                || await EndAsync(cancel).ConfigureAwait(false)
+                || await ForgetEndsAsync(cancel).ConfigureAwait(false);
+
+    private async ValueTask<bool> ListKeysAsync(CancellationToken cancel) =>
+        (await _committer.TryAsync(view => _held.ListUnlisted(view, _clock.Wall), cancel).ConfigureAwait(false)).IsOk;
 
     // Deletes epoch keys from the store as soon as every HSM has them. They were in the store until the cluster's HSMs were upgraded.
     private async ValueTask<bool> AdoptAsync(CancellationToken cancel)
@@ -198,14 +207,6 @@ internal sealed class TokenEpochs : IDisposable
             .ConfigureAwait(false);
     }
 
-    // If an epoch is newer than the newest one in the store, the store was rolled back. Tokens of that epoch may still exist, so its key is
-    // kept.
-    private bool DestroyKeys()
-    {
-        ulong newest = _view.Epochs.Keys.DefaultIfEmpty().Max();
-        return _secrets.Epochs.Destroy(epoch => epoch < newest && !_view.Epochs.ContainsKey(epoch));
-    }
-
     private async ValueTask<bool> UseNewestAsync(CancellationToken cancel)
     {
         TokenEpoch? waiting = _view.Epochs.Values.Where(epoch => epoch.Begun is null).MaxBy(epoch => epoch.Number);
@@ -224,7 +225,7 @@ internal sealed class TokenEpochs : IDisposable
     private async ValueTask<bool> BeginAsync(CancellationToken cancel)
     {
         TokenEpoch? newest = _view.Epochs.Values.MaxBy(epoch => epoch.Number);
-        if (!IsDue(newest))
+        if (_view.Servers.IsEmpty || !_held.HasNewest || !IsDue(newest))
         {
             return false;
         }
@@ -234,13 +235,16 @@ internal sealed class TokenEpochs : IDisposable
         using SecretBuffer key = SecretBuffer.Random(ClusterKeys.KeyLength);
         _secrets.Epochs.Keep(number, key.Span);
         var next = new TokenEpoch(number, KeyTokenKeys.CheckOf(key.Span), newest is null ? _clock.Wall : null, _clock.Wall);
-        return await WriteAsync(
+        bool isWritten = await WriteAsync(
                 () => _view.Epochs.Values.MaxBy(epoch => epoch.Number)?.Number == newest?.Number,
                 [KmsRecords.PathOfEpoch(number), KmsRecords.PathOfEpoch((newest?.Number ?? 0) + 1)],
                 [Put(next)],
                 cancel
             )
             .ConfigureAwait(false);
+
+        // If another HSM was faster, this key was never used.
+        return isWritten || (_view.Epochs.GetValueOrDefault(number) is { } other && !_held.Has(other) && _secrets.Epochs.Destroy(epoch => epoch == number));
     }
 
     private bool IsDue(TokenEpoch? newest) =>
@@ -303,7 +307,7 @@ internal sealed class TokenEpochs : IDisposable
             && await NoteAsync(AuditOperation.EndTokenEpoch, oldest.Number).ConfigureAwait(false);
     }
 
-    private bool IsOver(TokenEpoch epoch) => DueOf(epoch) is { } due && _passed.IsOver(due, _state.Settings.KmsRetention) && WaitsFor(epoch).Count == 0;
+    private bool IsOver(TokenEpoch epoch) => DueOf(epoch) is { } due && _passed.IsOver(due, _state.Settings.KmsRetention) && _held.IsUnused(epoch.Number);
 
     // The tokens of these keys can't be decrypted any more, so their records are not needed.
     private async ValueTask<bool> ForgetEndsAsync(CancellationToken cancel)

@@ -14,10 +14,8 @@ namespace Strongroom.Hsm.KeyTokens;
 /// </summary>
 internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView state, KeyTokenKeys keys, Committer committer) : IDisposable
 {
+    private readonly HeldEpochs _held = new(state.Kms, keys);
     private EvpKey? _question;
-
-    /// <summary>Whether this HSM has the key of every epoch.</summary>
-    public bool HasAll => state.Kms.Epochs.Values.All(epoch => keys.Has(epoch.Number, epoch.Check));
 
     /// <summary>Returns the members that lack the key of an epoch.</summary>
     public IEnumerable<string> Lacking(ulong epoch) =>
@@ -28,13 +26,13 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
     public async ValueTask<bool> FollowAsync(CancellationToken cancel)
     {
         KeyHolder own = state.Kms.Holders.GetValueOrDefault(hsm) ?? new KeyHolder(hsm, 0, default, default);
-        if (!HasAll && _question is { } question && own.Asks.Span.SequenceEqual(question.ReadPoint()))
+        if (!_held.HasNewest && _question is { } question && own.Asks.Span.SequenceEqual(question.ReadPoint()))
         {
             return Take(question, own.Answer);
         }
 
         KeyHolder wanted;
-        if (HasAll)
+        if (_held.HasNewest)
         {
             Forget();
             wanted = new KeyHolder(hsm, state.Kms.NewestEpoch, default, default);
@@ -42,7 +40,7 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
         else
         {
             _question ??= EvpKey.GenerateEc(EcCurve.P384);
-            wanted = own with { Asks = _question.ReadPoint(), Answer = default };
+            wanted = new KeyHolder(hsm, _held.Newest, _question.ReadPoint(), default);
         }
 
         return !IsSame(own, wanted) && await WriteAsync(wanted, _ => true, cancel).ConfigureAwait(false);
@@ -53,7 +51,7 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
     public async ValueTask<bool> AnswerAsync(CancellationToken cancel)
     {
         if (
-            !HasAll
+            !_held.HasNewest
             || state.Kms.Holders.Values.FirstOrDefault(other =>
                 other is { Asks.IsEmpty: false, Answer.IsEmpty: true } && other.Hsm != hsm && state.Membership.Members.ContainsKey(other.Hsm)
             )

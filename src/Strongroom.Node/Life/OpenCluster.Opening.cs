@@ -85,12 +85,6 @@ internal sealed partial class OpenCluster
         for (var attempt = 1; ; attempt++)
         {
             var decision = acceptance.Read();
-            if (decision is { Accepted: { IsOfBackup: false } accepted })
-            {
-                // Earlier versions stored the key of a new epoch before the epoch was committed.
-                EpochKeyItem.ForgetAfter(state, root, StoreAcceptance.LastEpochBefore(accepted));
-            }
-
             var identity = ClusterIdentity.Open(state, root);
             try
             {
@@ -179,7 +173,7 @@ internal sealed partial class OpenCluster
 
         // If admins accept the store on several HSMs at the same time, each HSM generates a key. The commit decides which key the epoch
         // gets. So the key is stored only after the commit, and the other HSMs get it from the store.
-        (EpochKey, Member?)? BeginEpoch(IReadOnlyList<Member> members)
+        (EpochKey, IReadOnlyList<Member>)? BeginEpoch(IReadOnlyList<Member> stored)
         {
             if (decision is not { Accepted: var accepted } || (opened!.Position != accepted.Head && opened.Damaged.Count == 0))
             {
@@ -191,9 +185,15 @@ internal sealed partial class OpenCluster
             identity.Keys.Add(epoch, SecretBuffer.CopyOf(drawn.Span));
 
             // A backup contains the HSMs that were members at that time, but none of them has the restored store. So this HSM is the only
-            // member. A store of the first release does not contain any members.
-            var only = accepted.IsOfBackup || members.Count == 0 ? Self(state, root, hardware, identity.Cluster, clock.GetUtcNow()) : null;
-            return (new EpochKeys(state, root, hardware, identity).Write(epoch, drawn.Span, only is null ? members : [only], endsTickets: false), only);
+            // member. An older store lacks the HSMs that were added since, and would give the new key to those that were removed.
+            var members = accepted.IsOfBackup ? [] : new LastMembers(state, root).ReadIfNewer(accepted.Head) ?? stored;
+            if (!members.Any(member => member.Hsm == state.Hsm.Hsm))
+            {
+                members = [.. members, Self(state, root, hardware, identity.Cluster, clock.GetUtcNow())];
+            }
+
+            var removesHsms = !accepted.IsOfBackup && stored.ExceptBy(members.Select(member => member.Hsm), member => member.Hsm).Any();
+            return (new EpochKeys(state, root, hardware, identity).Write(epoch, drawn.Span, members, endsTickets: removesHsms), members);
         }
 
         async Task<SealedStore> OpenKnownAsync(IRecordConsumer consumer, CancellationToken token) =>

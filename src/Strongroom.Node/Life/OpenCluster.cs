@@ -110,6 +110,7 @@ internal sealed partial class OpenCluster : IAsyncDisposable
         }
 
         new KnownMembers(_state, _root).Keep(members);
+        new LastMembers(_state, _root).Keep(members, _store.Shown);
         KeepPlaces(members);
         return Module.Membership.Certificate is { } certificate && _identity.Take(certificate, _hardware, _clock.GetUtcNow());
     }
