@@ -6,6 +6,7 @@ using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
@@ -25,9 +26,8 @@ public sealed partial class Module
 
     /// <summary>Generates the key of the epoch that starts because admins have accepted the store. Returns null if none starts.</summary>
     /// <param name="members">The cluster's HSMs according to the store.</param>
-    /// <returns>The key, encrypted for the members. If the store is from a backup, also the only remaining HSM of the cluster; else
-    /// null.</returns>
-    public delegate (EpochKey Key, Member? Only)? BeginEpoch(IReadOnlyList<Member> members);
+    /// <returns>The key, encrypted for the members. Also the cluster's HSMs from now on.</returns>
+    public delegate (EpochKey Key, IReadOnlyList<Member> Members)? BeginEpoch(IReadOnlyList<Member> members);
 
     /// <summary>Creates a cluster: writes its first records into a store that contains only its first head.</summary>
     /// <param name="options">Identifies this HSM.</param>
@@ -69,9 +69,11 @@ public sealed partial class Module
         var clock = new Clock(options.Clock, options.BootClock);
         var state = new ClusterView(clock) { Membership = { TakeKey = options.TakeEpochKey } };
         SealedStore store = await openStore(new RecordFollower(state, live, clock), cancel).ConfigureAwait(false);
-        if (begin?.Invoke([.. state.Membership.Members.Values]) is var (key, only))
+        if (begin?.Invoke([.. state.Membership.Members.Values]) is var (key, members))
         {
-            await EpochStart.CommitAsync(store.Committer, state.Membership, key, only, store.Damaged, cancel).ConfigureAwait(false);
+            string[] deleted = [.. store.Damaged, .. AcceptedKmsRecords.Reports(state.Kms)];
+            await EpochStart.CommitAsync(store.Committer, state.Membership, key, members, deleted, cancel).ConfigureAwait(false);
+            await AcceptedKmsRecords.RestartPeriodsAsync(store.Committer, state, options.Clock.GetUtcNow(), cancel).ConfigureAwait(false);
         }
 
         return await ServeAsync(options, store, keys, state, live).ConfigureAwait(false);

@@ -13,16 +13,16 @@ internal static class EpochStart
     /// <param name="committer">The committer of a store that no module serves yet.</param>
     /// <param name="membership">The membership records in the store.</param>
     /// <param name="key">The new epoch's key. This HSM already encrypts under it.</param>
-    /// <param name="only">The cluster's only HSM from now on; null: the cluster keeps its HSMs.</param>
-    /// <param name="damaged">Damaged records that the admins agreed to give up. They are deleted.</param>
+    /// <param name="members">The cluster's HSMs from now on.</param>
+    /// <param name="deleted">Records to delete, such as damaged ones that the admins agreed to give up.</param>
     /// <param name="cancel">Cancels the commit.</param>
     /// <exception cref="StoreException">The store did not report whether the commit succeeded, or another HSM has begun the epoch.</exception>
     public static async Task CommitAsync(
         Committer committer,
         MembershipView membership,
         EpochKey key,
-        Member? only,
-        IReadOnlyList<string> damaged,
+        IReadOnlyList<Member> members,
+        IReadOnlyList<string> deleted,
         CancellationToken cancel
     )
     {
@@ -36,8 +36,8 @@ internal static class EpochStart
                             {
                                 Epoch = view.Position.Epoch,
                             },
-                            .. only is null ? [] : MakeOnly(only, membership),
-                            .. damaged.Select(Change.Delete),
+                            .. Replace(membership, members, view.Position.Epoch),
+                            .. deleted.Except(members.Select(member => MemberRecord.PathOf(member.Hsm))).Select(Change.Delete),
                         ]
                     ),
                 cancel
@@ -49,10 +49,17 @@ internal static class EpochStart
         }
     }
 
-    private static IEnumerable<Change> MakeOnly(Member only, MembershipView membership) =>
+    // Members are written under the previous epoch, because other HSMs need them to verify the new key.
+    private static IEnumerable<Change> Replace(MembershipView stored, IReadOnlyList<Member> members, ulong epoch) =>
         [
-            Change.Put(MemberRecord.PathOf(only.Hsm), MemberRecord.Write(only)),
-            .. only.RecordForm > membership.WrittenForm ? [Change.Put(FormRecord.Path, new FormRecord(only.RecordForm).Write())] : (Change[])[],
-            .. membership.Members.Keys.Where(other => other != only.Hsm).Select(other => Change.Delete(MemberRecord.PathOf(other))),
+            .. members
+                .Where(member =>
+                    !(stored.Members.TryGetValue(member.Hsm, out Member? old) && MemberRecord.Write(old).SequenceEqual(MemberRecord.Write(member)))
+                )
+                .Select(member => Change.Put(MemberRecord.PathOf(member.Hsm), MemberRecord.Write(member)) with { Epoch = epoch }),
+            .. members.Min(member => member.RecordForm) is var form && form > stored.WrittenForm
+                ? [Change.Put(FormRecord.Path, new FormRecord(form).Write())]
+                : (Change[])[],
+            .. stored.Members.Keys.Except(members.Select(member => member.Hsm)).Select(other => Change.Delete(MemberRecord.PathOf(other))),
         ];
 }

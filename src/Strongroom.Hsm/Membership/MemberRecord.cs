@@ -6,7 +6,7 @@ namespace Strongroom.Hsm.Membership;
 /// The record of a member: <c>[1, HSM, identity key, wrapping key, address, port, zone, admitted (Unix ms), admitted by, endorsement,
 /// record format]</c> under <c>members/</c> and its id.
 /// </summary>
-internal static class MemberRecord
+public static class MemberRecord
 {
     public const string Prefix = "members/";
 

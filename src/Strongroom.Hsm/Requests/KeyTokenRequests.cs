@@ -244,7 +244,7 @@ public sealed partial class KeyTokenRequests
 
     /// <summary>
     /// Receives a server's report that it has no tokens of earlier epochs than this one. When all servers have reported this, older epochs
-    /// can end.
+    /// can end. A report can name an earlier epoch than the last one, because the server's records may be an older copy.
     /// </summary>
     /// <param name="oldest">The epoch; 0 if the server only asks for the newest epoch.</param>
     /// <returns>The newest epoch.</returns>
@@ -254,7 +254,8 @@ public sealed partial class KeyTokenRequests
         if (
             done.IsOk
             && caller.Server is { } server
-            && _state.Kms.Renewals.GetValueOrDefault(server.Name) < oldest
+            && oldest > 0
+            && _state.Kms.Renewals.GetValueOrDefault(server.Name) != oldest
             && _state.Membership.WrittenForm >= KmsRecords.FormOfKeptEpochs
         )
         {

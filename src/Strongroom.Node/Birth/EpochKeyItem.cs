@@ -26,22 +26,6 @@ internal static class EpochKeyItem
         state.WriteSealed(root, Name, record.Span);
     }
 
-    /// <summary>Removes the keys of all epochs after the given one.</summary>
-    public static void ForgetAfter(StateDirectory state, RootKey root, ulong epoch)
-    {
-        using var before = state.ReadSealed(root, Name);
-        var kept = before.Length;
-        while (kept > EntrySize && BinaryPrimitives.ReadUInt64BigEndian(before.Span[(kept - EntrySize)..]) > epoch)
-        {
-            kept -= EntrySize;
-        }
-
-        if (kept < before.Length)
-        {
-            state.WriteSealed(root, Name, before.Span[..kept]);
-        }
-    }
-
     /// <summary>Adds the key of a later epoch.</summary>
     public static void Add(StateDirectory state, RootKey root, ulong epoch, ReadOnlySpan<byte> key)
     {

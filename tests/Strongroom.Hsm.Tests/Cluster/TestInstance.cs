@@ -48,7 +48,7 @@ internal sealed class TestInstance
             .. signedChallenge,
             .. Encoding.UTF8.GetBytes(TestHsm.ClusterName),
             0,
-            .. Encoding.UTF8.GetBytes(TestHsm.HsmName),
+            .. Encoding.UTF8.GetBytes(module.Parts.Options.Hsm),
         ];
         var signature = new byte[Ed25519.SignatureSize];
         Ed25519.Sign(_seed, proven, signature);

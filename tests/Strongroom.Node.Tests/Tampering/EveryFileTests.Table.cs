@@ -85,6 +85,7 @@ public sealed partial class EveryFileTests
             change => change == Removed ? Unused("it is made again at the start") : Refuses("members.sealed"),
             _ => ReadAtTheStart
         ),
+        new("last-members.sealed", OfWhatIsMadeAgain, _ => Unused("it is made again at the start"), _ => Unused("only an acceptance of the store uses it")),
         new("members.json", OfWhatIsMadeAgain, _ => Unused("it is made again at the start"), _ => Unused("the HSM does not read it")),
         new("wrapping-key.sealed", OfWhatIsMadeAgain, _ => Unused("no other HSM sends keys"), _ => Unused("no other HSM sends keys")),
         new("time.json", OfWhatIsMadeAgain, _ => Unused("it only delays the end of token epochs"), _ => Unused("the HSM has it in memory and writes it again")),
