@@ -16,6 +16,8 @@ public sealed class IdentityStore(string folder) : IDisposable
     private const string CommonPurpose = "common identities";
     private readonly string _common = Path.Combine(folder, "identities-common.sealed");
 
+    private readonly string _frozen = Path.Combine(folder, "identities.frozen");
+
     // The content of the file identities-common.sealed, as far as this process knows.
     private byte[]? _written;
     private readonly string _file = Path.Combine(folder, "identities.sealed");
@@ -54,7 +56,37 @@ public sealed class IdentityStore(string folder) : IDisposable
     /// Applies a change to the record. When this returns, the new record is durable and the server uses it. If there is no file yet, the
     /// change starts with one new account.
     /// </summary>
-    public IdentityRecord Change(Func<IdentityRecord, IdentityRecord> change)
+    /// <exception cref="IdentityException">The identities are frozen.</exception>
+    public IdentityRecord Change(Func<IdentityRecord, IdentityRecord> change) =>
+        Write(record =>
+            File.Exists(_frozen)
+                ? throw new IdentityException(
+                    "The KMS server of this machine was withdrawn, so it can't change the users and roles of the KMS. Use another server, or run: strongroom kms create"
+                )
+                : change(record)
+        );
+
+    /// <summary>Refuses all changes until <see cref="Thaw"/>. This is for a server that shares its identities and was withdrawn.</summary>
+    public void Freeze()
+    {
+        if (!File.Exists(_frozen))
+        {
+            DurableFile.Replace(_frozen, [], UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        }
+    }
+
+    /// <summary>Allows changes again. Discards the changes that the other servers did not receive before this server was withdrawn.</summary>
+    public void Thaw()
+    {
+        if (File.Exists(_frozen))
+        {
+            Write(record => Common ?? record);
+            File.Delete(_frozen);
+            DiskSync.DirectoryOf(_frozen);
+        }
+    }
+
+    private IdentityRecord Write(Func<IdentityRecord, IdentityRecord> change)
     {
         IdentityRecord changed;
         using (FileLock.Take(_file + ".lock"))
