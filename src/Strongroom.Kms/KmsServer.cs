@@ -31,6 +31,10 @@ namespace Strongroom.Kms;
 /// <param name="time">The wall clock.</param>
 public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, ILogger log, TimeProvider time) : IAwsApi, IDisposable
 {
+    /// <summary>Why a server does not serve after admins have withdrawn it, or after they have accepted a store from before its enrolment.</summary>
+    public const string NotEnrolled =
+        "this KMS server was withdrawn, or is not enrolled in its cluster. To enrol it with a new identity, run: strongroom kms create";
+
     // HSMs that are just starting serve within a second.
     private static readonly RetryPause FirstPause = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(5));
     private static readonly TimeSpan CallsWait = TimeSpan.FromSeconds(5);
@@ -58,9 +62,12 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
                 : (true, (work.Keys == 1 ? "1 key" : $"{work.Keys} keys") + (api.Advice is { } advice ? $"; {advice}" : ""))
             : (false, _trouble);
 
-    /// <summary>Like Status, but also checks whether calls would succeed now.</summary>
+    /// <summary>Like Status, but also checks whether calls would succeed now, for every key.</summary>
     public async Task<(bool IsServing, string Text)> LookAsync(CancellationToken cancel) =>
-        Status is { IsServing: true } && await FindTroubleAsync(cancel).ConfigureAwait(false) is { } trouble ? (false, trouble.Text) : Status;
+        !Status.IsServing ? Status
+        : await FindTroubleAsync(cancel).ConfigureAwait(false) is { } trouble ? (false, trouble.Text)
+        : _serving.Task is { IsCompletedSuccessfully: true, Result.Work.Trouble: { } unusable } ? (false, unusable)
+        : Status;
 
     public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel)
     {
@@ -168,20 +175,26 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
             areGone: async () => await ListedHsmsAsync(stop).ConfigureAwait(false) is { } now && !now.Overlaps(known.Hsms.Hsms)
         );
         using var trail = new TrailLog(known.Trail, known.TrailPart, time);
-        using var anchorKey = Hkdf.DeriveKey(known.Hsms.InstanceKey!.Value.Span, default, "strongroom kms anchor v1"u8, 32);
-        var metadataKey = await fleet.GetMetadataKeyAsync(stop).ConfigureAwait(false);
+        if (await fleet.GetMetadataKeyAsync(stop).ConfigureAwait(false) is not { } metadataKey)
+        {
+            identities?.Freeze();
+            throw new StoreException(NotEnrolled);
+        }
+
         var passed = new PassedTime(Path.Combine(known.Folder, "time.json"), time, known.BootClock);
         _trouble = "it is reading its records";
-        await using var records = await RecordStore
-            .OpenAsync(Path.Combine(known.Folder, "records"), known.Shared, known.Hsms.ClusterId!, metadataKey, anchorKey, time, stop)
-            .ConfigureAwait(false);
+        await using var records = await OpenRecordsAsync(known, fleet, metadataKey, stop).ConfigureAwait(false);
+        var enrolment = new Enrolment(fleet, records.IsShared);
+        records.RequirePermission = enrolment.RequireAsync;
+        identities?.Thaw();
         await using var connections = new KeyStoreConnections(records, fleet, known.Clusters, known.Proxies);
         using var connector = new KeyStoreConnector(records, connections, known.Clusters, log);
         var uses = new LastUses(time);
         var (state, access, events) = (records.State, new KeyAccess(records.State, uses, time), new OwnEvents(trail, time));
         var changes = new KeyChange(records, access);
         var rotating = new Rotating(changes, fleet, events, time);
-        var (ends, renewal) = (new KeyEnds(state, changes, fleet, passed, time), new KeyTokenRenewal(records, state, fleet, passed, time, log));
+        var check = new KeyCheck(known.Folder);
+        var (ends, renewal) = (new KeyEnds(state, changes, fleet, passed, time), new KeyTokenRenewal(records, state, fleet, check, passed, time, log));
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var work = new KmsWork(
             records,
@@ -192,6 +205,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
             uses,
             ends,
             renewal,
+            check,
             events,
             passed,
             time,
@@ -200,6 +214,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         );
         var working = Task.WhenAll(
             work.RunAsync(ending.Token),
+            enrolment.RunAsync(ending.Token),
             connector.RunAsync(ending.Token),
             known.Seed is null ? Task.CompletedTask : new Seeding(records, state, fleet, time, known.Seed, log).RunAsync(ending.Token),
             known.Shared is null ? Task.CompletedTask : new IdentityExchange(records, known.Shared, log).RunAsync(ending.Token)
@@ -227,10 +242,17 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         );
         try
         {
-            if (await Task.WhenAny(records.Stopped, fleet.Unknown).WaitAsync(stop).ConfigureAwait(false) == records.Stopped)
+            if (await Task.WhenAny(records.Stopped, fleet.Unknown, enrolment.Withdrawn).WaitAsync(stop).ConfigureAwait(false) == records.Stopped)
             {
                 var cause = await records.Stopped.ConfigureAwait(false);
                 throw new StoreException(cause.Message, cause);
+            }
+
+            if (enrolment.Withdrawn.IsCompleted)
+            {
+                _trouble = NotEnrolled;
+                identities?.Freeze();
+                return;
             }
 
             // The cluster has another TLS key or other HSMs now. The KMS starts again with these.
@@ -241,6 +263,23 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
             _serving = new TaskCompletionSource<(KmsApi, KmsWork, KmsHealth)>(TaskCreationOptions.RunContinuationsAsynchronously);
             await ending.CancelAsync().ConfigureAwait(false);
             await working.ConfigureAwait(false);
+        }
+    }
+
+    private async Task<RecordStore> OpenRecordsAsync(KmsSetup known, KeyFleet fleet, SecretBuffer metadataKey, CancellationToken stop)
+    {
+        using var anchorKey = Hkdf.DeriveKey((known.FirstInstanceKey ?? known.Hsms.InstanceKey!.Value).Span, default, "strongroom kms anchor v1"u8, 32);
+        try
+        {
+            return await RecordStore
+                .OpenAsync(Path.Combine(known.Folder, "records"), known.Shared, known.Hsms.ClusterId!, metadataKey, anchorKey, time, stop)
+                .ConfigureAwait(false);
+        }
+        catch (StoreException unread) when (unread.Fatal)
+        {
+            // These records may need every epoch, whatever this server has reported before.
+            await ((Task)fleet.KeepFromAsync(1, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
         }
     }
 

@@ -16,6 +16,9 @@ public sealed record KmsSetup(string Folder, HsmClientOptions Hsms)
     /// <summary>Where the records are, if other servers use them too. Null if they are in the folder and only this server uses them.</summary>
     public SharedRecords? Shared { get; init; }
 
+    /// <summary>The server's first instance key, if it has another one now. The key of the anchor is derived from it.</summary>
+    public ReadOnlyMemory<byte>? FirstInstanceKey { get; init; }
+
     /// <summary>How to reach external key store proxies.</summary>
     public ProxyNetwork Proxies { get; init; } = ProxyNetwork.Usual;
 

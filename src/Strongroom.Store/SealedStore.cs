@@ -11,6 +11,9 @@ namespace Strongroom.Store;
 /// </summary>
 public sealed class SealedStore : IAsyncDisposable
 {
+    // More than the number of commits that another reader may have seen after this one's anchor.
+    private const ulong SkippedSequences = 1_000_000_000;
+
     private readonly IStore _store;
     private readonly RecordVault _vault;
     private readonly Anchor _anchor;
@@ -70,7 +73,7 @@ public sealed class SealedStore : IAsyncDisposable
     /// <paramref name="anchor"/>, even if it fails. It does not own <paramref name="keys"/>.
     /// </summary>
     /// <param name="accepted">The admins' decision to accept a store that does not match the anchor. The next commit updates the anchor. It
-    /// must be in a new epoch.</param>
+    /// must be in a new epoch, or follow <see cref="SkipPast"/>.</param>
     /// <exception cref="StoreDamagedException">The head, the sum or a record was changed.</exception>
     /// <exception cref="RollbackException">The anchor is newer than the store.</exception>
     public static async Task<SealedStore> OpenAsync(
@@ -99,6 +102,13 @@ public sealed class SealedStore : IAsyncDisposable
         opened.Committer.Start();
         return opened;
     }
+
+    /// <summary>
+    /// Completes an acceptance in a store that has only one epoch. The next change writes a head, even if it changes no record, and the
+    /// sequence of this head is far after the anchor. So all readers whose anchors are in the lost part of the history accept it, and
+    /// refuse that part from then on. Call this before any change is made.
+    /// </summary>
+    public void SkipPast(HeadPosition anchor) => _state.MinSequence = Math.Max(anchor.Sequence, Position.Sequence) + SkippedSequences;
 
     /// <summary>Applies all commits that any HSM made before this call. This is a linearizable read.</summary>
     /// <exception cref="StoreException">The store can't be read now, or has stopped.</exception>

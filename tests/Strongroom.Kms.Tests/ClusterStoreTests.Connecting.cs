@@ -69,6 +69,40 @@ public sealed partial class ClusterStoreTests
         await world.CallAsync("DeleteCustomKeyStore", Named(store));
     }
 
+    [Fact]
+    public async Task Restarts_do_not_lock_kmsuser_when_its_password_was_changed()
+    {
+        await using var own = new KmsWorld();
+        await own.InitializeAsync();
+        await SetPasswordAsync();
+        var cluster = Cluster();
+        own.Clusters[cluster] = world.Clusters[cluster];
+        var request = new JsonObject
+        {
+            ["CustomKeyStoreName"] = "restarted",
+            ["CloudHsmClusterId"] = cluster,
+            ["TrustAnchorCertificate"] = customer.Customer.Pem,
+            ["KeyStorePassword"] = Password,
+        };
+        var store = (await own.CallAsync("CreateCustomKeyStore", request)).Ok["CustomKeyStoreId"]!.GetValue<string>();
+        await own.ConnectAsync(own.Admin, store);
+        await SetPasswordAsync();
+        for (var restarts = 0; restarts < 6; restarts++)
+        {
+            var (_, cause) = Assert.Single(await own.Kms.FindStoreTroublesAsync(TestContext.Current.CancellationToken));
+            Assert.StartsWith("kmsuser can't log in", cause, StringComparison.Ordinal);
+            await own.RestartAsync();
+        }
+
+        Assert.Equal("OK", (await own.CallAsync("DisconnectCustomKeyStore", Named(store))).Result);
+        Assert.Equal(
+            "OK",
+            (await own.CallAsync("UpdateCustomKeyStore", new JsonObject { ["CustomKeyStoreId"] = store, ["KeyStorePassword"] = Password })).Result
+        );
+        Assert.Equal("CONNECTED", (await own.ConnectAsync(own.Admin, store))["ConnectionState"]!.GetValue<string>());
+        Assert.Empty(await own.Kms.FindStoreTroublesAsync(TestContext.Current.CancellationToken));
+    }
+
     // Other tests have stores of their own.
     private async Task<string?> FindTroubleAsync(string store) =>
         (await world.Kms.FindStoreTroublesAsync(TestContext.Current.CancellationToken))

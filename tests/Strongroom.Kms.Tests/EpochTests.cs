@@ -76,6 +76,14 @@ public sealed class EpochTests : IAsyncLifetime
             (await _world.CallAsync("DescribeKey", new JsonObject { ["KeyId"] = deleted })).Ok["KeyMetadata"]!["KeyState"]!.GetValue<string>()
         );
         Assert.Equal("KMSInternalException", await DecryptAsync(lost));
+
+        // The KMS names these keys, and reports that its records need the old epoch.
+        var check = new KeyCheck(Path.Combine(_world.Folder, "kms"));
+        check.Ask();
+        await KmsWorld.WaitAsync(() => Task.FromResult(!check.IsAsked));
+        Assert.Equal(((string[])[deleted, kept, signer]).Select(key => _world.Arn(key)).Order(), check.Unusable.Select(line => line.Split(": ")[0]).Order());
+        Assert.False((await _world.Kms.LookAsync(TestContext.Current.CancellationToken)).IsServing);
+        Assert.Equal("kms-test", (await EpochsAsync())[0].WaitsFor);
     }
 
     private static void Copy(string from, string to)

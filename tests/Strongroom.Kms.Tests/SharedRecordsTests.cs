@@ -1,9 +1,4 @@
-using System.Net;
 using System.Text.Json.Nodes;
-using Microsoft.Extensions.Logging.Abstractions;
-using Strongroom.Aws.Identities;
-using Strongroom.Aws.Serving;
-using Strongroom.Aws.Tests.Serving;
 using Strongroom.Client;
 using Strongroom.Faults;
 using Strongroom.Kms.Stores;
@@ -15,7 +10,7 @@ namespace Strongroom.Kms.Tests;
 public sealed class SharedRecordsTests(KmsWorld world) : IAsyncLifetime
 {
     private static readonly TimeSpan RevocationWithin = TimeSpan.FromSeconds(1);
-    private readonly List<Server> _servers = [];
+    private readonly List<SharedServer> _servers = [];
     private EtcdServers _etcd = null!;
 
     public async ValueTask InitializeAsync()
@@ -23,7 +18,7 @@ public sealed class SharedRecordsTests(KmsWorld world) : IAsyncLifetime
         _etcd = await EtcdServers.StartAsync(1, "--unsafe-no-fsync");
         foreach (var name in (string[])["first", "second"])
         {
-            _servers.Add(await Server.StartAsync(world, name, _etcd.Location("shared-kms")));
+            _servers.Add(await SharedServer.StartAsync(world, name, new EtcdStoreKind(), _etcd.Location("shared-kms")));
         }
     }
 
@@ -122,95 +117,13 @@ public sealed class SharedRecordsTests(KmsWorld world) : IAsyncLifetime
         _servers.Remove(second);
         Assert.Equal("OK", (await first.CallAsync(first.Admin, "Decrypt", decrypt)).Result);
 
-        async Task ConnectAsync(Server server)
+        async Task ConnectAsync(SharedServer server)
         {
             Assert.Equal("OK", (await server.CallAsync(first.Admin, "ConnectCustomKeyStore", store)).Result);
             await KmsWorld.WaitAsync(async () =>
                 (await server.CallAsync(first.Admin, "DescribeCustomKeyStores", store)).Ok["CustomKeyStores"]![0]!["ConnectionState"]!.GetValue<string>()
                 == "CONNECTED"
             );
-        }
-    }
-
-    private sealed class Server(string folder, AccessKey admin, IdentityStore identities, KmsServer kms, ApiServer api) : IAsyncDisposable
-    {
-        private readonly CancellationTokenSource _stop = new();
-        private Task _running = Task.CompletedTask;
-
-        public AccessKey Admin => admin;
-
-        public IdentityStore Identities => identities;
-
-        public static async Task<Server> StartAsync(KmsWorld world, string name, string location)
-        {
-            var folder = Directory.CreateTempSubdirectory("sr-kms-").FullName;
-            var instanceKey = System.Security.Cryptography.RandomNumberGenerator.GetBytes(32);
-            await using (var cluster = new HsmClient(world.Hsm.Options))
-            {
-                await cluster.LoginAsync(Wire.UserType.So, "admin", "adminpassword"u8.ToArray());
-                await cluster.EnrolKmsServerAsync($"kms-{Convert.ToHexStringLower(instanceKey.AsSpan(0, 4))}", HsmClient.PublicKeyOf(instanceKey));
-            }
-
-            var identities = new IdentityStore(folder);
-            var admin = UniqueId.AccessKey(DateTimeOffset.UtcNow);
-            identities.Change(record =>
-            {
-                var account = record.Accounts[0];
-                record = record.WithUser(account, name, DateTimeOffset.UtcNow);
-                record = record.WithPolicy(
-                    record.Find(account, name),
-                    new UserPolicy("test", """{"Statement":{"Effect":"Allow","Action":"*","Resource":"*"}}""")
-                );
-                return record.WithKey(record.Find(account, name), admin);
-            });
-            var kms = new KmsServer(
-                _ =>
-                    Task.FromResult<KmsSetup?>(
-                        new KmsSetup(Path.Combine(folder, "kms"), world.Hsm.Options with { InstanceKey = instanceKey })
-                        {
-                            Clusters = world.Clusters,
-                            Shared = new SharedRecords(new EtcdStoreKind(), location, new IdentityStore(folder)),
-                        }
-                    ),
-                NullLogger.Instance,
-                TimeProvider.System
-            );
-            var api = ApiServer.Start(
-                new IPEndPoint(IPAddress.Loopback, 0),
-                certificate: null,
-                identities,
-                [kms],
-                NullLoggerFactory.Instance,
-                TimeProvider.System
-            );
-            var server = new Server(folder, admin, identities, kms, api);
-            server._running = kms.RunAsync(server._stop.Token);
-            return server;
-        }
-
-        public async Task<Answer> CallAsync(AccessKey who, string operation, JsonObject input)
-        {
-            var request = new TestRequest
-            {
-                Key = who,
-                Service = "kms",
-                Region = KmsWorld.Region,
-                Body = input.ToJsonString(),
-            };
-            request.Headers["X-Amz-Target"] = $"TrentService.{operation}";
-            var (status, text) = await request.SendAsync(api.Url);
-            return new Answer(status, text.Length == 0 ? [] : JsonNode.Parse(text)!.AsObject());
-        }
-
-        public async ValueTask DisposeAsync()
-        {
-            await api.DisposeAsync();
-            await _stop.CancelAsync();
-            await _running;
-            kms.Dispose();
-            identities.Dispose();
-            _stop.Dispose();
-            Directory.Delete(folder, recursive: true);
         }
     }
 }

@@ -5,6 +5,7 @@ using Strongroom.Client;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.Files;
+using Strongroom.Wire;
 
 namespace Strongroom.ControlPlane.Kms;
 
@@ -30,6 +31,12 @@ public sealed class KmsFiles(Layout layout)
     private string RecordFile => Path.Combine(Folder, "kms.json");
 
     private string IdentityFile => Path.Combine(Folder, "identity.sealed");
+
+    // The identity that will replace a withdrawn one, until the admins have enrolled it.
+    private string NextIdentityFile => Path.Combine(Folder, "identity.next");
+
+    // The first identity of a server that has another one now. It is kept, because the anchor of the records is encrypted with it.
+    private string FirstIdentityFile => Path.Combine(Folder, "first-identity.sealed");
 
     private string RootFile => Path.Combine(Folder, "root.key");
 
@@ -71,7 +78,7 @@ public sealed class KmsFiles(Layout layout)
             return made;
         }
 
-        var publicKey = MakeIdentity();
+        var publicKey = MakeIdentity(IdentityFile);
         var name = await ServerNameAsync(cluster, admin, cancel).ConfigureAwait(false);
         var record = new KmsRecord(KmsRecord.CurrentFormat, cluster.Cluster, name) { IsShared = new ClusterStore(layout, cluster).IsEtcd };
         await admin.EnrolKmsServerAsync(record.Server, publicKey, cancel).ConfigureAwait(false);
@@ -79,13 +86,45 @@ public sealed class KmsFiles(Layout layout)
         return record;
     }
 
+    /// <summary>Lets only one command at a time enrol this server. The caller must dispose the result.</summary>
+    public IDisposable TakeTurn()
+    {
+        Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
+        return FileLock.Take(Path.Combine(Folder, "identity.lock"));
+    }
+
+    /// <summary>Whether this server's identity is one of the enrolled ones.</summary>
+    public bool IsAmong(IEnumerable<WireKmsServer> enrolled)
+    {
+        var publicKey = HsmClient.PublicKeyOf(InstanceKey());
+        return enrolled.Any(server => server.PublicKey.Span.SequenceEqual(publicKey));
+    }
+
+    /// <summary>Enrols a withdrawn server with a new identity. Its records and settings stay. Continues an interrupted run.</summary>
+    /// <param name="cluster">The cluster that makes and uses the KMS's keys.</param>
+    /// <param name="admin">A client that is logged in as an admin of this cluster.</param>
+    /// <param name="cancel">Stops waiting.</param>
+    public async Task ReplaceIdentityAsync(DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
+    {
+        var name = await ServerNameAsync(cluster, admin, cancel).ConfigureAwait(false);
+        await admin.EnrolKmsServerAsync(name, MakeIdentity(NextIdentityFile), cancel).ConfigureAwait(false);
+        if (!File.Exists(FirstIdentityFile))
+        {
+            DurableFile.Replace(FirstIdentityFile, await File.ReadAllBytesAsync(IdentityFile, cancel).ConfigureAwait(false), PrivateFile.OwnerOnly);
+        }
+
+        Write(Read()! with { Server = name });
+        File.Move(NextIdentityFile, IdentityFile, overwrite: true);
+        DiskSync.DirectoryOf(IdentityFile);
+    }
+
     /// <summary>
     /// The name by which the cluster's admins know this server, or will know it. If several machines can have a KMS server, the name contains the id of an HSM
-    /// of this machine. Creates the server's identity if there is none.
+    /// of this machine. Creates the server's identity if there is none. If the deployment already has a KMS, this is the name of its next identity.
     /// </summary>
     public async Task<string> ServerNameAsync(DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
     {
-        var publicKey = MakeIdentity();
+        var publicKey = MakeIdentity(Read() is null ? IdentityFile : NextIdentityFile);
         var enrolled = await admin.ListKmsServersAsync(cancel).ConfigureAwait(false); // an interrupted run may have done this
         if (enrolled.FirstOrDefault(server => server.PublicKey.Span.SequenceEqual(publicKey)) is { Name: { } known })
         {
@@ -107,27 +146,33 @@ public sealed class KmsFiles(Layout layout)
 
     /// <summary>The key by which the cluster recognizes this server. The caller keeps it in memory for as short a time as possible.</summary>
     /// <exception cref="ControlPlaneException">The file with the key is damaged.</exception>
-    public byte[] InstanceKey()
+    public byte[] InstanceKey() => KeyIn(IdentityFile);
+
+    /// <summary>The server's first instance key; null if it still has this key.</summary>
+    /// <exception cref="ControlPlaneException">The file with the key is damaged.</exception>
+    public ReadOnlyMemory<byte>? FirstInstanceKey() => File.Exists(FirstIdentityFile) ? KeyIn(FirstIdentityFile) : default(ReadOnlyMemory<byte>?);
+
+    private byte[] KeyIn(string file)
     {
         using var root = ServerRoot.Open(RootFile);
-        return root.Open(Purpose, File.ReadAllBytes(IdentityFile)) is { Length: KeySize } key
+        return root.Open(Purpose, File.ReadAllBytes(file)) is { Length: KeySize } key
             ? key
-            : throw new ControlPlaneException($"{IdentityFile} was changed, or was not encrypted with the root.key beside it.");
+            : throw new ControlPlaneException($"{file} was changed, or was not encrypted with the root.key beside it.");
     }
 
     // Creates the identity if there is none, and returns its public key.
-    private byte[] MakeIdentity()
+    private byte[] MakeIdentity(string file)
     {
         Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
-        if (!File.Exists(IdentityFile))
+        if (!File.Exists(file))
         {
             using var root = ServerRoot.OpenOrCreate(RootFile);
             var drawn = RandomNumberGenerator.GetBytes(KeySize);
-            DurableFile.Replace(IdentityFile, root.Seal(Purpose, drawn), PrivateFile.OwnerOnly);
+            DurableFile.Replace(file, root.Seal(Purpose, drawn), PrivateFile.OwnerOnly);
             CryptographicOperations.ZeroMemory(drawn);
         }
 
-        return HsmClient.PublicKeyOf(InstanceKey());
+        return HsmClient.PublicKeyOf(KeyIn(file));
     }
 
     private void Write(KmsRecord record) => PrivateFile.Write(RecordFile, JsonSerializer.Serialize(record, DeploymentJson.Default.KmsRecord) + "\n");

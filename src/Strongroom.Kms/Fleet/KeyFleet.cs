@@ -60,11 +60,37 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         }
     }
 
-    /// <summary>Returns the key with which the KMS seals its records.</summary>
-    public async Task<SecretBuffer> GetMetadataKeyAsync(CancellationToken cancel)
+    /// <summary>Whether this server is enrolled. The HSMs' audit logs do not record this check.</summary>
+    public async Task<bool> IsEnrolledAsync(CancellationToken cancel)
     {
-        var reply = await hsms.CallAsync<GetMetadataKeyRequest, GetMetadataKeyReply>(new(), cancel).ConfigureAwait(false);
-        return SecretBuffer.CopyOf(reply.Key.Span);
+        try
+        {
+            await hsms.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(0), cancel).ConfigureAwait(false);
+            return true;
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.UserNotLoggedIn or Ckr.FunctionNotSupported)
+        {
+            // HSMs of a release without epochs can't be asked.
+            return refusal.Rv == Ckr.FunctionNotSupported;
+        }
+        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        {
+            throw error;
+        }
+    }
+
+    /// <summary>Returns the key with which the KMS seals its records; null if this server is not enrolled.</summary>
+    public async Task<SecretBuffer?> GetMetadataKeyAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var reply = await hsms.CallAsync<GetMetadataKeyRequest, GetMetadataKeyReply>(new(), cancel).ConfigureAwait(false);
+            return SecretBuffer.CopyOf(reply.Key.Span);
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserNotLoggedIn)
+        {
+            return null;
+        }
     }
 
     public async Task<Material> MakeAsync(string request, string key, string spec, string usage, CancellationToken cancel)

@@ -48,6 +48,12 @@ internal sealed record KeyStoreRecord(string Account, string Region, string Id, 
 /// <param name="NextPassword">A new password that was generated for kmsuser. It is not known whether kmsuser has it already. Null if there is none.</param>
 internal sealed record ClusterStoreSettings(string Id, string Lineage, string TrustAnchor, string Password, string? NextPassword = null)
 {
+    /// <summary>
+    /// True if the cluster has refused the password of a connected store; otherwise null. No server sends it again until somebody connects
+    /// the store again, because the fifth wrong password locks kmsuser.
+    /// </summary>
+    public bool? IsRefused { get; init; }
+
     public override string ToString() => Id;
 }
 

@@ -1,10 +1,8 @@
 using Strongroom.Aws;
 using Strongroom.Crypto;
 using Strongroom.Store;
-using Strongroom.Store.Anchors;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Sealing;
-using Strongroom.Store.Sqlite;
 
 namespace Strongroom.Kms.Records;
 
@@ -44,6 +42,9 @@ internal sealed class RecordStore : IAsyncDisposable
         set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>Runs before every change, and throws if this server may not make changes. Set before the first change.</summary>
+    public Func<CancellationToken, Task> RequirePermission { get; set; } = _ => Task.CompletedTask;
+
     /// <summary>Whether other servers change the records too.</summary>
     public bool IsShared { get; }
 
@@ -71,31 +72,11 @@ internal sealed class RecordStore : IAsyncDisposable
     {
         var keys = new ClusterKeys(new StoreClusterId(cluster));
         keys.Add(OnlyEpoch, metadataKey);
-        var server = new StoreHsmId("kms");
-        var damage = new DamagedRecords(Path.GetDirectoryName(folder)!);
         try
         {
-            if (shared is not null)
-            {
-                return await OpenAsync(folder, shared, keys, anchorKey, server, damage, time, cancel).ConfigureAwait(false);
-            }
-
-            if (!Directory.Exists(folder))
-            {
-                await CreateAsync(folder, keys, anchorKey, server, cancel).ConfigureAwait(false);
-            }
-
-            var anchor = Anchor.Open(AnchorIn(folder), anchorKey, keys.Cluster, server);
-            return await OpenAsync(
-                    async () => await SqliteStore.OpenAsync(DatabaseIn(folder), new SqliteStoreOptions(), cancel).ConfigureAwait(false),
-                    keys,
-                    anchor,
-                    damage,
-                    new KmsState(time),
-                    isShared: false,
-                    cancel
-                )
-                .ConfigureAwait(false);
+            var state = new KmsState(time);
+            var opened = await new RecordOpening(folder, shared, keys, anchorKey, time).OpenAsync(state, cancel).ConfigureAwait(false);
+            return new RecordStore(keys, opened, state, isShared: shared is not null);
         }
         catch
         {
@@ -157,6 +138,7 @@ internal sealed class RecordStore : IAsyncDisposable
     /// <exception cref="AwsException">The change was refused, or it could not be written.</exception>
     public async Task<T> ChangeAsync<T>(Func<ChangeSet, T> change, CancellationToken cancel)
     {
+        await RequirePermission(cancel).ConfigureAwait(false);
         try
         {
             var result = await _store.Committer.CommitAsync(view => Propose(change, new ChangeSet(State, view, OldestEpoch)), cancel).ConfigureAwait(false);
@@ -229,106 +211,4 @@ internal sealed class RecordStore : IAsyncDisposable
             Volatile.Write(ref _isReading, 0);
         }
     }
-
-    private static async Task<RecordStore> OpenAsync(
-        string folder,
-        SharedRecords shared,
-        ClusterKeys keys,
-        SecretBuffer anchorKey,
-        StoreHsmId server,
-        DamagedRecords damage,
-        TimeProvider time,
-        CancellationToken cancel
-    )
-    {
-        if (!await shared.Kind.ExistsAsync(shared.Location, cancel).ConfigureAwait(false))
-        {
-            await shared.Kind.CreateAsync(shared.Location, cancel).ConfigureAwait(false);
-            await using var empty = await shared.Kind.OpenAsync(shared.Location, cancel).ConfigureAwait(false);
-            try
-            {
-                await SealedStore.CreateAsync(empty, keys, cancel).ConfigureAwait(false);
-            }
-            catch (StoreException) when (!cancel.IsCancellationRequested)
-            {
-                // Another server was faster. If the cause is a different one, the next step reports it.
-            }
-        }
-
-        Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        var anchor = File.Exists(AnchorIn(folder))
-            ? Anchor.Open(AnchorIn(folder), anchorKey, keys.Cluster, server)
-            : Anchor.Create(AnchorIn(folder), anchorKey, keys.Cluster, server);
-        return await OpenAsync(() => shared.Kind.OpenAsync(shared.Location, cancel), keys, anchor, damage, new KmsState(time), isShared: true, cancel)
-            .ConfigureAwait(false);
-    }
-
-    // The anchor is opened before the store. If opening the anchor failed after the store was opened, the store would have to be closed.
-    // Otherwise the garbage collector would close its database while it is in use.
-    private static async Task<RecordStore> OpenAsync(
-        Func<ValueTask<IStore>> open,
-        ClusterKeys keys,
-        Anchor anchor,
-        DamagedRecords damage,
-        KmsState state,
-        bool isShared,
-        CancellationToken cancel
-    )
-    {
-        IStore store;
-        try
-        {
-            store = await open().ConfigureAwait(false);
-        }
-        catch
-        {
-            anchor.Dispose();
-            throw;
-        }
-
-        SealedStore opened;
-        try
-        {
-            opened = await SealedStore.OpenAsync(store, keys, anchor, state, cancel, damage.Accepted(keys)).ConfigureAwait(false);
-        }
-        catch (DamagedRecordsException found)
-        {
-            damage.Note(found.Acceptable!.Damaged);
-            throw;
-        }
-
-        if (opened.Damaged is { Count: > 0 } damaged)
-        {
-            await opened.Committer.CommitAsync(_ => Proposal.Write(true, [.. damaged.Select(Change.Delete)]), cancel).ConfigureAwait(false);
-        }
-
-        damage.End(opened.Damaged);
-        return new RecordStore(keys, opened, state, isShared);
-    }
-
-    // The folder gets its final name only when everything in it is durable.
-    private static async Task CreateAsync(string folder, ClusterKeys keys, SecretBuffer anchorKey, StoreHsmId server, CancellationToken cancel)
-    {
-        var draft = folder + ".new";
-        if (Directory.Exists(draft))
-        {
-            Directory.Delete(draft, recursive: true);
-        }
-
-        Directory.CreateDirectory(draft, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        SqliteStore.Create(DatabaseIn(draft));
-        await using (var store = await SqliteStore.OpenAsync(DatabaseIn(draft), new SqliteStoreOptions(), cancel).ConfigureAwait(false))
-        {
-            await SealedStore.CreateAsync(store, keys, cancel).ConfigureAwait(false);
-        }
-
-        Anchor.Create(AnchorIn(draft), anchorKey, keys.Cluster, server).Dispose();
-        Files.DiskSync.Directory(draft);
-        Directory.Move(draft, folder);
-        Files.DiskSync.DirectoryOf(folder);
-    }
-
-    private static string DatabaseIn(string folder) => Path.Combine(folder, "kms.db");
-
-    private static string AnchorIn(string folder) => Path.Combine(folder, "anchor");
 }

@@ -16,7 +16,8 @@ namespace Strongroom.Kms.Stores;
 /// </summary>
 /// <param name="hsms">The cluster's HSMs, with a login as <see cref="User"/>.</param>
 /// <param name="isOutdated">Returns whether the store has got other settings since this object was created.</param>
-internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOutdated) : IKeyStore
+/// <param name="noteRefusal">Records that the cluster has refused the password.</param>
+internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOutdated, Func<Task>? noteRefusal = null) : IKeyStore
 {
     public const string User = "kmsuser";
 
@@ -27,6 +28,13 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
     private volatile bool _isLost;
 
     public bool IsLost => _isLost;
+
+    /// <summary>Returns the error for a store whose user can't log in.</summary>
+    public static AwsException LoginRefused(string cause) =>
+        new(
+            "KMSInvalidStateException",
+            $"{User} can't log in to the CloudHSM cluster any more: {cause}. Ask an admin of the cluster to set a new password for {User}. Then disconnect the key store, update its password, and connect it again."
+        );
 
     /// <summary>Returns the material of a new key. It contains the label and id by which the key will be found in the cluster.</summary>
     public static Material NewMaterial(KeyRecord key) => new(Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32)), Encoding.UTF8.GetBytes(key.Arn), []);
@@ -123,16 +131,18 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
         }
         catch (HsmRefusedException refusal)
         {
+            if (refusal.Rv == Ckr.PinIncorrect && noteRefusal is not null)
+            {
+                await noteRefusal().ConfigureAwait(false);
+            }
+
             throw refusal.Rv switch
             {
                 Ckr.EncryptedDataInvalid or Ckr.EncryptedDataLenRange => KmsErrors.InvalidCiphertext,
                 Ckr.PinIncorrect or Ckr.PinLocked when await isOutdated().ConfigureAwait(false) => KmsErrors.Unavailable(
                     "its key store was reconnected a moment ago"
                 ),
-                Ckr.PinIncorrect or Ckr.PinLocked => new AwsException(
-                    "KMSInvalidStateException",
-                    $"{User} can't log in to the CloudHSM cluster any more: {refusal.Cause}. Ask an admin of the cluster to set a new password for {User}. Then disconnect the key store, update its password, and connect it again."
-                ),
+                Ckr.PinIncorrect or Ckr.PinLocked => LoginRefused(refusal.Cause),
                 _ => new AwsException("KMSInvalidStateException", $"{subject} can't be used: its CloudHSM cluster refused: {refusal.Cause}."),
             };
         }

@@ -155,19 +155,42 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
         }
 
         var settings = record.Cluster!;
+        if (settings.IsRefused == true)
+        {
+            throw ClusterKeyStore.LoginRefused("the cluster has refused its password");
+        }
+
         var cluster = await FindAsync(settings.Id, _ending.Token).ConfigureAwait(false)
             ?? throw new AwsException(
                 "KMSInvalidStateException",
                 $"{record.Id} can't be used: CloudHSM cluster {settings.Id} is not found. Restore it from a backup, disconnect the key store, give it the id of the new cluster, and connect it again."
             );
         return cluster.Hsms is { } hsms
-            ? new ClusterKeyStore(KmsUserLogin.Keep(hsms, settings.Password), IsOutdatedAsync)
+            ? new ClusterKeyStore(KmsUserLogin.Keep(hsms, settings.Password), IsOutdatedAsync, NoteRefusalAsync)
             : throw KmsErrors.Unavailable($"no HSM of {settings.Id} serves");
 
         async Task<bool> IsOutdatedAsync()
         {
             await records.LookAsync().ConfigureAwait(false);
-            return !IsSame(record, records.State.Store(record.Place));
+            return records.State.Store(record.Place)?.Cluster is not { } now || (now with { IsRefused = null }) != settings;
         }
+
+        // If this fails, the connection stays and does not repeat the password. Its next refusal tries this again.
+        async Task NoteRefusalAsync() =>
+            await (
+                (Task)
+                    records.ChangeAsync(
+                        set =>
+                        {
+                            if (set.Store(record.Place) is { State: KeyStoreRecord.Connected } now && IsSame(record, now))
+                            {
+                                set.Put(now with { Cluster = settings with { IsRefused = true } });
+                            }
+
+                            return true;
+                        },
+                        _ending.Token
+                    )
+            ).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

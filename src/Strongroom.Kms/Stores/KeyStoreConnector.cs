@@ -22,11 +22,15 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
     private static readonly TimeSpan HealthEvery = TimeSpan.FromMinutes(2);
 
     private readonly ConcurrentDictionary<KeyName, bool> _asked = new();
+
+    // Failed attempts whose result could not be written. A later attempt writes the result, and does not repeat a wrong password.
+    private readonly ConcurrentDictionary<KeyName, (ClusterStoreSettings? Settings, Exception Failure)> _unwritten = new();
     private readonly SemaphoreSlim _wake = new(0);
 
     /// <summary>Connects a store. Its record must already say that it is being connected.</summary>
     public void Connect(KeyName store)
     {
+        _unwritten.TryRemove(store, out _);
         _asked[store] = true;
         _wake.Release();
     }
@@ -97,22 +101,14 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
                 return;
             }
 
-            try
+            await records.RequirePermission(cancel).ConfigureAwait(false);
+            var failure =
+                _unwritten.TryGetValue(store.Place, out var earlier) && earlier.Settings == store.Cluster
+                    ? earlier.Failure
+                    : await TryConnectAsync(store, cancel).ConfigureAwait(false);
+            if (failure is not null)
             {
-                var cluster = store.Cluster is { } settings
-                    ? await KmsUserLogin
-                        .TakeOverAsync(clusters, settings, next => ChangeAsync(store, old => old with { Cluster = next }, cancel), cancel)
-                        .ConfigureAwait(false)
-                    : null;
-                if (store.Proxy is { } proxy)
-                {
-                    await ReachAsync(proxy, store.Region, cancel).ConfigureAwait(false);
-                }
-
-                await ChangeAsync(store, old => old with { State = KeyStoreRecord.Connected, Cluster = cluster }, cancel).ConfigureAwait(false);
-            }
-            catch (Exception failure) when (failure is not (AwsException or OperationCanceledException))
-            {
+                _unwritten[store.Place] = (store.Cluster, failure);
                 log.StoreFailed(store.Id, failure.Message);
                 await ChangeAsync(
                         store,
@@ -120,6 +116,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
                         cancel
                     )
                     .ConfigureAwait(false);
+                _unwritten.TryRemove(store.Place, out _);
             }
         }
         catch (OperationCanceledException)
@@ -130,6 +127,30 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
         {
             // Usually, the records can't be written, or somebody has disconnected the store.
             log.StoreLeft(store.Id, left.Message);
+        }
+    }
+
+    // Returns why the store can't be connected; null if it is connected now.
+    private async Task<Exception?> TryConnectAsync(KeyStoreRecord store, CancellationToken cancel)
+    {
+        try
+        {
+            var cluster = store.Cluster is { } settings
+                ? await KmsUserLogin
+                    .TakeOverAsync(clusters, settings, next => ChangeAsync(store, old => old with { Cluster = next }, cancel), cancel)
+                    .ConfigureAwait(false)
+                : null;
+            if (store.Proxy is { } proxy)
+            {
+                await ReachAsync(proxy, store.Region, cancel).ConfigureAwait(false);
+            }
+
+            await ChangeAsync(store, old => old with { State = KeyStoreRecord.Connected, Cluster = cluster }, cancel).ConfigureAwait(false);
+            return null;
+        }
+        catch (Exception failure) when (failure is not (AwsException or OperationCanceledException))
+        {
+            return failure;
         }
     }
 

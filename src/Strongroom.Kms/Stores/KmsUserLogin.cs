@@ -65,6 +65,7 @@ internal static class KmsUserLogin
                 Lineage = cluster.Lineage,
                 Password = next,
                 NextPassword = null,
+                IsRefused = null,
             };
         }
         catch (HsmNotTrustedException foreign)

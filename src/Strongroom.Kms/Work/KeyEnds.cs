@@ -1,3 +1,4 @@
+using Strongroom.Aws;
 using Strongroom.Files;
 using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Keys;
@@ -28,9 +29,14 @@ internal sealed class KeyEnds(KmsState state, KeyChange changes, KeyFleet fleet,
     }
 
     /// <summary>Compares the HSMs' knowledge with the records once an hour, and corrects it.</summary>
-    public async Task CompareAsync(CancellationToken cancel)
+    /// <param name="isAsked">Whether to compare now, even if the hour is not over.</param>
+    /// <param name="cancel">Cancels the work.</param>
+    public async Task CompareAsync(bool isAsked, CancellationToken cancel)
     {
-        if ((_compared is { } last && time.GetElapsedTime(last) < CompareEvery) || await fleet.ListEndsAsync(cancel).ConfigureAwait(false) is not { } known)
+        if (
+            (!isAsked && _compared is { } last && time.GetElapsedTime(last) < CompareEvery)
+            || await fleet.ListEndsAsync(cancel).ConfigureAwait(false) is not { } known
+        )
         {
             return;
         }
@@ -53,11 +59,18 @@ internal sealed class KeyEnds(KmsState state, KeyChange changes, KeyFleet fleet,
                     cancel
                 )
                 .ConfigureAwait(false);
-            if (IsEnding(told) == IsEnding(key))
+            try
             {
-                await fleet
-                    .SetEndAsync(Guid.NewGuid().ToString(), key.Id, IsEnding(told) ? told.DeletionWait!.Value : 0, told.Decisions, cancel)
-                    .ConfigureAwait(false);
+                if (IsEnding(told) == IsEnding(key))
+                {
+                    await fleet
+                        .SetEndAsync(Guid.NewGuid().ToString(), key.Id, IsEnding(told) ? told.DeletionWait!.Value : 0, told.Decisions, cancel)
+                        .ConfigureAwait(false);
+                }
+            }
+            catch (AwsException ended) when (ended.Code == "KMSInvalidStateException")
+            {
+                // Older records list a key that the HSMs have deleted. The deletions of the other keys must still be corrected.
             }
         }
 

@@ -3,6 +3,7 @@ using Strongroom.Files;
 using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
+using Strongroom.Store.Sealing;
 using Strongroom.Wire;
 
 namespace Strongroom.Kms.Work;
@@ -10,47 +11,79 @@ namespace Strongroom.Kms.Work;
 /// <summary>
 /// After a KMS key was deleted, the HSMs begin a new epoch with a new epoch key. Then this class has them seal all other keys again with the new epoch
 /// key, and reports that the KMS no longer needs the old epoch. Now the HSMs can destroy the old epoch key, which could still open the deleted key.
+/// The report always names the oldest epoch that the records contain. So it goes back if the records were replaced by an older copy.
 /// </summary>
-internal sealed class KeyTokenRenewal(RecordStore records, KmsState state, KeyFleet fleet, PassedTime passed, TimeProvider time, ILogger log)
+internal sealed class KeyTokenRenewal(RecordStore records, KmsState state, KeyFleet fleet, KeyCheck check, PassedTime passed, TimeProvider time, ILogger log)
 {
     // The maximum size and number of tokens in one request. Most tokens have 200 bytes; those of large RSA keys have 2,500.
     private const int Together = 256 << 10,
         TokensTogether = 100;
     private static readonly TimeSpan TryAgain = TimeSpan.FromHours(1);
 
-    // The newest epoch for which all keys were renewed. The KMS asks the HSMs again after each start. This is cheap, because they return
-    // tokens that are new enough without changes.
-    private ulong _done;
+    // The epoch and the time of the last attempt to renew all keys. The KMS makes one after each start, to find unusable keys.
+    private (ulong Epoch, long When) _tried;
 
-    // The epoch for which some keys could not be renewed, and the time of that attempt.
-    private (ulong Epoch, long When) _failed;
+    // The tokens that the HSMs refused in that attempt. Replaced as a whole, and read by every thread.
+    private volatile Refused[] _refused = [];
 
-    public async Task RunAsync(CancellationToken cancel)
+    private sealed record Refused(KeyRecord Key, byte[] Token, string Cause);
+
+    /// <summary>Describes the keys that the HSMs can't use; null if there are none. Keys that are scheduled for deletion do not count.</summary>
+    public string? Trouble => Unusable().Length is > 0 and var count ? $"the HSMs can't use {count} of its keys, which {check.ResultFile} lists" : null;
+
+    /// <param name="isAsked">Whether a command waits for a check of all keys.</param>
+    /// <param name="cancel">Cancels the work.</param>
+    public async Task RunAsync(bool isAsked, CancellationToken cancel)
     {
         var epoch = await fleet.KeepFromAsync(0, cancel).ConfigureAwait(false);
-        if (epoch == _done || (epoch == _failed.Epoch && time.GetElapsedTime(_failed.When) < TryAgain))
+        if (epoch == 0)
         {
+            check.Answer([], isAsked);
             return;
         }
 
         // From now on, no older material is written. After this reading, the state includes all material that was written before.
         records.OldestEpoch = epoch;
         await records.LookAsync().ConfigureAwait(false);
-        var failed = 0;
-        foreach (var keys in Portions(state.Keys.Select(known => known.Record).Where(HasTokens)))
+        var oldest = await ReportAsync(epoch, cancel).ConfigureAwait(false);
+        if (isAsked || epoch != _tried.Epoch || ((oldest < epoch || _refused.Length > 0) && time.GetElapsedTime(_tried.When) >= TryAgain))
         {
-            failed += await RenewAsync(keys, cancel).ConfigureAwait(false);
-        }
+            var refused = new List<Refused>();
+            foreach (var keys in Portions(state.Keys.Select(known => known.Record).Where(HasTokens)))
+            {
+                await RenewAsync(keys, refused, cancel).ConfigureAwait(false);
+            }
 
-        if (failed > 0)
-        {
-            _failed = (epoch, time.GetTimestamp());
-            return;
+            (_tried, _refused) = ((epoch, time.GetTimestamp()), [.. refused]);
+            await ReportAsync(epoch, cancel).ConfigureAwait(false);
+            check.Answer(Unusable(), isAsked);
         }
-
-        await fleet.KeepFromAsync(epoch, cancel).ConfigureAwait(false);
-        _done = epoch;
     }
+
+    // Tells the HSMs the oldest epoch that a record needs, and returns it.
+    private async Task<ulong> ReportAsync(ulong newest, CancellationToken cancel)
+    {
+        var oldest = state
+            .Keys.Select(known => known.Record)
+            .Where(key => HasTokens(key) && !KeyDeletion.IsOver(key, passed))
+            .SelectMany(key => key.Materials.Where(material => material.IsThere))
+            .Select(material => Sealer.EpochOf(material.Token))
+            .Append(newest)
+            .Min();
+        await fleet.KeepFromAsync(oldest, cancel).ConfigureAwait(false);
+        return oldest;
+    }
+
+    private string[] Unusable() =>
+        [
+            .. _refused
+                .Where(one =>
+                    state.Key(one.Key.Name)?.Record is { DeletionWait: null } now
+                    && Array.Exists(now.Materials, material => material.Token.AsSpan().SequenceEqual(one.Token))
+                )
+                .DistinctBy(one => one.Key.Name)
+                .Select(one => $"{one.Key.Arn}: {one.Cause}"),
+        ];
 
     // A key in a customer's cluster has no token. Its label is stored instead.
     private static bool HasTokens(KeyRecord key) => key.Origin != KeyRecord.InCluster && key.Materials.Any(material => material.IsThere);
@@ -78,15 +111,13 @@ internal sealed class KeyTokenRenewal(RecordStore records, KmsState state, KeyFl
         }
     }
 
-    // Returns the number of tokens that could not be renewed.
-    private async Task<int> RenewAsync(List<KeyRecord> keys, CancellationToken cancel)
+    private async Task RenewAsync(List<KeyRecord> keys, List<Refused> refused, CancellationToken cancel)
     {
         (KeyRecord Key, Material Material)[] old =
         [
             .. keys.SelectMany(key => key.Materials.Where(material => material.IsThere).Select(material => (key, material))),
         ];
         var renewed = new Dictionary<(KeyName, string), byte[]>();
-        var failed = 0;
         foreach (var some in old.Chunk(TokensTogether))
         {
             var tokens = await fleet.RenewAsync([.. some.Select(one => new WireKeyToken(one.Key.Id, one.Material.Token))], cancel).ConfigureAwait(false);
@@ -98,7 +129,7 @@ internal sealed class KeyTokenRenewal(RecordStore records, KmsState state, KeyFl
                 }
                 else if (state.Key(key.Name)?.Record is { } now && !KeyDeletion.IsOver(now, passed))
                 {
-                    failed++;
+                    refused.Add(new(key, material.Token, token.Cause));
                     log.NotRenewed(key.Arn, token.Cause);
                 }
             }
@@ -125,7 +156,6 @@ internal sealed class KeyTokenRenewal(RecordStore records, KmsState state, KeyFl
                 cancel
             )
             .ConfigureAwait(false);
-        return failed;
 
         // Material that was replaced meanwhile is already sealed in the newest epoch.
         Material Renewed(KeyRecord key, Material material) =>

@@ -24,6 +24,7 @@ internal sealed class KmsWork(
     LastUses uses,
     KeyEnds ends,
     KeyTokenRenewal renewal,
+    KeyCheck check,
     OwnEvents events,
     PassedTime passed,
     TimeProvider time,
@@ -34,16 +35,28 @@ internal sealed class KmsWork(
     // The maximum number of grants of a deleted key that are deleted in one commit.
     private const int Together = 100;
     private static readonly TimeSpan Every = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LookForRequest = TimeSpan.FromMilliseconds(500);
+
+    // A server that shares its records needs an HSM to write them, and the HSMs may have stopped first.
+    private static readonly TimeSpan MaxLastWrite = TimeSpan.FromSeconds(3);
 
     private readonly Lock _starting = new();
     private Task _newestRun = Task.CompletedTask;
 
     public int Keys => state.Keys.Count();
 
+    /// <inheritdoc cref="KeyTokenRenewal.Trouble"/>
+    public string? Trouble => renewal.Trouble;
+
     public async Task RunAsync(CancellationToken stop)
     {
-        await Background.RepeatAsync(Every, time, DoDueAsync, stop).ConfigureAwait(false);
-        await TryAsync("last uses", () => uses.WriteAsync(records, CancellationToken.None)).ConfigureAwait(false);
+        await Task.WhenAll(
+                Background.RepeatAsync(Every, time, DoDueAsync, stop),
+                Background.RepeatAfterPauseAsync(LookForRequest, TimeProvider.System, cancel => check.IsAsked ? DoDueAsync(cancel) : Task.CompletedTask, stop)
+            )
+            .ConfigureAwait(false);
+        using var deadline = new CancellationTokenSource(records.IsShared ? MaxLastWrite : Timeout.InfiniteTimeSpan);
+        await TryAsync("last uses", () => uses.WriteAsync(records, deadline.Token)).ConfigureAwait(false);
     }
 
     /// <summary>Runs after all earlier calls have ended. Two runs at once would compress the same file of the log of calls.</summary>
@@ -60,7 +73,8 @@ internal sealed class KmsWork(
     {
         await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         passed.Look();
-        await TryAsync("deletions that the HSMs know of", () => ends.CompareAsync(cancel)).ConfigureAwait(false);
+        var isAsked = check.IsAsked;
+        await TryAsync("deletions that the HSMs know of", () => ends.CompareAsync(isAsked, cancel)).ConfigureAwait(false);
         var now = time.GetUtcNow();
         foreach (var key in state.Keys.Select(known => known.Record))
         {
@@ -78,7 +92,7 @@ internal sealed class KmsWork(
             }
         }
 
-        await TryAsync("new epoch of the HSMs", () => renewal.RunAsync(cancel)).ConfigureAwait(false);
+        await TryAsync("new epoch of the HSMs", () => renewal.RunAsync(isAsked, cancel)).ConfigureAwait(false);
         await TryAsync("last uses", () => uses.WriteAsync(records, cancel)).ConfigureAwait(false);
         await TryAsync("log of calls", () => Task.Run(trail.Run, cancel)).ConfigureAwait(false);
     }
@@ -109,6 +123,7 @@ internal sealed class KmsWork(
         {
             if (key.Store is not null && state.IsAvailable(key))
             {
+                await records.RequirePermission(cancel).ConfigureAwait(false);
                 await (await connections.OfAsync(key, cancel).ConfigureAwait(false)).EndKeyAsync(key, cancel).ConfigureAwait(false);
             }
             else if (key.IsUnmade && state.Store(new KeyName(key.Region, key.Store!)) is not null)

@@ -41,7 +41,7 @@ internal static class KmsCommand
             {
                 CommandLineOptions.Command(
                     "create",
-                    "Create this deployment's KMS, and let it use a cluster for its keys.",
+                    "Create this deployment's KMS, and let it use a cluster for its keys. Enrols a withdrawn server again, with a new identity.",
                     "strongroom kms create --cluster cluster-abcdefghijk",
                     CreateAsync,
                     [.. admin, ApprovalPrompt.File]
@@ -63,7 +63,7 @@ internal static class KmsCommand
                 ),
                 CommandLineOptions.Command(
                     "withdraw",
-                    "Revoke a KMS server's access to a cluster. Its next request is refused.",
+                    "Revoke a KMS server's access to a cluster. It can then neither use keys nor change anything.",
                     "strongroom kms withdraw --name kms-0123abcd",
                     WithdrawAsync,
                     [.. admin, Name, ApprovalPrompt.File]
@@ -110,6 +110,7 @@ internal static class KmsCommand
         {
             Clusters = new DeployedClusters(layout),
             Shared = made.IsShared ? Shared(layout, clusters.Find(made.Cluster)) : null,
+            FirstInstanceKey = files.FirstInstanceKey(),
             Seed = KmsSeedCommand.Plan(layout, made),
             Quotas = made.Quotas ?? [],
             AttestationAuthorities = made.AttestationAuthorities,
@@ -140,7 +141,8 @@ internal static class KmsCommand
         var files = new KmsFiles(layout);
         if (files.Read() is { } there)
         {
-            throw new RefusalException($"{layout.Root} already has a KMS; its keys are made in {there.Cluster}.");
+            await KmsReplacement.RunAsync(parsed, there, cancel).ConfigureAwait(false);
+            return 0;
         }
 
         if (!new EndpointFiles(layout).Exist)
@@ -236,7 +238,13 @@ internal static class KmsCommand
         var name = parsed.GetValue(Name)!;
         await ChangeAsync(parsed, admin, ApprovedOperation.WithdrawKmsServer, name, () => admin.WithdrawKmsServerAsync(name, cancel), cancel)
             .ConfigureAwait(false);
-        Screen.Done($"{parsed.GetValue(Name)} may no longer use keys");
+        Screen.Done($"{parsed.GetValue(Name)} may no longer use keys or change the KMS");
+        if (new KmsFiles(parsed.Layout()).Read() is { } own && own.Server == name)
+        {
+            Screen.Line("This is the server of this machine. To enrol it again with a new identity:");
+            Screen.Command(OwnCommand.In(parsed.Layout(), "kms create", "--cluster", own.Cluster));
+        }
+
         return 0;
     }
 }

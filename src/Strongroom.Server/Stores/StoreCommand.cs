@@ -1,20 +1,26 @@
 using System.CommandLine;
-using System.Runtime.InteropServices;
-using System.Security.Cryptography;
+using System.Globalization;
+using System.Text.RegularExpressions;
 using Strongroom.Client;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Endpoint;
+using Strongroom.ControlPlane.Kms;
+using Strongroom.ControlPlane.Status;
 using Strongroom.ControlPlane.Supervision;
 using Strongroom.Files;
 using Strongroom.Server.Clusters;
+using Strongroom.Server.Kms;
+using Strongroom.Server.Status;
 using Strongroom.Server.Terminal;
 using Strongroom.Wire;
 
 namespace Strongroom.Server.Stores;
 
-/// <summary><c>strongroom store</c> lets admins accept a cluster's store that an HSM refuses to serve.</summary>
-internal static class StoreCommand
+/// <summary><c>strongroom store</c> lets admins accept a cluster's store that an HSM refuses to serve, and the older records of its KMS.</summary>
+internal static partial class StoreCommand
 {
+    private const string Purpose = "to accept this";
     private static readonly TimeSpan FollowsWithin = TimeSpan.FromSeconds(20);
 
     public static Command Create() =>
@@ -23,7 +29,7 @@ internal static class StoreCommand
             {
                 CommandLineOptions.Command(
                     "accept",
-                    "Accept a store that is older than its HSM remembers (after a loss or a restore), or continue without its damaged records. Needs an admin, or the cluster's quorum of admins. A new epoch begins, and the audit log records who accepted what. Keys, users and changes that are not in the store are lost.",
+                    "Accept a store that is older than its HSM remembers (after a loss or a restore), or continue without its damaged records. Also accepts older records of the cluster's KMS. Needs an admin, or the cluster's quorum of admins. A new epoch begins, and the audit log records who accepted what. Keys, users and changes that are not in the store are lost. Succeeds only if the HSMs and the KMS then serve.",
                     "strongroom store accept --as admin --as-password-file admin-password",
                     AcceptAsync,
                     [CommandLineOptions.Directory, ClusterCommand.Cluster, .. AdminWordsInput.Options]
@@ -37,58 +43,146 @@ internal static class StoreCommand
         var layout = parsed.Layout();
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(parsed.GetValue(ClusterCommand.Cluster));
-        var isDecided = false;
-        foreach (var hsm in clusters.Hsms(cluster))
+        var words = new List<WireAdminWord>();
+        try
         {
-            var described = await LookAsync(clusters, hsm, isDecided, cancel).ConfigureAwait(false);
-            if ((HsmState)described.State != HsmState.Unaccepted)
+            var isDecided = await AcceptAtHsmsAsync(layout, cluster, Words, cancel).ConfigureAwait(false);
+
+            // This also starts the KMS again. It is done even if there was nothing to accept, because an earlier run may have been interrupted here.
+            await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
+            var hsms = await LookAsync(layout, cluster, IsStarting, cancel).ConfigureAwait(false);
+            var failed = Array.FindAll(hsms, hsm => !Serves(hsm));
+            foreach (var hsm in failed)
             {
-                Screen.Line(isDecided ? $"{hsm.Hsm}: follows this decision." : $"{hsm.Hsm}: there is nothing to accept.");
-                continue;
+                Screen.Warning($"{hsm.Hsm} is {hsm.State}{(hsm.Cause.Length > 0 ? $": {hsm.Cause}" : "")}");
             }
 
-            Screen.Line($"{hsm.Hsm}: {described.Cause}");
-            var words = new List<WireAdminWord>();
-            try
+            if (failed.Length < hsms.Length && new KmsFiles(layout).Read()?.Cluster == cluster.Cluster && new EndpointFiles(layout).Exist)
             {
-                AdminWordsInput.Read(parsed, words, "to accept this");
-                var accepted = await clusters.AcceptStoreAsync(hsm, [.. words], cancel).ConfigureAwait(false);
-                Screen.Done(
-                    $"accepted as it was at epoch {accepted.Epoch}, sequence {accepted.Sequence}; epoch {accepted.NewEpoch} has begun, and {hsm.Hsm} serves"
-                );
+                // A signature for the cluster's store is wrong for the KMS's statement, and would count like a wrong password.
+                await KmsReturn
+                    .AwaitAsync(
+                        layout,
+                        statement =>
+                            clusters.ApproveRepairAsync(
+                                cluster,
+                                statement,
+                                [.. Words().Select(word => isDecided ? word with { Signature = null } : word)],
+                                cancel
+                            ),
+                        cancel
+                    )
+                    .ConfigureAwait(false);
+            }
+
+            if (failed is [var first, ..])
+            {
+                throw new RefusalException($"{first.Hsm} does not serve.", NextCommand.For(layout.Root, first) is { Length: > 0 } next ? next : null);
+            }
+        }
+        finally
+        {
+            AdminWordsInput.Wipe(words);
+        }
+
+        await ShellHint.ShowAsync(layout, cluster, cancel).ConfigureAwait(false);
+        return 0;
+
+        // The admins are asked only once, and only if there is something to accept.
+        WireAdminWord[] Words()
+        {
+            if (words.Count == 0)
+            {
+                AdminWordsInput.Read(parsed, words, Purpose);
+            }
+
+            return [.. words];
+        }
+    }
+
+    // Returns whether the admins have accepted a store. The HSM that has seen the most decides first, because it knows the newest members and
+    // the epoch numbers that are already used. The others then continue by themselves within seconds.
+    private static async Task<bool> AcceptAtHsmsAsync(Layout layout, DeployedCluster cluster, Func<WireAdminWord[]> words, CancellationToken cancel)
+    {
+        var found = await LookAsync(layout, cluster, IsStarting, cancel).ConfigureAwait(false);
+        foreach (var hsm in found.Where(Serves))
+        {
+            Screen.Line($"{hsm.Hsm}: there is nothing to accept.");
+        }
+
+        var isDecided = false;
+        foreach (var id in found.Where(IsUnaccepted).OrderByDescending(AnchorOf).Select(hsm => hsm.Hsm))
+        {
+            var now = await LookAsync(layout, cluster, one => isDecided && one.Hsm == id && IsUnaccepted(one), cancel).ConfigureAwait(false);
+            var hsm = now.First(one => one.Hsm == id);
+            if (IsUnaccepted(hsm))
+            {
+                Screen.Line($"{id}: {hsm.Cause}");
+                await AcceptAtAsync(new ClusterControl(layout), cluster, id, words(), cancel).ConfigureAwait(false);
                 isDecided = true;
             }
-            catch (HsmRefusedException)
+            else if (Serves(hsm))
             {
-                if ((HsmState)(await clusters.DescribeHsmAsync(hsm, cancel).ConfigureAwait(false)).State == HsmState.Unaccepted)
-                {
-                    throw;
-                }
-
-                Screen.Line($"{hsm.Hsm}: was accepted meanwhile, by another command.");
-            }
-            finally
-            {
-                AdminWordsInput.Wipe(words);
+                Screen.Line($"{id}: follows this decision.");
             }
         }
 
-        // This also starts the KMS again. It is done even if there was nothing to accept, because an earlier run may have been interrupted here.
-        await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
-        await ShellHint.ShowAsync(layout, cluster, cancel).ConfigureAwait(false);
-        return 0;
+        return isDecided;
     }
 
-    // After the admins have accepted the store, the cluster's other HSMs continue by themselves within seconds. This waits for them.
-    private static async Task<DescribeHsmReply> LookAsync(ClusterControl clusters, HsmRecord hsm, bool isDecided, CancellationToken cancel)
+    private static async Task AcceptAtAsync(ClusterControl clusters, DeployedCluster cluster, string id, WireAdminWord[] words, CancellationToken cancel)
+    {
+        var hsm = clusters.Hsms(cluster).First(one => one.Hsm == id);
+        try
+        {
+            var accepted = await clusters.AcceptStoreAsync(hsm, words, cancel).ConfigureAwait(false);
+            Screen.Done($"accepted as it was at epoch {accepted.Epoch}, sequence {accepted.Sequence}; epoch {accepted.NewEpoch} has begun, and {id} serves");
+        }
+        catch (HsmRefusedException)
+        {
+            if ((HsmState)(await clusters.DescribeHsmAsync(hsm, cancel).ConfigureAwait(false)).State is not (HsmState.Active or HsmState.Initialized))
+            {
+                throw;
+            }
+
+            Screen.Line($"{id}: was accepted meanwhile, by another command.");
+        }
+    }
+
+    // Returns the cluster's HSMs of this machine. Waits for some time while one of them is about to change its state.
+    private static async Task<HsmStatus[]> LookAsync(Layout layout, DeployedCluster cluster, Predicate<HsmStatus> isChanging, CancellationToken cancel)
     {
         for (var patience = new Patience(FollowsWithin); ; await patience.PauseAsync(cancel).ConfigureAwait(false))
         {
-            var described = await clusters.DescribeHsmAsync(hsm, cancel).ConfigureAwait(false);
-            if (!isDecided || (HsmState)described.State != HsmState.Unaccepted || patience.IsOver)
+            var status = await new StatusReader(layout).ReadHsmsAsync(cancel).ConfigureAwait(false);
+            var hsms = Array.FindAll(status.Hsms, hsm => hsm.Cluster == cluster.Cluster);
+            if (!Array.Exists(hsms, isChanging) || patience.IsOver)
             {
-                return described;
+                return hsms;
             }
         }
     }
+
+    private static bool Serves(HsmStatus hsm) => hsm.IsServing || hsm.State == "initialized";
+
+    private static bool IsUnaccepted(HsmStatus hsm) => hsm.State == "unaccepted";
+
+    private static bool IsStarting(HsmStatus hsm) =>
+        hsm.State switch
+        {
+            "down" => hsm.IsSupervised,
+            "starting" => true,
+            "sealed" => hsm.RootOfTrust == HsmStatus.KeyInFile, // it waits for its store
+            HsmStatus.Serving => !hsm.IsServing,
+            _ => false,
+        };
+
+    // An HSM that does not serve reports its anchor only in this text.
+    private static (ulong Epoch, ulong Sequence) AnchorOf(HsmStatus hsm) =>
+        AnchorText().Match(hsm.Cause) is { Success: true, Groups: var groups }
+            ? (ulong.Parse(groups[1].Value, CultureInfo.InvariantCulture), ulong.Parse(groups[2].Value, CultureInfo.InvariantCulture))
+            : default;
+
+    [GeneratedRegex(@"anchor is at epoch (\d{1,19}), sequence (\d{1,19})")]
+    private static partial Regex AnchorText();
 }

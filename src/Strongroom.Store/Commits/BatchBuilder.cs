@@ -59,7 +59,7 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
             PutOff.Add(pending);
             Closed = PutOff.Count >= MostPutOff;
         }
-        else if (real.Count == 0)
+        else if (real.Count == 0 && Position.Sequence >= state.MinSequence)
         {
             pending.Answer(pending.Changes.Count == 0 ? ChangeStatus.Refused : ChangeStatus.Committed, Position);
         }

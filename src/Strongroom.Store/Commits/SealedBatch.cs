@@ -16,7 +16,7 @@ internal sealed record SealedBatch(IReadOnlyList<SealedChange> Records, Head Hea
     public static SealedBatch Seal(IReadOnlyList<Change> changes, VerifiedStore state, RecordVault vault, IRecordConsumer consumer, CommitId id)
     {
         var current = state.Current;
-        var position = new HeadPosition(vault.CurrentEpoch, current.Position.Sequence + 1);
+        var position = new HeadPosition(vault.CurrentEpoch, Math.Max(current.Position.Sequence + 1, state.MinSequence));
         var sum = state.Index.Sum;
         var count = (ulong)state.Index.Count;
         var records = new List<SealedChange>(changes.Count);

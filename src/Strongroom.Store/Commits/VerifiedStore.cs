@@ -33,6 +33,9 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
     /// <summary>Records that were damaged when the store was opened. Admins have accepted the store without them. The first commit must delete them.</summary>
     public IReadOnlyList<string> Damaged { get; private set; } = [];
 
+    /// <summary>The lowest sequence of the next commit; see <see cref="SealedStore.SkipPast"/>. Set only before the first change is queued.</summary>
+    public ulong MinSequence { get; set; }
+
     public RecordIndex Index => _index;
 
     public IStoreWatch Watch => _watch ?? throw new InvalidOperationException("The store has not been scanned yet.");

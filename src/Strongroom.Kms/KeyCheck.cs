@@ -1,0 +1,45 @@
+using System.Text;
+using Strongroom.Files;
+
+namespace Strongroom.Kms;
+
+/// <summary>Lets a command ask the running KMS whether the HSMs can use all its keys. The request and the result are files.</summary>
+/// <param name="folder">The folder of the KMS.</param>
+public sealed class KeyCheck(string folder)
+{
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
+    private readonly string _request = Path.Combine(folder, "check-keys");
+
+    /// <summary>The file that lists the unusable keys. It exists only if there are any.</summary>
+    public string ResultFile { get; } = Path.Combine(folder, "unusable-keys");
+
+    /// <summary>Whether a request waits for the KMS.</summary>
+    public bool IsAsked => File.Exists(_request);
+
+    /// <summary>The result of the last check: a line with the ARN and the cause for each unusable key.</summary>
+    public IReadOnlyList<string> Unusable => File.Exists(ResultFile) ? File.ReadAllLines(ResultFile) : [];
+
+    /// <summary>Requests a check. A KMS that serves begins it within a second.</summary>
+    public void Ask() => File.WriteAllBytes(_request, []);
+
+    /// <summary>Stores a result.</summary>
+    /// <param name="unusable">A line for each unusable key.</param>
+    /// <param name="wasAsked">Whether a request was waiting when the check began.</param>
+    internal void Answer(IReadOnlyList<string> unusable, bool wasAsked)
+    {
+        if (unusable.Count > 0)
+        {
+            DurableFile.Replace(ResultFile, Encoding.UTF8.GetBytes(string.Join('\n', unusable) + "\n"), OwnerOnly);
+        }
+        else
+        {
+            File.Delete(ResultFile);
+        }
+
+        if (wasAsked)
+        {
+            File.Delete(_request);
+        }
+    }
+}

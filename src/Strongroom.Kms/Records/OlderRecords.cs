@@ -1,0 +1,73 @@
+using System.Security.Cryptography;
+using Strongroom.Files;
+using Strongroom.Store.Anchors;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.Kms.Records;
+
+/// <summary>
+/// Records of a KMS that are older than its anchor, or that have no usable anchor. The KMS does not serve them, and describes them in a
+/// file. The operator asks the cluster's admins for approval, and stores the approval beside that file. Then the KMS serves them.
+/// </summary>
+/// <param name="folder">The folder of the KMS.</param>
+public sealed class OlderRecords(string folder)
+{
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
+    private readonly string _found = Path.Combine(folder, "records", "older");
+    private readonly string _approval = Path.Combine(folder, "records", "older.approval");
+
+    /// <summary>The decision that the KMS needs; null if it has not asked for one.</summary>
+    public Acceptance? Found
+    {
+        get
+        {
+            try
+            {
+                return Acceptance.Parse(File.ReadAllBytes(_found));
+            }
+            catch (Exception none) when (none is FileNotFoundException or DirectoryNotFoundException or FormatException)
+            {
+                return null;
+            }
+        }
+    }
+
+    /// <summary>Returns the statement that admins approve. It covers both heads, so the approval is not valid for other records.</summary>
+    public static string StatementOf(Acceptance asked)
+    {
+        ArgumentNullException.ThrowIfNull(asked);
+        return $"accept the older KMS records at sequence {asked.Head.Sequence}, SHA-256 {Convert.ToHexStringLower(SHA256.HashData(asked.Encode()))}";
+    }
+
+    /// <summary>Explains why the KMS does not serve these records.</summary>
+    public static string Describe(Acceptance asked) =>
+        asked is { IsOfBackup: false }
+            ? $"its records are older than it remembers, or another copy: they are at sequence {asked.Head.Sequence}, and it has seen sequence {asked.Anchor.Sequence}"
+            : "the anchor is missing or can't be decrypted, so its records may be an older copy";
+
+    /// <summary>Stores the admins' approval. The KMS reads it the next time that it tries to start.</summary>
+    public void Approve(ReadOnlySpan<byte> approval) => DurableFile.Replace(_approval, approval, OwnerOnly);
+
+    /// <summary>Removes the description. If the records still need a decision, the KMS writes it again the next time that it tries to start.</summary>
+    public void Forget()
+    {
+        if (File.Exists(_found))
+        {
+            File.Delete(_found);
+        }
+    }
+
+    internal void Note(Acceptance asked) => DurableFile.Replace(_found, asked.Encode(), OwnerOnly);
+
+    /// <summary>Returns the decision that admins have approved; null if there is none.</summary>
+    internal Acceptance? Accepted(ClusterKeys keys) =>
+        File.Exists(_approval) && Found is { } asked && RepairApproval.IsRight(keys, StatementOf(asked), File.ReadAllBytes(_approval)) ? asked : null;
+
+    /// <summary>Ends an acceptance: it was carried out, or the records need none.</summary>
+    internal void End()
+    {
+        File.Delete(_approval);
+        File.Delete(_found);
+    }
+}

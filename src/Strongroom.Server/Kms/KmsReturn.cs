@@ -1,0 +1,80 @@
+using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Kms;
+using Strongroom.ControlPlane.Status;
+using Strongroom.ControlPlane.Supervision;
+using Strongroom.Files;
+using Strongroom.Kms;
+using Strongroom.Kms.Records;
+using Strongroom.Server.Terminal;
+
+namespace Strongroom.Server.Kms;
+
+/// <summary>Waits until the KMS serves after a recovery, and until it has checked that the HSMs can use all its keys.</summary>
+internal static class KmsReturn
+{
+    private const int MaxKeysShown = 10;
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(90);
+
+    // The KMS tries to start every 5 seconds. After this time, its status is not from before the recovery any more.
+    private static readonly TimeSpan MaxRetry = TimeSpan.FromSeconds(12);
+
+    /// <param name="layout">A deployment with a KMS.</param>
+    /// <param name="approve">Returns the admins' approval of a statement. Null: older records are not accepted.</param>
+    /// <param name="cancel">Stops waiting.</param>
+    /// <exception cref="RefusalException">The KMS does not serve, or has unusable keys.</exception>
+    public static async Task AwaitAsync(Layout layout, Func<string, Task<ReadOnlyMemory<byte>>>? approve, CancellationToken cancel)
+    {
+        var folder = new KmsFiles(layout).Folder;
+        var (older, check, supervisor) = (new OlderRecords(folder), new KeyCheck(folder), new SupervisorControl(layout));
+        older.Forget();
+        check.Ask();
+        await supervisor.StartAsync(cancel).ConfigureAwait(false);
+        for (var (patience, retry) = (new Patience(MaxWait), new Patience(MaxRetry)); ; await patience.PauseAsync(cancel).ConfigureAwait(false))
+        {
+            if (approve is not null && older.Found is { } asked)
+            {
+                Screen.Line($"The KMS does not serve: {OlderRecords.Describe(asked)}.");
+                older.Approve((await approve(OlderRecords.StatementOf(asked)).ConfigureAwait(false)).Span);
+                Screen.Done($"the KMS's records are accepted as they were at sequence {asked.Head.Sequence}");
+                await supervisor.StartAsync(cancel).ConfigureAwait(false);
+                (approve, patience, retry) = (null, new Patience(MaxWait), new Patience(MaxRetry));
+            }
+
+            var isChecked = !check.IsAsked;
+            if (isChecked && check.Unusable is { Count: > 0 } unusable)
+            {
+                throw Unusable(unusable, check.ResultFile);
+            }
+
+            if (!isChecked && !retry.IsOver)
+            {
+                continue;
+            }
+
+            var status = (await new StatusReader(layout).ReadAsync(cancel).ConfigureAwait(false)).Kms!;
+            if (isChecked && status.IsServing)
+            {
+                Screen.Done($"the KMS serves: {status.Text}");
+                return;
+            }
+
+            var needsAdmins =
+                status.Text == KmsServer.NotEnrolled || new DamagedRecords(folder).Found is not null || (approve is null && older.Found is not null);
+            if (patience.IsOver || (retry.IsOver && needsAdmins))
+            {
+                throw status.IsServing
+                    ? new RefusalException(
+                        "The KMS serves, but has not finished checking its keys. To see the result later, run:",
+                        OwnCommand.In(layout, "status")
+                    )
+                    : new RefusalException($"The KMS does not serve: {status.Text}");
+            }
+        }
+    }
+
+    private static RefusalException Unusable(IReadOnlyList<string> keys, string file) =>
+        new(
+            $"The KMS serves, but the HSMs can't use {keys.Count} of its keys. {file} lists them:\n  {string.Join("\n  ", keys.Take(MaxKeysShown))}",
+            "Start all HSMs of the cluster. If the keys stay unusable, restore a backup from the time of these KMS records, or schedule the deletion of these keys."
+        );
+}

@@ -1,0 +1,127 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Serving;
+using Strongroom.Aws.Tests.Serving;
+using Strongroom.Client;
+using Strongroom.Store;
+
+namespace Strongroom.Kms.Tests;
+
+/// <summary>A KMS server that shares its records with others. It has an endpoint and users of its own, and uses the HSM of a world.</summary>
+internal sealed class SharedServer : IAsyncDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("sr-kms-").FullName;
+    private readonly KmsWorld _world;
+    private readonly ApiServer _api;
+    private CancellationTokenSource _stop = new();
+    private Task _running = Task.CompletedTask;
+    private byte[]? _firstKey;
+    private volatile byte[] _instanceKey = [];
+
+    private SharedServer(KmsWorld world, string name, IStoreKind kind, string location)
+    {
+        (_world, Identities) = (world, new IdentityStore(_folder));
+        Admin = AddUser(name);
+        Kms = new KmsServer(
+            _ =>
+                Task.FromResult<KmsSetup?>(
+                    new KmsSetup(Folder, world.Hsm.Options with { InstanceKey = _instanceKey })
+                    {
+                        Clusters = world.Clusters,
+                        FirstInstanceKey = _firstKey,
+                        Shared = new SharedRecords(kind, location, new IdentityStore(_folder)),
+                    }
+                ),
+            NullLogger.Instance,
+            TimeProvider.System
+        );
+        _api = ApiServer.Start(new IPEndPoint(IPAddress.Loopback, 0), certificate: null, Identities, [Kms], NullLoggerFactory.Instance, TimeProvider.System);
+    }
+
+    public AccessKey Admin { get; }
+
+    public IdentityStore Identities { get; }
+
+    public KmsServer Kms { get; }
+
+    public string Folder => Path.Combine(_folder, "kms");
+
+    private string Name => $"kms-{Convert.ToHexStringLower(_instanceKey.AsSpan(0, 4))}";
+
+    public static async Task<SharedServer> StartAsync(KmsWorld world, string name, IStoreKind kind, string location)
+    {
+        var server = new SharedServer(world, name, kind, location);
+        await server.EnrolAsync();
+        server.Start();
+        return server;
+    }
+
+    /// <summary>Gives the server a new identity.</summary>
+    public async Task EnrolAsync()
+    {
+        _instanceKey = RandomNumberGenerator.GetBytes(32);
+        _firstKey ??= _instanceKey;
+        await AsAdminAsync(admin => admin.EnrolKmsServerAsync(Name, HsmClient.PublicKeyOf(_instanceKey)));
+        Kms.Wake();
+    }
+
+    public Task WithdrawAsync() => AsAdminAsync(admin => admin.WithdrawKmsServerAsync(Name));
+
+    /// <summary>Adds a user who may do everything.</summary>
+    public AccessKey AddUser(string name)
+    {
+        var key = UniqueId.AccessKey(DateTimeOffset.UtcNow);
+        Identities.Change(record =>
+        {
+            var account = record.Accounts[0];
+            record = record.WithUser(account, name, DateTimeOffset.UtcNow);
+            record = record.WithPolicy(record.Find(account, name), new UserPolicy("test", """{"Statement":{"Effect":"Allow","Action":"*","Resource":"*"}}"""));
+            return record.WithKey(record.Find(account, name), key);
+        });
+        return key;
+    }
+
+    public void Start() => _running = Kms.RunAsync(_stop.Token);
+
+    public async Task StopAsync()
+    {
+        await _stop.CancelAsync();
+        await _running;
+        _stop.Dispose();
+        _stop = new CancellationTokenSource();
+    }
+
+    public async Task<Answer> CallAsync(AccessKey who, string operation, JsonObject input)
+    {
+        var request = new TestRequest
+        {
+            Key = who,
+            Service = "kms",
+            Region = KmsWorld.Region,
+            Body = input.ToJsonString(),
+        };
+        request.Headers["X-Amz-Target"] = $"TrentService.{operation}";
+        var (status, text) = await request.SendAsync(_api.Url);
+        return new Answer(status, text.Length == 0 ? [] : JsonNode.Parse(text)!.AsObject());
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _api.DisposeAsync();
+        await StopAsync();
+        Kms.Dispose();
+        Identities.Dispose();
+        _stop.Dispose();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    private async Task AsAdminAsync(Func<HsmClient, Task> change)
+    {
+        await using var admin = new HsmClient(_world.Hsm.Options);
+        await admin.LoginAsync(Wire.UserType.So, "admin", "adminpassword"u8.ToArray());
+        await change(admin);
+    }
+}
