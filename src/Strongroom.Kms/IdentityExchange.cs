@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
 using Strongroom.Aws.Identities;
@@ -53,7 +54,7 @@ internal sealed class IdentityExchange(RecordStore store, SharedRecords shared, 
                     var others = set.Identities();
                     var joined = others is null ? own : IdentityMerge.Join(common, own, IdentityMerge.Read(others.Content));
                     var content = IdentityMerge.Write(joined);
-                    var first = others?.Authority ?? authority;
+                    var first = others?.Authority is { } theirs && !IsRenewal(authority, theirs) ? theirs : authority;
                     if (others is null || !content.AsSpan().SequenceEqual(others.Content) || others.Authority != first)
                     {
                         set.Put(new IdentitiesRecord(content) { Authority = first });
@@ -76,5 +77,18 @@ internal sealed class IdentityExchange(RecordStore store, SharedRecords shared, 
 
         // This is the last step, because `kms create` waits for this file and then reads the others.
         _identities.Common = all;
+    }
+
+    /// <summary>Whether a CA has the key of another one, and expires later. Both are a certificate followed by its private key, in PEM.</summary>
+    internal static bool IsRenewal(string? own, string shared)
+    {
+        if (own is null || own == shared || !own.StartsWith("-----BEGIN CERTIFICATE", StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        using var renewed = X509Certificate2.CreateFromPem(own);
+        using var earlier = X509Certificate2.CreateFromPem(shared);
+        return renewed.GetPublicKey().AsSpan().SequenceEqual(earlier.GetPublicKey()) && renewed.NotAfter > earlier.NotAfter;
     }
 }

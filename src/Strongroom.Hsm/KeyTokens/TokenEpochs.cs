@@ -256,7 +256,7 @@ internal sealed class TokenEpochs : IDisposable
             && (
                 age >= LongestEpoch
                 || _view.Ends.Values.Any(end => end > begun && _ring.HasEnded(end))
-                || _state.Membership.Unerased.Any(lost => lost.At > begun)
+                || _state.Membership.Removed.Any(removed => removed.At > begun)
             )
         );
 

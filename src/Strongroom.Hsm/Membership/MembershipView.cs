@@ -40,10 +40,11 @@ internal sealed class MembershipView
     public event Action? Changed;
 
     /// <summary>HSMs that were removed from the cluster without proof that they were erased.</summary>
-    public IEnumerable<WithdrawnRecord> Unerased =>
-        _withdrawn.Values.Where(withdrawn =>
-            !withdrawn.IsErased && !Members.Values.Any(member => WithdrawnRecord.PathOf(member.IdentityKey) == withdrawn.Path)
-        );
+    public IEnumerable<WithdrawnRecord> Unerased => Removed.Where(withdrawn => !withdrawn.IsErased);
+
+    /// <summary>All HSMs that were removed from the cluster.</summary>
+    public IEnumerable<WithdrawnRecord> Removed =>
+        _withdrawn.Values.Where(withdrawn => !Members.Values.Any(member => WithdrawnRecord.PathOf(member.IdentityKey) == withdrawn.Path));
 
     /// <summary>
     /// Whether a member may destroy its keys at any time, because the record of its removal already exists. HSMs that stay must not rely on
