@@ -85,7 +85,7 @@ public sealed class EpochRecoveryTests
 
         if (store == StoreCopy.Current && hsms != Hsms.RestoredFromBackup)
         {
-            // The KMS tells the HSMs about its older records as soon as it finds them.
+            // The KMS reports its older records as soon as it opens them.
             await cluster.StartAsync(cluster.Members[^1]);
             await kms.ReportAsync();
             await cluster.StopAsync();
