@@ -124,6 +124,8 @@ tests:
       - { series: 'up{job="strongroom-servers",instance="s"}', values: "1x9 0x11" }
       - { series: 'strongroom_server_up{job="strongroom-servers",instance="s",server="kms"}', values: "1x5 0x15" }
       - { series: 'strongroom_server_up{job="strongroom-servers",instance="s",server="xks"}', values: "1x20" }
+      - { series: 'strongroom_backup_failing{job="strongroom-servers",instance="s",cluster="cluster-x"}', values: "0x2 1x18" }
+      - { series: 'strongroom_backup_failing{job="strongroom-servers",instance="s",cluster="cluster-y"}', values: "0x10 1x2 0x8" }
       - { series: 'strongroom_key_stores_failing{job="strongroom-servers",instance="s"}', values: "0x5 2x15" }
       - { series: 'strongroom_calls_total{job="strongroom-servers",instance="s",api="kms",operation="Encrypt",result="ok"}', values: "0+95x20" }
       - { series: 'strongroom_calls_total{job="strongroom-servers",instance="s",api="kms",operation="Decrypt",result="failed"}', values: "0+5x20" }
@@ -157,6 +159,13 @@ tests:
             exp_annotations:
               summary: "s: keys of 2 custom key stores can't be used"
               description: "`strongroom status` on the host names them, with the reason."
+      - alertname: BackupFailing
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: strongroom-servers, instance: s, cluster: cluster-x, severity: critical }
+            exp_annotations:
+              summary: "s: backups of cluster-x are overdue, do not reach their store, or lack the KMS"
+              description: "`strongroom status` on the host says why, and what to do."
       - alertname: CallsFail
         eval_time: 15m
         exp_alerts:

@@ -1,5 +1,5 @@
 # Prometheus rules for HSMs, and for the servers of AWS's and Vault's clients. Scrape each HSM's address, port 9223, as job "strongroom", and each endpoint's
-# address, port 9224, as job "strongroom-servers". Then load this file with rule_files.
+# address, port 9224, as job "strongroom-servers". Without an endpoint, port 9224 is on the first HSM's address. Then load this file with rule_files.
 groups:
   # The names under which CloudWatch shows CloudHSM's metrics, with the cluster and the HSM as labels.
   - name: cloudhsm-names
@@ -127,6 +127,13 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.cluster }} has had no backup for {{ $value | humanizeDuration }}"
+      - alert: BackupFailing
+        expr: strongroom_backup_failing == 1
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }}: backups of {{ $labels.cluster }} are overdue, do not reach their store, or lack the KMS"
+          description: "`strongroom status` on the host says why, and what to do."
 
   - name: strongroom-audit
     rules:

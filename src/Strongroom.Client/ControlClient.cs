@@ -84,6 +84,16 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public Task RestoreAsync(string path, ReadOnlyMemory<byte> passphrase, string rootKeyFile, CancellationToken cancel = default) =>
         CallAsync<RestoreRequest, RestoreReply>(new(path, passphrase, rootKeyFile), cancel, BackupWithin);
 
+    /// <summary>Restores a backup and its KMS into a blank HSM. See RestoreWithKms in docs/protocol.md.</summary>
+    public Task RestoreAsync(
+        string path,
+        ReadOnlyMemory<byte> passphrase,
+        string rootKeyFile,
+        string kmsStore,
+        string folder,
+        CancellationToken cancel = default
+    ) => CallAsync<RestoreWithKmsRequest, RestoreWithKmsReply>(new(path, passphrase, rootKeyFile, kmsStore, folder), cancel, BackupWithin);
+
     /// <summary>
     /// Accepts a store that is older than the HSM remembers. Needs as many admins of the cluster as a change of its quorum values. A wrong
     /// password is refused after a delay.

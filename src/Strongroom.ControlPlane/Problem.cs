@@ -56,4 +56,7 @@ public enum Problem
 
     /// <summary>One of Strongroom's own programs is missing.</summary>
     ProgramMissing,
+
+    /// <summary>A backup was made, but has not reached its region's store. Subject: the region.</summary>
+    BackupNotStored,
 }

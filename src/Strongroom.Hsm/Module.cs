@@ -273,6 +273,7 @@ public sealed partial class Module : IAsyncDisposable
             .. Logins.ReadCounters(),
             new Counter("strongroom_users", (ulong)_parts.State.Users.Count, IsGauge: true),
             new Counter("strongroom_users_max", Accounts.MaxUsers, IsGauge: true),
+            new Counter("strongroom_kms_servers", (ulong)_parts.State.Kms.Servers.Count, IsGauge: true),
             new Counter("strongroom_keys", (ulong)_parts.State.Objects.Count, IsGauge: true),
             new Counter("strongroom_sessions", (ulong)_parts.Budget.Sessions.Count, IsGauge: true),
             new Counter("strongroom_session_objects", (ulong)_parts.Budget.Objects.Count, IsGauge: true),

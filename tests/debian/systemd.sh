@@ -131,6 +131,24 @@ backups() {
     strongroom backup --region xx-central-1 && until_true says '^backup-' inside ls /mnt/backups
 }
 
+init_hands_over() { # in a second service, with a folder for backups outside its sandbox
+    local home=/var/lib/strongroom-b init
+    init="strongroom init --dir $home --answers /media/b/answers.json"
+    inside useradd --system --user-group strongroom-b && inside install -d -o strongroom-b -g strongroom-b "$home" /media/b "/mnt/b backups" || return
+    inside install -o strongroom-b -m 600 /dev/stdin /media/b/secret <<<"$secret" || return
+    inside install -m 644 /dev/stdin /media/b/answers.json <<END_OF_FILE || return
+{ "organisation": "Example", "ceremony": "roots", "ceremony_passphrase_file": "secret", "ca": "ca", "mode": "NON_FIPS", "root_of_trust": "passphrase",
+  "hsm_passphrase_file": "secret", "hsms": ["local"], "admins": ["admin", "alice", "bob"], "admin_keys": "admins", "applications": [], "kms": "local",
+  "password_files": { "admin": "secret", "alice": "secret", "bob": "secret" }, "backups": "/mnt/b backups" }
+END_OF_FILE
+    inside $init </dev/null && inside systemctl is-enabled strongroom@b && inside systemctl is-active strongroom@b || return
+    inside grep -rl '^strongroom-backup 3 ' "/mnt/b backups" && until_true inside strongroom status --dir "$home" || return
+    # A service that lacks the setting is reported, and init repairs it.
+    inside rm /etc/systemd/system/strongroom@b.service.d/folders.conf && inside systemctl daemon-reload && inside systemctl restart strongroom@b || return
+    inside strongroom unseal --dir "$home" <<<"$secret" && refuses "has not reached" inside strongroom backup --dir "$home" --region xx-central-1 || return
+    refuses "do not reach the store" inside strongroom status --dir "$home" && inside $init </dev/null && until_true inside strongroom status --dir "$home"
+}
+
 ended() { none_runs /usr/lib/strongroom/ inside; }
 
 put "$made"
@@ -144,6 +162,9 @@ check "the service starts with the machine, and one HSM that refuses the passphr
 check "one HSM that can't start does no harm to the other" broken
 check "logs shows the supervisor's messages" says "supervisor $(property MainPID) .*started" strongroom logs --lines 10000
 check "backups are written where the caller wants them" backups
+check "init hands the deployment to its service, and its backups arrive" init_hands_over
+inside systemctl disable --now strongroom@b || true
+inside strongroom stop --dir /var/lib/strongroom-b || true
 check "commands leave starting to the service" by_hand
 check "the service takes over what was started by hand" taken_over
 check "upgrading.md: programs go on" upgrade

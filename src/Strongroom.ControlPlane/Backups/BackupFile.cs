@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 
 namespace Strongroom.ControlPlane.Backups;
@@ -17,6 +18,12 @@ public sealed record BackupFile(string Cluster, string Hsm, string Mode, string 
 
     /// <summary>Whether the backup contains the KMS whose keys the cluster makes.</summary>
     public bool HasKms { get; init; }
+
+    /// <summary>Whether the cluster has, or had, a KMS that the backup does not contain.</summary>
+    public bool LacksKms { get; init; }
+
+    /// <summary>When the backup was made, to the second, by the clock of its HSM. Null if the line has no valid time.</summary>
+    public DateTimeOffset? Made { get; init; }
 
     /// <returns>Null if the file has a backup's name but is not a backup.</returns>
     internal static BackupFile? ReadOrNull(string path)
@@ -50,8 +57,13 @@ public sealed record BackupFile(string Cluster, string Hsm, string Mode, string 
         return
             end < 0
             || Encoding.ASCII.GetString(buffer, 0, end).Split(' ')
-                is not ["strongroom-backup", ("1" or "2" or WithKms) and var form, var cluster, var hsm, var mode, var root, _]
+                is not ["strongroom-backup", ("1" or "2" or WithKms) and var form, var cluster, var hsm, var mode, var root, var time]
             ? throw new ControlPlaneException($"{path} is not a backup that this version can read.")
-            : new BackupFile(ControlPlane.ClusterId.Parse(cluster).Value, ControlPlane.HsmId.Parse(hsm).Value, mode, root) { HasKms = form == WithKms };
+            : new BackupFile(ControlPlane.ClusterId.Parse(cluster).Value, ControlPlane.HsmId.Parse(hsm).Value, mode, root)
+            {
+                HasKms = form == WithKms,
+                LacksKms = form == "2",
+                Made = DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var made) ? made : null,
+            };
     }
 }

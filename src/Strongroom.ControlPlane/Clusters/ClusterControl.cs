@@ -273,10 +273,18 @@ public sealed class ClusterControl(Layout layout)
 
     private async Task<BackupDescription> WriteBackupAsync(ControlClient control, DeployedCluster cluster, string file, bool withKms, CancellationToken cancel)
     {
-        if (withKms && new KmsInBackups(layout).Find(cluster) is var (store, files))
+        if (new KmsInBackups(layout).Find(cluster, withKms) is var (store, files))
         {
             var both = await control.BackupAsync(file, store, files, cancel).ConfigureAwait(false);
-            return new BackupDescription(cluster.Cluster, file, both.Bytes, both.Records, both.Epoch, both.Sequence, both.KmsRecords);
+            return new BackupDescription(
+                cluster.Cluster,
+                file,
+                both.Bytes,
+                both.Records,
+                both.Epoch,
+                both.Sequence,
+                store.Length == 0 ? null : both.KmsRecords
+            );
         }
 
         var made = await control.BackupAsync(file, cancel).ConfigureAwait(false);

@@ -1,7 +1,10 @@
 using System.Net;
+using Strongroom.Aws.Identities;
+using Strongroom.ControlPlane.Api.Records;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Endpoint;
+using Strongroom.ControlPlane.Regions;
 using Strongroom.Files;
 using Strongroom.Wire;
 
@@ -19,18 +22,81 @@ public sealed class KmsInBackups(Layout layout)
     private readonly KmsFiles _kms = new(layout);
     private readonly EndpointFiles _endpoint = new(layout);
 
-    /// <summary>The folder that contains a backup's KMS until its cluster is restored.</summary>
+    /// <summary>The folder that contains a backup's KMS until it is put into use.</summary>
     public string Arrival { get; } = Path.Combine(layout.Root, "restored-kms");
 
     /// <summary>Whether a backup's KMS can be restored here. This requires that the deployment has neither a KMS nor an endpoint.</summary>
     public bool HasRoom => !_endpoint.Exist && !Folders.Any(folder => Directory.Exists(Path.Combine(layout.Root, folder)));
 
-    /// <summary>The KMS's store and files for a backup of the cluster. Null if the cluster makes no keys for this deployment's KMS.</summary>
-    internal (string Store, WireBackupFile[] Files)? Find(DeployedCluster cluster)
+    /// <summary>The cluster whose restored KMS is in <see cref="Arrival"/>. Null if there is none.</summary>
+    public string? WaitingCluster => File.Exists(ClusterFile) && HasArrived ? File.ReadAllText(ClusterFile).Trim() : null;
+
+    /// <summary>Lists the accounts of an endpoint that a restored one has replaced, until the CloudHSM API has reassigned their clusters.</summary>
+    internal string ReplacedAccountsFile => Path.Combine(layout.Root, "replaced-accounts");
+
+    // After a failed restore, the folder has only the cluster's id. Earlier releases did not write the id.
+    private bool HasArrived => Directory.Exists(Arrival) && Directory.EnumerateDirectories(Arrival).Any();
+
+    private string ClusterFile => Path.Combine(Arrival, "cluster");
+
+    /// <summary>Prepares <see cref="Arrival"/> for the KMS of a cluster's backup. The caller must have the deployment's turn.</summary>
+    /// <returns>False if the deployment already has this cluster's KMS, or if the KMS of another cluster waits there.</returns>
+    public bool TryReserve(DeployedCluster cluster)
     {
-        if (_kms.Read() is not { } kms || kms.Cluster != cluster.Cluster)
+        ArgumentNullException.ThrowIfNull(cluster);
+        var other = WaitingCluster is { } waiting && waiting != cluster.Cluster ? waiting : null;
+        if (
+            _kms.Read()?.Cluster == cluster.Cluster
+            || (other is not null && (ListedClusters.Contains(layout, other) || DeploymentFile.Read(layout).Clusters.Any(known => known.Cluster == other)))
+        )
+        {
+            return false;
+        }
+
+        if (other is not null)
+        {
+            Directory.Delete(Arrival, recursive: true); // Its cluster was deleted.
+        }
+
+        Directory.CreateDirectory(Arrival, PrivateFile.OwnerOnlyDirectory);
+        PrivateFile.Write(ClusterFile, cluster.Cluster + "\n");
+        return true;
+    }
+
+    /// <summary>Moves the deployment's endpoint out of the way of a restored KMS. This can be repeated after an interruption.</summary>
+    /// <returns>The folder that has its files now. Null if nothing was moved.</returns>
+    public string? SetEndpointAside(TimeProvider time)
+    {
+        ArgumentNullException.ThrowIfNull(time);
+        if (InTheWay() is not [not "kms", ..] taken)
         {
             return null;
+        }
+
+        if (_endpoint.Exist)
+        {
+            using var identities = new IdentityStore(_endpoint.Folder);
+            PrivateFile.Write(ReplacedAccountsFile, string.Join('\n', identities.Read().Record.Accounts) + "\n");
+        }
+
+        var aside = Path.Combine(layout.Root, $"before-restore-{time.GetUtcNow().ToUnixTimeSeconds()}");
+        Directory.CreateDirectory(aside, PrivateFile.OwnerOnlyDirectory);
+        foreach (var folder in taken)
+        {
+            Directory.Move(Path.Combine(layout.Root, folder), Path.Combine(aside, folder));
+        }
+
+        return aside;
+    }
+
+    /// <summary>What a backup contains besides the cluster. Null if there is nothing.</summary>
+    /// <returns>The KMS's store, which is empty if the backup gets no KMS, and the files of the KMS and of the regions' stores.</returns>
+    internal (string Store, WireBackupFile[] Files)? Find(DeployedCluster cluster, bool withKms)
+    {
+        WireBackupFile[] stores = [.. new StoresInBackups(layout, cluster).Find()];
+        if (!withKms || _kms.Read() is not { } kms || kms.Cluster != cluster.Cluster)
+        {
+            return stores.Length == 0 ? null : ("", stores);
         }
 
         var files = Folders
@@ -43,7 +109,7 @@ public sealed class KmsInBackups(Layout layout)
             .Where(File.Exists);
         return (
             kms.IsShared ? new ClusterStore(layout, cluster).KmsLocation : _kms.Store,
-            [.. files.Select(file => new WireBackupFile(Path.GetRelativePath(layout.Root, file), file))]
+            [.. files.Select(file => new WireBackupFile(Path.GetRelativePath(layout.Root, file), file)), .. stores]
         );
     }
 
@@ -56,20 +122,20 @@ public sealed class KmsInBackups(Layout layout)
     /// <param name="address">The endpoint's new address, if clients can't use the old one; null for a loopback address.</param>
     /// <param name="time">The clock for a new certificate.</param>
     /// <returns>The endpoint for AWS clients, and whether it has kept its address. Null if there is no restored KMS.</returns>
-    /// <exception cref="ControlPlaneException">Meanwhile, the deployment has got its own endpoint or KMS. Nothing was moved, and the restored files are
+    /// <exception cref="ControlPlaneException">The deployment has its own endpoint or KMS. Nothing was moved, and the restored files are
     /// kept.</exception>
     public (EndpointRecord Endpoint, bool IsWhereItWas)? Install(DeployedCluster cluster, IPAddress? address, TimeProvider time)
     {
-        if (!Directory.Exists(Arrival))
+        if (!HasArrived || (WaitingCluster is { } waiting && waiting != cluster.Cluster))
         {
             return null;
         }
 
         layout.Create();
-        if (Folders.FirstOrDefault(folder => Path.Exists(Path.Combine(Arrival, folder)) && Path.Exists(Path.Combine(layout.Root, folder))) is { } taken)
+        if (InTheWay() is [var taken, ..])
         {
             throw new ControlPlaneException(
-                $"The backup's KMS, users and access keys wait in {Arrival}: {Path.Combine(layout.Root, taken)}, where they belong, was made after the restore had been interrupted.",
+                $"The backup's KMS, users and access keys wait in {Arrival}, because {layout.Root} has its own {(taken == "kms" ? "KMS" : "endpoint")}.",
                 Problem.KmsInTheWay,
                 taken
             );
@@ -94,6 +160,8 @@ public sealed class KmsInBackups(Layout layout)
         Directory.Delete(Arrival, recursive: true);
         return (endpoint, isWhereItWas);
     }
+
+    private string[] InTheWay() => [.. Folders.Where(folder => Path.Exists(Path.Combine(Arrival, folder)) && Path.Exists(Path.Combine(layout.Root, folder)))];
 
     // Locks and temporary files are not kept, because they are created again. The same applies to the files that the endpoint writes for shells.
     private static bool IsKept(string file) => Path.GetExtension(file) is ".json" or ".sealed" or ".key" or ".crt" or ".pem";

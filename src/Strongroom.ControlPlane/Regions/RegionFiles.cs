@@ -1,7 +1,9 @@
 using System.Security.Cryptography;
 using System.Text.Json;
+using Strongroom.ControlPlane.Api.Records;
 using Strongroom.ControlPlane.Backups;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Endpoint;
 using Strongroom.Files;
 
 namespace Strongroom.ControlPlane.Regions;
@@ -44,34 +46,23 @@ public sealed class RegionFiles(Layout layout)
 
     /// <returns>Null if the region's backups are in DIR.</returns>
     /// <exception cref="ControlPlaneException">The region's record can't be read.</exception>
-    public RegionRecord? Read(string region)
+    public RegionRecord? Read(string region) => ReadFile(RecordFile(region));
+
+    /// <summary>The region that gets a cluster's automatic backups.</summary>
+    public string RegionOf(DeployedCluster cluster)
     {
-        try
-        {
-            return !File.Exists(RecordFile(region))
-                ? null
-                : SavedJson.Read(RecordFile(region), DeploymentJson.Default.RegionRecord) switch
-                {
-                    { Format: RegionRecord.CurrentFormat, Store: not null } record => record,
-                    { Format: > RegionRecord.CurrentFormat } record => throw new ControlPlaneException(
-                        $"{RecordFile(region)} has format {record.Format}; this version knows {RegionRecord.CurrentFormat}.",
-                        Problem.NewerFormat
-                    ),
-                    _ => throw new ControlPlaneException($"{RecordFile(region)} is incomplete."),
-                };
-        }
-        catch (JsonException error)
-        {
-            throw new ControlPlaneException($"{RecordFile(region)} can't be read: {error.Message}", inner: error);
-        }
+        ArgumentNullException.ThrowIfNull(cluster);
+        return ApiFile.ReadFrom(layout).Find(cluster.Cluster) is { Deleted: null, Account: not Ownership.Nobody } entry
+            ? entry.Region
+            : new EndpointFiles(layout).Read()?.Region ?? EndpointRecord.UsualRegion;
     }
 
-    /// <summary>Sets a region's store. Backups that are in DIR are moved there.</summary>
+    /// <summary>Sets a region's store. The servers move the backups that are in DIR there. This method moves those in the region's former store.</summary>
     /// <param name="region">The region's name.</param>
     /// <param name="record">The store.</param>
     /// <param name="keyFile">The file with the region key: 64 hexadecimal digits, which must be the same in all deployments that share the store. Created if it
     /// does not exist.</param>
-    /// <exception cref="ControlPlaneException">The store can't be used, or the file does not contain a region key.</exception>
+    /// <exception cref="ControlPlaneException">The store can't be used, the file does not contain a region key, or backups were not moved.</exception>
     public async Task WriteAsync(string region, RegionRecord record, string keyFile, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(record);
@@ -88,19 +79,70 @@ public sealed class RegionFiles(Layout layout)
         }
 
         Directory.CreateDirectory(layout.RegionBackups(region), PrivateFile.OwnerOnlyDirectory);
+        var formerStores = new FormerStores(layout, region);
+        if (ReadIfIntact(region) is { } former && former != record)
+        {
+            formerStores.Add(former);
+        }
+
         PrivateFile.Write(KeyFile(region), key + "\n");
         PrivateFile.Write(RecordFile(region), JsonSerializer.Serialize(record, DeploymentJson.Default.RegionRecord) + "\n");
+        await formerStores.MoveToAsync(record, cancel).ConfigureAwait(false);
+
+        // Makes the servers list the store again now, because it has changed since they saw the new record.
+        File.SetLastWriteTimeUtc(RecordFile(region), DateTime.UtcNow);
     }
 
     internal static IRegionStore Open(RegionRecord record) => record.Bucket is null ? new FolderRegionStore(record.Store) : new S3RegionStore(record);
 
+    internal static RegionRecord? ReadFile(string file)
+    {
+        try
+        {
+            return !File.Exists(file)
+                ? null
+                : SavedJson.Read(file, DeploymentJson.Default.RegionRecord) switch
+                {
+                    { Format: RegionRecord.CurrentFormat, Store: not null } record => record,
+                    { Format: > RegionRecord.CurrentFormat } record => throw new ControlPlaneException(
+                        $"{file} has format {record.Format}; this version knows {RegionRecord.CurrentFormat}.",
+                        Problem.NewerFormat
+                    ),
+                    _ => throw new ControlPlaneException($"{file} is incomplete."),
+                };
+        }
+        catch (JsonException error)
+        {
+            throw new ControlPlaneException($"{file} can't be read: {error.Message}", inner: error);
+        }
+    }
+
+    /// <summary>Whether a backup's file is in DIR, although its region has a store.</summary>
+    internal bool IsWaiting(BackupEntry backup) =>
+        File.Exists(RecordFile(backup.Region)) && File.Exists(Path.Combine(layout.RegionBackups(backup.Region), backup.Backup + RegionUpload.Ending));
+
     internal byte[] ReadKey(string region) => Convert.FromHexString(File.ReadAllText(KeyFile(region)).Trim());
 
-    private string RecordFile(string region) => Path.Combine(layout.Regions, region, "region.json");
+    internal string RecordFile(string region) => Path.Combine(layout.Regions, region, "region.json");
 
-    private string KeyFile(string region) => Path.Combine(layout.Regions, region, "region.key");
+    internal string KeyFile(string region) => Path.Combine(layout.Regions, region, "region.key");
 
-    private static async Task TryAsync(RegionRecord record, CancellationToken cancel)
+    // A damaged file must not prevent its replacement.
+    private RegionRecord? ReadIfIntact(string region)
+    {
+        try
+        {
+            return Read(region);
+        }
+        catch (ControlPlaneException damaged) when (damaged.Problem != Problem.NewerFormat)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Checks that a store's files can be listed.</summary>
+    /// <exception cref="ControlPlaneException">The store can't be used.</exception>
+    public static async Task TryAsync(RegionRecord record, CancellationToken cancel)
     {
         try
         {

@@ -26,6 +26,9 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
     /// <summary>The clusters' HSMs on other machines.</summary>
     public HsmDescription[] Elsewhere { get; init; } = [];
 
+    /// <summary>The state of each cluster's backups.</summary>
+    public BackupStatus[] Backups { get; init; } = [];
+
     /// <summary>Whether applications can use every HSM.</summary>
     public bool IsServing => Hsms.Length > 0 && Hsms.All(hsm => hsm.IsServing);
 
@@ -41,8 +44,8 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
         );
 
     /// <summary>
-    /// Clusters whose last backup is more than 30 hours old, with the time of that backup. Backups are due every 24 hours. The other 6 hours allow for a backup
-    /// that had to wait for its HSM.
+    /// Clusters whose HSMs have written no backup for 30 hours, with the time of the last one. <see cref="Backups"/> also says whether backups are complete and
+    /// have arrived.
     /// </summary>
     public IEnumerable<(string Cluster, DateTimeOffset Last)> MissedBackups(DateTimeOffset now) =>
         from hsm in Hsms

@@ -47,7 +47,7 @@ public sealed class StatusReader(Layout layout)
         );
     }
 
-    /// <summary>Adds the endpoint, the KMS and the other servers.</summary>
+    /// <summary>Adds the endpoint, the KMS, the other servers and the backups that they make.</summary>
     public async Task<DeploymentStatus> AddServersAsync(DeploymentStatus status, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(status);
@@ -69,6 +69,7 @@ public sealed class StatusReader(Layout layout)
         {
             Endpoint = endpoint,
             Kms = kms,
+            Backups = BackupCheck.Run(layout, TimeProvider.System.GetUtcNow()),
             Servers = [.. others, .. isTold ? Array.Empty<ServerStatus>() : [new ServerStatus(ServersProgram.Name, false, trouble!)]],
         };
     }

@@ -15,16 +15,26 @@ public static partial class ServiceUnit
     private const int Write = 2;
     private const int Enter = 1;
 
+    private static readonly string[] UnitFolders = ["/etc/systemd/system", "/lib/systemd/system", "/usr/lib/systemd/system"];
+
+    /// <summary>The service that can run DIR, even if it is not enabled; null if there is none, or if systemd does not run.</summary>
+    public static string? Installed(Layout layout)
+    {
+        ArgumentNullException.ThrowIfNull(layout);
+        var unit = (layout.Root == Home ? "strongroom" : "strongroom@") + Ending;
+        return Directory.Exists("/run/systemd/system") && UnitFolders.Any(folder => File.Exists(Path.Combine(folder, unit))) ? NameFor(layout.Root) : null;
+    }
+
     /// <summary>The service that starts DIR when the machine starts; null if there is none.</summary>
     public static string? Enabled(Layout layout)
     {
         ArgumentNullException.ThrowIfNull(layout);
-        const string Installed = "/etc/systemd/system";
+        const string Links = "/etc/systemd/system";
         return
             NameFor(layout.Root) is { } name
             && Directory.Exists("/run/systemd/system")
-            && Directory.Exists(Installed)
-            && Directory.EnumerateDirectories(Installed, "*.wants").Any(wants => File.Exists(Path.Combine(wants, name + Ending)))
+            && Directory.Exists(Links)
+            && Directory.EnumerateDirectories(Links, "*.wants").Any(wants => File.Exists(Path.Combine(wants, name + Ending)))
             ? name
             : null;
     }
@@ -35,6 +45,14 @@ public static partial class ServiceUnit
         ArgumentNullException.ThrowIfNull(layout);
         using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
         return supervisor is null ? null : Of(supervisor.Id);
+    }
+
+    /// <summary>The process id of the supervisor that a service runs for DIR; null if there is none.</summary>
+    public static int? RunningPid(Layout layout)
+    {
+        ArgumentNullException.ThrowIfNull(layout);
+        using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
+        return supervisor is not null && Of(supervisor.Id) is not null ? supervisor.Id : null;
     }
 
     /// <summary>The service whose main process has this id. Null if the process is not the main process of a service.</summary>

@@ -141,8 +141,8 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         var (openedBy, opener) = trust().Opener();
         var header = new BackupHeader(cluster.Identity.Cluster.Value, state.Hsm.Hsm, mode, openedBy, clock.GetUtcNow())
         {
-            HasTokenKeys = tokenKeys is not null || kms is not null,
-            HasKms = kms is not null,
+            HasTokenKeys = tokenKeys is not null || kms is { HasKms: true },
+            HasKms = kms is { HasKms: true },
         };
         using var seal = BackupSeal.Draw(root, header, opener, out var sealedKey);
         using var writer = new BackupWriter(path, header, opener, sealedKey, seal);
@@ -182,7 +182,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         using var again = reader.TryOpen(root) ?? throw new StateException($"{draft} can't be read back after it was written");
         using var keys = EpochKeyItem.Read(reader.Item(again, BackupReader.ClusterKey), cluster.Identity.Cluster, draft);
         var made = await StoreCopy.VerifyAsync(reader.ReadAsync(again, BackupSeal.Page, cancel), keys, cancel).ConfigureAwait(false);
-        var kmsRecords = kms is null ? 0 : await KmsSource.VerifyAsync(reader, again, cluster.Module, cancel).ConfigureAwait(false);
+        var kmsRecords = kms is not { HasKms: true } ? 0 : await KmsSource.VerifyAsync(reader, again, cluster.Module, cancel).ConfigureAwait(false);
         writer.Keep();
         return (made, kmsRecords);
     }

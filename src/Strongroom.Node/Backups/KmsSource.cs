@@ -11,10 +11,13 @@ namespace Strongroom.Node.Backups;
 /// <summary>
 /// The KMS that is included in a backup of the cluster. Its keys are in this cluster. The KMS keeps serving during the backup.
 /// </summary>
-/// <param name="Location">The location of the KMS's records, in the same format as a store in hsm.json.</param>
-/// <param name="Files">The other files of the KMS.</param>
+/// <param name="Location">The location of the KMS's records, in the same format as a store in hsm.json. Empty if the backup gets only files.</param>
+/// <param name="Files">The other files of the KMS, and the deployment's settings.</param>
 internal sealed record KmsSource(string Location, WireBackupFile[] Files)
 {
+    /// <summary>Whether the backup contains a KMS, and not only settings.</summary>
+    public bool HasKms => Location.Length > 0;
+
     /// <exception cref="StateException">A file or the records can't be read.</exception>
     public async Task WriteAsync(BackupWriter writer, CancellationToken cancel)
     {
@@ -27,12 +30,23 @@ internal sealed record KmsSource(string Location, WireBackupFile[] Files)
             CryptographicOperations.ZeroMemory(content);
         }
 
+        if (!HasKms)
+        {
+            return;
+        }
+
         try
         {
             var place = new StoreLocation(Location);
             if (!await place.ExistsAsync(cancel).ConfigureAwait(false))
             {
-                return; // The KMS has not started to serve yet.
+                // A KMS without an anchor has not started to serve yet.
+                if (Files.Any(file => Path.GetFileName(file.Name) == "anchor"))
+                {
+                    throw new StateException($"the KMS's records are missing from {place.Name}");
+                }
+
+                return;
             }
 
             await using var store = await place.OpenAsync(cancel).ConfigureAwait(false);

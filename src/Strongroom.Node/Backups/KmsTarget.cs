@@ -7,16 +7,26 @@ using Strongroom.Store.Backups;
 namespace Strongroom.Node.Backups;
 
 /// <summary>The location to which the KMS in a backup is restored.</summary>
-/// <param name="Location">The location of the KMS's records, in the same format as a store in hsm.json.</param>
+/// <param name="Location">The location of the KMS's records, in the same format as a store in hsm.json. Empty: restore only the settings.</param>
 /// <param name="Folder">The folder for the KMS's files. It is created, and only its owner can access it.</param>
 internal sealed record KmsTarget(string Location, string Folder)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
+    // The start of the names of the files that are settings of the deployment, and not a part of the KMS.
+    private const string Settings = "regions/";
+
+    private bool TakesKms => Location.Length > 0;
+
     /// <summary>Removes the files that an interrupted restore has left in the folder. Refuses to overwrite anything else.</summary>
     /// <exception cref="StateException">There are already records at another location.</exception>
     public async Task PrepareAsync(CancellationToken cancel)
     {
+        if (!TakesKms)
+        {
+            return;
+        }
+
         if (Location.StartsWith(Folder + "/", StringComparison.Ordinal) && Path.GetDirectoryName(Location) is { } records && Directory.Exists(records))
         {
             foreach (var left in Directory.GetFiles(records, Path.GetFileName(Location) + "*"))
@@ -39,7 +49,7 @@ internal sealed record KmsTarget(string Location, string Folder)
     public async Task TakeAsync(BackupReader reader, BackupSeal seal, CancellationToken cancel)
     {
         Directory.CreateDirectory(Folder, OwnerOnly | UnixFileMode.UserExecute);
-        if (await reader.ReadAsync(seal, BackupSeal.KmsPage, cancel).AnyAsync(cancel).ConfigureAwait(false))
+        if (TakesKms && await reader.ReadAsync(seal, BackupSeal.KmsPage, cancel).AnyAsync(cancel).ConfigureAwait(false))
         {
             await using var store = await new StoreLocation(Location).CreateAsync(cancel).ConfigureAwait(false);
             await StoreCopy.WriteAsync(store, reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), cancel).ConfigureAwait(false);
@@ -47,7 +57,12 @@ internal sealed record KmsTarget(string Location, string Folder)
 
         try
         {
-            foreach (var file in reader.ReadFiles(seal).GroupBy(part => part.Name))
+            foreach (
+                var file in reader
+                    .ReadFiles(seal)
+                    .Where(part => TakesKms || part.Name.StartsWith(Settings, StringComparison.Ordinal))
+                    .GroupBy(part => part.Name)
+            )
             {
                 Write(file.Key, file.Select(part => part.Part));
             }

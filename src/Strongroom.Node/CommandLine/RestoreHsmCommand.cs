@@ -32,10 +32,10 @@ internal static class RestoreHsmCommand
         }
 
         Task<string?> SendAsync(ReadOnlyMemory<byte> passphrase) =>
-            kmsStore is not null && reader.Header.HasKms
+            kmsStore is not null
                 ? OwnRequests.SendAsync<RestoreWithKmsRequest, RestoreWithKmsReply>(
                     arguments["--state"],
-                    new RestoreWithKmsRequest(path, passphrase, rootKey, kmsStore, Path.GetFullPath(kmsFiles!))
+                    new RestoreWithKmsRequest(path, passphrase, rootKey, reader.Header.HasKms ? kmsStore : "", Path.GetFullPath(kmsFiles!))
                 )
                 : OwnRequests.SendAsync<RestoreRequest, RestoreReply>(arguments["--state"], new RestoreRequest(path, passphrase, rootKey));
         var fromPipe = arguments.Has("--passphrase-stdin");

@@ -6,6 +6,7 @@ using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Backups;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Endpoint;
 using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Regions;
 using Strongroom.Server.Clusters;
@@ -19,7 +20,8 @@ internal static class BackupCommand
 {
     private static readonly Option<string?> Region = new("--region")
     {
-        Description = "store the backup with those of the CloudHSM API in this region, so that API clients can create clusters from it",
+        Description =
+            "store the backup with those of the CloudHSM API in this region, so that API clients can create clusters from it; waits until it is in the region's store",
         HelpName = "REGION",
     };
 
@@ -49,39 +51,39 @@ internal static class BackupCommand
         {
             ({ }, { }) => throw new RefusalException("Choose either a file or a region for the backup, not both.", "Leave out --out or --region."),
             ({ } given, _) => OutputFile.Check(Path.GetFullPath(given)),
-            (_, { }) => RegionName.IsValid(region)
-                ? RegionFiles.NewBackup(layout, region, clusters.Hsms(cluster))
-                : throw new RefusalException($"'{region}' is not a region as AWS names them, e.g. xx-west-1."),
-            _ => Usual(layout, cluster),
+            (_, { }) when !RegionName.IsValid(region) => throw new RefusalException($"'{region}' is not a region as AWS names them, e.g. xx-west-1."),
+            _ => null,
         };
         var withKms = !parsed.GetValue(WithoutKms);
         if (withKms)
         {
             await KmsElsewhere.RefuseAsync(layout, cluster, new EtcdStoreKind(), cancel).ConfigureAwait(false);
+            await KmsElsewhere.RefuseLostAsync(layout, cluster, cancel).ConfigureAwait(false);
         }
 
-        var maker = "";
+        var (backups, maker) = (new ManualBackups(layout), "");
         async Task<BackupDescription> MakeAsync(Action<string>? report)
         {
-            if (parsed.GetValue(OutputFile.Option) is null)
+            if (region is not null)
             {
-                var usual = await clusters.BackupAsync(cluster, file, withKms, report, cancel).ConfigureAwait(false);
-                maker = BackupFile.Read(file).Hsm;
-                return usual;
+                return await StoreAsync(layout, cluster, region, withKms, report, cancel).ConfigureAwait(false);
             }
 
             // The HSM may have access to other folders than the caller, or only to DIR. So it writes the backup into DIR first.
-            var draft = Usual(layout, cluster, $"-{Guid.NewGuid():N}");
+            var written = Usual(layout, cluster, file is null ? "" : $"-{Guid.NewGuid():N}");
             try
             {
-                var made = await clusters.BackupAsync(cluster, draft, withKms, report, cancel).ConfigureAwait(false);
-                maker = BackupFile.Read(draft).Hsm;
-                await OutputFile.WriteAsync(draft, file, cancel).ConfigureAwait(false);
-                return made with { File = file };
+                var made = await backups.WriteAsync(cluster, written, withKms, report, cancel).ConfigureAwait(false);
+                maker = BackupFile.Read(written).Hsm;
+                await (file is null ? Task.CompletedTask : OutputFile.WriteAsync(written, file, cancel)).ConfigureAwait(false);
+                return made with { File = file ?? written };
             }
             finally
             {
-                File.Delete(draft);
+                if (file is not null)
+                {
+                    File.Delete(written);
+                }
             }
         }
 
@@ -91,25 +93,50 @@ internal static class BackupCommand
             return 0;
         }
 
-        var made = await Screen
-            .ProgressAsync("backing up", MakeAsync, backup =>
-            {
-                var kmsRecords = backup.KmsRecords is { } kms ? $", and {kms} of the KMS" : "";
-                return string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{backup.File}: {backup.Records} records up to epoch {backup.Epoch}, sequence {backup.Sequence}{kmsRecords}, {backup.Bytes / 1024} KiB, verified"
-                );
-            })
-            .ConfigureAwait(false);
-        if (region is not null)
+        var made = await Screen.ProgressAsync("backing up", MakeAsync, Describe).ConfigureAwait(false);
+        if (region is null)
+        {
+            ShowRestore(layout, clusters.Hsms(cluster).Single(hsm => hsm.Hsm == maker), made.File);
+            BackupFindings.WarnOfFaults(layout, cluster);
+        }
+        else if (new EndpointFiles(layout).Exist)
         {
             Screen.Line("Clients of the CloudHSM API see it within seconds:");
             Screen.Command($"aws cloudhsmv2 describe-backups --region {region}");
-            return 0;
         }
 
-        ShowRestore(layout, clusters.Hsms(cluster).Single(hsm => hsm.Hsm == maker), made.File);
         return 0;
+    }
+
+    /// <summary>Makes a backup for a region, and waits until it is in the region's store.</summary>
+    /// <exception cref="RefusalException">The backup has not arrived.</exception>
+    public static async Task<BackupDescription> StoreAsync(
+        Layout layout,
+        DeployedCluster cluster,
+        string region,
+        bool withKms,
+        Action<string>? report,
+        CancellationToken cancel
+    )
+    {
+        try
+        {
+            return await new ManualBackups(layout).StoreAsync(cluster, region, withKms, report, cancel).ConfigureAwait(false);
+        }
+        catch (ControlPlaneException refusal) when (refusal.Problem == Problem.BackupNotStored)
+        {
+            var retry = OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", region);
+            throw new RefusalException(refusal.Message, BackupFindings.ToReachStore(retry), refusal);
+        }
+    }
+
+    public static string Describe(BackupDescription backup)
+    {
+        var kmsRecords = backup.KmsRecords is { } kms ? $", and {kms} of the KMS" : "";
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"{backup.File}: {backup.Records} records up to epoch {backup.Epoch}, sequence {backup.Sequence}{kmsRecords}, {backup.Bytes / 1024} KiB, verified"
+        );
     }
 
     // Shows how to try a restore on this machine. A restore on another machine takes the same options.
@@ -128,10 +155,13 @@ internal static class BackupCommand
 
         Screen.Line("To try it, restore it into a folder of its own. On another machine, name your copies of the files:");
         string[] key = hsm.RootOfTrust == "file" ? ["--root-key", rootKey] : [];
-        Screen.Command(OwnCommand.Of("restore", ["--dir", layout.Root + "-restored", "--backup", file, .. key, "--ceremony", hsm.Ceremony ?? layout.Ceremony]));
+        string[] trial = new RegionFiles(layout).Stored.Count > 0 ? ["--without-region-store"] : [];
+        Screen.Command(
+            OwnCommand.Of("restore", ["--dir", layout.Root + "-restored", "--backup", file, .. key, "--ceremony", hsm.Ceremony ?? layout.Ceremony, .. trial])
+        );
     }
 
-    private static string Usual(Layout layout, DeployedCluster cluster, string suffix = "")
+    private static string Usual(Layout layout, DeployedCluster cluster, string suffix)
     {
         Directory.CreateDirectory(layout.Backups, PrivateFile.OwnerOnlyDirectory);
         return Path.Combine(

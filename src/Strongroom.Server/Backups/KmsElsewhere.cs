@@ -1,5 +1,6 @@
 using Strongroom.Client;
 using Strongroom.ControlPlane;
+using Strongroom.ControlPlane.Backups;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Kms;
@@ -27,6 +28,19 @@ internal static class KmsElsewhere
             throw new RefusalException(
                 $"{cluster.Cluster} makes the keys of a KMS that has no server on this machine, so the backup would be without it.",
                 $"{await PlaceAsync(layout, cluster, cancel).ConfigureAwait(false)}\n{OwnCommand.Elsewhere(layout.Root, "backup", "--cluster", cluster.Cluster)}\nTo leave the KMS out, repeat the command here with --without-kms."
+            );
+        }
+    }
+
+    /// <exception cref="RefusalException">The cluster has a KMS server, but was restored without it.</exception>
+    public static async Task RefuseLostAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)
+    {
+        if (new KmsFiles(layout).Read()?.Cluster != cluster.Cluster && await new ManualBackups(layout).HasKmsServerAsync(cluster, cancel).ConfigureAwait(false))
+        {
+            var restore = new KmsInBackups(layout).WaitingCluster == cluster.Cluster ? BackupFindings.ToUseKms(layout) + "\n" : "";
+            throw new RefusalException(
+                $"{cluster.Cluster} makes the keys of a KMS that {layout.Root} does not have, so the backup would be without it.",
+                $"{restore}To leave the KMS out, repeat the command with --without-kms."
             );
         }
     }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Net;
 using System.Security.Cryptography;
 using Strongroom.ControlPlane;
@@ -7,6 +8,7 @@ using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Kms;
+using Strongroom.ControlPlane.Regions;
 using Strongroom.ControlPlane.Supervision;
 using Strongroom.Server.Ceremony;
 using Strongroom.Server.Clusters;
@@ -23,18 +25,17 @@ namespace Strongroom.Server.Backups;
 /// </summary>
 internal static class RestoreCommand
 {
-    private static readonly Option<string> Backup = new("--backup")
+    private static readonly Option<string?> Backup = new("--backup")
     {
-        Description = "the backup",
+        Description = "the backup; required, unless --replace-endpoint finishes an earlier restore",
         HelpName = "FILE",
-        Required = true,
     };
     private static readonly Option<string?> RootKey = new("--root-key")
     {
         Description = "copy of the lost HSM's root.key, if its root of trust was a file",
         HelpName = "FILE",
     };
-    private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.Kind("the same as the backup's");
+    private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.Kind("the one that opens the backup, which is shares if the lost HSM had a TPM");
     private static readonly Option<string> Zone = new("--zone")
     {
         Description = "availability zone of the new HSM",
@@ -48,7 +49,15 @@ internal static class RestoreCommand
 
     private static readonly Option<bool> WithoutKms = new("--without-kms")
     {
-        Description = "leave out the backup's KMS, for example if you only want to copy keys from the cluster",
+        Description = "restore only the cluster, without the KMS and the store for backups, for example to copy keys from it",
+    };
+    private static readonly Option<bool> WithoutRegionStore = new("--without-region-store")
+    {
+        Description = "for a trial: don't send the restored cluster's backups to the store of the original cluster",
+    };
+    private static readonly Option<bool> ReplaceEndpoint = new("--replace-endpoint")
+    {
+        Description = "if DIR has an endpoint but no KMS: replace that endpoint, with its users and access keys, by the backup's",
     };
 
     public static Command Create() =>
@@ -65,6 +74,8 @@ internal static class RestoreCommand
                 .. NewHsmOptions.All,
                 Zone,
                 WithoutKms,
+                WithoutRegionStore,
+                ReplaceEndpoint,
                 Address,
                 .. RootsOption.All,
                 .. StoreOption.All,
@@ -74,123 +85,228 @@ internal static class RestoreCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var path = Path.GetFullPath(parsed.GetValue(Backup)!);
-        var backup = BackupFile.Read(path);
-        var ceremony = RootsOption.Find(parsed);
-        if (backup.RootOfTrust == "file" && parsed.GetValue(RootKey) is null)
+        if (parsed.GetValue(Backup) is not { } given)
         {
-            throw new RefusalException($"{path} was made by {backup.Hsm}, whose root of trust is a file.", "Give a copy of its root.key with --root-key.");
+            return await ReplaceEndpointAsync(parsed, cancel).ConfigureAwait(false);
         }
 
+        var path = Path.GetFullPath(given);
+        var backup = BackupFile.Read(path);
+        var ceremony = RootsOption.Find(parsed);
+        Check(parsed, path, backup);
         var clusters = new ClusterControl(layout);
-        var address = parsed.GetValue(Address);
         var store = StoreOption.Find(parsed)?.StoreOf(ClusterId.Parse(backup.Cluster));
         var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
         using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
         var cluster = clusters.Adopt(backup.Cluster, backup.Mode);
-        var steps = HsmBirth.Steps(layout);
-        var hsm = await steps
-            .HsmAsync(
-                cluster,
-                new NewHsm(parsed.GetValue(RootOfTrust) ?? backup.RootOfTrust, parsed.GetValue(Zone)!, ceremony, address, store)
-                {
-                    Options = NewHsmOptions.Given(parsed),
-                    Backup = path,
-                },
-                cancel
-            )
-            .ConfigureAwait(false);
-        string[] key = parsed.GetValue(RootKey) is { } rootKey ? ["--root-key", Path.GetFullPath(rootKey)] : [];
-        string[] at = address is null ? [] : ["--address", address.ToString()];
-        var kms = new KmsInBackups(layout);
+        var (steps, shares) = (HsmBirth.Steps(layout), BackupShares.Read(path));
+        var root = clusters.Hsms(cluster) is [var first, ..] ? first.RootOfTrust : parsed.GetValue(RootOfTrust) ?? DefaultRoot(backup, shares);
+        var wanted = new NewHsm(root, parsed.GetValue(Zone)!, ceremony, parsed.GetValue(Address), store)
+        {
+            Options = NewHsmOptions.Given(parsed),
+            Backup = path,
+        };
+        var hsm = await steps.HsmAsync(cluster, wanted, cancel).ConfigureAwait(false);
+        var (begun, options) = (new BegunRestore(layout, cluster.Cluster), OptionsToContinue(parsed, path));
+        if (!layout.HasJoined(HsmId.Parse(hsm.Hsm)))
+        {
+            begun.Record(options);
+        }
+
+        // Shares in a pipe are read a second time only if they also open the backup.
+        var isOtherSet = !RootsOfTrust.HasPassphrase(root) && RootsOfTrust.SetOf(layout.Hsm(HsmId.Parse(hsm.Hsm))) != shares?.Set;
+        var again = OwnCommand.In(layout, "restore", options);
+        var isPiped =
+            Console.IsInputRedirected && RootsOfTrust.NeedsPerson(root) && (await steps.StartAsync(hsm, cancel).ConfigureAwait(false)).State == "sealed";
         var state = await HsmBirth
-            .StartAsync(
-                steps,
-                layout,
-                hsm,
-                OwnCommand.In(
-                    layout,
-                    "restore",
-                    ["--backup", path, .. key, .. at, .. parsed.GetValue(WithoutKms) ? ["--without-kms"] : Array.Empty<string>(), .. RootsOption.Again(parsed)]
-                ),
-                cancel
-            )
+            .StartAsync(steps, layout, hsm, again, cancel, piped: isOtherSet ? PipedSecret.Unseals : PipedSecret.UnsealsAndOpensBackup)
             .ConfigureAwait(false);
-        if (state is "unaccepted" or "active" && Directory.Exists(kms.Arrival))
+        if (state == "blank")
         {
-            await CompleteAsync(layout, clusters, cluster, hsm, address, cancel).ConfigureAwait(false); // an earlier run was interrupted
-            return 0;
-        }
-
-        if (state == "unaccepted")
-        {
-            throw new RefusalException(
-                $"{hsm.Hsm} of {cluster.Cluster} has a store that waits for an admin. If an earlier run has restored this backup, finish with:",
-                OwnCommand.In(layout, "store accept", "--cluster", cluster.Cluster)
-            );
-        }
-
-        if (state != "blank")
-        {
-            throw new RefusalException(
-                $"{hsm.Hsm} of {cluster.Cluster} is {state} in {layout.Root} already; a backup is restored into a new HSM.",
-                "Choose another --dir."
-            );
-        }
-
-        await steps.CertifyAsync(hsm, ceremony, passphrase, cancel).ConfigureAwait(false);
-        CryptographicOperations.ZeroMemory(passphrase);
-        var takesKms = backup.HasKms && !parsed.GetValue(WithoutKms);
-        if (takesKms && !kms.HasRoom)
-        {
-            Screen.Warning(
-                $"{layout.Root} has an endpoint of its own, so the backup's KMS stays where it is. To get it, restore the backup into another --dir."
-            );
-            takesKms = false;
-        }
-
-        string[] files = takesKms ? ["--kms-store", kms.StoreFor(cluster), "--kms-files", kms.Arrival] : [];
-        if (!await TakeAsync(layout, hsm, path, parsed.GetValue(RootKey), files, cancel).ConfigureAwait(false))
-        {
-            // An earlier run was interrupted, but the HSM has completed that restore by itself in the meantime.
-            if ((HsmState)(await clusters.DescribeHsmAsync(hsm, cancel).ConfigureAwait(false)).State != HsmState.Unaccepted)
+            await steps.CertifyAsync(hsm, ceremony, passphrase, cancel).ConfigureAwait(false);
+            CryptographicOperations.ZeroMemory(passphrase);
+            if (!await TakeAsync(parsed, cluster, hsm, path, backup, cancel).ConfigureAwait(false))
             {
-                throw new RefusalException($"{hsm.Hsm} did not restore the backup; the line above says why.", "Correct that, and repeat the command.");
+                throw await RefusalAsync(layout, hsm, isPiped, again, cancel).ConfigureAwait(false);
             }
-
-            Screen.Note($"{hsm.Hsm} was still restoring the backup from an earlier run.");
+        }
+        else
+        {
+            RequireInterrupted(layout, hsm, state, isSameBackup: begun.Options is [_, var earlier, ..] && earlier == path);
         }
 
-        await CompleteAsync(layout, clusters, cluster, hsm, address, cancel).ConfigureAwait(false);
-        return 0;
+        return await CompleteAsync(parsed, cluster, hsm, backup, cancel).ConfigureAwait(false);
     }
 
-    private static async Task CompleteAsync(
-        Layout layout,
-        ClusterControl clusters,
+    private static void Check(ParseResult parsed, string path, BackupFile backup)
+    {
+        if (backup.RootOfTrust == RootsOfTrust.InFile && parsed.GetValue(RootKey) is null)
+        {
+            throw new RefusalException($"{path} was made by {backup.Hsm}, whose root of trust is a file.", "Give a copy of its root.key with --root-key.");
+        }
+
+        if (parsed.GetValue(ReplaceEndpoint) && (!backup.HasKms || parsed.GetValue(WithoutKms)))
+        {
+            throw new RefusalException("No KMS would be restored, so there is no other endpoint.", "Leave out --replace-endpoint.");
+        }
+    }
+
+    // A backup must open on another machine, so it does not say whether its HSM had a TPM.
+    private static string DefaultRoot(BackupFile backup, BackupShares? shares)
+    {
+        const string Options = "add --root-of-trust tpm2 or --root-of-trust tpm2+passphrase";
+        if (shares is { Threshold: < 2 })
+        {
+            throw new RefusalException(
+                "One recovery share opens this backup. One share is too few to be the root of trust of the new HSM.",
+                $"To use the TPM of this machine, {Options}. If it has none, add --root-of-trust passphrase."
+            );
+        }
+
+        if (shares is not null)
+        {
+            Screen.Note(
+                $"The new HSM uses no TPM, even if {backup.Hsm} did. To use the TPM of this machine, {Options}, or run `strongroom hsm set-root-of-trust` later."
+            );
+        }
+
+        return backup.RootOfTrust;
+    }
+
+    // The options that still matter after the HSM was created. The backup comes first.
+    private static string[] OptionsToContinue(ParseResult parsed, string path) =>
+        [
+            Backup.Name,
+            path,
+            .. RootKeyOption(parsed),
+            .. RootOfTrustOptions.Pair(Address, parsed.GetValue(Address)?.ToString()),
+            .. new[] { WithoutKms, WithoutRegionStore, ReplaceEndpoint }.Where(parsed.GetValue).Select(option => option.Name),
+            .. RootsOption.Again(parsed),
+        ];
+
+    private static string[] RootKeyOption(ParseResult parsed) => parsed.GetValue(RootKey) is { } file ? [RootKey.Name, Path.GetFullPath(file)] : [];
+
+    // An HSM that is not blank is accepted only if an earlier run of this command has restored the backup into it.
+    private static void RequireInterrupted(Layout layout, HsmRecord hsm, string state, bool isSameBackup)
+    {
+        var kms = new KmsInBackups(layout);
+        var isKmsWaiting = Directory.Exists(kms.Arrival) && (kms.WaitingCluster ?? hsm.Cluster) == hsm.Cluster;
+        if ((state == "unaccepted" && isSameBackup) || (state is "unaccepted" or "active" && isKmsWaiting))
+        {
+            return;
+        }
+
+        throw state == "unaccepted"
+            ? new RefusalException(
+                $"{hsm.Hsm} of {hsm.Cluster} has a store that waits for an admin. If an earlier run has restored this backup, finish with:",
+                OwnCommand.In(layout, "store accept", "--cluster", hsm.Cluster)
+            )
+            : new RefusalException(
+                $"{hsm.Hsm} of {hsm.Cluster} is {state} in {layout.Root} already; a backup is restored into a new HSM.",
+                "Choose another --dir."
+            );
+    }
+
+    private static async Task<bool> TakeAsync(
+        ParseResult parsed,
         DeployedCluster cluster,
         HsmRecord hsm,
-        IPAddress? address,
+        string path,
+        BackupFile backup,
         CancellationToken cancel
     )
     {
-        clusters.KeepTrust(cluster, (await clusters.GetCertificatesAsync(cluster, cancel).ConfigureAwait(false)).TrustAnchor);
-        Screen.Done($"{cluster.Cluster} is restored into {hsm.Hsm}, which will serve on {hsm.Address}");
-        if (new KmsInBackups(layout).Install(cluster, address, TimeProvider.System) is var (endpoint, isWhereItWas))
+        var (layout, kms) = (parsed.Layout(), new KmsInBackups(parsed.Layout()));
+        string[] parts =
+            backup.HasKms && !parsed.GetValue(WithoutKms) && kms.TryReserve(cluster)
+                ? ["--kms-store", kms.StoreFor(cluster), "--kms-files", kms.Arrival]
+                : ["--kms-store", "", "--kms-files", new StoresInBackups(layout, cluster).Arrival];
+        string[] restore = ["restore", "--state", layout.Hsm(HsmId.Parse(hsm.Hsm)), "--backup", path, .. RootKeyOption(parsed), .. parts];
+        if (await HsmCommand.RunAsync(restore, takesPassphrase: true, cancel).ConfigureAwait(false))
         {
-            await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
-            var addressNote = isWhereItWas ? ", as before" : $"; they reached it elsewhere before, so give them {layout.EnvironmentFile}";
-            Screen.Done($"AWS's clients will reach its KMS at {endpoint.Url}{addressNote}");
+            return true;
         }
 
+        // An earlier run was interrupted, but the HSM may have completed that restore by itself in the meantime.
+        var isRestored = (HsmState)(await new ClusterControl(layout).DescribeHsmAsync(hsm, cancel).ConfigureAwait(false)).State == HsmState.Unaccepted;
+        if (isRestored)
+        {
+            Screen.Note($"{hsm.Hsm} was still restoring the backup from an earlier run.");
+        }
+
+        return isRestored;
+    }
+
+    // An HSM that got its secret through a pipe is sealed again. So the next run reads the same lines, and a mistyped new passphrase can't go unnoticed.
+    private static async Task<RefusalException> RefusalAsync(Layout layout, HsmRecord hsm, bool isPiped, string again, CancellationToken cancel)
+    {
+        var failed = $"{hsm.Hsm} did not restore the backup; the line above says why.";
+        if (!isPiped)
+        {
+            return new(failed, "Correct that, and repeat the command.");
+        }
+
+        await new SupervisorControl(layout).RestartAsync(hsm.Hsm, cancel).ConfigureAwait(false);
+        await HsmBirth.Steps(layout).StartAsync(hsm, cancel).ConfigureAwait(false);
+        return new(
+            $"{failed} It is sealed again. In a pipe, give the new HSM's passphrase or shares first, and then those of the backup if they differ. Or use two commands:",
+            $"{OwnCommand.In(layout, "unseal")}\n{again}"
+        );
+    }
+
+    private static async Task<int> CompleteAsync(ParseResult parsed, DeployedCluster cluster, HsmRecord hsm, BackupFile backup, CancellationToken cancel)
+    {
+        var (layout, withKms) = (parsed.Layout(), !parsed.GetValue(WithoutKms));
+        var (clusters, parts) = (new ClusterControl(layout), new RestoredParts(layout, cluster));
+        clusters.KeepTrust(cluster, (await clusters.GetCertificatesAsync(cluster, cancel).ConfigureAwait(false)).TrustAnchor);
+        Screen.Done($"{cluster.Cluster} is restored into {hsm.Hsm}, which will serve on {hsm.Address}");
+        if (withKms && new KmsFiles(layout).Read()?.Cluster == cluster.Cluster && new KmsInBackups(layout).WaitingCluster != cluster.Cluster)
+        {
+            Screen.Line($"{layout.Root} already has the cluster's KMS. Its records and its endpoint are kept.");
+        }
+        else if (withKms && backup.HasKms)
+        {
+            await parts.InstallKmsAsync(parsed.GetValue(Address), parsed.GetValue(ReplaceEndpoint), cancel).ConfigureAwait(false);
+        }
+        else if (withKms && backup.LacksKms)
+        {
+            Screen.Warning(
+                "The backup was made without the cluster's KMS, so no KMS key is restored. The first line of a backup with the KMS begins with `strongroom-backup 3`."
+            );
+        }
+
+        await parts.InstallStoresAsync(withKms && !parsed.GetValue(WithoutRegionStore), cancel).ConfigureAwait(false);
         Screen.Line("It serves once an admin of the cluster has accepted it:");
         Screen.Command(OwnCommand.In(layout, "store accept", "--cluster", cluster.Cluster));
         Screen.Line("Applications keep their keys and passwords; only the HSM's address in their configuration changes.");
+        return parts.Report();
     }
 
-    private static Task<bool> TakeAsync(Layout layout, HsmRecord hsm, string backup, string? rootKey, string[] kms, CancellationToken cancel)
+    // Finishes a restore that the CloudHSM API or an earlier run has begun.
+    private static async Task<int> ReplaceEndpointAsync(ParseResult parsed, CancellationToken cancel)
     {
-        string[] key = rootKey is null ? [] : ["--root-key", Path.GetFullPath(rootKey)];
-        return HsmCommand.RunAsync(["restore", "--state", layout.Hsm(HsmId.Parse(hsm.Hsm)), "--backup", backup, .. key, .. kms], takesPassphrase: true, cancel);
+        var layout = parsed.Layout();
+        Option[] usable = [CommandLineOptions.Directory, ReplaceEndpoint, Address, WithoutRegionStore];
+        if (
+            !parsed.GetValue(ReplaceEndpoint)
+            || parsed.CommandResult.Children.OfType<OptionResult>().Any(given => !given.Implicit && !usable.Contains(given.Option))
+        )
+        {
+            throw new RefusalException("Option '--backup' is required.", $"See: {OwnCommand.Of("restore --help")}");
+        }
+
+        using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
+        if (new KmsInBackups(layout).WaitingCluster is not { } waiting)
+        {
+            var kms = new KmsFiles(layout).Read()
+                ?? throw new RefusalException($"No restored KMS waits in {layout.Root}.", "Name a backup that has the KMS with --backup.");
+            Screen.Line($"The KMS of {kms.Cluster} is in use. No other KMS waits.");
+            return 0;
+        }
+
+        var parts = new RestoredParts(layout, new ClusterControl(layout).Find(waiting));
+        await parts.InstallKmsAsync(parsed.GetValue(Address), replacesEndpoint: true, cancel).ConfigureAwait(false);
+        await parts.InstallStoresAsync(!parsed.GetValue(WithoutRegionStore), cancel).ConfigureAwait(false);
+        return parts.Report();
     }
 }

@@ -1,4 +1,5 @@
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Supervision;
 using Strongroom.Server.Supervision;
 using Strongroom.Server.Terminal;
 
@@ -61,10 +62,24 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
             );
         }
 
+        var service = ServiceUnit.Installed(layout);
+        if (service is not null && !ServiceHandOver.Follows && ServiceUnit.Running(layout) is null)
+        {
+            Screen.Line($"To let the service {service} run the deployment and write its backups, run as root:");
+            foreach (var command in new ServiceHandOver(layout, service).Commands())
+            {
+                Screen.Command(command);
+            }
+        }
+
         if (answers.RootOfTrust is not ("file" or "tpm2"))
         {
             Screen.Line("After each start of this machine:");
-            Screen.Command(OwnService.StartCommand(layout.Root));
+            if (service is null)
+            {
+                Screen.Command(OwnService.StartCommand(layout.Root));
+            }
+
             Screen.Command(OwnCommand.In(layout, "unseal"));
         }
 

@@ -1,7 +1,10 @@
 using System.CommandLine;
+using System.Runtime.InteropServices;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Etcd;
+using Strongroom.ControlPlane.Regions;
+using Strongroom.Server.Backups;
 using Strongroom.Server.Stores;
 using Strongroom.Server.Terminal;
 
@@ -10,6 +13,8 @@ namespace Strongroom.Server.Init;
 /// <summary><c>strongroom init</c> sets up a production cluster, step by step on a terminal or from a file with answers.</summary>
 internal static class InitCommand
 {
+    public const string Name = "init";
+
     private static readonly Option<string?> AnswersFile = new("--answers")
     {
         Description = "file with answers (JSON); the command asks for missing answers. docs/clusters.md has an example",
@@ -19,7 +24,7 @@ internal static class InitCommand
 
     public static Command Create() =>
         CommandLineOptions.Command(
-            "init",
+            Name,
             "Set up a production cluster step by step. Explains each choice, and prints what to store where. After an interruption, repeat the command.",
             "strongroom init --dir /srv/strongroom",
             RunAsync,
@@ -39,6 +44,9 @@ internal static class InitCommand
         RefuseOtherStore(parsed, layout);
         Screen.Heading($"A production cluster in {layout.Root}");
         layout.Create();
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ =>
+            Screen.Note($"\nInterrupted. To continue, run it again:\n{OwnCommand.In(layout, Name)}")
+        );
         var hasAsked = false;
         var answers = Interview.Run(begun, answered =>
         {
@@ -61,8 +69,27 @@ internal static class InitCommand
         }
 
         await new ProductionSetup(layout, answers, OwnCommand.In(layout, "init")).RunAsync(cancel).ConfigureAwait(false);
-        new Checklist(layout, answers).Show();
+        try
+        {
+            await (ServiceHandOver.Follows ? Task.CompletedTask : BackUpAsync(layout, cancel)).ConfigureAwait(false);
+        }
+        finally
+        {
+            // The cluster exists and its secrets must be stored, even if the backup has failed.
+            new Checklist(layout, answers).Show();
+        }
+
         return 0;
+    }
+
+    // An automatic backup may have run in the middle of the setup, and the next one is due a day later.
+    private static async Task BackUpAsync(Layout layout, CancellationToken cancel)
+    {
+        var cluster = DeploymentFile.Read(layout).Clusters[0];
+        var region = new RegionFiles(layout).RegionOf(cluster);
+        await Screen
+            .ProgressAsync("backing up", report => BackupCommand.StoreAsync(layout, cluster, region, withKms: true, report, cancel), BackupCommand.Describe)
+            .ConfigureAwait(false);
     }
 
     // The choice is stored with the answers. Otherwise a run that continues without the options would create the cluster in SQLite.

@@ -64,6 +64,9 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
         }
 
         await EndpointStart.ShowAsync(layout, cancel).ConfigureAwait(false);
+
+        // The backup that follows can't copy the KMS's records while the KMS creates them.
+        await new Readiness(layout).StartAsync(cancel).ConfigureAwait(false);
     }
 
     // The steps that need an admin. The admin's password is asked for only if a step is left to do.
@@ -124,7 +127,7 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
         if (files.Read(region) != record)
         {
             await files.WriteAsync(region, record, BackupKeyFile(answers), cancel).ConfigureAwait(false);
-            Screen.Done($"daily backups go to {record.Store}");
+            Screen.Done($"daily backups will go to {record.Store}");
         }
     }
 

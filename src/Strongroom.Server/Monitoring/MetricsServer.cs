@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
 using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Endpoint;
+using Strongroom.ControlPlane.Status;
 using Strongroom.Metrics;
 
 namespace Strongroom.Server.Monitoring;
@@ -17,8 +18,9 @@ namespace Strongroom.Server.Monitoring;
 /// <param name="address">Returns the address at which clients reach the servers. Returns null if there is none yet.</param>
 /// <param name="calls">The counters of calls to all servers.</param>
 /// <param name="health">The checks of the servers.</param>
+/// <param name="backups">Returns the state of the clusters' backups.</param>
 /// <param name="loggers">For log messages.</param>
-internal sealed class MetricsServer(Func<IPAddress?> address, CallCounters calls, ServersHealth health, ILoggerFactory loggers)
+internal sealed class MetricsServer(Func<IPAddress?> address, CallCounters calls, ServersHealth health, Func<BackupStatus[]> backups, ILoggerFactory loggers)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly string Version = typeof(MetricsServer).Assembly.GetName().Version?.ToString(3) ?? "0.0.0";
@@ -88,6 +90,16 @@ internal sealed class MetricsServer(Func<IPAddress?> address, CallCounters calls
         }
     }
 
+    internal static IEnumerable<Counter> Backups(BackupStatus[] clusters) =>
+        [
+            .. clusters.Select(one => new Counter($"strongroom_backup_failing{{cluster=\"{one.Cluster}\"}}", one.IsFailing ? 1UL : 0UL, IsGauge: true)),
+            .. clusters.Select(one => new Counter(
+                $"strongroom_complete_backup_timestamp_seconds{{cluster=\"{one.Cluster}\"}}",
+                (ulong)(one.Last?.ToUnixTimeSeconds() ?? 0),
+                IsGauge: true
+            )),
+        ];
+
     private async Task<string> ReadAsync()
     {
         var servers = await Task.WhenAll(health.Checks.Select(async check => (Name: check.Key, Trouble: await check.Value.AskAsync().ConfigureAwait(false))))
@@ -103,6 +115,7 @@ internal sealed class MetricsServer(Func<IPAddress?> address, CallCounters calls
                     ? [new Counter("strongroom_key_stores_failing", (ulong)failing, IsGauge: true)]
                     : Array.Empty<Counter>(),
                 .. Certificates is { } certificates ? await certificates.AskAsync().ConfigureAwait(false) : [],
+                .. Backups(backups()),
                 .. calls.Read(),
             ],
             calls.ReadLatencies(),

@@ -1,11 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Strongroom.ControlPlane.Backups;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Hsms;
-using Strongroom.ControlPlane.Kms;
 using Strongroom.ControlPlane.Status;
+using Strongroom.Server.Backups;
 using Strongroom.Server.Certificates;
 using Strongroom.Server.Supervision;
 using Strongroom.Server.Terminal;
@@ -15,9 +14,6 @@ namespace Strongroom.Server.Status;
 /// <summary><c>strongroom doctor</c> checks the machine and the deployment, and says how to fix what is wrong.</summary>
 internal static class DoctorCommand
 {
-    // One day, and some hours for a backup that has to wait for its HSM.
-    private static readonly TimeSpan Fresh = TimeSpan.FromHours(30);
-
     public static Command Create() =>
         CommandLineOptions.Command(
             "doctor",
@@ -42,7 +38,7 @@ internal static class DoctorCommand
                 [
                     .. Judge(status),
                     .. await new CertificateTable(layout).FindingsAsync(status.Hsms, DateTimeOffset.UtcNow, cancel).ConfigureAwait(false),
-                    .. Backups(layout),
+                    .. Clock(layout),
                     .. ServiceFolders.Check(layout),
                 ],
         ];
@@ -75,8 +71,7 @@ internal static class DoctorCommand
         return findings.Any(finding => finding.IsFault) ? 1 : 0;
     }
 
-    // The deployment makes a backup every day, and people can make others. So only the newest one counts.
-    private static IEnumerable<DoctorFinding> Backups(Layout layout)
+    private static IEnumerable<DoctorFinding> Clock(Layout layout)
     {
         if (ClockStatus.Read(layout) is { } clock)
         {
@@ -84,36 +79,6 @@ internal static class DoctorCommand
                 clock.Text,
                 "If the clock is wrong, correct it. If not, there is nothing to do: docs/decisions/0027-time-that-passed.md"
             );
-        }
-
-        var backups = StoredBackup.All(layout).ToLookup(backup => backup.Cluster);
-        var kms = new KmsFiles(layout).Read()?.Cluster;
-        foreach (var cluster in DeploymentFile.Read(layout).Clusters)
-        {
-            var command = OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--out", "FILE");
-            var newest = backups[cluster.Cluster].MaxBy(backup => backup.Written);
-            if (newest is { LacksKms: true } && cluster.Cluster == kms)
-            {
-                yield return new DoctorFinding(
-                    $"the newest backup of {cluster.Cluster} is without the KMS whose keys it makes",
-                    $"{command} makes one with both, or says what is wrong."
-                );
-            }
-            else if (newest is not null && DateTimeOffset.UtcNow - newest.Written < Fresh)
-            {
-                yield return new DoctorFinding(
-                    string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster} was backed up on {newest.Written.UtcDateTime:yyyy-MM-dd}")
-                );
-            }
-            else if (DateTimeOffset.UtcNow - cluster.Created > Fresh)
-            {
-                yield return new DoctorFinding(
-                    newest is null
-                        ? $"{cluster.Cluster} has no backup here"
-                        : string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster} was last backed up on {newest.Written.UtcDateTime:yyyy-MM-dd}"),
-                    command
-                );
-            }
         }
     }
 
@@ -208,6 +173,11 @@ internal static class DoctorCommand
             yield return server.IsServing
                 ? new DoctorFinding($"served: {server.Text}")
                 : new DoctorFinding($"{server.Name}: not serving: {server.Text}", OwnCommand.Of("logs", "--dir", status.Directory), IsFault: true);
+        }
+
+        foreach (var finding in BackupFindings.Of(status.Directory, status.Backups))
+        {
+            yield return finding;
         }
 
         if (status.SupervisorPid == 0 && status.Hsms.Any(hsm => hsm.State != "down"))

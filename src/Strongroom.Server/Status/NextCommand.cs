@@ -1,4 +1,6 @@
+using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Status;
+using Strongroom.Server.Backups;
 using Strongroom.Server.Supervision;
 using Strongroom.Server.Terminal;
 
@@ -14,6 +16,7 @@ internal static class NextCommand
             "sealed" => In(directory, "unseal"),
             "blank" when hsm.JoinsFromElsewhere => In(directory, "host enroll", "--cluster", hsm.Cluster),
             "blank" when hsm.JoinsHere => In(directory, "hsm add", ["--cluster", hsm.Cluster, .. Ceremony(hsm), "--as", "admin"]),
+            "blank" when new BegunRestore(new Layout(directory), hsm.Cluster).Options is { } options => In(directory, "restore", options),
             "blank" => In(directory, "cluster create", ["--cluster", hsm.Cluster, .. Ceremony(hsm)]),
             "uninitialized" => In(directory, "cluster csr", "--cluster", hsm.Cluster, "--out", "cluster.csr"),
             "initialized" => In(directory, "cluster activate", "--cluster", hsm.Cluster),

@@ -14,6 +14,7 @@ namespace Strongroom.Server.Status;
 /// <param name="Servers">The deployment's other servers.</param>
 /// <param name="Etcd">The members of the etcd that stores the records of a cluster.</param>
 /// <param name="Elsewhere">The HSMs that the clusters have on other machines.</param>
+/// <param name="Backups">The state of each cluster's backups.</param>
 internal sealed record PrintedStatus(
     string Directory,
     int SupervisorPid,
@@ -23,7 +24,8 @@ internal sealed record PrintedStatus(
     KmsStatus? Kms,
     ServerStatus[] Servers,
     EtcdStatus[] Etcd,
-    HsmDescription[] Elsewhere
+    HsmDescription[] Elsewhere,
+    BackupStatus[] Backups
 )
 {
     /// <summary>The certificates that have expired or expire within 90 days. <c>certificate list</c> shows all.</summary>
@@ -39,6 +41,7 @@ internal sealed record PrintedStatus(
             status.Kms,
             status.Servers,
             status.Etcd,
-            status.Elsewhere
+            status.Elsewhere,
+            status.Backups
         );
 }

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Status;
+using Strongroom.Server.Backups;
 using Strongroom.Server.Certificates;
 using Strongroom.Server.Supervision;
 using Strongroom.Server.Terminal;
@@ -22,7 +23,7 @@ internal static class StatusCommand
     public static Command Create() =>
         CommandLineOptions.Command(
             "status",
-            "Show the state, uptime and operations of every HSM. Exits with 1 if an HSM, an API server or a custom key store does not work.",
+            "Show the state, uptime and operations of every HSM. Exits with 1 if an HSM, an API server or a custom key store does not work, or if backups fail.",
             "strongroom status --json",
             RunAsync,
             CommandLineOptions.Directory,
@@ -116,16 +117,7 @@ internal static class StatusCommand
             Screen.Warning($"{clock.Text}.");
         }
 
-        foreach (var (cluster, last) in status.MissedBackups(DateTimeOffset.UtcNow))
-        {
-            Screen.Warning(
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{cluster}: no backup since {last.UtcDateTime:yyyy-MM-dd}. `strongroom backup` makes one; `strongroom logs` says why none was made."
-                )
-            );
-        }
-
+        BackupFindings.Warn(status.Directory, status.Backups);
         foreach (var hsm in status.WeakerRoots)
         {
             Screen.Warning(
@@ -155,7 +147,8 @@ internal static class StatusCommand
             CertificateCommand.Warn(parsed.Layout(), certificates);
         }
 
-        return status is { IsServing: true, ServersServe: true, SupervisorPid: not 0 } && !certificates.Any(one => one.HasExpired(now)) ? 0 : 1;
+        var isFailing = certificates.Any(one => one.HasExpired(now)) || status.Backups.Any(backups => backups.IsFailing);
+        return status is { IsServing: true, ServersServe: true, SupervisorPid: not 0 } && !isFailing ? 0 : 1;
     }
 
     private static string Describe(HsmStatus hsm, ulong behind)

@@ -9,6 +9,7 @@ using Strongroom.ControlPlane.Kms;
 using Strongroom.ControlPlane.Status;
 using Strongroom.ControlPlane.Supervision;
 using Strongroom.Files;
+using Strongroom.Server.Backups;
 using Strongroom.Server.Clusters;
 using Strongroom.Server.Kms;
 using Strongroom.Server.Status;
@@ -86,6 +87,7 @@ internal static partial class StoreCommand
         }
 
         await ShellHint.ShowAsync(layout, cluster, cancel).ConfigureAwait(false);
+        BackupFindings.WarnOfFaults(layout, cluster);
         return 0;
 
         // The admins are asked only once, and only if there is something to accept.

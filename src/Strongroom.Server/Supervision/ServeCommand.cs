@@ -5,6 +5,7 @@ using Strongroom.Aws.Serving;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Endpoint;
 using Strongroom.ControlPlane.Hsms;
+using Strongroom.ControlPlane.Status;
 using Strongroom.ControlPlane.Supervision;
 using Strongroom.ControlPlane.Usage;
 using Strongroom.Kms;
@@ -47,7 +48,7 @@ internal static class ServeCommand
         var (xks, vault) = (XksCommand.Server(layout, factory, calls), VaultCommand.Server(layout, kms, factory, calls));
         var usage = new UsageMeter(layout, TimeProvider.System, factory.CreateLogger("usage"));
         var health = new ServersHealth(kms, xks, vault, TimeProvider.System);
-        var metrics = new MetricsServer(() => AddressOf(layout, xks), calls, health, factory)
+        var metrics = new MetricsServer(() => AddressOf(layout, xks), calls, health, () => BackupCheck.Run(layout, TimeProvider.System.GetUtcNow()), factory)
         {
             Certificates = new(new CertificateTable(layout).MetricsAsync, TimeSpan.FromMinutes(1), [], TimeProvider.System),
         };
@@ -78,7 +79,9 @@ internal static class ServeCommand
         return 0;
     }
 
-    // A deployment may have an external key store proxy but no endpoint.
+    // A deployment may have an external key store proxy but no endpoint. Without both, the metrics of its backups are served beside those of its first HSM.
     private static IPAddress? AddressOf(Layout layout, XksServer xks) =>
-        new EndpointFiles(layout).Read() is { } endpoint ? IPAddress.Parse(endpoint.Address) : xks.Address;
+        new EndpointFiles(layout).Read() is { } endpoint
+            ? IPAddress.Parse(endpoint.Address)
+            : xks.Address ?? DeploymentFile.Read(layout).Hsms.Select(hsm => IPAddress.Parse(hsm.Address)).FirstOrDefault();
 }

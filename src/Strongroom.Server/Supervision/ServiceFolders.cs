@@ -49,15 +49,13 @@ internal static class ServiceFolders
     }
 
     // The supervisor and the servers can use the folder after they have restarted. The HSMs continue to run meanwhile.
-    private static string Allow(string service, string folder)
-    {
-        var settings = $"/etc/systemd/system/{service}.service.d";
-        return $"""
-            Let the service's user write there. Then, as root, allow the folder in the service's unit. The HSMs go on:
-              mkdir -p {settings}
-              printf '[Service]\nReadWritePaths="-%s"\n' {ShellEnvironment.Quote(folder.Replace("%", "%%", StringComparison.Ordinal))} >>{settings}/folders.conf
-              systemctl daemon-reload
-              systemctl kill --kill-whom=main --signal=KILL {service}
-            """;
-    }
+    private static string Allow(string service, string folder) =>
+        string.Join(
+            "\n  ",
+            [
+                "Let the service's user write there. Then, as root, allow the folder in the service's unit. The HSMs go on:",
+                .. ServiceSandbox.Commands(service, [ServiceSandbox.Writable(folder)]),
+                $"systemctl kill --kill-whom=main --signal=KILL {service}",
+            ]
+        );
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using Strongroom.Server.Init;
 
 namespace Strongroom.Server.Terminal;
 
@@ -40,6 +41,8 @@ internal static partial class DeploymentOwner
 
         using var output = OutputFile.Open(parsed);
         output?.HandTo(start);
+        var handOver = ServiceHandOver.For(parsed);
+        handOver?.Announce(start);
 
         // Ctrl-C reaches both processes. This process ignores it, because the command decides what to do.
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, context => context.Cancel = true);
@@ -50,7 +53,7 @@ internal static partial class DeploymentOwner
             output?.Keep();
         }
 
-        return process.ExitCode;
+        return process.ExitCode == 0 && handOver is not null ? await handOver.RunAsync(CancellationToken.None).ConfigureAwait(false) : process.ExitCode;
     }
 
     /// <summary>Explains why root was denied access to a file. Returns null for other failures, and if root did not start this command.</summary>

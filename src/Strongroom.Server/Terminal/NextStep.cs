@@ -1,7 +1,5 @@
 using System.CommandLine;
 using Strongroom.ControlPlane;
-using Strongroom.ControlPlane.Deployment;
-using Strongroom.ControlPlane.Kms;
 
 namespace Strongroom.Server.Terminal;
 
@@ -27,17 +25,10 @@ internal static class NextStep
             Problem.LastHsm =>
                 $"To delete the cluster: {OwnCommand.In(parsed.Layout(), "cluster delete", "--cluster", refusal.Subject)}\nIf it has HSMs on other machines, remove this HSM from one of those.",
             Problem.NoOtherHsmServes => OwnCommand.In(parsed.Layout(), "status"),
-            Problem.KmsInTheWay => KeepOne(parsed.Layout(), refusal.Subject),
             Problem.WrongFile => "Copy it again, and take --sha256 from what the other machine printed.",
             Problem.EtcdMissing => "As root: apt-get install etcd-server",
             Problem.PassphraseNeeded => $"Make the HSM there yourself. On that machine: {OwnCommand.Elsewhere(parsed.Layout().Root, refusal.Subject)}",
             Problem.ProgramMissing => "Start with ./strongroom of the repository, which builds everything into one folder.",
             _ => null,
         };
-
-    private static string KeepOne(Layout layout, string folder)
-    {
-        var (made, arrived) = (ShellEnvironment.Quote(Path.Combine(layout.Root, folder)), ShellEnvironment.Quote(new KmsInBackups(layout).Arrival));
-        return $"To use the backup's, move the other one aside and repeat the command:\n{OwnCommand.In(layout, "stop")} && mv {made} {made}-before-restore\nTo do without the backup's: rm -r {arrived}";
-    }
 }

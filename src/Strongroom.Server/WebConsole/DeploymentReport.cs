@@ -21,15 +21,7 @@ internal sealed class DeploymentReport(Layout layout, LoadHistory load, TimeProv
             .Judge(status)
             .Where(finding => finding.Remedy is not null)
             .Concat(await new CertificateTable(layout).FindingsAsync(status.Hsms, now, cancel).ConfigureAwait(false))
-            .Concat(ClockStatus.Read(layout) is { } clock ? [new DoctorFinding(clock.Text)] : [])
-            .Concat(
-                status
-                    .MissedBackups(now)
-                    .Select(one => new DoctorFinding(
-                        $"{one.Cluster} has had no backup for {(int)(now - one.Last).TotalHours} hours",
-                        "strongroom logs --hsm servers"
-                    ))
-            );
+            .Concat(ClockStatus.Read(layout) is { } clock ? [new DoctorFinding(clock.Text)] : []);
         return new JsonObject
         {
             ["Findings"] = Members.Array(

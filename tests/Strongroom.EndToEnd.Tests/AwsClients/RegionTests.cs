@@ -55,6 +55,9 @@ public sealed class RegionTests(QuickstartDeployment lost) : IDisposable
                 folder: _scratch.Folder
             )
             .MustSucceed();
+        Assert.Contains("is restored without its KMS", run.Errors, StringComparison.Ordinal);
+        _spare.WaitUntilServing();
+        FirstMessage.MustOpen(_spare.Dir, lost.Dir);
         Assert.Contains(label, run.Output, StringComparison.Ordinal);
         Assert.Contains("Successfully replicated key", run.Output, StringComparison.Ordinal);
         Assert.Contains("made afterwards", run.Output.Split("== in the clone ==")[1], StringComparison.Ordinal);
@@ -80,7 +83,10 @@ public sealed class RegionTests(QuickstartDeployment lost) : IDisposable
                     + "/env && aws cloudhsmv2 describe-backups --query 'length(Backups)')\" = \"$(ls backups/*.json | wc -l)\" ]; do sleep 0.5; done"
             ) // an automatic one may be there too
             .AppendLine(commands[2].Replace("--as admin", "--as-password-file admin.password", StringComparison.Ordinal))
+            .AppendLine($"if strongroom status --dir '{_spare.Dir}'; then exit 1; fi")
+            .AppendLine(commands[3])
             .AppendLine($". '{_spare.Dir}/env'")
+            .AppendLine("until aws cloudhsmv2 describe-clusters --region xx-west-1 --query 'Clusters[0].State' | grep ACTIVE; do sleep 0.5; done")
             .AppendLine(
                 "pkcs11-tool --module \"$STRONGROOM_PKCS11_MODULE\" --login --pin \"crypto_user:$(cat crypto_user.password)\" --list-objects --type secrkey"
             )

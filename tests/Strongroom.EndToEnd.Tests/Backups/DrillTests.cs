@@ -18,6 +18,7 @@ public sealed class DrillTests : IDisposable
         var hsm = _old.OnlyHsm().GetProperty("hsm").GetString()!;
         using (var token = Token.Of(_old))
         {
+            StoreThatFailsIsReported();
             var makers = new KeyMakers(token, "before the loss");
             makers.WaitForMore(20);
             _old.Strongroom("backup", "--out", _safe["while-it-is-busy"]).MustSucceed();
@@ -43,6 +44,8 @@ public sealed class DrillTests : IDisposable
             _new.Strongroom(restore).MustFail("--root-key");
             _new.Strongroom([.. restore, "--root-key", AnotherKey()]).MustFail("can't be decrypted");
             _new.Strongroom([.. restore, "--root-key", _safe["root.key"]]).MustSucceed();
+            _new.Strongroom([.. restore, "--root-key", _safe["root.key"]]).MustSucceed(); // repeated
+            Assert.Contains(_safe["store"], _new.Strongroom("region", "list").Output, StringComparison.Ordinal);
             Assert.Equal("unaccepted", _new.OnlyHsm().GetProperty("state").GetString());
             _new.WaitForText("status", "strongroom store accept");
             string[] accept = ["store", "accept", "--as-password-file", _safe["admin.password"]];
@@ -72,6 +75,20 @@ public sealed class DrillTests : IDisposable
         _old.Dispose();
         _new.Dispose();
         _safe.Dispose();
+    }
+
+    private void StoreThatFailsIsReported()
+    {
+        string[] backup = ["backup", "--region", "xx-central-1"];
+        Directory.CreateDirectory(_safe["store"]);
+        _old.Strongroom("region", "store", "--region", "xx-central-1", "--store", _safe["store"], "--key", _safe["region.key"]).MustSucceed();
+        Directory.Move(_safe["store"], _safe["unmounted"]);
+        _old.Strongroom(backup).MustFail("has not reached");
+        _old.Strongroom("status").MustFail("do not reach the store");
+        Directory.Move(_safe["unmounted"], _safe["store"]);
+        _old.Strongroom(backup).MustSucceed();
+        Assert.True(Directory.GetFiles(_safe["store"], "*.backup").Length >= 2);
+        _old.WaitUntilServing();
     }
 
     private string AnotherKey()

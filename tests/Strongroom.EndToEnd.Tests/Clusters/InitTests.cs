@@ -44,6 +44,9 @@ public sealed class InitTests : IDisposable
         Sign(Path.Combine(_deployment.Dir, "customer"));
         var done = _deployment.Strongroom("init").MustSucceed();
         Assert.Contains("Store these now", done.Output, StringComparison.Ordinal);
+        Assert.Contains(Directory.GetFiles(_scratch["backups"], "*.backup"), backup =>
+            File.ReadLines(backup).First().StartsWith("strongroom-backup 3 ", StringComparison.Ordinal)
+        );
         Assert.Equal(["active", "active"], _deployment.Status().GetProperty("hsms").EnumerateArray().Select(hsm => hsm.GetProperty("state").GetString()));
 
         // Nothing is left to do, so nobody is asked for a password.
@@ -108,6 +111,7 @@ public sealed class InitTests : IDisposable
             Answer(interrupted, "Folder for the roots", $"{vault}/roots");
             interrupted.Await("Folder for the CA");
             interrupted.Interrupt();
+            interrupted.Await("run it again");
             Assert.NotEqual(0, interrupted.AwaitEnd());
         }
 

@@ -174,7 +174,10 @@ public sealed class RootOfTrustTests : IDisposable
         _deployment.Strongroom("backup", "--without-kms", "--out", _scratch["backup"]).MustSucceed();
         string[] restore = ["restore", "--backup", _scratch["backup"], "--ceremony", Path.Combine(_deployment.Dir, "ceremony")];
         _restored.Strongroom(restore).MustFail("for its shares");
-        _restored.StrongroomWith(shares, "unseal").MustSucceed();
+        Assert.Contains(" restore --dir", _restored.StrongroomWith(shares, "unseal").MustSucceed().Output, StringComparison.Ordinal);
+
+        // In one run, the same shares unseal the new HSM and open the backup.
+        _restored.Strongroom("stop").MustSucceed();
         _restored.StrongroomWith(shares, restore).MustSucceed();
         Assert.Equal(["shares unaccepted"], States(_restored));
     }

@@ -27,6 +27,12 @@ internal sealed class FakeFleet : IHsmFleet
     /// <summary>Whether a cluster's last HSM must stay, as where the KMS makes its keys.</summary>
     public bool KeepsLast { get; set; }
 
+    /// <summary>Whether every cluster has a KMS.</summary>
+    public bool IsKmsCreated { get; set; }
+
+    /// <summary>Why backups lack the KMS; null if they have it.</summary>
+    public string? KmsFault { get; set; }
+
     /// <summary>Backups that have a file, by id.</summary>
     public HashSet<string> Files { get; } = [];
 
@@ -201,8 +207,14 @@ internal sealed class FakeFleet : IHsmFleet
     {
         var hsm = (await LookAsync(cluster.Cluster, cancel)).Hsms.FirstOrDefault(hsm => hsm.IsServing) ?? throw new ControlPlaneException("No HSM answers.");
         Do("backup", () => Files.Add(backup.Backup));
-        return new WrittenBackup(hsm.Hsm, Bytes);
+        return new WrittenBackup(hsm.Hsm, Bytes) { HasKms = IsKmsCreated && KmsFault is null, KmsFault = KmsFault };
     }
+
+    public bool HasKms(string cluster) => IsKmsCreated;
+
+    public bool IsWaiting(BackupEntry backup) => false;
+
+    public DateTime StoreSet(string region) => default;
 
     public IReadOnlyList<FoundBackup> FindBackups(IReadOnlySet<string> known) => [];
 

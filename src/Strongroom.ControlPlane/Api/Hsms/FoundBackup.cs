@@ -8,4 +8,8 @@ namespace Strongroom.ControlPlane.Api.Hsms;
 /// <param name="File">The content of its first line.</param>
 /// <param name="Bytes">The size of its file.</param>
 /// <param name="Written">When it was written, UTC.</param>
-internal sealed record FoundBackup(string Backup, string Region, BackupFile File, long Bytes, DateTimeOffset Written);
+internal sealed record FoundBackup(string Backup, string Region, BackupFile File, long Bytes, DateTimeOffset Written)
+{
+    /// <summary>Its newest commit. Null if that is not known.</summary>
+    public BackupPosition? Position { get; init; }
+}

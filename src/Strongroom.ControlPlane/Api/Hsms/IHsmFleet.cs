@@ -64,6 +64,15 @@ internal interface IHsmFleet
     /// <summary>Writes a backup to the file of its record, and keeps a copy of the root key that opens it.</summary>
     Task<WrittenBackup> BackupAsync(ClusterEntry cluster, BackupEntry backup, CancellationToken cancel);
 
+    /// <summary>Whether the deployment has a KMS that makes its keys in this cluster.</summary>
+    bool HasKms(string cluster);
+
+    /// <summary>Whether a backup's file is in DIR, although its region has a store.</summary>
+    bool IsWaiting(BackupEntry backup);
+
+    /// <summary>When a command last set the store of one of <see cref="StoredRegions"/>.</summary>
+    DateTime StoreSet(string region);
+
     /// <summary>Finds backups that commands have written to the regions' folders, and keeps copies of the root keys that open them.</summary>
     /// <param name="known">Ids of backups that are already known.</param>
     IReadOnlyList<FoundBackup> FindBackups(IReadOnlySet<string> known);

@@ -2,6 +2,7 @@ using Strongroom.Client;
 using Strongroom.ControlPlane.Api.Records;
 using Strongroom.ControlPlane.Backups;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Kms;
 using Strongroom.ControlPlane.Regions;
 using Strongroom.Files;
 
@@ -10,7 +11,7 @@ namespace Strongroom.ControlPlane.Api.Hsms;
 // Writes backups, and keeps the root keys that open them. A region is a directory. LocalFleet.Regions.cs handles regions with a store outside DIR.
 internal sealed partial class LocalFleet
 {
-    private const string Ending = ".backup";
+    private const string Ending = RegionUpload.Ending;
 
     private readonly RootKeyCopies _rootKeys = new(layout);
 
@@ -19,18 +20,35 @@ internal sealed partial class LocalFleet
         _rootKeys.Keep(Hsms(cluster.Cluster));
         var file = BackupFileOf(backup);
         Directory.CreateDirectory(Path.GetDirectoryName(file)!, PrivateFile.OwnerOnlyDirectory);
+        var (deployed, hasKms) = (Deployed(cluster), HasKms(cluster.Cluster));
+        var isKmsElsewhere = !hasKms && await new ManualBackups(layout).HasKmsServerAsync(deployed, cancel).ConfigureAwait(false);
         try
         {
-            await _clusters.BackupAsync(Deployed(cluster), file, withKms: true, report: null, cancel).ConfigureAwait(false);
+            return await WriteAsync(hasKms).ConfigureAwait(false);
         }
-        catch (HsmRefusedException refused) when (!cancel.IsCancellationRequested)
+        catch (Exception refused) when (hasKms && refused is HsmRefusedException or ControlPlaneException && !cancel.IsCancellationRequested)
         {
-            // Damaged KMS records must not prevent a backup of the cluster, so make the backup without them.
-            await _clusters.BackupAsync(Deployed(cluster), file, withKms: false, report: null, cancel).ConfigureAwait(false);
-            return Written(file) with { WithoutKms = refused.Message };
+            // A damaged KMS must not prevent a backup of the cluster.
+            return await WriteAsync(withKms: false).ConfigureAwait(false) with { KmsFault = (refused as HsmRefusedException)?.Cause ?? refused.Message };
         }
 
-        return Written(file);
+        async Task<WrittenBackup> WriteAsync(bool withKms)
+        {
+            var made = await _clusters.BackupAsync(deployed, file, withKms, report: null, cancel).ConfigureAwait(false);
+            return Written(file) with { Position = new(made.Epoch, made.Sequence), HasKms = made.KmsRecords is not null, IsKmsElsewhere = isKmsElsewhere };
+        }
+    }
+
+    public bool HasKms(string cluster)
+    {
+        try
+        {
+            return Read().Clusters.Any(known => known.Cluster == cluster) && new KmsFiles(layout).Read()?.Cluster == cluster;
+        }
+        catch (ControlPlaneException)
+        {
+            return true; // The attempt to back it up reports the error.
+        }
     }
 
     public IReadOnlyList<FoundBackup> FindBackups(IReadOnlySet<string> known)
@@ -49,7 +67,10 @@ internal sealed partial class LocalFleet
             where !known.Contains(id) && ResourceName.IsOf(id, "backup-")
             let backup = BackupFile.ReadOrNull(file.FullName)
             where backup is not null
-            select new FoundBackup(id, region, backup, file.Length, file.LastWriteTimeUtc),
+            select new FoundBackup(id, region, backup, file.Length, backup.Made ?? file.LastWriteTimeUtc)
+            {
+                Position = BackupPosition.Find(layout, file.FullName),
+            },
         ];
         _rootKeys.Keep(Read().Hsms.Where(hsm => found.Any(backup => backup.File.Hsm == hsm.Hsm)));
         return found;
@@ -78,8 +99,7 @@ internal sealed partial class LocalFleet
         if (_regions.Read(backup.Region) is { } stored)
         {
             using var store = RegionFiles.Open(stored);
-            await store.DeleteAsync(backup.Backup + StoredBackupCard.Ending, cancel).ConfigureAwait(false);
-            await store.DeleteAsync(backup.Backup + Ending, cancel).ConfigureAwait(false);
+            await RegionUpload.DeleteAsync(store, backup, cancel).ConfigureAwait(false);
         }
 
         if (Directory.Exists(layout.RegionBackups(backup.Region)))
@@ -116,7 +136,11 @@ internal sealed partial class LocalFleet
         }
     }
 
-    private static WrittenBackup Written(string file) => new(BackupFile.Read(file).Hsm, new FileInfo(file).Length);
+    private static WrittenBackup Written(string file)
+    {
+        var header = BackupFile.Read(file);
+        return new(header.Hsm, new FileInfo(file).Length) { HasKms = header.HasKms };
+    }
 
     private string BackupFileOf(BackupEntry backup) => Path.Combine(layout.RegionBackups(backup.Region), backup.Backup + Ending);
 

@@ -7,6 +7,7 @@ using Strongroom.ControlPlane.Ceremony;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Hsms;
+using Strongroom.ControlPlane.Kms;
 using Strongroom.ControlPlane.Supervision;
 using Strongroom.Files;
 using Strongroom.Wire;
@@ -37,20 +38,7 @@ internal sealed partial class LocalFleet
         using var turn = await ChangeTurn.TakeAsync(layout, cancel).ConfigureAwait(false);
         if (Hsms(cluster.Cluster) is not [var hsm] || await StartAsync(hsm, cancel).ConfigureAwait(false) == HsmState.Blank)
         {
-            // A blank HSM has no keys. So if an interrupted restore has left a store, nothing can open that store any more.
-            await RemoveInTurnAsync(cluster, wanted.Hsm, cancel).ConfigureAwait(false);
-            hsm = await MakeAsync(cluster, wanted, cancel).ConfigureAwait(false);
-            await using var control = Control(hsm.Hsm);
-            await UseAsync(
-                    backup,
-                    async file =>
-                    {
-                        await control.RestoreAsync(file, default, BackupKey(backup.Hsm!), cancel).ConfigureAwait(false);
-                        return true;
-                    },
-                    cancel
-                )
-                .ConfigureAwait(false);
+            await UseAsync(backup, file => RestoreAsync(cluster, wanted, file, cancel), cancel).ConfigureAwait(false);
         }
 
         _clusters.KeepTrust(Deployed(cluster), (await _clusters.GetCertificatesAsync(Deployed(cluster), cancel).ConfigureAwait(false)).TrustAnchor);
@@ -80,6 +68,31 @@ internal sealed partial class LocalFleet
             await CertifyAsync(hsm, cancel).ConfigureAwait(false);
             await _membership.JoinAsync(Deployed(cluster), hsm, hsm.Ceremony ?? layout.Ceremony, [], cancel).ConfigureAwait(false);
         }
+    }
+
+    private async Task<HsmRecord> RestoreAsync(ClusterEntry cluster, HsmTask wanted, string file, CancellationToken cancel)
+    {
+        var backup = BackupFile.Read(file);
+        if (backup.RootOfTrust != RootOfTrust)
+        {
+            throw new ControlPlaneException(
+                $"The API can't ask for the {backup.RootOfTrust} of the backup. Delete this HSM and its cluster, and use the command strongroom restore."
+            );
+        }
+
+        // A blank HSM has no keys. So if an interrupted restore has left a store, nothing can open that store any more.
+        await RemoveInTurnAsync(cluster, wanted.Hsm, cancel).ConfigureAwait(false);
+        var hsm = await MakeAsync(cluster, wanted, cancel).ConfigureAwait(false);
+
+        // The backup's KMS has its own accounts, which would replace those of the API's callers. So it waits until an administrator decides that.
+        var kms = new KmsInBackups(layout);
+        await using var control = Control(hsm.Hsm);
+        await (
+            backup.HasKms && kms.TryReserve(Deployed(cluster))
+                ? control.RestoreAsync(file, default, BackupKey(backup.Hsm), kms.StoreFor(Deployed(cluster)), kms.Arrival, cancel)
+                : control.RestoreAsync(file, default, BackupKey(backup.Hsm), cancel)
+        ).ConfigureAwait(false);
+        return hsm;
     }
 
     // Creates an HSM and returns it when it is running, blank and certified.

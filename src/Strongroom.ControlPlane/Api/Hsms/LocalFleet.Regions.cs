@@ -12,6 +12,10 @@ internal sealed partial class LocalFleet
 
     public IReadOnlyList<string> StoredRegions => _regions.Stored;
 
+    public bool IsWaiting(BackupEntry backup) => _regions.IsWaiting(backup);
+
+    public DateTime StoreSet(string region) => File.GetLastWriteTimeUtc(_regions.RecordFile(region));
+
     public async Task<RegionSight> StoreAsync(string region, IReadOnlyList<BackupEntry> known, CancellationToken cancel)
     {
         if (_regions.Read(region) is not { } stored)
@@ -23,10 +27,17 @@ internal sealed partial class LocalFleet
         using var store = RegionFiles.Open(stored);
         foreach (var backup in known.Where(backup => backup.State == BackupState.Ready && File.Exists(BackupFileOf(backup))))
         {
-            await StoreAsync(store, backup, key, cancel).ConfigureAwait(false);
+            await RegionUpload.PutAsync(layout, store, backup, BackupFileOf(backup), cancel).ConfigureAwait(false);
+
+            // If the region has got another store meanwhile, the next step puts the file there.
+            if (_regions.Read(region) == stored)
+            {
+                File.Delete(BackupFileOf(backup));
+            }
         }
 
-        var there = (await store.ListAsync(cancel).ConfigureAwait(false))
+        var names = (await store.ListAsync(cancel).ConfigureAwait(false)).ToHashSet();
+        var there = names
             .Where(name => name.EndsWith(StoredBackupCard.Ending, StringComparison.Ordinal))
             .Select(name => name[..^StoredBackupCard.Ending.Length])
             .ToHashSet();
@@ -47,20 +58,15 @@ internal sealed partial class LocalFleet
             [.. found],
             [.. known.Where(backup => backup.IsForeign && !there.Contains(backup.Backup)).Select(backup => backup.Backup)],
             unreadable
-        );
-    }
-
-    // A card describes a backup in the store. It is written last and deleted first, so a backup without a card is from an interrupted step.
-    private async Task StoreAsync(IRegionStore store, BackupEntry backup, byte[] key, CancellationToken cancel)
-    {
-        var file = BackupFileOf(backup);
-        await store.PutAsync(backup.Backup + Ending, file, cancel).ConfigureAwait(false);
-        var rootKey = File.Exists(BackupKey(backup.Hsm!)) ? await File.ReadAllBytesAsync(BackupKey(backup.Hsm!), cancel).ConfigureAwait(false) : null;
-        var card = file + ".card";
-        DurableFile.Replace(card, StoredBackupCard.Write(backup, rootKey, key), PrivateFile.OwnerOnly);
-        await store.PutAsync(backup.Backup + StoredBackupCard.Ending, card, cancel).ConfigureAwait(false);
-        File.Delete(card);
-        File.Delete(file);
+        )
+        {
+            Missing =
+            [
+                .. from backup in known
+                where backup is { IsForeign: false, State: BackupState.Ready } && !IsWaiting(backup) && !RegionUpload.IsListed(names, backup)
+                select backup.Backup,
+            ],
+        };
     }
 
     private async Task<BackupEntry> TakeUpAsync(IRegionStore store, string region, string id, byte[] key, CancellationToken cancel)

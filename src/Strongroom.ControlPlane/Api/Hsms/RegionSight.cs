@@ -9,4 +9,7 @@ namespace Strongroom.ControlPlane.Api.Hsms;
 internal sealed record RegionSight(BackupEntry[] Found, string[] Gone, string Unreadable)
 {
     public static RegionSight Nothing { get; } = new([], [], "");
+
+    /// <summary>Ids of this deployment's backups that should be in the store, but are not.</summary>
+    public string[] Missing { get; init; } = [];
 }

@@ -1,4 +1,5 @@
 using Strongroom.Aws;
+using Strongroom.ControlPlane.Backups;
 
 namespace Strongroom.ControlPlane.Api.Records;
 
@@ -14,6 +15,9 @@ internal sealed record ApiRecord(int Format, ClusterEntry[] Clusters, BackupEntr
     public const int CurrentFormat = 1;
 
     public static ApiRecord Empty { get; } = new(CurrentFormat, [], []);
+
+    /// <summary>The regions' stores that can't be used now. Null if none has ever failed.</summary>
+    public StoreFault[]? StoreFaults { get; init; }
 
     public ClusterEntry? Find(string cluster) => Clusters.FirstOrDefault(entry => entry.Cluster == cluster);
 
@@ -49,11 +53,14 @@ internal sealed record ApiRecord(int Format, ClusterEntry[] Clusters, BackupEntr
 
     /// <summary>The cluster's own backups, oldest first. Backups that belong to an earlier owner of the same cluster id are not included.</summary>
     public IEnumerable<BackupEntry> BackupsOf(ClusterEntry cluster) =>
-        Backups.Where(backup =>
-            backup is { Origin: null, IsForeign: false }
-            && backup.Content == cluster.Cluster
-            && backup.Account == cluster.Account
-            && backup.Region == cluster.Region
+        BackupHistory.Sort(
+            cluster,
+            Backups.Where(backup =>
+                backup is { Origin: null, IsForeign: false }
+                && backup.Content == cluster.Cluster
+                && backup.Account == cluster.Account
+                && backup.Region == cluster.Region
+            )
         );
 
     /// <summary>
@@ -61,12 +68,9 @@ internal sealed record ApiRecord(int Format, ClusterEntry[] Clusters, BackupEntr
     /// created from.
     /// </summary>
     public BackupEntry? BackupToRestore(ClusterEntry cluster) =>
-        BackupsOf(cluster).LastOrDefault(backup => backup.State == BackupState.Ready && IsSince(cluster, backup))
+        BackupsOf(cluster).LastOrDefault(backup => backup.State == BackupState.Ready && BackupHistory.IsSinceCreation(cluster, backup))
         ?? Backups.FirstOrDefault(backup => backup.State == BackupState.Ready && backup.Backup == cluster.SourceBackup);
 
-    /// <summary>The last backup that was started since the cluster was created; null if there is none.</summary>
-    public BackupEntry? LastBackupOf(ClusterEntry cluster) => BackupsOf(cluster).LastOrDefault(backup => IsSince(cluster, backup));
-
-    private static bool IsSince(ClusterEntry cluster, BackupEntry backup) =>
-        backup.ClusterMade is { } made ? made == cluster.Created : backup.Created >= cluster.Created;
+    /// <summary>The newest backup since the cluster was created, even if it is not finished; null if there is none.</summary>
+    public BackupEntry? LastBackupOf(ClusterEntry cluster) => BackupsOf(cluster).LastOrDefault(backup => BackupHistory.IsSinceCreation(cluster, backup));
 }

@@ -1,4 +1,5 @@
 using Strongroom.Aws;
+using Strongroom.ControlPlane.Backups;
 
 namespace Strongroom.ControlPlane.Api.Records;
 
@@ -35,7 +36,8 @@ internal sealed record BackupEntry(
     public bool IsDeleted { get; init; }
 
     /// <summary>
-    /// When RestoreBackup cancelled its deletion. The retention period starts again at this time. Otherwise the backup would be deleted again immediately.
+    /// When RestoreBackup cancelled its deletion, or when its file was found. The retention period starts again at this time. Otherwise an old backup would
+    /// expire immediately.
     /// </summary>
     public DateTimeOffset? Restored { get; init; }
 
@@ -67,6 +69,24 @@ internal sealed record BackupEntry(
 
     /// <summary>Whether it was made by another deployment that shares the region's store.</summary>
     public bool IsForeign { get; init; }
+
+    /// <summary>Whether a command or a person put its file into the region's folder.</summary>
+    public bool IsFound { get; init; }
+
+    /// <summary>Whether its file had arrived in the region's store, and was no longer there at the last check.</summary>
+    public bool IsMissing { get; init; }
+
+    /// <summary>Its newest commit. Null if that is not known.</summary>
+    public BackupPosition? Position { get; init; }
+
+    /// <summary>Whether it contains a KMS. Null in records of earlier releases.</summary>
+    public bool? HasKms { get; init; }
+
+    /// <summary>Why the deployment's KMS could not be included; null if nothing failed.</summary>
+    public string? KmsFault { get; init; }
+
+    /// <summary>Whether its cluster had a KMS without a server in this deployment.</summary>
+    public bool IsKmsElsewhere { get; init; }
 
     public string Arn => Arns.Of(Region, Account, $"backup/{Backup}");
 

@@ -1,5 +1,6 @@
 using Strongroom.ControlPlane.Api.Clusters;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.ControlPlane.Kms;
 using Strongroom.Files;
 
 namespace Strongroom.ControlPlane.Api.Records;
@@ -19,6 +20,8 @@ internal static class Ownership
     /// </summary>
     public static void Take(ApiFile records, Layout layout, string account, string region)
     {
+        TakeFromReplaced(records, new KmsInBackups(layout).ReplacedAccountsFile, account);
+
         // Move the files first. If this is interrupted, the record still shows that the backups have no account.
         var moved = records
             .Current.Backups.Where(backup => backup.Account == Nobody && IsMoved(layout, backup, region))
@@ -68,6 +71,25 @@ internal static class Ownership
         );
 
         bool IsFree(ClusterEntry cluster) => cluster.Account == Nobody || (cluster.IsAdopted && cluster.Account != account);
+    }
+
+    // A restored KMS has replaced the endpoint and its accounts. Their clusters and backups stay in their regions.
+    private static void TakeFromReplaced(ApiFile records, string file, string account)
+    {
+        var replaced = File.Exists(file) ? File.ReadAllLines(file) : null;
+        if (replaced is null || replaced.Contains(account))
+        {
+            return;
+        }
+
+        records.Change(record =>
+            record with
+            {
+                Clusters = [.. record.Clusters.Select(cluster => replaced.Contains(cluster.Account) ? cluster with { Account = account } : cluster)],
+                Backups = [.. record.Backups.Select(backup => replaced.Contains(backup.Account) ? backup with { Account = account } : backup)],
+            }
+        );
+        File.Delete(file);
     }
 
     // Moves the backup's file to the new region, and returns whether it is there. A backup in a store outside DIR stays in its region.

@@ -18,6 +18,9 @@ internal sealed class BackupSteps(ApiFile records, IHsmFleet fleet, RegionSteps 
     // People who create a cluster with commands add its users and keys next. The first backup waits for them.
     private static readonly TimeSpan FirstAfter = TimeSpan.FromMinutes(5);
 
+    // The KMS may have been unreadable only for a moment, for example while it started.
+    private static readonly TimeSpan RetryKmsAfter = TimeSpan.FromMinutes(1);
+
     // The backups that this process is writing. If the record lists another backup as being written, that backup was interrupted.
     private readonly HashSet<string> _writing = new(StringComparer.Ordinal);
     private readonly Lock _lock = new();
@@ -25,15 +28,15 @@ internal sealed class BackupSteps(ApiFile records, IHsmFleet fleet, RegionSteps 
     public DateTimeOffset Now => time.GetUtcNow();
 
     /// <summary>
-    /// Whether an active cluster needs a backup: it has none, its last one is a day old, or it has gained or lost an HSM since then. The last backup is the one
-    /// that was started last, whatever its date is. So a clock that was set forward and back causes only one backup, not one after the other.
+    /// Whether an active cluster needs a backup: it has none, its newest one is a day old or lacks the KMS, or it has gained or lost an HSM since then. A new
+    /// automatic backup is the newest, whatever its date is. So a clock that was set forward and back causes only one backup, not one after the other.
     /// </summary>
     public bool IsDue(ClusterEntry cluster) =>
         cluster is { IsDeployed: true, Stage: ClusterStage.Active }
         && (
             records.Current.LastBackupOf(cluster) is not { } last
                 ? !cluster.IsAdopted || IsPast(cluster.Created, FirstAfter)
-                : IsPast(last.Created, MakeEvery) || last.Hsms?.Order().SequenceEqual(HsmsOf(cluster)) == false
+                : IsPast(last.Created, MakeEvery) || last.Hsms?.Order().SequenceEqual(HsmsOf(cluster)) == false || NeedsKms(cluster, last)
         );
 
     /// <exception cref="ControlPlaneException">No HSM has anything to back up.</exception>
@@ -69,7 +72,7 @@ internal sealed class BackupSteps(ApiFile records, IHsmFleet fleet, RegionSteps 
             var written = await fleet.BackupAsync(cluster, backup, cancel).ConfigureAwait(false);
             Keep(backup, written);
             log.BackupMade(backup.Backup, cluster.Cluster);
-            if (written.WithoutKms is { } cause)
+            if (written.KmsFault is { } cause)
             {
                 log.BackupLacksKms(backup.Backup, cluster.Cluster, cause);
             }
@@ -118,7 +121,11 @@ internal sealed class BackupSteps(ApiFile records, IHsmFleet fleet, RegionSteps 
         {
             Hsm = found.File.Hsm,
             Bytes = found.Bytes,
-            ClusterMade = cluster?.Created,
+            IsFound = true,
+            Restored = Now,
+            Position = found.Position,
+            HasKms = found.File.HasKms,
+            ClusterMade = cluster?.Created.ToUnixTimeSeconds() <= found.Written.ToUnixTimeSeconds() ? cluster!.Created : null,
             Hsms = cluster is null ? null : HsmsOf(cluster),
         };
     }
@@ -146,7 +153,19 @@ internal sealed class BackupSteps(ApiFile records, IHsmFleet fleet, RegionSteps 
 
     private void Keep(BackupEntry backup, WrittenBackup written)
     {
-        Change(backup, entry => entry with { State = BackupState.Ready, Hsm = written.Hsm, Bytes = written.Bytes });
+        Change(backup, entry =>
+            entry with
+            {
+                State = BackupState.Ready,
+                Hsm = written.Hsm,
+                Bytes = written.Bytes,
+                Position = written.Position ?? entry.Position,
+                HasKms = written.HasKms,
+                KmsFault = written.KmsFault,
+                IsKmsElsewhere = written.IsKmsElsewhere,
+                IsMissing = false,
+            }
+        );
         regions.Hurry(backup.Region);
     }
 
@@ -185,13 +204,25 @@ internal sealed class BackupSteps(ApiFile records, IHsmFleet fleet, RegionSteps 
         log.BackupDeleted(backup.Backup, cause);
     }
 
-    // Copies have no cluster, so no retention policy applies to them. The last backup of a cluster never expires.
+    // Copies have no cluster, so no retention policy applies to them. A backup expires only when a newer one replaces it.
     private bool IsExpired(BackupEntry backup) =>
         backup is { State: BackupState.Ready, NeverExpires: false, Origin: null }
         && records.Current.Find(backup.Content) is { } cluster
         && TimeSpan.FromDays(cluster.RetentionDays) is var retention
         && passed.IsOver((backup.Restored ?? backup.Created) + retention, retention)
-        && records.Current.BackupsOf(cluster).SkipWhile(other => other.Backup != backup.Backup).Skip(1).Any(other => other.State == BackupState.Ready);
+        && records.Current.BackupsOf(cluster).SkipWhile(other => other.Backup != backup.Backup).Skip(1).Any(newer => Replaces(newer, backup));
+
+    // Records of earlier releases do not say whether a backup has the KMS.
+    private bool Replaces(BackupEntry newer, BackupEntry backup) =>
+        newer is { State: BackupState.Ready, IsMissing: false }
+        && (!fleet.IsWaiting(newer) || fleet.IsWaiting(backup))
+        && (newer.HasKms == true || !(backup.HasKms ?? fleet.HasKms(backup.Content)));
+
+    // A failure is retried only once. Otherwise a damaged KMS would fill the store with incomplete backups.
+    private bool NeedsKms(ClusterEntry cluster, BackupEntry last) =>
+        last.HasKms == false
+        && fleet.HasKms(cluster.Cluster)
+        && (last.KmsFault is null || (IsPast(last.Created, RetryKmsAfter) && records.Current.BackupsOf(cluster).SkipLast(1).LastOrDefault()?.KmsFault is null));
 
     private bool IsPast(DateTimeOffset then, TimeSpan wait) => (Now - then).Duration() >= wait;
 
