@@ -534,7 +534,7 @@ typedef struct sr_certificate_life {
     sr_bytes name; /* cluster, customer-ca, hardware-owner or hardware-manufacturer */
     sr_bytes subject; /* in the form of RFC 4514 */
     uint64_t not_after; /* seconds since 1970 */
-    uint64_t warning; /* 60, 30 or 7 if it expires within this number of days; else 0 */
+    uint64_t warning; /* 90, 60, 30 or 7 if it expires within this number of days; else 0 */
 } sr_certificate_life;
 
 /* A disk on which an HSM stores data. */

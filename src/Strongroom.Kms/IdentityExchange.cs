@@ -19,6 +19,7 @@ internal sealed class IdentityExchange(RecordStore store, SharedRecords shared, 
 
     // Whether this server has completed a first exchange, in this process or in an earlier one.
     private bool _hasJoined;
+    private IdentitiesRecord? _received;
 
     public Task RunAsync(CancellationToken stop) =>
         Background.RepeatAsync(
@@ -33,6 +34,7 @@ internal sealed class IdentityExchange(RecordStore store, SharedRecords shared, 
     private async Task ExchangeAsync(CancellationToken stop)
     {
         await store.LookAsync().ConfigureAwait(false);
+        Receive();
         var (own, authority) = (_identities.Read().Record, shared.Endpoint?.Authority);
         _hasJoined = _hasJoined || _identities.Common is not null;
         if (
@@ -77,6 +79,25 @@ internal sealed class IdentityExchange(RecordStore store, SharedRecords shared, 
 
         // This is the last step, because `kms create` waits for this file and then reads the others.
         _identities.Common = all;
+    }
+
+    // Writing the records needs an HSM. Access that another server has ended must end here even if no HSM answers.
+    private void Receive()
+    {
+        if (store.State.Identities is not { } stored || stored == _received || _identities.Common is not { } common)
+        {
+            return;
+        }
+
+        if (!stored.Content.AsSpan().SequenceEqual(IdentityMerge.Write(common)))
+        {
+            var others = IdentityMerge.Read(stored.Content);
+            _identities.Receive(own => IdentityMerge.Join(common, own, others));
+            shared.Endpoint?.FollowIdentities();
+            _identities.Common = others;
+        }
+
+        _received = stored;
     }
 
     /// <summary>Whether a CA has the key of another one, and expires later. Both are a certificate followed by its private key, in PEM.</summary>

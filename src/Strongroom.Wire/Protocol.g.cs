@@ -1076,7 +1076,7 @@ public readonly record struct WireAuditSegment(ulong Number, ulong Bytes, bool C
 /// <param name="Name">cluster, customer-ca, hardware-owner or hardware-manufacturer</param>
 /// <param name="Subject">in the form of RFC 4514</param>
 /// <param name="NotAfter">seconds since 1970</param>
-/// <param name="Warning">60, 30 or 7 if it expires within this number of days; else 0</param>
+/// <param name="Warning">90, 60, 30 or 7 if it expires within this number of days; else 0</param>
 public readonly record struct WireCertificateLife(string Name, string Subject, ulong NotAfter, ulong Warning)
 {
     public const int FieldCount = 4;

@@ -66,7 +66,10 @@ public sealed class IdentityStore(string folder) : IDisposable
                 : change(record)
         );
 
-    /// <summary>Refuses all changes until <see cref="Thaw"/>. This is for a server that shares its identities and was withdrawn.</summary>
+    /// <summary>Applies changes that other servers have made. This also works while the identities are frozen, because they may end access.</summary>
+    public IdentityRecord Receive(Func<IdentityRecord, IdentityRecord> change) => Write(change);
+
+    /// <summary>Refuses this server's own changes until <see cref="Thaw"/>. This is for a server that shares its identities and was withdrawn.</summary>
     public void Freeze()
     {
         if (!File.Exists(_frozen))

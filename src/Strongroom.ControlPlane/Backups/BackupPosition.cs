@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Security.Cryptography;
 using Strongroom.ControlPlane.Deployment;
 
 namespace Strongroom.ControlPlane.Backups;
@@ -10,9 +9,6 @@ namespace Strongroom.ControlPlane.Backups;
 /// </summary>
 internal sealed record BackupPosition(ulong Epoch, ulong Sequence)
 {
-    // The start of a backup contains its cluster, its time and its random key.
-    private const int IdentifyingBytes = 4096;
-
     /// <returns>Null if no command of this deployment has made the backup.</returns>
     public static BackupPosition? Find(Layout layout, string backup) =>
         FileFor(layout, backup) is var file
@@ -30,11 +26,5 @@ internal sealed record BackupPosition(ulong Epoch, ulong Sequence)
         PrivateFile.Write(file, string.Create(CultureInfo.InvariantCulture, $"{Epoch} {Sequence}\n"));
     }
 
-    private static string FileFor(Layout layout, string backup)
-    {
-        var start = new byte[IdentifyingBytes];
-        using var file = File.OpenRead(backup);
-        var hash = SHA256.HashData(start.AsSpan(0, file.ReadAtLeast(start, start.Length, throwOnEndOfStream: false)));
-        return Path.Combine(layout.Root, "backup-positions", Convert.ToHexStringLower(hash));
-    }
+    private static string FileFor(Layout layout, string backup) => Path.Combine(layout.Root, "backup-positions", BackupFingerprint.Of(backup));
 }

@@ -89,7 +89,7 @@ public sealed class KmsInBackups(Layout layout)
         return aside;
     }
 
-    /// <summary>What a backup contains besides the cluster. Null if there is nothing.</summary>
+    /// <summary>The parts of a backup besides the cluster. Null if there are none.</summary>
     /// <returns>The KMS's store, which is empty if the backup gets no KMS, and the files of the KMS and of the regions' stores.</returns>
     internal (string Store, WireBackupFile[] Files)? Find(DeployedCluster cluster, bool withKms)
     {

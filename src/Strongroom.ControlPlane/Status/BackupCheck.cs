@@ -140,7 +140,7 @@ public sealed class BackupCheck
         var text = $"the newest backup of {_cluster.Cluster} is without the KMS whose keys it makes";
         return !_isKmsHere ? null
             : _own.LastOrDefault(backup => backup.HasKms == true || backup.KmsFault is not null) is { KmsFault: { } cause }
-                ? new(BackupProblemKind.WithoutKms, $"{text}: {cause}", true)
+                ? new(BackupProblemKind.WithoutKms, $"{text}. The attempt to include it ended with: {cause}", true)
             : manual is { HasKms: false } && !(last?.ToUnixTimeSeconds() > manual.Made?.ToUnixTimeSeconds()) ? new(BackupProblemKind.WithoutKms, text, false)
             : null;
     }

@@ -8,10 +8,14 @@ namespace Strongroom.Hsm.Audit;
 // the log.
 internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
 {
+    // `strongroom evidence` recognises this alarm. The count of such operations is lost if the HSM stops before there is space again.
+    private const string Unlogged = "the log is full; operations continue without being logged";
+
     private static readonly (double Fraction, string Text)[] Alarms = [(0.80, "80 % of its space is used"), (0.95, "95 % of its space is used")];
 
     private int _raised; // number of Alarms that were raised
     private DateTimeOffset _fullSince;
+    private bool _isUnlogged;
     private long _refusedLogged;
     private long _unloggedLogged;
 
@@ -24,25 +28,19 @@ internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
         while (_raised < Alarms.Length && usage.Fraction >= Alarms[_raised].Fraction)
         {
             var text = Alarms[_raised++].Text;
-            writer.Append(
-                new AuditEvent
-                {
-                    Operation = AuditOperation.AuditAlarm,
-                    Subject = AuditSubject.Hsm,
-                    Detail = text,
-                }
-            );
+            LogAlarm(text);
             options.Notice($"audit: {text}; {options.Directory}");
         }
 
         if (usage.IsFull && _fullSince == default)
         {
             _fullSince = options.Clock.GetUtcNow();
-            options.Notice(
-                options.WhenFull == AuditFull.Continue
-                    ? "audit: the log is full; operations continue without being logged"
-                    : "audit: the log is full; operations are refused"
-            );
+            _isUnlogged = options.WhenFull == AuditFull.Continue;
+            options.Notice(_isUnlogged ? $"audit: {Unlogged}" : "audit: the log is full; operations are refused");
+            if (_isUnlogged)
+            {
+                LogAlarm(Unlogged);
+            }
         }
     }
 
@@ -56,7 +54,7 @@ internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
             return;
         }
 
-        if (refused > _refusedLogged || usage.Unlogged > _unloggedLogged)
+        if (_isUnlogged || refused > _refusedLogged || usage.Unlogged > _unloggedLogged)
         {
             writer.Append(
                 new AuditEvent
@@ -72,6 +70,16 @@ internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
             (_refusedLogged, _unloggedLogged) = (refused, usage.Unlogged);
         }
 
-        _fullSince = default;
+        (_fullSince, _isUnlogged) = (default, false);
     }
+
+    private void LogAlarm(string text) =>
+        writer.Append(
+            new AuditEvent
+            {
+                Operation = AuditOperation.AuditAlarm,
+                Subject = AuditSubject.Hsm,
+                Detail = text,
+            }
+        );
 }

@@ -27,6 +27,8 @@ public sealed class DamagedRecords(string folder)
     /// <summary>The paths of the records that were set aside. The KMS has continued without them.</summary>
     public IReadOnlyList<string> SetAside => Read(_setAside)?.Split('\n', StringSplitOptions.RemoveEmptyEntries).Distinct().ToArray() ?? [];
 
+    internal bool HasSetKeyAside => SetAside.Any(path => path.StartsWith("keys/", StringComparison.Ordinal));
+
     /// <summary>Returns the statement that admins approve, in one line.</summary>
     /// <param name="what">The beginning of the statement.</param>
     /// <param name="records">The paths and hashes of the records, one record per line.</param>

@@ -16,6 +16,10 @@ public sealed class OlderRecords(string folder)
 
     private readonly string _found = Path.Combine(folder, "records", "older");
     private readonly string _approval = Path.Combine(folder, "records", "older.approval");
+    private readonly string _wentBack = Path.Combine(folder, "went-back");
+
+    /// <summary>Whether the records may be an older copy although their anchor agrees with them.</summary>
+    internal bool WentBack => File.Exists(_wentBack);
 
     /// <summary>The decision that the KMS needs; null if it has not asked for one.</summary>
     public Acceptance? Found
@@ -58,6 +62,12 @@ public sealed class OlderRecords(string folder)
         }
     }
 
+    /// <summary>
+    /// Records that the cluster goes back to an older state. The KMS's records and their anchor may have gone back with it, as in a restore.
+    /// So the KMS restarts the waiting periods of scheduled deletions when it next opens its records.
+    /// </summary>
+    public void NoteGoingBack() => DurableFile.Replace(_wentBack, [], OwnerOnly);
+
     internal void Note(Acceptance asked) => DurableFile.Replace(_found, asked.Encode(), OwnerOnly);
 
     /// <summary>Returns the decision that admins have approved; null if there is none.</summary>
@@ -67,6 +77,7 @@ public sealed class OlderRecords(string folder)
     /// <summary>Ends an acceptance: it was carried out, or the records need none.</summary>
     internal void End()
     {
+        File.Delete(_wentBack);
         File.Delete(_approval);
         File.Delete(_found);
     }

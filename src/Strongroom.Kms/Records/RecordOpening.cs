@@ -40,7 +40,8 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
                 await CommitAsync(opened, state, set => Delete(set, opened.Damaged), cancel).ConfigureAwait(false);
             }
 
-            KeyName[] ending = [.. state.Keys.Select(key => key.Record).Where(key => accepted is not null && key.Deletion is not null).Select(key => key.Name)];
+            var wentBack = accepted is not null || _older.WentBack;
+            KeyName[] ending = [.. state.Keys.Select(key => key.Record).Where(key => wentBack && key.Deletion is not null).Select(key => key.Name)];
             await Task.WhenAll(ending.Select(key => CommitAsync(opened, state, set => WaitAgain(set, key), cancel))).ConfigureAwait(false);
             _damaged.End(opened.Damaged);
             _older.End();
@@ -97,12 +98,12 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
         Delete(set, damaged.Where(path => path != IdentitiesRecord.Path));
     }
 
-    // The deletion may have been cancelled in the records that are lost.
+    // The deletion may have been cancelled in the records that are lost. The HSMs restart their period only for a new decision.
     private void WaitAgain(ChangeSet set, KeyName name)
     {
         if (set.Key(name) is { Deletion: not null, DeletionWait: { } days, IsUnmade: false } key)
         {
-            set.Put(key with { Deletion = time.GetUtcNow().AddDays(days) });
+            set.Put(key with { Deletion = time.GetUtcNow().AddDays(days), Decisions = key.Decisions + 1 });
         }
     }
 

@@ -36,6 +36,7 @@ internal sealed class KmsWork(
     private const int Together = 100;
     private static readonly TimeSpan Every = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan LookForRequest = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RetryRequest = TimeSpan.FromSeconds(5);
 
     // A server that shares its records needs an HSM to write them, and the HSMs may have stopped first.
     private static readonly TimeSpan MaxLastWrite = TimeSpan.FromSeconds(3);
@@ -52,7 +53,7 @@ internal sealed class KmsWork(
     {
         await Task.WhenAll(
                 Background.RepeatAsync(Every, time, DoDueAsync, stop),
-                Background.RepeatAfterPauseAsync(LookForRequest, TimeProvider.System, cancel => check.IsAsked ? DoDueAsync(cancel) : Task.CompletedTask, stop)
+                Background.RepeatAfterPauseAsync(LookForRequest, TimeProvider.System, AnswerRequestAsync, stop)
             )
             .ConfigureAwait(false);
         using var deadline = new CancellationTokenSource(records.IsShared ? MaxLastWrite : Timeout.InfiniteTimeSpan);
@@ -66,6 +67,15 @@ internal sealed class KmsWork(
         {
             var earlier = _newestRun;
             return _newestRun = Task.Run(() => DoDueAfterAsync(earlier, cancel), CancellationToken.None);
+        }
+    }
+
+    private async Task AnswerRequestAsync(CancellationToken cancel)
+    {
+        if (check.IsAsked)
+        {
+            await DoDueAsync(cancel).ConfigureAwait(false);
+            await Task.Delay(check.IsAsked ? RetryRequest : TimeSpan.Zero, TimeProvider.System, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -63,7 +63,7 @@ internal sealed partial class HsmLife
                     if (IsInstalled(previous))
                     {
                         _ = TpmLeftovers.RemoveUnused(_state.Path);
-                        await (_cluster?.Module.Audit.RecordFailureAsync(AuditOperation.ChangeSetting, change + wanted) ?? default).ConfigureAwait(false);
+                        await RecordFailureAsync(change + wanted).ConfigureAwait(false);
                     }
                 }
             },
@@ -180,6 +180,11 @@ internal sealed partial class HsmLife
 
         // The event comes before the last step, so that no change is missing from the log.
         await RecordAsync(AuditOperation.ChangeSetting, change).ConfigureAwait(false);
+        if (_cluster is null && _unaccepted is not null)
+        {
+            new PendingEvents(_state, _root!).Add(AuditOperation.ChangeSetting, [change]);
+        }
+
         next.Install();
         (_trust, _isRecovered, _tpmTrouble) = (next, false, null);
         BeginCounting();
@@ -193,6 +198,14 @@ internal sealed partial class HsmLife
         if (_cluster is { } cluster)
         {
             await cluster.Module.Audit.RecordAsync(operation, text).ConfigureAwait(false);
+        }
+    }
+
+    private async Task RecordFailureAsync(string change)
+    {
+        if (_cluster is { } cluster)
+        {
+            await cluster.Module.Audit.RecordFailureAsync(AuditOperation.ChangeSetting, change).ConfigureAwait(false);
         }
     }
 

@@ -125,6 +125,7 @@ internal static class RestoreCommand
         {
             await steps.CertifyAsync(hsm, ceremony, passphrase, cancel).ConfigureAwait(false);
             CryptographicOperations.ZeroMemory(passphrase);
+            begun.RecordBackup(path);
             if (!await TakeAsync(parsed, cluster, hsm, path, backup, cancel).ConfigureAwait(false))
             {
                 throw await RefusalAsync(layout, hsm, isPiped, again, cancel).ConfigureAwait(false);
@@ -132,7 +133,7 @@ internal static class RestoreCommand
         }
         else
         {
-            RequireInterrupted(layout, hsm, state, isSameBackup: begun.Options is [_, var earlier, ..] && earlier == path);
+            RequireInterrupted(layout, hsm, state, begun.IsOf(path));
         }
 
         return await CompleteAsync(parsed, cluster, hsm, backup, cancel).ConfigureAwait(false);
@@ -173,7 +174,7 @@ internal static class RestoreCommand
         return backup.RootOfTrust;
     }
 
-    // The options that still matter after the HSM was created. The backup comes first.
+    // The options that still matter after the HSM was created.
     private static string[] OptionsToContinue(ParseResult parsed, string path) =>
         [
             Backup.Name,
@@ -187,16 +188,16 @@ internal static class RestoreCommand
     private static string[] RootKeyOption(ParseResult parsed) => parsed.GetValue(RootKey) is { } file ? [RootKey.Name, Path.GetFullPath(file)] : [];
 
     // An HSM that is not blank is accepted only if an earlier run of this command has restored the backup into it.
-    private static void RequireInterrupted(Layout layout, HsmRecord hsm, string state, bool isSameBackup)
+    private static void RequireInterrupted(Layout layout, HsmRecord hsm, string state, bool? isSameBackup)
     {
         var kms = new KmsInBackups(layout);
         var isKmsWaiting = Directory.Exists(kms.Arrival) && (kms.WaitingCluster ?? hsm.Cluster) == hsm.Cluster;
-        if ((state == "unaccepted" && isSameBackup) || (state is "unaccepted" or "active" && isKmsWaiting))
+        if ((state == "unaccepted" && isSameBackup == true) || (state is "unaccepted" or "active" && isKmsWaiting && isSameBackup != false))
         {
             return;
         }
 
-        throw state == "unaccepted"
+        throw state == "unaccepted" && isSameBackup is null
             ? new RefusalException(
                 $"{hsm.Hsm} of {hsm.Cluster} has a store that waits for an admin. If an earlier run has restored this backup, finish with:",
                 OwnCommand.In(layout, "store accept", "--cluster", hsm.Cluster)

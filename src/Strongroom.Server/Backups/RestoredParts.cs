@@ -49,6 +49,10 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster)
                 var addressNote = isWhereItWas ? ", as before" : $"; they reached it elsewhere before, so give them {layout.EnvironmentFile}";
                 Screen.Done($"AWS's clients will reach its KMS at {endpoint.Url}{addressNote}");
             }
+            else if (new KmsFiles(layout).Read()?.Cluster != cluster.Cluster)
+            {
+                _missing.Add(new("The backup's KMS is missing, because the cluster was first restored without it.", "Restore the backup into another --dir."));
+            }
         }
         catch (ControlPlaneException refusal) when (refusal.Problem == Problem.KmsInTheWay)
         {
@@ -83,6 +87,10 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster)
             await RegionFiles.TryAsync(store, cancel).ConfigureAwait(false);
             ServiceFolders.Require(layout, store);
             Screen.Done($"its daily backups go to {store.Store}");
+            if (takesStores)
+            {
+                Screen.Line("If this is only a trial, stop here, and restore into another --dir with --without-region-store.");
+            }
         }
         catch (Exception refusal) when (refusal is ControlPlaneException or RefusalException)
         {

@@ -41,9 +41,14 @@ internal sealed class ServiceHandOver(Layout layout, string service)
     {
         Screen.Line();
         var before = ServiceUnit.RunningPid(layout);
-        var isChanged = ServiceSandbox.Allow(service, ServiceSandbox.Needs(layout));
+        var added = ServiceSandbox.Allow(service, ServiceSandbox.Needs(layout));
+        foreach (var setting in added)
+        {
+            Screen.Done($"added to the service {service}: {setting}");
+        }
+
         await SystemctlAsync(["daemon-reload"], cancel).ConfigureAwait(false);
-        if (before is not null && (isChanged || ServiceFolders.Check(layout).Any()))
+        if (before is not null && (added.Length > 0 || ServiceFolders.Check(layout).Any()))
         {
             // The next supervisor and its servers get the new sandbox. The HSMs continue to run.
             await SystemctlAsync(["kill", "--kill-whom=main", "--signal=KILL", service], cancel).ConfigureAwait(false);

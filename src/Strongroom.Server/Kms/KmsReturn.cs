@@ -18,6 +18,20 @@ internal static class KmsReturn
     // The KMS tries to start every 5 seconds. After this time, its status is not from before the recovery any more.
     private static readonly TimeSpan MaxRetry = TimeSpan.FromSeconds(12);
 
+    /// <summary>Tells the cluster's KMS, also one that is restored but not yet in use, that the cluster goes back to an older state.</summary>
+    public static void Announce(Layout layout, DeployedCluster cluster)
+    {
+        var (files, restored) = (new KmsFiles(layout), new KmsInBackups(layout));
+        var folder =
+            files.Read()?.Cluster == cluster.Cluster ? files.Folder
+            : restored.WaitingCluster == cluster.Cluster ? Path.Combine(restored.Arrival, Path.GetFileName(files.Folder))
+            : null;
+        if (Directory.Exists(folder))
+        {
+            new OlderRecords(folder).NoteGoingBack();
+        }
+    }
+
     /// <param name="layout">A deployment with a KMS.</param>
     /// <param name="approve">Returns the admins' approval of a statement. Null: older records are not accepted.</param>
     /// <param name="cancel">Stops waiting.</param>

@@ -114,8 +114,8 @@ internal sealed class MetricsServer(Func<IPAddress?> address, CallCounters calls
                 .. await health.FailingStores.AskAsync().ConfigureAwait(false) is { } failing
                     ? [new Counter("strongroom_key_stores_failing", (ulong)failing, IsGauge: true)]
                     : Array.Empty<Counter>(),
-                .. Certificates is { } certificates ? await certificates.AskAsync().ConfigureAwait(false) : [],
                 .. Backups(backups()),
+                .. Certificates is { } certificates ? await certificates.AskAsync().ConfigureAwait(false) : [],
                 .. calls.Read(),
             ],
             calls.ReadLatencies(),

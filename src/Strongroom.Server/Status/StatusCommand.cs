@@ -147,8 +147,12 @@ internal static class StatusCommand
             CertificateCommand.Warn(parsed.Layout(), certificates);
         }
 
-        var isFailing = certificates.Any(one => one.HasExpired(now)) || status.Backups.Any(backups => backups.IsFailing);
-        return status is { IsServing: true, ServersServe: true, SupervisorPid: not 0 } && !isFailing ? 0 : 1;
+        return
+            status is { IsServing: true, ServersServe: true, SupervisorPid: not 0 }
+            && !certificates.Any(one => one.HasExpired(now))
+            && !status.Backups.Any(backups => backups.IsFailing)
+            ? 0
+            : 1;
     }
 
     private static string Describe(HsmStatus hsm, ulong behind)

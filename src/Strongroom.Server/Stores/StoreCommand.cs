@@ -47,7 +47,11 @@ internal static partial class StoreCommand
         var words = new List<WireAdminWord>();
         try
         {
-            var isDecided = await AcceptAtHsmsAsync(layout, cluster, Words, cancel).ConfigureAwait(false);
+            var isDecided = await AcceptAtHsmsAsync(layout, cluster, WordsForHsms, cancel).ConfigureAwait(false);
+            if (new KmsInBackups(layout).WaitingCluster != cluster.Cluster)
+            {
+                new BegunRestore(layout, cluster.Cluster).End();
+            }
 
             // This also starts the KMS again. It is done even if there was nothing to accept, because an earlier run may have been interrupted here.
             await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
@@ -74,6 +78,10 @@ internal static partial class StoreCommand
                         cancel
                     )
                     .ConfigureAwait(false);
+                if (isDecided)
+                {
+                    Screen.Note("KMS servers that were withdrawn after this store was copied are enrolled again. `strongroom kms servers` lists all.");
+                }
             }
 
             if (failed is [var first, ..])
@@ -89,6 +97,14 @@ internal static partial class StoreCommand
         await ShellHint.ShowAsync(layout, cluster, cancel).ConfigureAwait(false);
         BackupFindings.WarnOfFaults(layout, cluster);
         return 0;
+
+        // The KMS opens its records as soon as an HSM serves, so it is told before.
+        WireAdminWord[] WordsForHsms()
+        {
+            var given = Words();
+            KmsReturn.Announce(layout, cluster);
+            return given;
+        }
 
         // The admins are asked only once, and only if there is something to accept.
         WireAdminWord[] Words()

@@ -30,8 +30,8 @@ internal static class ServiceSandbox
             );
 
     /// <summary>Adds the settings that the unit does not have yet. Needs root.</summary>
-    /// <returns>Whether any were added.</returns>
-    public static bool Allow(string service, string[] settings)
+    /// <returns>The settings that were added.</returns>
+    public static string[] Allow(string service, string[] settings)
     {
         var present = File.Exists(FileOf(service)) ? File.ReadAllLines(FileOf(service)) : [];
         string[] added = [.. settings.Except(present)];
@@ -41,7 +41,7 @@ internal static class ServiceSandbox
             PrivateFile.Write(FileOf(service), string.Join('\n', [.. present, "[Service]", .. added, ""]), PrivateFile.Everyone);
         }
 
-        return added.Length > 0;
+        return added;
     }
 
     /// <summary>The commands with which root adds the settings.</summary>

@@ -9,7 +9,7 @@ namespace Strongroom.Server.WebConsole;
 internal sealed class ConsoleEvent(DelegatedCall call, Caller caller)
 {
     // In characters. An accepted policy is logged whole. A person needs no permission to cause a refusal, so its parameters get much less.
-    private const int MaxAccepted = 32768,
+    private const int MaxAccepted = ConsoleApi.MaxText,
         MaxMessage = 1024,
         MaxText = 256;
 

@@ -59,6 +59,11 @@ public sealed class CoverageTests : IDisposable
     [InlineData("12 Sign|restart|15 AuditRecovery recovered up to 1, the following 0 bytes are unreadable", null, null)]
     [InlineData("25 AuditRefusals while the log was full: 0 operations refused, 10 not logged, since 2026-01-15T00:00:00Z", null, "10 not logged")]
     [InlineData("15 AuditRefusals while the log was full: 7 operations refused, 0 not logged, since 2026-01-15T00:00:00Z", null, null)]
+    [InlineData("5 AuditAlarm continue without being logged", null, "was full at")]
+    [InlineData("5 AuditAlarm continue without being logged|restart|12 Start", null, "was full at")]
+    [InlineData("5 AuditAlarm continue without being logged|restart|9 Start", null, null)]
+    [InlineData("5 AuditAlarm continue without being logged|15 AuditRefusals 0 operations refused, 0 not logged", null, null)]
+    [InlineData("25 AuditAlarm continue without being logged", null, null)]
     public void Evidence_has_a_gap_unless_the_logs_cover_the_period_of_every_hsm(string present, string? former, string? gap)
     {
         var gaps = new List<string>();

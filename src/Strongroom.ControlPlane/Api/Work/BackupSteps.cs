@@ -36,7 +36,7 @@ internal sealed class BackupSteps(ApiFile records, IHsmFleet fleet, RegionSteps 
         && (
             records.Current.LastBackupOf(cluster) is not { } last
                 ? !cluster.IsAdopted || IsPast(cluster.Created, FirstAfter)
-                : IsPast(last.Created, MakeEvery) || last.Hsms?.Order().SequenceEqual(HsmsOf(cluster)) == false || NeedsKms(cluster, last)
+                : IsPast(last.Created, MakeEvery) || last.Hsms?.Order().SequenceEqual(HsmsOf(cluster)) == false || NeedsKms(cluster, last) || MayHaveLostKms(cluster, last)
         );
 
     /// <exception cref="ControlPlaneException">No HSM has anything to back up.</exception>
@@ -216,13 +216,17 @@ internal sealed class BackupSteps(ApiFile records, IHsmFleet fleet, RegionSteps 
     private bool Replaces(BackupEntry newer, BackupEntry backup) =>
         newer is { State: BackupState.Ready, IsMissing: false }
         && (!fleet.IsWaiting(newer) || fleet.IsWaiting(backup))
-        && (newer.HasKms == true || !(backup.HasKms ?? fleet.HasKms(backup.Content)));
+        && (newer.HasKms == true || !(backup.HasKms ?? (newer.IsKmsElsewhere || fleet.HasKms(backup.Content))));
 
     // A failure is retried only once. Otherwise a damaged KMS would fill the store with incomplete backups.
     private bool NeedsKms(ClusterEntry cluster, BackupEntry last) =>
         last.HasKms == false
         && fleet.HasKms(cluster.Cluster)
         && (last.KmsFault is null || (IsPast(last.Created, RetryKmsAfter) && records.Current.BackupsOf(cluster).SkipLast(1).LastOrDefault()?.KmsFault is null));
+
+    // Only automatic backups find out whether the cluster still has a KMS on another machine.
+    private bool MayHaveLostKms(ClusterEntry cluster, BackupEntry last) =>
+        last.IsFound && records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsFound) is { IsKmsElsewhere: true };
 
     private bool IsPast(DateTimeOffset then, TimeSpan wait) => (Now - then).Duration() >= wait;
 

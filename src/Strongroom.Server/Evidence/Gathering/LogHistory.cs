@@ -41,6 +41,12 @@ internal sealed class LogHistory
     /// </summary>
     public List<(AuditEntry Entry, DateTimeOffset? EarlierRunEnded)> LogReports { get; } = [];
 
+    /// <summary>
+    /// The alarms after which an HSM went on without logging, and never reported how many events are missing. Each has the time of the HSM's next
+    /// start, or null if there is none.
+    /// </summary>
+    public List<(AuditEntry Alarm, DateTimeOffset? Until)> UncountedLosses { get; } = [];
+
     /// <summary>The names of the KMS servers that have used the cluster in the period.</summary>
     public HashSet<string> KmsServers { get; } = [];
 
@@ -81,9 +87,12 @@ internal sealed class LogHistory
 
     private static ulong? CreatedKey(EventRecord e) => e.Operation == AuditOperation.EncapsulateKey ? e.SecondKey : e.Key;
 
+    private static bool BeginsLoss(EventRecord e) => e.Operation == AuditOperation.AuditAlarm && e.Detail.EndsWith("without being logged", StringComparison.Ordinal);
+
     private void Read(CopiedLog log)
     {
         AuditEntry? previous = null;
+        AuditEntry? full = null;
         DateTimeOffset? earlierRunEnded = null;
         foreach (var entry in log.SignedEntries())
         {
@@ -108,6 +117,16 @@ internal sealed class LogHistory
                 KmsServers.Add(entry.Subject.User);
             }
 
+            if (full is not null && entry.Log.Reboot != full.Log.Reboot)
+            {
+                UncountedLosses.Add((full, entry.Event.Time));
+                full = null;
+            }
+
+            full =
+                entry.Event.Operation == AuditOperation.AuditRefusals ? null
+                : !log.IsRestoreTest && BeginsLoss(entry.Event) ? entry
+                : full;
             previous = entry;
             if (!log.IsRestoreTest && ShownEvents.All.TryGetValue(entry.Event.Operation, out var shown))
             {
@@ -117,6 +136,11 @@ internal sealed class LogHistory
             {
                 RestoreTests.Add(entry);
             }
+        }
+
+        if (full is not null)
+        {
+            UncountedLosses.Add((full, null));
         }
 
         if (previous is not null)

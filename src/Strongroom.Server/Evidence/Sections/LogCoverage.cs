@@ -99,6 +99,14 @@ internal sealed partial class LogCoverage(LogHistory history)
                 yield return $"The log of {entry.Log.Hsm} lacks events {after} {Period.Text(entry.Event.Time)}: {entry.Event.Detail}.";
             }
         }
+
+        foreach (var (alarm, until) in history.UncountedLosses)
+        {
+            if (Overlaps(alarm.Event.Time, until ?? EndOf(alarm.Log.Hsm, alarm.Event.Time)?.Event.Time ?? DateTimeOffset.MaxValue))
+            {
+                yield return $"The log of {alarm.Log.Hsm} was full at {Period.Text(alarm.Event.Time)}, and operations continued without being logged.";
+            }
+        }
     }
 
     // If no log shows the end of an HSM, the end is before the period, or in a part of a log that is a gap itself.

@@ -18,13 +18,13 @@ internal sealed class KeyAttachments(KmsCalls source, KmsCalls target, Migration
     /// <param name="key">The original's metadata.</param>
     /// <param name="copy">The counterpart's metadata. Null in a dry run, if the counterpart does not exist.</param>
     /// <param name="aliases">The original's aliases.</param>
-    /// <param name="mayLoosen">Whether grants may be created.</param>
+    /// <param name="mayLoosen">Whether grants and aliases may be created. A policy can allow access by alias.</param>
     public async Task CopyAsync(JsonObject key, JsonObject? copy, IEnumerable<string> aliases, bool mayLoosen)
     {
         var copyId = copy?.Field("KeyId") ?? "";
         foreach (var alias in aliases)
         {
-            report.Add("alias", alias, await CopyAliasAsync(alias, copyId).ConfigureAwait(false));
+            report.Add("alias", alias, await CopyAliasAsync(alias, copyId, mayLoosen).ConfigureAwait(false));
         }
 
         // A failure here must not keep the caller from disabling the copy.
@@ -71,12 +71,13 @@ internal sealed class KeyAttachments(KmsCalls source, KmsCalls target, Migration
         return terms;
     }
 
-    private async Task<MoveResult> CopyAliasAsync(string alias, string copyId)
+    private async Task<MoveResult> CopyAliasAsync(string alias, string copyId, bool mayLoosen)
     {
         var now = targetAliases.Find(other => other.Field("AliasName") == alias)?.TargetKeyId();
         var request = new JsonObject { ["AliasName"] = alias, ["TargetKeyId"] = copyId };
         return now == copyId ? new(MoveOutcome.Present, "")
             : now is not null && !counterparts.Contains(now) ? MoveResult.Failed($"in the target, it names the key {now}, which was not migrated")
+            : !mayLoosen ? Loosening.Refuse(now is null ? "only the source has this alias" : $"in the target, it names the key {now}", "copies it")
             : await ChangeAsync(() => target.CallAsync(now is null ? "CreateAlias" : "UpdateAlias", request)).ConfigureAwait(false);
     }
 

@@ -109,7 +109,7 @@ internal sealed class SeedMigration(KmsCalls kms, MigrationReport report, bool l
             var isComparable = key.PublicKey is not null || key.Spec is "HMAC_256" or "HMAC_384" or "HMAC_512";
             if (isMissing || !isComparable)
             {
-                await kms.ImportAsync(id, key.Material, key.IsSecretKey, []).ConfigureAwait(false);
+                await kms.ImportAsync(id, key.Material, key.IsSecretKey, isMissing ? [] : copy!.Pick("ValidTo")).ConfigureAwait(false);
             }
 
             return symmetric is not null ? symmetric.Value
