@@ -194,7 +194,10 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         var changes = new KeyChange(records, access);
         var rotating = new Rotating(changes, fleet, events, time);
         var check = new KeyCheck(known.Folder);
-        var (ends, renewal) = (new KeyEnds(state, changes, fleet, passed, time), new KeyTokenRenewal(records, state, fleet, check, new DamagedRecords(known.Folder), passed, time, log));
+        var (ends, renewal) = (
+            new KeyEnds(state, changes, fleet, passed, time),
+            new KeyTokenRenewal(records, state, fleet, check, new DamagedRecords(known.Folder), passed, time, log)
+        );
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var work = new KmsWork(
             records,

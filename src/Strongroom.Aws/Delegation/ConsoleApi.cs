@@ -6,7 +6,10 @@ namespace Strongroom.Aws.Delegation;
 /// <summary>An API that only the console can call. The endpoint does not serve it. All members of its requests are strings.</summary>
 public sealed class ConsoleApi : IAwsApi
 {
-    private static readonly Shape Text = new("Text", ShapeKind.String) { Min = 1, Max = 131072 };
+    /// <summary>The most characters of a member.</summary>
+    public const int MaxText = 131072;
+
+    private static readonly Shape Text = new("Text", ShapeKind.String) { Min = 1, Max = MaxText };
 
     private readonly Dictionary<string, ServiceOperation> _model = [];
     private readonly Dictionary<string, (Func<AwsCall, string>? Resource, Func<AwsCall, CancellationToken, Task<JsonObject>> Answer)> _operations = [];

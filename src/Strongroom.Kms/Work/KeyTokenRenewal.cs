@@ -13,7 +13,16 @@ namespace Strongroom.Kms.Work;
 /// key, and reports that the KMS no longer needs the old epoch. Now the HSMs can destroy the old epoch key, which could still open the deleted key.
 /// The report always names the oldest epoch that the records contain. So it goes back if the records were replaced by an older copy.
 /// </summary>
-internal sealed class KeyTokenRenewal(RecordStore records, KmsState state, KeyFleet fleet, KeyCheck check, DamagedRecords damaged, PassedTime passed, TimeProvider time, ILogger log)
+internal sealed class KeyTokenRenewal(
+    RecordStore records,
+    KmsState state,
+    KeyFleet fleet,
+    KeyCheck check,
+    DamagedRecords damaged,
+    PassedTime passed,
+    TimeProvider time,
+    ILogger log
+)
 {
     // The maximum size and number of tokens in one request. Most tokens have 200 bytes; those of large RSA keys have 2,500.
     private const int Together = 256 << 10,

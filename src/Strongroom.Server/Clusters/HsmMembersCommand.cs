@@ -176,7 +176,14 @@ internal static class HsmMembersCommand
         }
     }
 
-    private static async Task RemoveRemoteAsync(ParseResult parsed, DeployedCluster cluster, string id, ulong epoch, WireAdminWord[] words, CancellationToken cancel)
+    private static async Task RemoveRemoteAsync(
+        ParseResult parsed,
+        DeployedCluster cluster,
+        string id,
+        ulong epoch,
+        WireAdminWord[] words,
+        CancellationToken cancel
+    )
     {
         var layout = parsed.Layout();
         var receipt = parsed.GetValue(Receipt) is { } file ? await File.ReadAllBytesAsync(file, cancel).ConfigureAwait(false) : null;

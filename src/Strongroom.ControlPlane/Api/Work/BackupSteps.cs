@@ -36,7 +36,10 @@ internal sealed class BackupSteps(ApiFile records, IHsmFleet fleet, RegionSteps 
         && (
             records.Current.LastBackupOf(cluster) is not { } last
                 ? !cluster.IsAdopted || IsPast(cluster.Created, FirstAfter)
-                : IsPast(last.Created, MakeEvery) || last.Hsms?.Order().SequenceEqual(HsmsOf(cluster)) == false || NeedsKms(cluster, last) || MayHaveLostKms(cluster, last)
+                : IsPast(last.Created, MakeEvery)
+                    || last.Hsms?.Order().SequenceEqual(HsmsOf(cluster)) == false
+                    || NeedsKms(cluster, last)
+                    || MayHaveLostKms(cluster, last)
         );
 
     /// <exception cref="ControlPlaneException">No HSM has anything to back up.</exception>

@@ -87,7 +87,8 @@ internal sealed class LogHistory
 
     private static ulong? CreatedKey(EventRecord e) => e.Operation == AuditOperation.EncapsulateKey ? e.SecondKey : e.Key;
 
-    private static bool BeginsLoss(EventRecord e) => e.Operation == AuditOperation.AuditAlarm && e.Detail.EndsWith("without being logged", StringComparison.Ordinal);
+    private static bool BeginsLoss(EventRecord e) =>
+        e.Operation == AuditOperation.AuditAlarm && e.Detail.EndsWith("without being logged", StringComparison.Ordinal);
 
     private void Read(CopiedLog log)
     {
