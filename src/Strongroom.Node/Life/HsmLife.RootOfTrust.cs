@@ -63,7 +63,10 @@ internal sealed partial class HsmLife
                     if (IsInstalled(previous))
                     {
                         _ = TpmLeftovers.RemoveUnused(_state.Path);
-                        await (_cluster?.Module.Audit.RecordFailureAsync(AuditOperation.ChangeSetting, change + wanted) ?? default).ConfigureAwait(false);
+                        if (_cluster is { } cluster)
+                        {
+                            await cluster.Module.Audit.RecordFailureAsync(AuditOperation.ChangeSetting, change + wanted).ConfigureAwait(false);
+                        }
                     }
                 }
             },
