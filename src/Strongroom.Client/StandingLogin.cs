@@ -55,6 +55,12 @@ public sealed class StandingLogin : IAsyncDisposable
     /// <summary>Decides when a label is looked up again.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    /// <summary>Called when an HSM has found the password wrong. A server can store the cause, and pass it to <see cref="RefusedBefore"/> after a restart.</summary>
+    public Action<string>? NoteWrongPassword { get; init; }
+
+    /// <summary>The cause for which an HSM has refused this password earlier. If it is set, the password is not sent.</summary>
+    public string? RefusedBefore { get; init; }
+
     /// <summary>Runs a function with the session. If the session or the login was lost, the function runs a second time.</summary>
     /// <exception cref="HsmRefusedException">The HSM refused the request.</exception>
     /// <exception cref="HsmUnreachableException">No HSM answers.</exception>
@@ -263,6 +269,7 @@ public sealed class StandingLogin : IAsyncDisposable
         await _entering.WaitAsync(cancel).ConfigureAwait(false);
         try
         {
+            _barred ??= RefusedBefore is null ? null : new HsmRefusedException("Login", Ckr.PinIncorrect, RefusedBefore);
             if (_barred is { } before)
             {
                 throw new HsmRefusedException("Login", before.Rv, before.Cause);
@@ -274,9 +281,14 @@ public sealed class StandingLogin : IAsyncDisposable
         {
             // Another call has logged in, or the login has not ended.
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.PinIncorrect or Ckr.PinLocked)
+        catch (HsmRefusedException refusal) when (_barred is null && refusal.Rv is Ckr.PinIncorrect or Ckr.PinLocked)
         {
             _barred = refusal;
+            if (refusal.Rv == Ckr.PinIncorrect)
+            {
+                NoteWrongPassword?.Invoke(refusal.Cause);
+            }
+
             throw;
         }
         finally

@@ -81,9 +81,12 @@ public sealed class XksServer(
             AnswerWithin = AnswerWithin,
             Connections = Math.Max(1, Environment.ProcessorCount / 4),
         };
+        var refused = new RefusedPassword(file, record);
         await using var login = new StandingLogin(new HsmClient(options), record.User, Encoding.UTF8.GetBytes(record.Password))
         {
             EncryptionKeySize = XksKeys.KeySize,
+            RefusedBefore = refused.Cause,
+            NoteWrongPassword = refused.Note,
         };
         var certificate = new ServedCertificate(record.Certificate, record.CertificateKey);
         _ = certificate.Current;

@@ -201,6 +201,17 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
         await Assert.ThrowsAsync<ProxyRefusal>(() => store.CheckHealthAsync(TestContext.Current.CancellationToken));
         Assert.True(store.IsLost);
 
+        // Restarts do not lock the user either. Each server checks its login, and then finds the address in use.
+        for (var restart = 0; restart < 6; restart++)
+        {
+            using var stop = new CancellationTokenSource();
+            var server = new XksServer(_file, (_, _) => Task.FromResult(_owner.Options), NullLoggerFactory.Instance, TimeProvider.System);
+            var running = server.RunAsync(stop.Token);
+            await KmsWorld.WaitAsync(() => Task.FromResult(server.State.Now?.Text.Contains("in use", StringComparison.Ordinal) == true));
+            await stop.CancelAsync();
+            await running;
+        }
+
         await using var user = new HsmClient(_owner.Options);
         await user.LoginAsync(UserType.User, User, "anotherpassword"u8.ToArray(), TestContext.Current.CancellationToken);
     }

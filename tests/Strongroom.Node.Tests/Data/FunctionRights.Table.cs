@@ -44,7 +44,7 @@ internal static class FunctionRights
             RenewCertificate,
             RenewTrustAnchor
         ),
-        // What one admin can do alone.
+        // Functions that need only one admin.
         Alone(Permission.RequestCertificate, "clients notice nothing until a certificate is installed", RequestCertificate, RequestNextKey),
         Alone(Permission.SetQuorumTimeouts, "a limit that is too short would prevent the approval of its own correction", SetQuorumTimeouts),
         Alone(Permission.GenerateAdminTokens, "a token permits nothing until others have signed it", GenerateQuorumToken, GenerateOperationToken),

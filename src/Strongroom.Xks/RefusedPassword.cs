@@ -1,0 +1,30 @@
+using System.Globalization;
+
+namespace Strongroom.Xks;
+
+/// <summary>
+/// Remembers that the HSMs have refused the proxy's password, until an admin runs <c>strongroom xks serve</c> again. Otherwise five restarts would lock
+/// the user, and with it all applications of that user.
+/// </summary>
+internal sealed class RefusedPassword(XksFile file, XksRecord record)
+{
+    private readonly string _settings = string.Create(CultureInfo.InvariantCulture, $"{record.Said?.UtcTicks ?? 0}\n");
+
+    /// <summary>The HSM's message; null if this password was not refused.</summary>
+    public string? Cause =>
+        File.Exists(file.RefusalFile) && File.ReadAllText(file.RefusalFile) is var text && text.StartsWith(_settings, StringComparison.Ordinal)
+            ? text[_settings.Length..]
+            : null;
+
+    public void Note(string cause)
+    {
+        try
+        {
+            File.WriteAllText(file.RefusalFile, _settings + cause);
+        }
+        catch (IOException)
+        {
+            // The disk is full. The caller must get the refusal itself, and this server does not send the password again.
+        }
+    }
+}
