@@ -76,6 +76,34 @@ public sealed class OlderRecordsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Waiting_period_restarts_when_records_and_anchor_went_back_together()
+    {
+        var ending = await _world.KeyAsync();
+        Assert.Equal("OK", (await _world.CallAsync("ScheduleKeyDeletion", new() { ["KeyId"] = ending, ["PendingWindowInDays"] = 7 })).Result);
+
+        await _world.RestartAsync(() =>
+        {
+            _world.Clock.Ahead = TimeSpan.FromDays(10);
+            new OlderRecords(KmsFolder).NoteGoingBack();
+        });
+        await _world.Kms.DoDueAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal("OK", (await _world.CallAsync("CancelKeyDeletion", new() { ["KeyId"] = ending })).Result);
+    }
+
+    [Fact]
+    public async Task KMS_does_not_begin_without_keys_when_its_folder_of_records_is_lost()
+    {
+        var key = await _world.KeyAsync();
+
+        await _world.RestartAsync(() => Directory.Move(Records, Records + ".away"), serves: false);
+        await KmsWorld.WaitAsync(() => Task.FromResult(_world.Kms.Status.Text.Contains("its records are missing", StringComparison.Ordinal)));
+        await _world.RestartAsync(() => Directory.Move(Records + ".away", Records));
+
+        Assert.Equal("OK", (await _world.CallAsync("DescribeKey", new() { ["KeyId"] = key })).Result);
+    }
+
+    [Fact]
     [Trait("Time", "real")]
     public async Task One_acceptance_brings_back_all_servers_with_their_newest_users()
     {

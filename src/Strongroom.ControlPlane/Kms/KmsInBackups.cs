@@ -4,6 +4,7 @@ using Strongroom.ControlPlane.Api.Records;
 using Strongroom.ControlPlane.Clusters;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Endpoint;
+using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Regions;
 using Strongroom.Files;
 using Strongroom.Wire;
@@ -90,10 +91,10 @@ public sealed class KmsInBackups(Layout layout)
     }
 
     /// <summary>The parts of a backup besides the cluster. Null if there are none.</summary>
-    /// <returns>The KMS's store, which is empty if the backup gets no KMS, and the files of the KMS and of the regions' stores.</returns>
+    /// <returns>The KMS's store, which is empty if the backup gets no KMS, and the files of the KMS and of the settings.</returns>
     internal (string Store, WireBackupFile[] Files)? Find(DeployedCluster cluster, bool withKms)
     {
-        WireBackupFile[] stores = [.. new StoresInBackups(layout, cluster).Find()];
+        WireBackupFile[] stores = [.. new StoresInBackups(layout, cluster).Find(), .. new SettingsInBackups(layout, cluster).Find()];
         if (!withKms || _kms.Read() is not { } kms || kms.Cluster != cluster.Cluster)
         {
             return stores.Length == 0 ? null : ("", stores);

@@ -22,6 +22,9 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
     private readonly DamagedRecords _damaged = new(Path.GetDirectoryName(folder)!);
     private readonly OlderRecords _older = new(Path.GetDirectoryName(folder)!);
 
+    // This file tells a lost folder from a new KMS. Backups contain it, and the HSM that writes them knows its name.
+    private readonly string _hadRecords = Path.Combine(Path.GetDirectoryName(folder)!, "had-records.json");
+
     /// <exception cref="StoreException">The records are damaged, belong to another cluster, or were replaced by an older copy.</exception>
     public async Task<SealedStore> OpenAsync(KmsState state, CancellationToken cancel)
     {
@@ -45,6 +48,7 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
             await Task.WhenAll(ending.Select(key => CommitAsync(opened, state, set => WaitAgain(set, key), cancel))).ConfigureAwait(false);
             _damaged.End(opened.Damaged);
             _older.End();
+            NoteRecords();
             return opened;
         }
         catch
@@ -82,6 +86,21 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
         foreach (var path in paths)
         {
             set.Delete(path);
+        }
+    }
+
+    private void NoteRecords()
+    {
+        try
+        {
+            if (!File.Exists(_hadRecords))
+            {
+                Files.DurableFile.Replace(_hadRecords, "{}"u8, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            }
+        }
+        catch (IOException)
+        {
+            // A full disk must not keep the KMS from serving. The next start tries again.
         }
     }
 
@@ -196,6 +215,11 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
         if (Directory.Exists(folder))
         {
             return;
+        }
+
+        if (File.Exists(_hadRecords))
+        {
+            throw new StoreException($"its records are missing. Put {folder} back, or restore a backup. To begin without keys, delete {_hadRecords}");
         }
 
         var draft = folder + ".new";

@@ -40,8 +40,8 @@ internal sealed record KmsSource(string Location, WireBackupFile[] Files)
             var place = new StoreLocation(Location);
             if (!await place.ExistsAsync(cancel).ConfigureAwait(false))
             {
-                // A KMS without an anchor has not started to serve yet.
-                if (Files.Any(file => Path.GetFileName(file.Name) == "anchor"))
+                // A KMS without these files has not started to serve yet.
+                if (Files.Any(file => Path.GetFileName(file.Name) is "anchor" or "had-records.json"))
                 {
                     throw new StateException($"the KMS's records are missing from {place.Name}");
                 }

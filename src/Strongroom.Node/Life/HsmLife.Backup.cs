@@ -173,6 +173,11 @@ internal sealed partial class HsmLife
                     throw new NotNowException("there is nothing to accept: the store matches what this HSM remembers");
                 }
 
+                if (asked.IsOfBackup)
+                {
+                    _state.ReadInheritedSettings();
+                }
+
                 if (!await TryFollowAsync(_root!, cancel).ConfigureAwait(false) && !await TryAcceptAsync(asked, _root!, words, cancel).ConfigureAwait(false))
                 {
                     await _guesses.PunishAsync(cancel).ConfigureAwait(false);

@@ -76,7 +76,7 @@ internal sealed partial class StateDirectory : IDisposable
         return new StateDirectory(path, hsm with { Store = FindStore(path, hsm.Store) }, Lock(path));
     }
 
-    /// <summary>Reads the settings again that a new HSM gets from its cluster just before it joins.</summary>
+    /// <summary>Reads the settings again that a new HSM gets from its cluster just before it joins, or from a backup.</summary>
     /// <exception cref="BirthException">They are not valid.</exception>
     public void ReadInheritedSettings()
     {

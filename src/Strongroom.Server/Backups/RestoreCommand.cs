@@ -53,7 +53,7 @@ internal static class RestoreCommand
     };
     private static readonly Option<bool> WithoutRegionStore = new("--without-region-store")
     {
-        Description = "for a trial: don't send the restored cluster's backups to the store of the original cluster",
+        Description = "for a trial: don't send the restored cluster's backups and audit log to the places of the original cluster",
     };
     private static readonly Option<bool> ReplaceEndpoint = new("--replace-endpoint")
     {
@@ -271,9 +271,7 @@ internal static class RestoreCommand
         }
         else if (withKms && backup.LacksKms)
         {
-            Screen.Warning(
-                "The backup was made without the cluster's KMS, so no KMS key is restored. The first line of a backup with the KMS begins with `strongroom-backup 3`."
-            );
+            parts.NoteBackupWithoutKms();
         }
 
         await parts.InstallStoresAsync(withKms && !parsed.GetValue(WithoutRegionStore), cancel).ConfigureAwait(false);

@@ -2,6 +2,7 @@ using System.Net;
 using Strongroom.ControlPlane;
 using Strongroom.ControlPlane.Deployment;
 using Strongroom.ControlPlane.Endpoint;
+using Strongroom.ControlPlane.Hsms;
 using Strongroom.ControlPlane.Kms;
 using Strongroom.ControlPlane.Regions;
 using Strongroom.ControlPlane.Supervision;
@@ -60,13 +61,27 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster)
         }
     }
 
+    /// <summary>Records that the backup lacks the KMS that its cluster had.</summary>
+    public void NoteBackupWithoutKms() =>
+        _missing.Add(
+            new(
+                "The backup was made without the cluster's KMS, so no KMS key is restored.",
+                "If you need them, restore a backup whose first line begins with `strongroom-backup 3` into another --dir. Otherwise, accept this one."
+            )
+        );
+
     /// <summary>Says where the cluster's backups go. Call this after <see cref="InstallKmsAsync"/>, because the endpoint determines the region.</summary>
-    /// <param name="takesStores">Whether to use the stores that the backup names.</param>
+    /// <param name="takesStores">Whether to use the stores and the audit settings that the backup names.</param>
     /// <param name="cancel">Stops waiting.</param>
     public async Task InstallStoresAsync(bool takesStores, CancellationToken cancel)
     {
         if (takesStores)
         {
+            if (new SettingsInBackups(layout, cluster).Install())
+            {
+                Screen.Done("the HSM has the settings of the lost one for the audit log and for wrong passphrases");
+            }
+
             _stores.Install();
         }
         else

@@ -18,6 +18,8 @@ public sealed class DrillTests : IDisposable
         var hsm = _old.OnlyHsm().GetProperty("hsm").GetString()!;
         using (var token = Token.Of(_old))
         {
+            var settings = Path.Combine(_old.Dir, "hsms", hsm, "hsm.json");
+            File.WriteAllText(settings, File.ReadAllText(settings).Replace("\"capacityMiB\": 8192", "\"capacityMiB\": 777", StringComparison.Ordinal));
             StoreThatFailsIsReported();
             var makers = new KeyMakers(token, "before the loss");
             makers.WaitForMore(20);
@@ -45,6 +47,10 @@ public sealed class DrillTests : IDisposable
             _new.Strongroom([.. restore, "--root-key", AnotherKey()]).MustFail("can't be decrypted");
             _new.Strongroom([.. restore, "--root-key", _safe["root.key"]]).MustSucceed();
             _new.Strongroom([.. restore, "--root-key", _safe["root.key"]]).MustSucceed(); // repeated
+            string[] another = ["restore", "--backup", _safe["while-it-is-busy"], "--ceremony", _safe["roots"], "--root-key", _safe["root.key"]];
+            _new.Strongroom(another).MustFail("restored into a new HSM");
+            var restored = Path.Combine(_new.Dir, "hsms", _new.OnlyHsm().GetProperty("hsm").GetString()!, "hsm.json");
+            Assert.Contains("\"capacityMiB\": 777", File.ReadAllText(restored), StringComparison.Ordinal);
             Assert.Contains(_safe["store"], _new.Strongroom("region", "list").Output, StringComparison.Ordinal);
             Assert.Equal("unaccepted", _new.OnlyHsm().GetProperty("state").GetString());
             _new.WaitForText("status", "strongroom store accept");

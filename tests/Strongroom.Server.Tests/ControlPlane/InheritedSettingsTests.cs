@@ -55,6 +55,26 @@ public sealed class InheritedSettingsTests : IDisposable
         Assert.Equal(("the CA", isCopied), (File.ReadAllText(named), named.StartsWith(Layout.Hsm(hsm), StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public void Restored_HSM_gets_the_settings_in_the_backup()
+    {
+        Directory.CreateDirectory(Path.Combine(Layout.Clusters, Cluster.Cluster));
+        var (settings, file) = (new SettingsInBackups(Layout, Cluster), Layout.HsmSettings(Add(Kept)));
+        var saved = Assert.Single(settings.Find());
+        File.WriteAllText(file, "a mistake");
+        Assert.Equal(saved, Assert.Single(settings.Find()));
+        File.WriteAllText(file, Unchanged);
+        Assert.Empty(settings.Find());
+        Assert.False(settings.Install());
+
+        var restored = Path.Combine(Layout.Clusters, Cluster.Cluster, saved.Name);
+        Directory.CreateDirectory(Path.GetDirectoryName(restored)!);
+        File.Copy(saved.Path, restored);
+
+        Assert.True(settings.Install());
+        Assert.Equal(Kept, JsonNode.Parse(File.ReadAllText(file))!.ToJsonString());
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private HsmId Add(string? settings)
