@@ -94,8 +94,17 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
 
     public override RollbackCounter? CounterOf(RootKey root) => file.Tpm is null ? null : new RollbackCounter(directory, file.Tpm, root);
 
-    public override RootKey? OpenUnattended() =>
-        Kind == RootOfTrustKind.Tpm2 ? Open(null) ?? throw new TpmException($"the TPM's secret does not open {RootFile.Item}: the file was changed") : null;
+    public override RootKey? OpenUnattended()
+    {
+        if (Kind == RootOfTrustKind.Tpm2)
+        {
+            return Open(null) ?? throw new TpmException($"the TPM's secret does not open {RootFile.Item}: the file was changed");
+        }
+
+        // A stored passphrase is sent only if it opens the key. So the HSM must find out by itself that the TPM refuses.
+        file.Tpm?.Unseal().Dispose();
+        return null;
+    }
 
     public override async Task<RootKey?> UnsealAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
     {

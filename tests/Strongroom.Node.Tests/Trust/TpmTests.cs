@@ -239,7 +239,7 @@ public sealed class TpmTests : IAsyncDisposable
         await SucceedsAsync(_hsm.DoAsync("unseal", Passphrase));
 
         _tpm.Extend(7);
-        await _hsm.RestartAsync();
+        Assert.Contains("PCR 7 changed", (await _hsm.RestartAsync()).Cause, StringComparison.Ordinal);
         await FailsAsync(_hsm.DoAsync("unseal", Passphrase), "PCR 7 changed");
         await SucceedsAsync(_hsm.DoAsync("unseal", _recovery.Enough, "--shares"));
         Assert.Equal(HsmState.Blank, await _hsm.StateAsync());
