@@ -44,7 +44,7 @@ internal static unsafe partial class FipsContext
         )
         {
             throw new CryptoException(
-                $"the FIPS module {module} does not load: {Errors()}. Check that the file is undamaged and built for OpenSSL 3 on this architecture. If you have updated it, run: openssl fipsinstall -pedantic -module {module} -out {configuration}"
+                $"the FIPS module {module} does not load: {Errors()}. Check that the file is undamaged and built for OpenSSL 3 on this architecture. If you have updated it, run this with the openssl that was built with the module (OpenSSL 3.0 has no -pedantic): openssl fipsinstall -pedantic -module {module} -out {configuration}"
             );
         }
 

@@ -16,18 +16,23 @@ internal static class WrapDetail
 
     public static string Of(KeyRing ring, CallingInstance caller, ObjectHandle wrappingKey, ObjectHandle key)
     {
-        string label = ring.See(key, caller) is { IsOk: true } seen ? Encoding.UTF8.GetString(seen.Value.Object.Attributes.Get(AttributeType.Label)) : "";
-        string named = $"label \"{label[..Math.Min(label.Length, Ascii.IsValid(label) ? MaxAsciiLabel : MaxLabel)]}\"";
+        string named = $"label \"{LabelOf(ring, caller, key)}\"";
         if (
             ring.See(wrappingKey, caller) is not { IsOk: true, Value.Object: { Class: ObjectClass.PublicKey } recipient }
             || ring.PublicHalf(recipient, caller, AttributeType.PublicKeyInfo) is not { IsOk: true } info
         )
         {
-            return named;
+            return $"{named}, under the key \"{LabelOf(ring, caller, wrappingKey)}\"";
         }
 
         byte[] hash = new byte[DigestAlgorithm.Sha256.Size];
         Digest.Compute(DigestAlgorithm.Sha256, info.Value.Span, hash);
         return $"{named}, for the key SHA-256 {Convert.ToHexStringLower(hash)}";
+    }
+
+    private static string LabelOf(KeyRing ring, CallingInstance caller, ObjectHandle key)
+    {
+        string label = ring.See(key, caller) is { IsOk: true } seen ? Encoding.UTF8.GetString(seen.Value.Object.Attributes.Get(AttributeType.Label)) : "";
+        return label[..Math.Min(label.Length, Ascii.IsValid(label) ? MaxAsciiLabel : MaxLabel)];
     }
 }

@@ -6,7 +6,7 @@ using Strongroom.Server.Terminal;
 
 namespace Strongroom.Server.Clusters;
 
-/// <summary>The warnings of <c>strongroom doctor</c> about TPMs that protect less than they seem to.</summary>
+/// <summary>The warnings of <c>strongroom status</c> and <c>doctor</c> about TPMs that protect less than they seem to.</summary>
 internal static class RootOfTrustChecks
 {
     public static IEnumerable<DoctorFinding> Run(Layout layout)

@@ -125,6 +125,11 @@ internal static class StatusCommand
             );
         }
 
+        foreach (var finding in Clusters.RootOfTrustChecks.Run(new Layout(status.Directory)))
+        {
+            Screen.Warning($"{finding.Text}. `strongroom doctor` says what to do.");
+        }
+
         foreach (var hsm in status.Hsms.Where(hsm => hsm.RootOfTrust == HsmStatus.KeyInFile))
         {
             Screen.Warning($"{hsm.Hsm}: development root of trust (file): anyone who copies its directory has its keys.");

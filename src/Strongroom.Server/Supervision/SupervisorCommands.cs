@@ -85,11 +85,7 @@ internal static class SupervisorCommands
         await new SupervisorControl(layout).RenewAsync(cancel).ConfigureAwait(false);
         await OwnService.RequireAsync(layout, cancel).ConfigureAwait(false);
         var status = await Screen
-            .StepAsync(
-                "starting",
-                () => new Readiness(layout).StartAsync(cancel),
-                state => state.IsServing ? "every HSM serves" : "the supervisor runs; not every HSM serves"
-            )
+            .StepAsync("starting", () => new Readiness(layout).StartAsync(cancel), state => state.IsServing ? "every HSM serves" : null)
             .ConfigureAwait(false);
         StatusCommand.Show(status);
         CertificateCommand.Warn(layout, await new CertificateTable(layout).ReadAsync(status.Hsms, cancel).ConfigureAwait(false));

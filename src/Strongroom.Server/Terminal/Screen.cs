@@ -54,14 +54,21 @@ internal static class Screen
     }
 
     /// <summary>Runs one step of a longer command, with a spinner on a terminal. Then prints the result and how long the step took.</summary>
-    public static async Task<T> StepAsync<T>(string doing, Func<Task<T>> work, Func<T, string> done)
+    /// <param name="doing">The text beside the spinner.</param>
+    /// <param name="work">The step.</param>
+    /// <param name="done">Describes a success. Null if the step has not reached its purpose: then nothing is printed.</param>
+    public static async Task<T> StepAsync<T>(string doing, Func<Task<T>> work, Func<T, string?> done)
     {
         var began = TimeProvider.System.GetTimestamp();
         using var cursor = ShowCursorAfterInterrupt();
         var result = IsTerminal
             ? await AnsiConsole.Status().StartAsync(Markup.Escape(doing), _ => work()).ConfigureAwait(false)
             : await work().ConfigureAwait(false);
-        Step(done(result), began);
+        if (done(result) is { } text)
+        {
+            Step(text, began);
+        }
+
         return result;
     }
 

@@ -27,7 +27,7 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
 
         Assert.Equal(["CreateUser", "DeleteUser"], Operations(evidence, Single(evidence, "roles", "user", "carol")));
         Assert.Equal(["Login"], Operations(evidence, Single(evidence, "failed_logins", "user", "carol")));
-        var gone = (string)Single(evidence, "key_exports", "detail", "label \"gone\"")["facts"]!["secondKeyReference"]!;
+        var gone = (string)Single(evidence, "key_exports", "detail", "label \"gone\", under the key \"fixed\"")["facts"]!["secondKeyReference"]!;
         Assert.Equal(["GenerateKey"], Operations(evidence, Single(evidence, "key_creations", "keyReference", gone)));
         Assert.Equal(["DestroyObject"], Operations(evidence, Single(evidence, "key_destructions", "keyReference", gone)));
         Assert.Empty(Where(evidence, "key_ages", "key", gone));
