@@ -19,6 +19,7 @@ internal sealed class IdentityExchange(RecordStore store, SharedRecords shared, 
 
     // Whether this server has completed a first exchange, in this process or in an earlier one.
     private bool _hasJoined;
+    private bool _mustFollow;
     private IdentitiesRecord? _received;
 
     public Task RunAsync(CancellationToken stop) =>
@@ -45,6 +46,7 @@ internal sealed class IdentityExchange(RecordStore store, SharedRecords shared, 
         )
         {
             _identities.Common = own;
+            Follow();
             return;
         }
 
@@ -75,10 +77,26 @@ internal sealed class IdentityExchange(RecordStore store, SharedRecords shared, 
             shared.Endpoint?.TakeAuthority(oneAuthority, isNew);
         }
 
-        shared.Endpoint?.FollowIdentities();
+        if (common is not null)
+        {
+            // If a later step failed first, the next merge would take the others' changes for this server's own.
+            _identities.Common = all;
+        }
 
-        // This is the last step, because `kms create` waits for this file and then reads the others.
+        _mustFollow = true;
+        Follow();
+
+        // In the first exchange this is the last step, because `kms create` waits for this file and then reads the others.
         _identities.Common = all;
+    }
+
+    private void Follow()
+    {
+        if (_mustFollow)
+        {
+            shared.Endpoint?.FollowIdentities();
+            _mustFollow = false;
+        }
     }
 
     // Writing the records needs an HSM. Access that another server has ended must end here even if no HSM answers.
@@ -93,8 +111,8 @@ internal sealed class IdentityExchange(RecordStore store, SharedRecords shared, 
         {
             var others = IdentityMerge.Read(stored.Content);
             _identities.Receive(own => IdentityMerge.Join(common, own, others));
-            shared.Endpoint?.FollowIdentities();
             _identities.Common = others;
+            _mustFollow = true;
         }
 
         _received = stored;

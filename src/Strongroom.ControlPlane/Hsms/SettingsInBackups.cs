@@ -51,7 +51,8 @@ public sealed class SettingsInBackups(Layout layout, DeployedCluster cluster)
                 PrivateFile.Write(_saved, text);
             }
         }
-        catch (Exception failed) when (failed is ControlPlaneException or IOException or UnauthorizedAccessException)
+        catch (Exception failed)
+            when (failed is ControlPlaneException or IOException or UnauthorizedAccessException or InvalidOperationException or ArgumentException)
         {
             // A mistake in hsm.json or a full disk must not prevent the backup of the keys. The backup gets the settings of the last one.
         }

@@ -22,7 +22,7 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
     private readonly DamagedRecords _damaged = new(Path.GetDirectoryName(folder)!);
     private readonly OlderRecords _older = new(Path.GetDirectoryName(folder)!);
 
-    // This file tells a lost folder from a new KMS. Backups contain it, and the HSM that writes them knows its name.
+    // This file tells lost records from a new KMS. Backups contain it, and the HSM that writes them knows its name.
     private readonly string _hadRecords = Path.Combine(Path.GetDirectoryName(folder)!, "had-records.json");
 
     /// <exception cref="StoreException">The records are damaged, belong to another cluster, or were replaced by an older copy.</exception>
@@ -86,6 +86,16 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
         foreach (var path in paths)
         {
             set.Delete(path);
+        }
+    }
+
+    private void RequireNew(string place)
+    {
+        if (File.Exists(_hadRecords))
+        {
+            throw new StoreException(
+                $"its records are missing from {place}. Put them back, or restore a backup. To begin without keys, delete {folder} and {_hadRecords}"
+            );
         }
     }
 
@@ -190,6 +200,7 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
     {
         if (!await place.Kind.ExistsAsync(place.Location, cancel).ConfigureAwait(false))
         {
+            RequireNew("the cluster's store");
             await place.Kind.CreateAsync(place.Location, cancel).ConfigureAwait(false);
             await using var empty = await place.Kind.OpenAsync(place.Location, cancel).ConfigureAwait(false);
             try
@@ -212,14 +223,14 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
     // The folder gets its final name only when everything in it is durable.
     private async Task CreateOwnAsync(CancellationToken cancel)
     {
+        if (!File.Exists(DatabaseIn(folder)))
+        {
+            RequireNew(DatabaseIn(folder));
+        }
+
         if (Directory.Exists(folder))
         {
             return;
-        }
-
-        if (File.Exists(_hadRecords))
-        {
-            throw new StoreException($"its records are missing. Put {folder} back, or restore a backup. To begin without keys, delete {_hadRecords}");
         }
 
         var draft = folder + ".new";

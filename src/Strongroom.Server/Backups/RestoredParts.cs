@@ -79,7 +79,8 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster)
         {
             if (new SettingsInBackups(layout, cluster).Install())
             {
-                Screen.Done("the HSM has the settings of the lost one for the audit log and for wrong passphrases");
+                Screen.Done("restored the settings for the audit log and for wrong passphrases");
+                Screen.Line("An HSM that already serves uses them after `strongroom hsm restart`.");
             }
 
             _stores.Install();

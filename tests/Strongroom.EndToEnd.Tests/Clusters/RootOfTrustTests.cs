@@ -172,7 +172,7 @@ public sealed class RootOfTrustTests : IDisposable
     private void IsRestoredWithShares(string shares)
     {
         _deployment.Strongroom("backup", "--without-kms", "--out", _scratch["backup"]).MustSucceed();
-        string[] restore = ["restore", "--backup", _scratch["backup"], "--ceremony", Path.Combine(_deployment.Dir, "ceremony")];
+        string[] restore = ["restore", "--without-kms", "--backup", _scratch["backup"], "--ceremony", Path.Combine(_deployment.Dir, "ceremony")];
         _restored.Strongroom(restore).MustFail("for its shares");
         Assert.Contains(" restore --dir", _restored.StrongroomWith(shares, "unseal").MustSucceed().Output, StringComparison.Ordinal);
 

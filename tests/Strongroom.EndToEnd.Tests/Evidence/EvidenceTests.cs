@@ -117,7 +117,7 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
             .Run(
                 $"""
                 hsm=$(head -n 1 cluster.backup | cut -d ' ' -f 4)
-                strongroom restore --dir {test.Dir} --backup cluster.backup --ceremony "$DIR/ceremony" --root-key "$DIR/hsms/$hsm/root.key"
+                strongroom restore --without-kms --dir {test.Dir} --backup cluster.backup --ceremony "$DIR/ceremony" --root-key "$DIR/hsms/$hsm/root.key"
                 strongroom store accept --dir {test.Dir} --as-password-file "$DIR/customer/admin.password"
                 (. {test.Dir}/env; admin audit export --path restore-test)
                 evidence --out tested --restore-test restore-test
