@@ -55,7 +55,10 @@ internal static partial class StoreCommand
 
             // This also starts the KMS again. It is done even if there was nothing to accept, because an earlier run may have been interrupted here.
             await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
-            var hsms = await LookAsync(layout, cluster, IsStarting, cancel).ConfigureAwait(false);
+
+            // An HSM that served during the acceptance fails at the new epoch, and gets its key when the supervisor has restarted it.
+            var hsms = await LookAsync(layout, cluster, hsm => IsStarting(hsm) || (isDecided && hsm is { State: "failed", IsSupervised: true }), cancel)
+                .ConfigureAwait(false);
             var failed = Array.FindAll(hsms, hsm => !Serves(hsm));
             foreach (var hsm in failed)
             {

@@ -56,7 +56,10 @@ public sealed class RegionTests(QuickstartDeployment lost) : IDisposable
             )
             .MustSucceed();
         Assert.Contains("is restored without its KMS", run.Errors, StringComparison.Ordinal);
-        _spare.WaitUntilServing();
+
+        // `status` itself may fail: if another test has left an XKS proxy in the lost deployment, its address is still in use.
+        _spare.WaitForKms();
+        Waiting.Until(() => !_spare.Status().GetProperty("backups")[0].GetProperty("is_failing").GetBoolean(), "the backups are in order");
         FirstMessage.MustOpen(_spare.Dir, lost.Dir);
         Assert.Contains(label, run.Output, StringComparison.Ordinal);
         Assert.Contains("Successfully replicated key", run.Output, StringComparison.Ordinal);

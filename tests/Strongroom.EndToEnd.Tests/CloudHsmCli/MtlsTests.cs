@@ -179,7 +179,8 @@ public sealed class MtlsTests(QuickstartDeployment deployment) : IClassFixture<Q
     [InlineData(6, 7)]
     [InlineData(29, 30)]
     [InlineData(59, 60)]
-    [InlineData(61, 0)]
+    [InlineData(89, 90)]
+    [InlineData(91, 0)]
     public void Anchor_that_expires_soon_causes_a_warning(int days, int within)
     {
         using var scratch = new Scratch();

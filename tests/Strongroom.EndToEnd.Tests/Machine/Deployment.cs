@@ -40,7 +40,16 @@ public class Deployment : IDisposable
     public Finished WaitUntilServing()
     {
         Finished status = null!;
-        Waiting.Until(() => (status = Strongroom("status")).ExitCode == 0, "strongroom status exits with 0");
+        try
+        {
+            Waiting.Until(() => (status = Strongroom("status")).ExitCode == 0, "strongroom status exits with 0");
+        }
+        catch (Exception) when (status is not null)
+        {
+            status.MustSucceed(); // shows the cause
+            throw;
+        }
+
         return status;
     }
 

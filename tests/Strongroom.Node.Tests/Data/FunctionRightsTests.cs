@@ -103,6 +103,7 @@ public sealed class FunctionRightsTests
             (Function.SetPin, () =>
                 hsm.SendAsync<SetPinRequest, SetPinReply>(++id, new(Session, "admin:adminpassword"u8.ToArray(), "admin:another-one"u8.ToArray()))
             ),
+            (Function.ChangeMfa, () => hsm.SendAsync<ChangeMfaRequest, ChangeMfaReply>(++id, new("second", (ulong)Role.Admin, false))),
             (Function.ZeroizeAsAdmin, () => hsm.SendAsync<ZeroizeAsAdminRequest, ZeroizeAsAdminReply>(++id, new(cluster.Nodes[0].Hsm))),
         ];
         foreach (var (function, ask) in valid.Concat(EveryFunctionTests.Table.Select(row => (row.Function, (Func<Task>)(() => row.AskAsync(hsm, key, ++id))))))
