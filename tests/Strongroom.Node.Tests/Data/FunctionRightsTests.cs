@@ -33,6 +33,7 @@ public sealed class FunctionRightsTests
         await using (var admin = await cluster.AdminAsync(cluster.Nodes[0]))
         {
             await admin.RegisterTrustAnchorAsync(clients.Pem, Cancel);
+            await admin.EnrolKmsServerAsync("kms-test", HsmClient.PublicKeyOf(new byte[32]), Cancel);
         }
 
         await RequireTwoAdminsAsync(cluster);
