@@ -16,6 +16,9 @@ public sealed class SettingsInBackups(Layout layout, DeployedCluster cluster)
     private readonly string _saved = Path.Combine(layout.Clusters, cluster.Cluster, "hsm-settings.json");
     private readonly string _restored = Path.Combine(new StoresInBackups(layout, cluster).Arrival, Name);
 
+    /// <summary>Whether a backup of this deployment has contained settings.</summary>
+    public bool AreSaved => File.Exists(_saved);
+
     /// <summary>Gives the restored settings to the cluster's HSM. It uses them as soon as admins accept the store.</summary>
     /// <returns>Whether the backup has settings.</returns>
     public bool Install()
@@ -57,6 +60,6 @@ public sealed class SettingsInBackups(Layout layout, DeployedCluster cluster)
             // A mistake in hsm.json or a full disk must not prevent the backup of the keys. The backup gets the settings of the last one.
         }
 
-        return File.Exists(_saved) ? [new(Name, _saved)] : [];
+        return AreSaved ? [new(Name, _saved)] : [];
     }
 }

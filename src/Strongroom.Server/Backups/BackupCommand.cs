@@ -96,7 +96,7 @@ internal static class BackupCommand
         var made = await Screen.ProgressAsync("backing up", MakeAsync, Describe).ConfigureAwait(false);
         if (region is null)
         {
-            ShowRestore(layout, clusters.Hsms(cluster).Single(hsm => hsm.Hsm == maker), made.File);
+            ShowRestore(layout, clusters.Hsms(cluster).Single(hsm => hsm.Hsm == maker), made.File, parsed.GetValue(WithoutKms));
             BackupFindings.WarnOfFaults(layout, cluster);
         }
         else if (new EndpointFiles(layout).Exist)
@@ -139,8 +139,8 @@ internal static class BackupCommand
         );
     }
 
-    // Shows how to try a restore on this machine. A restore on another machine takes the same options.
-    private static void ShowRestore(Layout layout, HsmRecord hsm, string file)
+    // Shows how to try a restore on this machine.
+    private static void ShowRestore(Layout layout, HsmRecord hsm, string file, bool isWithoutKms)
     {
         var rootKey = Path.Combine(layout.Hsm(HsmId.Parse(hsm.Hsm)), "root.key");
         if (hsm.RootOfTrust == "file")
@@ -155,10 +155,18 @@ internal static class BackupCommand
 
         Screen.Line("To try it, restore it into a folder of its own. On another machine, name your copies of the files:");
         string[] key = hsm.RootOfTrust == "file" ? ["--root-key", rootKey] : [];
-        string[] trial = new RegionFiles(layout).Stored.Count > 0 ? ["--without-region-store"] : [];
+        string[] trial =
+            isWithoutKms ? ["--without-kms"]
+            : new RegionFiles(layout).Stored.Count > 0 || new SettingsInBackups(layout, new ClusterControl(layout).Find(hsm.Cluster)).AreSaved
+                ? ["--without-region-store"]
+            : [];
         Screen.Command(
             OwnCommand.Of("restore", ["--dir", layout.Root + "-restored", "--backup", file, .. key, "--ceremony", hsm.Ceremony ?? layout.Ceremony, .. trial])
         );
+        foreach (var option in trial)
+        {
+            Screen.Line($"For a real restore, leave out {option}.");
+        }
     }
 
     private static string Usual(Layout layout, DeployedCluster cluster, string suffix)

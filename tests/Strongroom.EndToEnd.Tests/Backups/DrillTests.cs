@@ -29,7 +29,8 @@ public sealed class DrillTests : IDisposable
             Assert.Contains("verified", made.Output, StringComparison.Ordinal);
             _old.Strongroom("backup", "--out", _safe["cluster.backup"]).MustFail("already exists");
 
-            _old.Strongroom("backup", "--without-kms").MustSucceed();
+            Assert.Contains("leave out --without-region-store", made.Output, StringComparison.Ordinal);
+            Assert.Contains("leave out --without-kms", _old.Strongroom("backup", "--without-kms").MustSucceed().Output, StringComparison.Ordinal);
             Assert.Contains("is without the KMS", _old.Strongroom("doctor").Errors, StringComparison.Ordinal);
 
             // The customer keeps copies of the root of trust, the admin's password and the ceremony's roots elsewhere. Then the host is lost.
@@ -49,8 +50,6 @@ public sealed class DrillTests : IDisposable
             _new.Strongroom([.. restore, "--root-key", _safe["root.key"]]).MustSucceed(); // repeated
             string[] another = ["restore", "--backup", _safe["while-it-is-busy"], "--ceremony", _safe["roots"], "--root-key", _safe["root.key"]];
             _new.Strongroom(another).MustFail("restored into a new HSM");
-            var restored = Path.Combine(_new.Dir, "hsms", _new.OnlyHsm().GetProperty("hsm").GetString()!, "hsm.json");
-            Assert.Contains("\"capacityMiB\": 777", File.ReadAllText(restored), StringComparison.Ordinal);
             Assert.Contains(_safe["store"], _new.Strongroom("region", "list").Output, StringComparison.Ordinal);
             Assert.Equal("unaccepted", _new.OnlyHsm().GetProperty("state").GetString());
             _new.WaitForText("status", "strongroom store accept");
@@ -63,6 +62,7 @@ public sealed class DrillTests : IDisposable
             _new.Strongroom([.. accept, "--as", "another"]).MustFail("no unlocked admin");
             _new.Strongroom(accept).MustSucceed();
             Assert.Equal("active", _new.OnlyHsm().GetProperty("state").GetString());
+            Assert.Equal(777L << 20, _new.Metric("strongroom_audit_capacity_bytes"));
             _new.WaitForKms();
 
             // The new host has the lost one's address, so that AWS's clients need no change.
