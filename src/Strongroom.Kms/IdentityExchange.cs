@@ -19,7 +19,7 @@ internal sealed class IdentityExchange(RecordStore store, SharedRecords shared, 
 
     // Whether this server has completed a first exchange, in this process or in an earlier one.
     private bool _hasJoined;
-    private bool _mustFollow;
+    private bool _isEndpointOutdated;
     private IdentitiesRecord? _received;
 
     public Task RunAsync(CancellationToken stop) =>
@@ -46,7 +46,7 @@ internal sealed class IdentityExchange(RecordStore store, SharedRecords shared, 
         )
         {
             _identities.Common = own;
-            Follow();
+            UpdateEndpoint();
             return;
         }
 
@@ -72,30 +72,30 @@ internal sealed class IdentityExchange(RecordStore store, SharedRecords shared, 
 
         // A command may have changed the file since it was read.
         _identities.Change(now => IdentityMerge.Join(own, now, all));
+        if (common is not null)
+        {
+            // Store this before the steps that can fail. Otherwise the next merge would treat other servers' changes as this server's own.
+            _identities.Common = all;
+        }
+
         if (oneAuthority is not null && (isNew || oneAuthority != authority))
         {
             shared.Endpoint?.TakeAuthority(oneAuthority, isNew);
         }
 
-        if (common is not null)
-        {
-            // If a later step failed first, the next merge would take the others' changes for this server's own.
-            _identities.Common = all;
-        }
-
-        _mustFollow = true;
-        Follow();
+        _isEndpointOutdated = true;
+        UpdateEndpoint();
 
         // In the first exchange this is the last step, because `kms create` waits for this file and then reads the others.
         _identities.Common = all;
     }
 
-    private void Follow()
+    private void UpdateEndpoint()
     {
-        if (_mustFollow)
+        if (_isEndpointOutdated)
         {
             shared.Endpoint?.FollowIdentities();
-            _mustFollow = false;
+            _isEndpointOutdated = false;
         }
     }
 
@@ -112,7 +112,7 @@ internal sealed class IdentityExchange(RecordStore store, SharedRecords shared, 
             var others = IdentityMerge.Read(stored.Content);
             _identities.Receive(own => IdentityMerge.Join(common, own, others));
             _identities.Common = others;
-            _mustFollow = true;
+            _isEndpointOutdated = true;
         }
 
         _received = stored;

@@ -13,12 +13,6 @@ public sealed record StoredBackup(string Cluster, long Bytes, DateTimeOffset Wri
 {
     private const string Head = "strongroom-backup";
 
-    /// <summary>
-    /// Whether the backup certainly does not contain the KMS whose keys the cluster makes, if there is one. False for backups outside DIR, because it is not
-    /// known for them.
-    /// </summary>
-    public bool LacksKms { get; init; }
-
     /// <summary>The backups that commands and the CloudHSM API made, including copies in other regions and in stores outside DIR.</summary>
     public static IEnumerable<StoredBackup> All(Layout layout)
     {
@@ -51,8 +45,8 @@ public sealed record StoredBackup(string Cluster, long Bytes, DateTimeOffset Wri
     {
         var head = new byte[128];
         using var backup = File.OpenHandle(file.FullName);
-        return Encoding.ASCII.GetString(head, 0, RandomAccess.Read(backup, head, 0)).Split(' ') is [Head, var form, var cluster, ..]
-            ? new StoredBackup(cluster, file.Length, file.LastWriteTimeUtc) { LacksKms = form != BackupFile.WithKms }
+        return Encoding.ASCII.GetString(head, 0, RandomAccess.Read(backup, head, 0)).Split(' ') is [Head, _, var cluster, ..]
+            ? new StoredBackup(cluster, file.Length, file.LastWriteTimeUtc)
             : null;
     }
 }

@@ -43,17 +43,6 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
             hsm.RootOfTrust == HsmStatus.KeyInFile && Hsms.Any(other => other.Cluster == hsm.Cluster && other.RootOfTrust != HsmStatus.KeyInFile)
         );
 
-    /// <summary>
-    /// Clusters whose HSMs have written no backup for 30 hours, with the time of the last one. <see cref="Backups"/> also says whether backups are complete and
-    /// have arrived.
-    /// </summary>
-    public IEnumerable<(string Cluster, DateTimeOffset Last)> MissedBackups(DateTimeOffset now) =>
-        from hsm in Hsms
-        where hsm.State == HsmStatus.Serving && HsmMetrics.LastBackup(hsm.Counters) is not null
-        group HsmMetrics.LastBackup(hsm.Counters)!.Value by hsm.Cluster into made
-        where now - made.Max() > TimeSpan.FromHours(30)
-        select (made.Key, made.Max());
-
     /// <summary>How many commits an HSM is behind the newest commit that any HSM of its cluster has. Null if the HSM does not report it.</summary>
     public ulong? BehindOf(HsmStatus hsm) =>
         hsm.Sequence == 0 ? null : Hsms.Where(other => other.Cluster == hsm.Cluster).Max(other => other.Sequence) - hsm.Sequence;

@@ -22,7 +22,7 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
     private readonly DamagedRecords _damaged = new(Path.GetDirectoryName(folder)!);
     private readonly OlderRecords _older = new(Path.GetDirectoryName(folder)!);
 
-    // This file tells lost records from a new KMS. Backups contain it, and the HSM that writes them knows its name.
+    // If this file exists and the records do not, the records were lost. KmsSource in the HSM checks for the same file name.
     private readonly string _hadRecords = Path.Combine(Path.GetDirectoryName(folder)!, "had-records.json");
 
     /// <exception cref="StoreException">The records are damaged, belong to another cluster, or were replaced by an older copy.</exception>
