@@ -42,12 +42,6 @@ public static class HsmMetrics
         let labels = counter.Key.Split('"')
         select (labels[1], labels[3], counter.Value == 1);
 
-    /// <summary>
-    /// When the HSM made its last backup. If it has made none, this is the time when the HSM was created. Null if the HSM does not report it.
-    /// </summary>
-    public static DateTimeOffset? LastBackup(IReadOnlyDictionary<string, ulong> counters) =>
-        Get(counters, "strongroom_last_backup_timestamp_seconds") is { } seconds ? DateTimeOffset.FromUnixTimeSeconds((long)seconds) : null;
-
     /// <summary>The cluster's trust anchors for client certificates, and when they expire.</summary>
     public static IEnumerable<(string Reference, DateTimeOffset Expires)> TrustAnchors(IReadOnlyDictionary<string, ulong> counters) =>
         from counter in counters
