@@ -69,6 +69,9 @@ public sealed class WithdrawnServerTests(KmsWorld world) : IDisposable
         {
             ["CiphertextBlob"] = await TextAsync(server, "Encrypt", $$"""{"KeyId":"{{names["KEY"]}}","Plaintext":"aGk="}""", "CiphertextBlob"),
         };
+
+        // The work that begins with the server writes the keys' last uses. It must not do so between here and the withdrawal.
+        await server.Kms.DoDueAsync(TestContext.Current.CancellationToken);
         var head = await HeadAsync();
 
         // The calls begin at once, before the server's own check finds out. A changed file of users is not passed on either.
