@@ -2054,7 +2054,7 @@ typedef struct sr_zeroize_as_admin_request {
 
 /* Answers ZeroizeAsAdmin. */
 typedef struct sr_zeroize_as_admin_reply {
-    bool complete; /* false: the TPM or the disk failed or needed more than a second. The next start of the HSM completes the work */
+    bool complete; /* false: the TPM or the disk failed or needed more than 45 seconds. The next start of the HSM completes the work */
 } sr_zeroize_as_admin_reply;
 bool sr_write_zeroize_as_admin(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_zeroize_as_admin_request *r);
 bool sr_read_zeroize_as_admin(sr_reader *r, sr_arena *a, sr_zeroize_as_admin_reply *out);

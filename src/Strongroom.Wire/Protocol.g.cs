@@ -6022,7 +6022,7 @@ public readonly record struct ZeroizeAsAdminRequest(string Hsm) : IWireRequest<Z
 }
 
 /// <summary>Answers ZeroizeAsAdmin.</summary>
-/// <param name="Complete">false: the TPM or the disk failed or needed more than a second. The next start of the HSM completes the work</param>
+/// <param name="Complete">false: the TPM or the disk failed or needed more than 45 seconds. The next start of the HSM completes the work</param>
 public readonly record struct ZeroizeAsAdminReply(bool Complete) : IWireFields<ZeroizeAsAdminReply>
 {
     public const int FieldCount = 1;

@@ -65,8 +65,9 @@ internal static class RunCommand
                 if (await Task.WhenAny(stopCause.Task, life.Failed).ConfigureAwait(false) == life.Failed)
                 {
                     await Task.WhenAny(stopCause.Task, Task.Delay(FailedLingers), life.Zeroized).ConfigureAwait(false);
-                    if (life.Zeroized.IsCompleted)
+                    if (life.IsZeroizing)
                     {
+                        await life.Zeroized.ConfigureAwait(false);
                         await Task.Delay(AnswerLeavesWithin).ConfigureAwait(false);
                         _ = ExitAfterAsync(CleanStopWithin);
                     }

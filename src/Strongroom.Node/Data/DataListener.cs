@@ -122,11 +122,14 @@ internal sealed class DataListener : IAsyncDisposable
     public void Present(X509Certificate2 certificate, X509Certificate2Collection chain) => _presented.Tls = Tls(certificate, chain);
 
     /// <summary>Stops listening. Accepts no new connections or requests, and waits for the running requests, up to the time limit.</summary>
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => StopAsync(extraTime: default);
+
+    /// <summary>Disposes the listener, and gives the running requests more time than usual.</summary>
+    public async ValueTask StopAsync(TimeSpan extraTime)
     {
         _clients.Dispose();
         await _stopping.CancelAsync().ConfigureAwait(false);
-        using var deadline = new CancellationTokenSource(_limits.StopWithin);
+        using var deadline = new CancellationTokenSource(_limits.StopWithin + extraTime);
         await _application.StopAsync(deadline.Token).ConfigureAwait(false);
         await _application.DisposeAsync().ConfigureAwait(false);
         _stopping.Dispose();

@@ -55,14 +55,15 @@ internal sealed class ClusterService : IAsyncDisposable
     /// Stops serving applications and comparing heads with other HSMs. An HSM that fails calls this when it fails, and again when it ends.
     /// The second call waits until the first is complete.
     /// </summary>
-    public async Task StopListeningAsync()
+    /// <param name="extraTime">How much longer than usual the running requests may take.</param>
+    public async Task StopListeningAsync(TimeSpan extraTime = default)
     {
         await _stopping.WaitAsync().ConfigureAwait(false);
         try
         {
             if (_listener is { } listener)
             {
-                await listener.DisposeAsync().ConfigureAwait(false);
+                await listener.StopAsync(extraTime).ConfigureAwait(false);
                 _listener = null;
             }
 

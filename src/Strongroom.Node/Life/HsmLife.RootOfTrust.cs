@@ -19,13 +19,22 @@ internal sealed partial class HsmLife
     private static readonly TimeSpan CountAtMostEvery = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan LookForNewHead = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ZeroizeWithin = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan ZeroizeSealedWithin = TimeSpan.FromSeconds(45);
+
+    // If no other process destroys the files, this one must wait for a slow disk. Otherwise the root key could survive.
+    private static readonly TimeSpan ZeroizeAloneWithin = TimeSpan.FromSeconds(45);
 
     private readonly TaskCompletionSource _zeroized = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // Only life cycle steps (LifeSteps) use these fields.
     private HeadPosition? _counted;
     private bool _isCounting;
+
+    /// <summary>True from the beginning of a zeroization. The process must not end before <see cref="Zeroized"/> completes.</summary>
+    public bool IsZeroizing
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>Completes when this process has zeroized the HSM. The process must then end at once, because its memory contains keys.</summary>
     public Task Zeroized => _zeroized.Task;
@@ -80,7 +89,8 @@ internal sealed partial class HsmLife
             throw new NotNowException($"this is {_state.Hsm.Hsm}, not {hsm}; nothing was zeroized");
         }
 
-        _ = await DestroyAsync(reason).ConfigureAwait(false);
+        // The command that asks for this destroys the files too, so this process can remove its keys from memory without waiting for the disk.
+        _ = await DestroyAsync(reason, ZeroizeWithin).ConfigureAwait(false);
     }
 
     // This is a step, because a concurrent removal of an HSM could otherwise make the other HSMs rely on this one again.
@@ -100,29 +110,22 @@ internal sealed partial class HsmLife
             var (identity, cluster) = Serving();
             var left = await new Leaving(_state.Hsm.Hsm, identity, cluster.Identity, cluster.Module).BeginAsync(cancel).ConfigureAwait(false);
             var decision = await cluster.Module.Zeroization.ConfirmAsync(admin, mandate, left).ConfigureAwait(false);
-            return decision.IsOk ? new ZeroizeAsAdminReply(await DestroyAsync("by an admin").ConfigureAwait(false)) : decision.Cause;
+            return decision.IsOk ? new ZeroizeAsAdminReply(await DestroyAsync("by an admin", ZeroizeAloneWithin).ConfigureAwait(false)) : decision.Cause;
         }
     }
 
-    // A sealed HSM has no keys in memory, so it can wait for a slow disk. If it ended after the usual time, its root key could survive.
-    private async Task ZeroizeWhileSealedAsync(string reason)
-    {
-        await Task.WhenAny(Task.Run(() => Zeroization.Run(_state.Path, reason, _clock.GetUtcNow())), Task.Delay(ZeroizeSealedWithin, _clock))
-            .ConfigureAwait(false);
-        _ = await DestroyAsync(reason).ConfigureAwait(false);
-    }
-
     // Returns whether everything was destroyed in time.
-    private async Task<bool> DestroyAsync(string reason)
+    private async Task<bool> DestroyAsync(string reason, TimeSpan within)
     {
+        IsZeroizing = true;
         var destruction = Task.Run(() => Zeroization.Run(_state.Path, reason, _clock.GetUtcNow()));
+        _ = _service?.StopListeningAsync(extraTime: within);
         _steps.TryFail($"this HSM was zeroized {reason}");
-        _ = _service?.StopListeningAsync();
         Log.Zeroized(_logger, reason);
 
         // The next start completes the slower parts, and reports any failure.
         var all = Task.WhenAll(destruction, Task.Run(() => RecordAsync(AuditOperation.EraseHsm, $"{_state.Hsm.Hsm} zeroized {reason}")));
-        await Task.WhenAny(all, Task.Delay(ZeroizeWithin, _clock)).ConfigureAwait(false);
+        await Task.WhenAny(all, Task.Delay(within, _clock)).ConfigureAwait(false);
         _zeroized.TrySetResult();
         return destruction.IsCompletedSuccessfully && await destruction.ConfigureAwait(false) is null;
     }

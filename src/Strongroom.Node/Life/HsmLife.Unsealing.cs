@@ -41,7 +41,7 @@ internal sealed partial class HsmLife
                 {
                     if (_failedUnseals.Add())
                     {
-                        await ZeroizeWhileSealedAsync($"after {_state.Hsm.ZeroizeAfterFailedUnseals} wrong passphrases").ConfigureAwait(false);
+                        _ = await DestroyAsync($"after {_state.Hsm.ZeroizeAfterFailedUnseals} wrong passphrases", ZeroizeAloneWithin).ConfigureAwait(false);
                         throw new NotNowException(Zeroization.Describe(_state.Path));
                     }
 
