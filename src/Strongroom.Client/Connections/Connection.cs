@@ -46,9 +46,11 @@ internal sealed class Connection : IAsyncDisposable
         _peer = peer;
         _seen = seen;
         _input = PipeReader.Create(hasOwnThread ? new OwnThreadReads(stream) : stream, new StreamPipeReaderOptions(bufferSize: 16384, leaveOpen: true));
+
+        // Nobody disposes a connection that is retired or broken. This also interrupts the read of a dedicated thread.
+        _closed.Token.Register(stream.Dispose);
         if (hasOwnThread)
         {
-            _closed.Token.Register(stream.Dispose); // nothing else interrupts its read
             _reading = Task.Factory.StartNew(ReadAsync, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap();
         }
         else
