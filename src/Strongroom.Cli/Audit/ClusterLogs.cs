@@ -48,9 +48,9 @@ internal sealed class ClusterLogs : IAsyncDisposable
     public static async Task<ClusterLogs> OpenAsync(Call call)
     {
         var link = await call.LoggedInAsync().ConfigureAwait(false);
-        var hsms = await EveryHsm.FindAsync(link, call.Cancel).ConfigureAwait(false);
-        var logs = new ClusterLogs(call, link) { IsOfOnlyHsm = hsms.Count == 1 };
         var wanted = call.Get(Hsm);
+        var hsms = await EveryHsm.FindAsync(link, wanted, call.Cancel).ConfigureAwait(false);
+        var logs = new ClusterLogs(call, link) { IsOfOnlyHsm = hsms.Count == 1 };
         foreach (var hsm in hsms.Where(hsm => wanted is null || hsm.Hsm == wanted))
         {
             logs.Add(hsm.Name, hsm.Address);

@@ -9,41 +9,72 @@ namespace Strongroom.Cli.Clusters;
 
 /// <summary>
 /// Asks all HSMs of the cluster at the same time, without a login: the HSMs in this program's configuration, and the HSMs that these name.
-/// An HSM that is down delays the result by at most <see cref="Within"/>.
 /// </summary>
 internal static class EveryHsm
 {
     /// <summary>The time limit for all answers of an HSM.</summary>
     public static readonly TimeSpan Within = TimeSpan.FromSeconds(3);
 
-    /// <summary>Returns the HSMs of the cluster, and whether they answer.</summary>
-    public static Task<IReadOnlyList<HsmAnswer<string>>> FindAsync(ClusterLink cluster, CancellationToken cancel) =>
-        AskAsync(cluster, (_, info, _) => Task.FromResult(info.Hsm), cancel);
+    private static readonly TimeSpan SecondAttemptWithin = TimeSpan.FromSeconds(9);
+
+    /// <summary>
+    /// Returns the HSMs of the cluster, and whether they answer. This is for commands that fail without an HSM, so an HSM that is busy or
+    /// restarts gets a second, longer attempt.
+    /// </summary>
+    /// <param name="cluster">The cluster whose HSMs are asked.</param>
+    /// <param name="needed">The id of the only HSM that the command needs. Null if it needs all.</param>
+    /// <param name="cancel">Cancels the call.</param>
+    /// <exception cref="CommandRefusedException">No HSM answers.</exception>
+    public static async Task<IReadOnlyList<HsmAnswer<string>>> FindAsync(ClusterLink cluster, string? needed, CancellationToken cancel)
+    {
+        var triesAgain = cluster.Configuration.TriesAgain;
+        try
+        {
+            var hsms = await AskAsync(cluster, IdOf, Within, cancel).ConfigureAwait(false);
+            if (!triesAgain || !hsms.Any(hsm => hsm.Cause is not null && (needed is null || hsm.Hsm == needed)))
+            {
+                return hsms;
+            }
+        }
+        catch (CommandRefusedException) when (triesAgain) { }
+
+        return await AskAsync(cluster, IdOf, SecondAttemptWithin, cancel).ConfigureAwait(false);
+
+        static Task<string> IdOf(HsmClient hsm, GetClusterInfoReply info, CancellationToken cancel) => Task.FromResult(info.Hsm);
+    }
 
     /// <summary>Returns the HSM that the option --hsm-id names. Without a name, returns the cluster's only HSM.</summary>
     /// <exception cref="CommandRefusedException">The cluster has no such HSM.</exception>
     public static async Task<HsmAnswer<string>> ChooseAsync(ClusterLink cluster, string? name, CancellationToken cancel)
     {
-        var hsms = await FindAsync(cluster, cancel).ConfigureAwait(false);
+        var hsms = await FindAsync(cluster, name, cancel).ConfigureAwait(false);
         return hsms.Where(hsm => name is null || hsm.Hsm == name).ToArray() is [var chosen]
             ? chosen
             : throw new CommandRefusedException($"Choose one of these HSMs with --hsm-id: {string.Join(", ", hsms.Select(hsm => hsm.Name))}");
     }
 
-    /// <summary>Returns the answers, in the order of the HSM ids.</summary>
+    /// <summary>Returns the answers, in the order of the HSM ids. An HSM that is down delays them by <see cref="Within"/>.</summary>
     /// <param name="cluster">The cluster whose HSMs are asked.</param>
     /// <param name="ask">Asks one HSM. The client is connected to this HSM and not logged in. The HSM has already described itself.</param>
     /// <param name="cancel">Cancels the call.</param>
     /// <exception cref="CommandRefusedException">No HSM answers.</exception>
-    public static async Task<IReadOnlyList<HsmAnswer<T>>> AskAsync<T>(
+    public static Task<IReadOnlyList<HsmAnswer<T>>> AskAsync<T>(
         ClusterLink cluster,
         Func<HsmClient, GetClusterInfoReply, CancellationToken, Task<T>> ask,
+        CancellationToken cancel
+    )
+        where T : class => AskAsync(cluster, ask, Within, cancel);
+
+    private static async Task<IReadOnlyList<HsmAnswer<T>>> AskAsync<T>(
+        ClusterLink cluster,
+        Func<HsmClient, GetClusterInfoReply, CancellationToken, Task<T>> ask,
+        TimeSpan within,
         CancellationToken cancel
     )
         where T : class
     {
         var configured = cluster.Configuration.Hsms;
-        List<Task<Reply<T>>> replies = [.. configured.Select(hsm => AskOneAsync(cluster, hsm, ask, cancel))];
+        List<Task<Reply<T>>> replies = [.. configured.Select(hsm => AskOneAsync(cluster, hsm, ask, within, cancel))];
         WireHsmPlace[] places = [];
         await foreach (var reply in Task.WhenEach(replies.ToArray()).ConfigureAwait(false))
         {
@@ -51,7 +82,9 @@ internal static class EveryHsm
             {
                 places = listed;
                 var known = configured.Select(hsm => hsm.TryResolve()).ToHashSet();
-                replies.AddRange(listed.Select(AddressOf).Where(hsm => !known.Contains(hsm.Resolve())).Select(hsm => AskOneAsync(cluster, hsm, ask, cancel)));
+                replies.AddRange(
+                    listed.Select(AddressOf).Where(hsm => !known.Contains(hsm.Resolve())).Select(hsm => AskOneAsync(cluster, hsm, ask, within, cancel))
+                );
                 break;
             }
         }
@@ -90,6 +123,7 @@ internal static class EveryHsm
         ClusterLink cluster,
         HostAndPort address,
         Func<HsmClient, GetClusterInfoReply, CancellationToken, Task<T>> ask,
+        TimeSpan within,
         CancellationToken cancel
     )
         where T : class
@@ -100,8 +134,8 @@ internal static class EveryHsm
         }
 
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(Within);
-        var client = cluster.Single(address, Within);
+        deadline.CancelAfter(within);
+        var client = cluster.Single(address, within);
         await using (client.ConfigureAwait(false))
         {
             try
@@ -116,7 +150,7 @@ internal static class EveryHsm
             }
             catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
             {
-                return new Reply<T>(address, null, [], null, $"{address}: no answer within {Within.TotalSeconds:0} s");
+                return new Reply<T>(address, null, [], null, $"{address}: no answer within {within.TotalSeconds:0} s");
             }
         }
     }
