@@ -10,7 +10,7 @@ public sealed partial class TroubleshootingTests
             from file in Directory
                 .EnumerateFiles(Path.Combine(Repository.Folder, "src"), "*.cs", SearchOption.AllDirectories)
                 .Concat(Directory.EnumerateFiles(Path.Combine(Repository.Folder, "pkcs11"), "*.c", SearchOption.AllDirectories))
-                .Append(Path.Combine(Repository.Folder, "tools", "build.sh"))
+                .Concat(Directory.EnumerateFiles(Path.Combine(Repository.Folder, "tools"), "*.sh"))
             select File.ReadAllText(file)
         )
     );

@@ -37,16 +37,20 @@ internal sealed class TestLog : IAsyncDisposable, IAuditHeadKeeper
 
     public async Task<AuditLog> OpenAsync()
     {
-        for (var tries = 0; ; tries++)
+        await Waiting.UntilAsync(TryOpenAsync, "the previous log's lock is free");
+        return Log;
+
+        async Task<bool> TryOpenAsync()
         {
             try
             {
-                return Log = await AuditLog.OpenAsync(Options, Signer, this);
+                Log = await AuditLog.OpenAsync(Options, Signer, this);
+                return true;
             }
-            catch (AuditFailedException e) when (tries < 1000 && e.Message.Contains("another process is writing", StringComparison.Ordinal))
+            catch (AuditFailedException e) when (e.Message.Contains("another process is writing", StringComparison.Ordinal))
             {
                 // If another test is starting a process, that process shares the previous log's lock until it runs its own program.
-                await Task.Delay(10);
+                return false;
             }
         }
     }

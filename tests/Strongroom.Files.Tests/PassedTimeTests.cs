@@ -6,7 +6,7 @@ public sealed class PassedTimeTests : IDisposable
     private static readonly TimeSpan Week = TimeSpan.FromDays(7);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("sr-time-").FullName;
-    private readonly Clocks _clocks = new();
+    private readonly TestClock _clock = new();
 
     private string Record => Path.Combine(_folder, "time.json");
 
@@ -15,15 +15,15 @@ public sealed class PassedTimeTests : IDisposable
     [Fact]
     public void Restart_keeps_the_passed_time_and_the_clock_jumps()
     {
-        var end = _clocks.Wall + Week;
+        var end = _clock.Now + Week;
         Open();
-        _clocks.Pass(TimeSpan.FromDays(5));
+        _clock.Advance(TimeSpan.FromDays(5));
         Assert.False(Open().IsOver(end, Week));
-        _clocks.Wall += TimeSpan.FromDays(30);
+        _clock.Jump(TimeSpan.FromDays(30));
         Assert.False(Open().IsOver(end, Week));
-        _clocks.Pass(TimeSpan.FromDays(1));
+        _clock.Advance(TimeSpan.FromDays(1));
         Assert.False(Open().IsOver(end, Week));
-        _clocks.Pass(TimeSpan.FromDays(1));
+        _clock.Advance(TimeSpan.FromDays(1));
         Assert.True(Open().IsOver(end, Week));
         Assert.Equal(TimeSpan.FromDays(30), PassedTime.Read(Record)!.Jumps[^1].Ahead);
     }
@@ -35,10 +35,10 @@ public sealed class PassedTimeTests : IDisposable
     [InlineData("""{"format":2}""")]
     public void Newest_file_shows_the_last_run_when_the_record_is_unreadable(string? damaged)
     {
-        var end = _clocks.Wall + Week;
+        var end = _clock.Now + Week;
         File.WriteAllText(damaged is null ? Path.Combine(_folder, "other") : Record, damaged);
-        File.SetLastWriteTimeUtc(damaged is null ? Path.Combine(_folder, "other") : Record, _clocks.Wall.UtcDateTime);
-        _clocks.Wall += TimeSpan.FromDays(100);
+        File.SetLastWriteTimeUtc(damaged is null ? Path.Combine(_folder, "other") : Record, _clock.Now.UtcDateTime);
+        _clock.Jump(TimeSpan.FromDays(100));
         var time = Open();
         Assert.False(time.IsOver(end, Week));
         Assert.Equal(TimeSpan.FromDays(100), time.Look().Owed);
@@ -47,33 +47,11 @@ public sealed class PassedTimeTests : IDisposable
     [Fact]
     public void Program_continues_when_the_record_cannot_be_written()
     {
-        var time = new PassedTime(Path.Combine(_folder, "missing", "time.json"), _clocks, _clocks.Boot);
-        var end = _clocks.Wall + Week;
-        _clocks.Pass(Week);
+        var time = new PassedTime(Path.Combine(_folder, "missing", "time.json"), _clock, _clock.Boot);
+        var end = _clock.Now + Week;
+        _clock.Advance(Week);
         Assert.True(time.IsOver(end, Week));
     }
 
-    private PassedTime Open() => new(Record, _clocks, _clocks.Boot);
-
-    private sealed class Clocks : TimeProvider
-    {
-        public DateTimeOffset Wall { get; set; } = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
-
-        public Uptime Boot { get; } = new();
-
-        public void Pass(TimeSpan time)
-        {
-            Wall += time;
-            Boot.Passed += time;
-        }
-
-        public override DateTimeOffset GetUtcNow() => Wall;
-    }
-
-    private sealed class Uptime : BootClock
-    {
-        public TimeSpan Passed { get; set; } = TimeSpan.FromDays(3);
-
-        public override TimeSpan Now => Passed;
-    }
+    private PassedTime Open() => new(Record, _clock, _clock.Boot);
 }

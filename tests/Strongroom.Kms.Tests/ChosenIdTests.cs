@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>CreateKeyWithId. These tests have their own KMS, because one of them lets days pass.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class ChosenIdTests : IAsyncLifetime
 {
     private const string OtherRegion = "yy-north-1";
@@ -24,7 +25,7 @@ public sealed class ChosenIdTests : IAsyncLifetime
         Assert.Equal("OK", (await _world.CallAsync("Encrypt", new JsonObject { ["KeyId"] = arn, ["Plaintext"] = "aGk=" }, region)).Result);
 
         Assert.Equal("OK", (await _world.CallAsync("ScheduleKeyDeletion", new JsonObject { ["KeyId"] = id, ["PendingWindowInDays"] = 7 }, region)).Result);
-        _world.Clock.Ahead = TimeSpan.FromDays(8);
+        _world.PassUntil(TimeSpan.FromDays(8));
         await _world.Kms.DoDueAsync(TestContext.Current.CancellationToken);
         Assert.Equal("NotFoundException", (await _world.CallAsync("DescribeKey", new JsonObject { ["KeyId"] = id }, region)).Result);
         Assert.Equal("AlreadyExistsException", (await CreateAsync(id, region)).Result);

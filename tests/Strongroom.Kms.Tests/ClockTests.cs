@@ -6,6 +6,7 @@ using Strongroom.Kms.Stores;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>Time-driven changes: rotation, expiry of imported material, and deletion.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class ClockTests : IAsyncLifetime
 {
     // Each test has its own KMS, because a KMS remembers how its clock has jumped, and is more careful afterwards.
@@ -28,7 +29,7 @@ public sealed class ClockTests : IAsyncLifetime
         Assert.Equal("OK", (await _world.CallAsync("CreateAlias", new JsonObject { ["AliasName"] = "alias/ending", ["TargetKeyId"] = ending })).Result);
         Assert.Equal("OK", (await _world.CallAsync("ScheduleKeyDeletion", new JsonObject { ["KeyId"] = ending, ["PendingWindowInDays"] = 7 })).Result);
         Assert.Equal("OK", (await _world.CallAsync("ScheduleKeyDeletion", new JsonObject { ["KeyId"] = kept, ["PendingWindowInDays"] = 30 })).Result);
-        Assert.Equal("OK", (await ImportTests.ImportAsync(_world, imported, new byte[32], validTo: DateTimeOffset.UtcNow.AddDays(3))).Result);
+        Assert.Equal("OK", (await ImportTests.ImportAsync(_world, imported, new byte[32], validTo: _world.Clock.Now.AddDays(3))).Result);
 
         // Imported material expires on time, even if the background work has not run yet.
         var decrypt = new JsonObject
@@ -37,9 +38,9 @@ public sealed class ClockTests : IAsyncLifetime
                 "CiphertextBlob"
             ]!.DeepClone(),
         };
-        _world.Clock.Ahead = TimeSpan.FromDays(3) - TimeSpan.FromMinutes(10);
+        _world.PassUntil(TimeSpan.FromDays(3) - TimeSpan.FromMinutes(10));
         Assert.Equal("OK", (await _world.CallAsync("Decrypt", decrypt)).Result);
-        _world.Clock.Ahead = TimeSpan.FromDays(3);
+        _world.PassUntil(TimeSpan.FromDays(3));
         var refused = await _world.CallAsync("Decrypt", decrypt);
         Assert.Equal(("KMSInvalidStateException", $"{_world.Arn(imported)} is pending import."), (refused.Result, refused.Message));
         Assert.Equal(
@@ -55,7 +56,7 @@ public sealed class ClockTests : IAsyncLifetime
         Assert.Empty(await RotationsAsync(rotating));
         Assert.Equal("OK", (await _world.CallAsync("CancelKeyDeletion", new JsonObject { ["KeyId"] = kept })).Result);
 
-        _world.Clock.Ahead = TimeSpan.FromDays(90) - TimeSpan.FromMinutes(10);
+        _world.PassUntil(TimeSpan.FromDays(90) - TimeSpan.FromMinutes(10));
         Assert.Equal("ConflictException", (await _world.CallAsync("RotateKeyOnDemand", new JsonObject { ["KeyId"] = rotating })).Result);
 
         await PassAsync(91);
@@ -81,7 +82,7 @@ public sealed class ClockTests : IAsyncLifetime
         );
         var (used, unused) = (await _world.KeyAsync(), await _world.KeyAsync());
         Assert.Equal("AccessDeniedException", (await _world.CallAsync(user, "DisableKey", new JsonObject { ["KeyId"] = unused })).Result);
-        _world.Clock.Ahead = TimeSpan.FromDays(4);
+        _world.PassUntil(TimeSpan.FromDays(4));
         Assert.Equal("OK", (await _world.CallAsync(user, "Encrypt", new JsonObject { ["KeyId"] = used, ["Plaintext"] = "aGk=" })).Result);
         Assert.Equal("AccessDeniedException", (await _world.CallAsync(user, "ScheduleKeyDeletion", new JsonObject { ["KeyId"] = used })).Result);
         Assert.Equal("OK", (await _world.CallAsync(user, "DisableKey", new JsonObject { ["KeyId"] = unused })).Result);
@@ -92,10 +93,10 @@ public sealed class ClockTests : IAsyncLifetime
     {
         var (ending, imported) = (await _world.KeyAsync(), await _world.KeyAsync(more: new JsonObject { ["Origin"] = "EXTERNAL" }));
         Assert.Equal("OK", (await _world.CallAsync("ScheduleKeyDeletion", new JsonObject { ["KeyId"] = ending, ["PendingWindowInDays"] = 7 })).Result);
-        Assert.Equal("OK", (await ImportTests.ImportAsync(_world, imported, new byte[32], validTo: DateTimeOffset.UtcNow.AddDays(3))).Result);
+        Assert.Equal("OK", (await ImportTests.ImportAsync(_world, imported, new byte[32], validTo: _world.Clock.Now.AddDays(3))).Result);
         foreach (var days in new[] { 10, -3000, 0 })
         {
-            _world.Clock.Wrong = TimeSpan.FromDays(days);
+            _world.Clock.Jump(_world.Clock.Start.AddDays(days) - _world.Clock.Now);
             await _world.Kms.DoDueAsync(TestContext.Current.CancellationToken);
             Assert.Equal("PendingDeletion", await StateAsync(ending));
 
@@ -137,7 +138,7 @@ public sealed class ClockTests : IAsyncLifetime
         await PassAsync(6);
 
         // After the deletion date, nobody can cancel the deletion.
-        _world.Clock.Ahead = TimeSpan.FromDays(8);
+        _world.PassUntil(TimeSpan.FromDays(8));
         Assert.Equal("NotFoundException", (await _world.CallAsync("CancelKeyDeletion", named, There)).Result);
         await PassAsync(8);
         Assert.Equal("OK", (await _world.CallAsync("ReplicateKey", replicate)).Result);
@@ -189,7 +190,7 @@ public sealed class ClockTests : IAsyncLifetime
         path.LoseAnswers(alsoOnNewConnections: true);
         var creation = _world.CallAsync("CreateKey", create);
         await path.Lost.WaitAsync(TimeSpan.FromMinutes(1), cancel);
-        await KmsWorld.WaitAsync(async () => await _world.Hsm.MetricAsync("strongroom_keys") == 2);
+        await Waiting.UntilAsync(async () => await _world.Hsm.MetricAsync("strongroom_keys") == 2);
         await _world.RestartAsync(path.Cut);
         Assert.NotEqual("OK", (await creation).Result);
         Assert.Equal((before + 2, 2), (await KeysAsync(), await _world.Hsm.MetricAsync("strongroom_keys")));
@@ -208,7 +209,7 @@ public sealed class ClockTests : IAsyncLifetime
 
     private async Task PassAsync(int days)
     {
-        _world.Clock.Ahead = TimeSpan.FromDays(days);
+        _world.PassUntil(TimeSpan.FromDays(days));
         await _world.Kms.DoDueAsync(TestContext.Current.CancellationToken);
     }
 

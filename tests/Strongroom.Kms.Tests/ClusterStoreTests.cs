@@ -10,6 +10,7 @@ using Strongroom.Wire;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>Custom key stores whose keys are in a customer's own cluster: a second real HSM.</summary>
+[SystemTest(Needs.Processes)]
 public sealed partial class ClusterStoreTests(KmsWorld world, TestHsm customer) : IClassFixture<TestHsm>
 {
     private const string Password = "kmspassword";
@@ -329,7 +330,7 @@ public sealed partial class ClusterStoreTests(KmsWorld world, TestHsm customer) 
     private async Task WaitAsync(string store, string state)
     {
         JsonNode described = null!;
-        await KmsWorld.WaitAsync(async () => (described = await DescribeAsync(store))["ConnectionState"]!.GetValue<string>() != "CONNECTING");
+        await Waiting.UntilAsync(async () => (described = await DescribeAsync(store))["ConnectionState"]!.GetValue<string>() != "CONNECTING");
         Assert.Equal(state, described["ConnectionState"]!.GetValue<string>());
     }
 

@@ -7,6 +7,7 @@ using Strongroom.Wire;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>The KMS continues without a damaged record once admins have agreed, and restores the record from a copy.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class DamagedRecordTests : IAsyncLifetime
 {
     private readonly KmsWorld _world = new();
@@ -26,13 +27,13 @@ public sealed class DamagedRecordTests : IAsyncLifetime
         await _world.RestartAsync(() => whole = Damage($"keys/{KmsWorld.Region}/{damaged}"), serves: false);
         var records = new DamagedRecords(KmsFolder);
         var cause = $"'keys/{KmsWorld.Region}/{damaged}' is damaged";
-        await KmsWorld.WaitAsync(() => Task.FromResult(_world.Kms.Status.Text.Contains(cause, StringComparison.Ordinal)));
+        await Waiting.UntilAsync(() => _world.Kms.Status.Text.Contains(cause, StringComparison.Ordinal));
 
         // An approval of something else does not count.
         records.Approve((await ApproveAsync("go on without anything")).Span);
         Assert.False((await EncryptAsync(other)).Result == "OK");
         records.Approve((await ApproveAsync(DamagedRecords.StatementOf(records.Found!))).Span);
-        await KmsWorld.WaitAsync(async () => (await EncryptAsync(other)).Result == "OK");
+        await Waiting.UntilAsync(async () => (await EncryptAsync(other)).Result == "OK");
         Assert.Equal("NotFoundException", (await EncryptAsync(damaged)).Result);
         await _world.RestartAsync();
         Assert.Equal([$"keys/{KmsWorld.Region}/{damaged}"], records.SetAside);

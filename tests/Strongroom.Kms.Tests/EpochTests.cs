@@ -8,6 +8,7 @@ using Strongroom.Wire;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>Months after a key is deleted, not even a copy of all the KMS's data from that time can decrypt it.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class EpochTests : IAsyncLifetime
 {
     private readonly KmsWorld _world = new();
@@ -80,7 +81,7 @@ public sealed class EpochTests : IAsyncLifetime
         // The KMS names these keys, and reports that its records need the old epoch.
         var check = new KeyCheck(Path.Combine(_world.Folder, "kms"));
         check.Ask();
-        await KmsWorld.WaitAsync(() => Task.FromResult(!check.IsAsked));
+        await Waiting.UntilAsync(() => !check.IsAsked);
         Assert.Equal(((string[])[deleted, kept, signer]).Select(key => _world.Arn(key)).Order(), check.Unusable.Select(line => line.Split(": ")[0]).Order());
         Assert.False((await _world.Kms.LookAsync(TestContext.Current.CancellationToken)).IsServing);
         Assert.Equal("kms-test", (await EpochsAsync())[0].WaitsFor);
@@ -100,7 +101,7 @@ public sealed class EpochTests : IAsyncLifetime
         // The file is replaced atomically, because the HSM reads it whenever it reads its clock.
         await File.WriteAllTextAsync(_folder.File("next"), (days * 86400).ToString(CultureInfo.InvariantCulture));
         File.Move(_folder.File("next"), _folder.File("ahead"), overwrite: true);
-        _world.Clock.Ahead = TimeSpan.FromDays(days);
+        _world.PassUntil(TimeSpan.FromDays(days));
     }
 
     private async Task<string> EncryptAsync(string key) =>
@@ -116,5 +117,5 @@ public sealed class EpochTests : IAsyncLifetime
         return await admin.ListTokenEpochsAsync();
     }
 
-    private Task WaitForAsync(Func<IReadOnlyList<WireTokenEpoch>, bool> reached) => KmsWorld.WaitAsync(async () => reached(await EpochsAsync()));
+    private Task WaitForAsync(Func<IReadOnlyList<WireTokenEpoch>, bool> reached) => Waiting.UntilAsync(async () => reached(await EpochsAsync()));
 }

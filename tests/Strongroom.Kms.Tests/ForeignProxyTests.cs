@@ -83,7 +83,7 @@ public sealed class ForeignProxyTests(KmsWorld world) : IAsyncLifetime
     [Fact]
     public async Task Request_to_a_silent_proxy_times_out_after_250_ms()
     {
-        _proxy.Instead = http => Task.Delay(Timeout.Infinite, http.RequestAborted).ContinueWith(_ => { }, TaskScheduler.Default);
+        _proxy.Instead = http => Waiting.ForeverAsync(http.RequestAborted).ContinueWith(_ => { }, TaskScheduler.Default);
         var settings = new ProxySettings($"https://{_proxy.EndPoint.Address}", "/silent/kms/xks/v1", FirstCredential, new string('s', 43), "PUBLIC_ENDPOINT");
         using var silent = new XksProxy(settings, KmsWorld.Region, world.FakeProxies);
 
@@ -123,7 +123,7 @@ public sealed class ForeignProxyTests(KmsWorld world) : IAsyncLifetime
         );
 
         // The KMS checks the proxy's health when the store is connected, and then every two minutes.
-        await KmsWorld.WaitAsync(() => Task.FromResult(_proxy.Requests.Any(request => request.Operation == "KmsHealthCheck")));
+        await Waiting.UntilAsync(() => _proxy.Requests.Any(request => request.Operation == "KmsHealthCheck"));
     }
 
     [Fact]

@@ -9,6 +9,7 @@ using Strongroom.Store.Sealing;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>The KMS's records and its HSMs stay consistent about a key's deletion.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class KeyEndTests : IAsyncLifetime
 {
     // A restart of the shared KMS would break the calls of other tests.

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Net;
 using System.Text.Json.Nodes;
 using System.Xml.Linq;
@@ -23,7 +22,6 @@ public sealed class KmsWorld : IAsyncLifetime
 {
     public const string Region = "xx-central-1";
     private const string Everything = """{"Statement":{"Effect":"Allow","Action":"*","Resource":"*"}}""";
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
     private static readonly byte[] InstanceKey = [.. Enumerable.Range(1, 32).Select(number => (byte)number)];
 
     private readonly TestHsm _hsm = new() { Mode = "NON_FIPS" };
@@ -34,7 +32,8 @@ public sealed class KmsWorld : IAsyncLifetime
     private ApiServer _server = null!;
     private Task _running = Task.CompletedTask;
 
-    internal TestClock Clock { get; } = new();
+    /// <summary>The KMS's clock. It starts at the real time, which the HSM uses.</summary>
+    internal TestClock Clock { get; } = new(DateTimeOffset.UtcNow);
 
     internal TestClusters Clusters { get; } = new();
 
@@ -134,14 +133,8 @@ public sealed class KmsWorld : IAsyncLifetime
         }
     }
 
-    /// <summary>Waits for something that takes less than a second on an idle machine.</summary>
-    internal static async Task WaitAsync(Func<Task<bool>> reached)
-    {
-        for (var began = Stopwatch.GetTimestamp(); !await reached(); await Task.Delay(50, TestContext.Current.CancellationToken))
-        {
-            Assert.True(Stopwatch.GetElapsedTime(began) < Patience, "never reached");
-        }
-    }
+    /// <summary>Lets time pass for the KMS until this long after the world's start. Its background work does not run.</summary>
+    internal void PassUntil(TimeSpan sinceStart) => Clock.Suspend(Clock.Start + sinceStart - Clock.Now);
 
     internal AccessKey AddUser(string name, string? policy, string? account = null)
     {
@@ -221,15 +214,10 @@ public sealed class KmsWorld : IAsyncLifetime
         for (var tries = 0; ; tries++)
         {
             Assert.Equal("OK", (await CallAsync(who, "ConnectCustomKeyStore", named)).Result);
-            JsonNode described;
-            while (
-                (described = (await CallAsync(who, "DescribeCustomKeyStores", named)).Ok["CustomKeyStores"]![0]!)["ConnectionState"]!.GetValue<string>()
-                == "CONNECTING"
-            )
-            {
-                await Task.Delay(20, TestContext.Current.CancellationToken);
-            }
-
+            var described = await Waiting.ForAsync(
+                async () => (await CallAsync(who, "DescribeCustomKeyStores", named)).Ok["CustomKeyStores"]![0]!,
+                found => found["ConnectionState"]!.GetValue<string>() != "CONNECTING"
+            );
             if (tries == 10 || described["ConnectionErrorCode"]?.GetValue<string>() != "XKS_PROXY_TIMED_OUT")
             {
                 return described;
@@ -283,10 +271,10 @@ public sealed class KmsWorld : IAsyncLifetime
                 .Select(line => JsonNode.Parse(line)!),
         ];
 
-    /// <summary>Where clients reach it.</summary>
     /// <summary>The way to the proxies in <see cref="ProxyAddresses"/>, with the usual time limit.</summary>
     internal ProxyNetwork FakeProxies => new(ProxyAddresses, ProxyAuthorityFile);
 
+    /// <summary>Where clients reach the KMS.</summary>
     internal Uri Url => _server.Url;
 
     internal string Arn(string key, string region = Region) => $"arn:aws:kms:{region}:{Account}:key/{key}";
@@ -302,7 +290,7 @@ public sealed class KmsWorld : IAsyncLifetime
                     {
                         BootClock = Clock.Boot,
                         Clusters = Clusters,
-                        Proxies = (Proxies ?? FakeProxies) with { AnswerWithin = Patience }, // a busy machine can exceed the usual limit
+                        Proxies = (Proxies ?? FakeProxies) with { AnswerWithin = Waiting.Limit }, // a busy machine can exceed the usual limit
                         Seed = new SeedPlan(SeedFile, Account, Region),
                         Quotas = Quotas,
                         AttestationAuthorities = AttestationAuthorities,
@@ -315,7 +303,7 @@ public sealed class KmsWorld : IAsyncLifetime
     }
 
     // A call waits 5 s for a KMS that is just starting, and on a busy machine that may take longer.
-    private Task ServesAsync() => WaitAsync(() => Task.FromResult(Kms.Status.IsServing));
+    private Task ServesAsync() => Waiting.UntilAsync(() => Kms.Status.IsServing);
 
     private async Task EndAsync()
     {

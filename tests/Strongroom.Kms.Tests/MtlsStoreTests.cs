@@ -31,7 +31,7 @@ public sealed class MtlsStoreTests(TestHsm customer) : IClassFixture<TestHsm>
         await using var connected = Open(customer.Options);
         Assert.Equal(8, (await connected.DrawAsync(8, cancel)).Length);
         await admin.SetMtlsEnforcementAsync(true, cancel);
-        await KmsWorld.WaitAsync(async () =>
+        await Waiting.UntilAsync(async () =>
             await Record.ExceptionAsync(() => connected.DrawAsync(8, cancel)) is AwsException { Code: "KMSInvalidStateException" }
         );
         Assert.True(connected.IsLost);

@@ -8,6 +8,7 @@ using Strongroom.Wire;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>The KMS serves an older copy of its records when the cluster's admins have accepted it.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class OlderRecordsTests : IAsyncLifetime
 {
     private readonly KmsWorld _world = new();
@@ -36,7 +37,7 @@ public sealed class OlderRecordsTests : IAsyncLifetime
         Assert.Equal("OK", (await _world.CallAsync("ScheduleKeyDeletion", new() { ["KeyId"] = ending, ["PendingWindowInDays"] = 7 })).Result);
         await _world.RestartAsync(() => CopyDatabase(Records, _folder.File("older")));
         Assert.Equal("OK", (await _world.CallAsync("CancelKeyDeletion", new() { ["KeyId"] = ending })).Result);
-        _world.Clock.Ahead = TimeSpan.FromDays(10);
+        _world.PassUntil(TimeSpan.FromDays(10));
         await _world.RestartAsync(() => CopyDatabase(Records, _folder.File("lost")));
 
         // The same copy again, the history that was given up, and a lost anchor each need a new approval.
@@ -59,9 +60,9 @@ public sealed class OlderRecordsTests : IAsyncLifetime
                 },
                 serves: false
             );
-            await KmsWorld.WaitAsync(() => Task.FromResult(_world.Kms.Status.Text.EndsWith("strongroom store accept", StringComparison.Ordinal)));
+            await Waiting.UntilAsync(() => _world.Kms.Status.Text.EndsWith("strongroom store accept", StringComparison.Ordinal));
             await _world.RestartAsync(serves: false);
-            await KmsWorld.WaitAsync(() => Task.FromResult(_world.Kms.Status.Text.EndsWith("strongroom store accept", StringComparison.Ordinal)));
+            await Waiting.UntilAsync(() => _world.Kms.Status.Text.EndsWith("strongroom store accept", StringComparison.Ordinal));
 
             approval = await ApproveAsync(OlderRecords.StatementOf(older.Found!));
             await _world.RestartAsync(() => older.Approve(approval.Span));
@@ -83,7 +84,7 @@ public sealed class OlderRecordsTests : IAsyncLifetime
 
         await _world.RestartAsync(() =>
         {
-            _world.Clock.Ahead = TimeSpan.FromDays(10);
+            _world.PassUntil(TimeSpan.FromDays(10));
             new OlderRecords(KmsFolder).NoteGoingBack();
         });
         await _world.Kms.DoDueAsync(TestContext.Current.CancellationToken);
@@ -97,39 +98,38 @@ public sealed class OlderRecordsTests : IAsyncLifetime
         var key = await _world.KeyAsync();
 
         await _world.RestartAsync(() => Directory.Move(Records, Records + ".away"), serves: false);
-        await KmsWorld.WaitAsync(() => Task.FromResult(_world.Kms.Status.Text.Contains("its records are missing", StringComparison.Ordinal)));
+        await Waiting.UntilAsync(() => _world.Kms.Status.Text.Contains("its records are missing", StringComparison.Ordinal));
         await _world.RestartAsync(() => Directory.Move(Records + ".away", Records));
 
         Assert.Equal("OK", (await _world.CallAsync("DescribeKey", new() { ["KeyId"] = key })).Result);
     }
 
     [Fact]
-    [Trait("Time", "real")]
     public async Task One_acceptance_brings_back_all_servers_with_their_newest_users()
     {
         var shared = Directory.CreateDirectory(_folder.File("shared")).FullName;
         await using var first = await SharedServer.StartAsync(_world, "first", new SqliteStoreKind(), Path.Combine(shared, "kms.db"));
-        await KmsWorld.WaitAsync(() => Task.FromResult(first.Identities.Common is not null));
+        await Waiting.UntilAsync(() => first.Identities.Common is not null);
         await using var second = await SharedServer.StartAsync(_world, "second", new SqliteStoreKind(), Path.Combine(shared, "kms.db"));
-        await KmsWorld.WaitAsync(() => Task.FromResult(first.Identities.Common!.Users.Length == 2));
+        await Waiting.UntilAsync(() => first.Identities.Common!.Users.Length == 2);
         var key = new JsonObject { ["KeyId"] = (await first.CallAsync(first.Admin, "CreateKey", [])).Ok["KeyMetadata"]!["KeyId"]!.DeepClone() };
         await RestartAsync(() => CopyDatabase(shared, _folder.File("older")));
 
         // The second server sees more of the lost history than the first.
         first.Identities.Change(record => record with { Users = [.. record.Users.Where(user => user.Name != "second")] });
-        await KmsWorld.WaitAsync(() => Task.FromResult(first.Identities.Common!.Users.Length == 1 && second.Identities.Common!.Users.Length == 1));
+        await Waiting.UntilAsync(() => first.Identities.Common!.Users.Length == 1 && second.Identities.Common!.Users.Length == 1);
         await first.StopAsync();
         Assert.Equal("OK", (await second.CallAsync(first.Admin, "DisableKey", key)).Result);
         await RestartAsync(() => CopyDatabase(_folder.File("older"), shared));
 
         var older = new OlderRecords(first.Folder);
-        await KmsWorld.WaitAsync(() => Task.FromResult(older.Found is not null && new OlderRecords(second.Folder).Found is not null));
+        await Waiting.UntilAsync(() => older.Found is not null && new OlderRecords(second.Folder).Found is not null);
         older.Approve((await ApproveAsync(OlderRecords.StatementOf(older.Found!))).Span);
         var added = first.AddUser("added");
         key["Plaintext"] = "aGk=";
         foreach (var server in (SharedServer[])[first, second])
         {
-            await KmsWorld.WaitAsync(async () => (await server.CallAsync(added, "DescribeKey", new() { ["KeyId"] = key["KeyId"]!.DeepClone() })).Status == 200);
+            await Waiting.UntilAsync(async () => (await server.CallAsync(added, "DescribeKey", new() { ["KeyId"] = key["KeyId"]!.DeepClone() })).Status == 200);
             Assert.Equal("OK", (await server.CallAsync(first.Admin, "Encrypt", key)).Result);
             Assert.Equal(["first", "added"], server.Identities.Read().Record.Users.Select(user => user.Name));
         }

@@ -3,6 +3,7 @@ using Strongroom.OtherClients;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>AWS's JavaScript client, its Encryption SDK, and what MongoDB's drivers use. Each signs in its own way.</summary>
+[SystemTest(Needs.Clients)]
 public sealed class OtherClientsTests(KmsWorld world)
 {
     [Fact]

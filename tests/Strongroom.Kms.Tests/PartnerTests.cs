@@ -52,7 +52,7 @@ public sealed class PartnerTests(KmsWorld here, PartnerTests.Partner partner) : 
 
         await DeleteAsync(There);
         Assert.Equal("OK", (await ReceiveAsync(parcel, region: Elsewhere)).Result);
-        _there.Clock.Ahead += TimeSpan.FromDays(8);
+        _there.Clock.Suspend(TimeSpan.FromDays(8));
         await _there.Kms.DoDueAsync(TestContext.Current.CancellationToken);
         Assert.Equal("NotFoundException", (await _there.CallAsync("DescribeKey", Named(key), There)).Result);
         await DeleteAsync(Elsewhere);

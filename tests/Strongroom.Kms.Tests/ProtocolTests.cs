@@ -4,6 +4,7 @@ using Strongroom.OtherClients;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>AWS's clients with the protocol Smithy RPC v2 CBOR.</summary>
+[SystemTest(Needs.Clients)]
 public sealed class ProtocolTests(KmsWorld world)
 {
     [Fact]

@@ -25,7 +25,7 @@ public sealed partial class ProxyStoreTests
 
         // A second key gets the label of a key that is in use.
         await AddKeysAsync("ext-2");
-        await KmsWorld.WaitAsync(async () => (await AskAsync("keys/ext-2/encrypt", Encryption())).Answer["errorName"]?.ToString() == "InvalidStateException");
+        await Waiting.UntilAsync(async () => (await AskAsync("keys/ext-2/encrypt", Encryption())).Answer["errorName"]?.ToString() == "InvalidStateException");
     }
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed partial class ProxyStoreTests
             )
         );
         _file.Change(record => record! with { ClientAuthority = _folder.File("root.crt"), ClientName = "server" });
-        await KmsWorld.WaitAsync(async () => (await CurlAsync(null, "1.3")).Contains("certificate required", StringComparison.Ordinal));
+        await Waiting.UntilAsync(async () => (await CurlAsync(null, "1.3")).Contains("certificate required", StringComparison.Ordinal));
         foreach (var version in (string[])["1.2", "1.3"])
         {
             Assert.Contains("\"healthStatus\":", await CurlAsync("good", version), StringComparison.Ordinal);
@@ -62,7 +62,7 @@ public sealed partial class ProxyStoreTests
         File.Copy(_folder.File("root.crt"), _folder.File("ca.crt"), overwrite: true);
         Assert.Contains("\"healthStatus\":", await CurlAsync("good", "1.3"), StringComparison.Ordinal);
         _file.Change(record => record! with { ClientName = "cks.kms.eu-central-1.amazonaws.com" });
-        await KmsWorld.WaitAsync(async () => (await CurlAsync("good", "1.3")).Contains("TLS alert, handshake failure", StringComparison.Ordinal));
+        await Waiting.UntilAsync(async () => (await CurlAsync("good", "1.3")).Contains("TLS alert, handshake failure", StringComparison.Ordinal));
 
         void Write(string name, X509Certificate2 certificate, string chain = "")
         {

@@ -15,6 +15,7 @@ using Strongroom.Xks;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>External key stores: our KMS asks our external key store proxy, which asks a cluster of its own. Each side follows AWS's specification.</summary>
+[SystemTest(Needs.Clients)]
 public sealed partial class ProxyStoreTests : IAsyncLifetime
 {
     private const string KeyPath = "/tenant/kms/xks/v1",
@@ -66,7 +67,7 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
             Client = (_folder.File("client.crt"), _folder.File("client.key")),
         };
         await _world.InitializeAsync();
-        await KmsWorld.WaitAsync(async () => (string?)(await AskAsync("health", Metadata())).Answer["ekmFleetDetails"]?[0]?["healthStatus"] == "ACTIVE");
+        await Waiting.UntilAsync(async () => (string?)(await AskAsync("health", Metadata())).Answer["ekmFleetDetails"]?[0]?["healthStatus"] == "ACTIVE");
     }
 
     public async ValueTask DisposeAsync()
@@ -114,19 +115,19 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
 
         // The key's owner withdraws the key, and then makes it available again.
         _file.Change(record => record! with { Stores = [record.Stores[0] with { Keys = [] }] });
-        await KmsWorld.WaitAsync(async () =>
+        await Waiting.UntilAsync(async () =>
             await _world.CallAsync("Decrypt", decrypt) is { Result: "KMSInvalidStateException" } refused
             && refused.Message.Contains("does not find the external key", StringComparison.Ordinal)
         );
         _file.Change(record => record! with { Stores = [record.Stores[0] with { Keys = ["ext-1"] }] });
-        await KmsWorld.WaitAsync(async () => (await _world.CallAsync("Decrypt", decrypt)).Body["Plaintext"]?.GetValue<string>() == largest);
+        await Waiting.UntilAsync(async () => (await _world.CallAsync("Decrypt", decrypt)).Body["Plaintext"]?.GetValue<string>() == largest);
 
         // The owner requires client certificates. The KMS has the right one, and another client has none. Then the certificate's name is wrong.
         _file.Change(record => record! with { ClientAuthority = _folder.File("client-root.crt"), ClientName = "server" });
-        await KmsWorld.WaitAsync(async () => (await AskAsync("health", Metadata())).Status == 0);
-        await KmsWorld.WaitAsync(async () => (await _world.CallAsync("Decrypt", decrypt)).Result == "OK");
+        await Waiting.UntilAsync(async () => (await AskAsync("health", Metadata())).Status == 0);
+        await Waiting.UntilAsync(async () => (await _world.CallAsync("Decrypt", decrypt)).Result == "OK");
         _file.Change(record => record! with { ClientName = "cks.kms.eu-central-1.amazonaws.com" });
-        await KmsWorld.WaitAsync(async () => (await _world.CallAsync("Decrypt", decrypt)).Result == "KMSInvalidStateException");
+        await Waiting.UntilAsync(async () => (await _world.CallAsync("Decrypt", decrypt)).Result == "KMSInvalidStateException");
     }
 
     [Fact]
@@ -175,7 +176,7 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
                 Stores = [record.Stores[0] with { Credentials = [First, Second], Principals = ["arn:aws:iam::123456789012:role/*"] }],
             }
         );
-        await KmsWorld.WaitAsync(async () => (await AskAsync("health", Metadata(), Second)).Status == 200);
+        await Waiting.UntilAsync(async () => (await AskAsync("health", Metadata(), Second)).Status == 200);
         Assert.Equal(200, (await AskAsync("health", Metadata())).Status);
         await RefusesAsync(403, "AccessDeniedException", "keys/ext-2/encrypt", encrypt);
 
@@ -190,7 +191,7 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
 
         _file.Change(record => record! with { Stores = [record.Stores[0] with { Principals = [] }] });
         var message = $"{User} can't log in to the cluster any more: the user name or the password is wrong. Run `strongroom xks serve` with the new password.";
-        await KmsWorld.WaitAsync(async () => (await AskAsync("keys/ext-2/metadata", Metadata())).Answer["errorMessage"]?.GetValue<string>() == message);
+        await Waiting.UntilAsync(async () => (await AskAsync("keys/ext-2/metadata", Metadata())).Answer["errorMessage"]?.GetValue<string>() == message);
 
         // The KMS reconnects to an unhealthy proxy and reads its own certificate again, because that certificate may have expired.
         await using var store = new ProxyKeyStore(
@@ -207,7 +208,7 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
             using var stop = new CancellationTokenSource();
             var server = new XksServer(_file, (_, _) => Task.FromResult(_owner.Options), NullLoggerFactory.Instance, TimeProvider.System);
             var running = server.RunAsync(stop.Token);
-            await KmsWorld.WaitAsync(() => Task.FromResult(server.State.Now?.Text.Contains("in use", StringComparison.Ordinal) == true));
+            await Waiting.UntilAsync(() => server.State.Now?.Text.Contains("in use", StringComparison.Ordinal) == true);
             await stop.CancelAsync();
             await running;
         }

@@ -10,6 +10,7 @@ using Strongroom.Node;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>Answers that only an attested program can read. This test acts as the hardware's manufacturer.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class RecipientTests : IAsyncLifetime
 {
     private readonly KmsWorld _world = new();

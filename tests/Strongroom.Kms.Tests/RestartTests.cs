@@ -6,6 +6,7 @@ using Strongroom.Kms.Trail;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>A KMS that stops and restarts, and one whose records have changed in between.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class RestartTests : IAsyncLifetime
 {
     private readonly KmsWorld _world = new();
@@ -20,7 +21,7 @@ public sealed class RestartTests : IAsyncLifetime
     public async Task Calls_fail_and_the_status_gives_the_reason_while_the_call_log_is_unwritable()
     {
         // Dangling links block the creation of tomorrow's file, even if midnight passes during the test.
-        _world.Clock.Ahead = TimeSpan.FromDays(1);
+        _world.PassUntil(TimeSpan.FromDays(1));
         var today = DateOnly.FromDateTime(_world.Clock.GetUtcNow().UtcDateTime);
         string[] links = [.. Enumerable.Range(0, 2).Select(day => Path.Combine(_world.Folder, "kms", "trail", $"{today.AddDays(day):yyyy-MM-dd}.0001.jsonl"))];
         Array.ForEach(links, link => File.CreateSymbolicLink(link, Path.Combine(_world.Folder, "nowhere", "file")));
@@ -47,7 +48,7 @@ public sealed class RestartTests : IAsyncLifetime
         await gone.DisposeAsync();
         Assert.Equal("the HSMs can't be used", (await FindTroubleAsync())?.Reason);
         _world.PathToHsm = null;
-        await KmsWorld.WaitAsync(async () => (await _world.CallAsync("Encrypt", (JsonObject)encrypt.DeepClone())).Result == "OK");
+        await Waiting.UntilAsync(async () => (await _world.CallAsync("Encrypt", (JsonObject)encrypt.DeepClone())).Result == "OK");
     }
 
     [Fact]
@@ -70,7 +71,7 @@ public sealed class RestartTests : IAsyncLifetime
         // The cluster gets another key for TLS, and the connections to its HSM end.
         await _world.Hsm.ExchangeKeyAsync();
         await _world.Hsm.RestartAsync();
-        await KmsWorld.WaitAsync(async () => (await DecryptAsync()).Body["Plaintext"]?.GetValue<string>() == "aGk=");
+        await Waiting.UntilAsync(async () => (await DecryptAsync()).Body["Plaintext"]?.GetValue<string>() == "aGk=");
 
         // A key that is disabled must not be enabled again by an older copy.
         Assert.Equal("OK", (await _world.CallAsync("DisableKey", new JsonObject { ["KeyId"] = key })).Result);
@@ -86,7 +87,7 @@ public sealed class RestartTests : IAsyncLifetime
 
         // While the KMS retries, it reports that it is reading the records.
         Answer refused = null!;
-        await KmsWorld.WaitAsync(async () => (refused = await DecryptAsync()).Message.Contains("older", StringComparison.Ordinal));
+        await Waiting.UntilAsync(async () => (refused = await DecryptAsync()).Message.Contains("older", StringComparison.Ordinal));
         Assert.Equal("KeyUnavailableException", refused.Result);
 
         Task<Answer> DecryptAsync() => _world.CallAsync("Decrypt", new JsonObject { ["CiphertextBlob"] = blob.DeepClone() });
@@ -100,7 +101,7 @@ public sealed class RestartTests : IAsyncLifetime
 
         // The KMS opens the records again at each retry, and its status changes meanwhile. So the open files are listed between two retries.
         string?[] open = [];
-        await KmsWorld.WaitAsync(() =>
+        await Waiting.UntilAsync(() =>
         {
             var wasRefused = IsRefused();
             open = [.. Directory.GetFiles("/proc/self/fd").Select(file => new FileInfo(file).LinkTarget)];

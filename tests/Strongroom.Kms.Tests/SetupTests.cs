@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
@@ -6,6 +7,7 @@ using Strongroom.Kms.Seeds;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>What a deployment sets for its KMS: keys of a test environment, and quotas.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class SetupTests : IAsyncLifetime
 {
     private const string Mac = "11111111-2222-4333-8444-555555555555",
@@ -119,26 +121,40 @@ public sealed class SetupTests : IAsyncLifetime
         );
     }
 
-    [Theory]
-    [InlineData("", "not a seed file")]
-    [InlineData("{}", "1 to 1000 keys")]
-    [InlineData("""{"keys":[{"id":"x"}]}""", "must be a UUID")]
-    [InlineData("""{"keys":[{"id":"11111111-2222-4333-8444-555555555555"}]}""", "needs \"material\"")]
-    [InlineData("""{"keys":[{"id":"11111111-2222-4333-8444-555555555555","material":"zz"}]}""", "hexadecimal")]
-    [InlineData("""{"keys":[{"id":"11111111-2222-4333-8444-555555555555","spec":"RSA_2048","private_key":"x"}]}""", "not a private key in PEM")]
-    [InlineData("""{"keys":[{"id":"11111111-2222-4333-8444-555555555555","spec":"AES_7","material":"00"}]}""", "no key with the spec AES_7")]
-    [InlineData("""{"keys":[{"id":"11111111-2222-4333-8444-555555555555","material":"00","size":5}]}""", "size")]
-    [InlineData("""{"keys":[{"id":"11111111-2222-4333-8444-555555555555","material":"00","account":"1"}]}""", "12 digits")]
-    [InlineData("""{"keys":[{"id":"11111111-2222-4333-8444-555555555555","material":"00","region":"here"}]}""", "eu-west-1")]
-    public void Invalid_seed_file_is_refused_with_the_cause(string json, string cause) =>
-        Assert.Contains(cause, Assert.Throws<FormatException>(() => SeedFile.Parse(json)).Message, StringComparison.Ordinal);
+    [Fact]
+    public async Task Seed_file_that_is_replaced_during_the_start_is_seeded()
+    {
+        static string Seed(string id) => $$"""{"keys":[{"id":"{{id}}","material":"{{new string('a', 64)}}"}]}""";
+        Assert.Equal("ok", await SeedAsync(Seed(Secret)));
+
+        // As a named pipe, the old result holds the starting KMS until the test has replaced the seed file.
+        var result = SeedPlan.ResultOf(_world.SeedFile);
+        await _world.RestartAsync(
+            () =>
+            {
+                File.Delete(result);
+                using var mkfifo = Process.Start("mkfifo", [result]);
+                mkfifo.WaitForExit();
+            },
+            serves: false
+        );
+        Task<string> seeding;
+        await using (var pipe = await Task.Run(() => new FileStream(result, FileMode.Open, FileAccess.Write, FileShare.ReadWrite)))
+        {
+            await Waiting.UntilFileTimeMovesAsync();
+            seeding = SeedAsync(Seed(Elsewhere));
+            pipe.Write("ok"u8);
+        }
+
+        Assert.Equal("ok", await seeding);
+        Assert.Equal("OK", (await _world.CallAsync("DescribeKey", new JsonObject { ["KeyId"] = Elsewhere })).Result);
+    }
 
     [Fact]
     public async Task An_account_that_calls_too_often_is_throttled_by_operation()
     {
         var request = new JsonObject { ["NumberOfBytes"] = 1 };
         var results = new List<string>();
-        _world.Clock.StandStill();
         for (var call = 0; call < 7; call++)
         {
             results.Add((await _world.CallAsync("GenerateRandom", request)).Result);
@@ -157,7 +173,7 @@ public sealed class SetupTests : IAsyncLifetime
         // The KMS may read the file at any time, and must not find it half written.
         File.WriteAllText(_world.SeedFile + ".new", json);
         File.Move(_world.SeedFile + ".new", _world.SeedFile, overwrite: true);
-        await KmsWorld.WaitAsync(() => Task.FromResult(File.Exists(result)));
+        await Waiting.UntilAsync(() => File.Exists(result));
         return File.ReadAllText(result);
     }
 }

@@ -7,6 +7,7 @@ using Strongroom.Store.Etcd;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>Two KMS servers, each with an endpoint and users of its own, share their records in etcd.</summary>
+[SystemTest(Needs.Etcd)]
 public sealed class SharedRecordsTests(KmsWorld world) : IAsyncLifetime
 {
     private static readonly TimeSpan RevocationWithin = TimeSpan.FromSeconds(1);
@@ -33,13 +34,12 @@ public sealed class SharedRecordsTests(KmsWorld world) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Time", "real")]
     public async Task Changes_on_one_server_apply_on_the_other_and_either_server_may_fail()
     {
         var (first, second) = (_servers[0], _servers[1]);
 
         // The users of both are known to both.
-        await KmsWorld.WaitAsync(async () =>
+        await Waiting.UntilAsync(async () =>
             (await second.CallAsync(first.Admin, "ListKeys", [])).Status == 200 && (await first.CallAsync(second.Admin, "ListKeys", [])).Status == 200
         );
 
@@ -52,12 +52,12 @@ public sealed class SharedRecordsTests(KmsWorld world) : IAsyncLifetime
 
         // When one server withdraws access, the other refuses it within a second.
         Assert.Equal(200, (await second.CallAsync(first.Admin, "DisableKey", new() { ["KeyId"] = key })).Status);
-        await Task.Delay(RevocationWithin, TestContext.Current.CancellationToken);
+        await RealTime.PassAsync(RevocationWithin);
         Assert.Equal("DisabledException", (await first.CallAsync(first.Admin, "Decrypt", new() { ["CiphertextBlob"] = secret })).Code);
 
         // A user who is deleted on one server is refused by both.
         first.Identities.Change(record => record with { Users = [.. record.Users.Where(user => user.Keys.All(one => one.Id != second.Admin.Id))] });
-        await KmsWorld.WaitAsync(async () => (await second.CallAsync(second.Admin, "ListKeys", [])).Status != 200);
+        await Waiting.UntilAsync(async () => (await second.CallAsync(second.Admin, "ListKeys", [])).Status != 200);
 
         await first.DisposeAsync();
         _servers.Remove(first);
@@ -66,11 +66,10 @@ public sealed class SharedRecordsTests(KmsWorld world) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Time", "real")]
     public async Task A_custom_key_store_that_one_server_connects_is_used_by_all()
     {
         var (first, second) = (_servers[0], _servers[1]);
-        await KmsWorld.WaitAsync(async () => (await second.CallAsync(first.Admin, "ListKeys", [])).Status == 200);
+        await Waiting.UntilAsync(async () => (await second.CallAsync(first.Admin, "ListKeys", [])).Status == 200);
         await using (var admin = new HsmClient(world.Hsm.Options))
         {
             await admin.LoginAsync(Wire.UserType.So, "admin", "adminpassword"u8.ToArray(), TestContext.Current.CancellationToken);
@@ -109,10 +108,10 @@ public sealed class SharedRecordsTests(KmsWorld world) : IAsyncLifetime
 
         // One server disconnects the store, and another one connects it with a new password for kmsuser.
         Assert.Equal("OK", (await second.CallAsync(first.Admin, "DisconnectCustomKeyStore", store)).Result);
-        await Task.Delay(RevocationWithin, TestContext.Current.CancellationToken);
+        await RealTime.PassAsync(RevocationWithin);
         Assert.Equal("KMSInvalidStateException", (await first.CallAsync(first.Admin, "Decrypt", decrypt)).Result);
         await ConnectAsync(second);
-        await KmsWorld.WaitAsync(async () => (await first.CallAsync(first.Admin, "Decrypt", decrypt)).Result == "OK");
+        await Waiting.UntilAsync(async () => (await first.CallAsync(first.Admin, "Decrypt", decrypt)).Result == "OK");
         await second.DisposeAsync();
         _servers.Remove(second);
         Assert.Equal("OK", (await first.CallAsync(first.Admin, "Decrypt", decrypt)).Result);
@@ -120,7 +119,7 @@ public sealed class SharedRecordsTests(KmsWorld world) : IAsyncLifetime
         async Task ConnectAsync(SharedServer server)
         {
             Assert.Equal("OK", (await server.CallAsync(first.Admin, "ConnectCustomKeyStore", store)).Result);
-            await KmsWorld.WaitAsync(async () =>
+            await Waiting.UntilAsync(async () =>
                 (await server.CallAsync(first.Admin, "DescribeCustomKeyStores", store)).Ok["CustomKeyStores"]![0]!["ConnectionState"]!.GetValue<string>()
                 == "CONNECTED"
             );

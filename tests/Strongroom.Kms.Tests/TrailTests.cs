@@ -9,7 +9,7 @@ public sealed class TrailTests : IDisposable
 {
     private const int LongestPart = 1000;
     private readonly string _folder = Directory.CreateTempSubdirectory("trail-").FullName;
-    private readonly TestClock _time = new() { Ahead = new DateTimeOffset(2026, 3, 1, 23, 0, 0, TimeSpan.Zero) - DateTimeOffset.UtcNow };
+    private readonly TestClock _time = new(new DateTimeOffset(2026, 3, 1, 23, 0, 0, TimeSpan.Zero));
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
@@ -17,11 +17,11 @@ public sealed class TrailTests : IDisposable
     public void Long_log_continues_in_a_new_part_and_on_a_new_day()
     {
         Write(0, 20);
-        _time.Ahead += TimeSpan.FromHours(2);
+        _time.Advance(TimeSpan.FromHours(2));
         Write(20, 3);
 
         // A clock that went back changes nothing in the order of the files.
-        _time.Ahead -= TimeSpan.FromDays(5);
+        _time.Jump(-TimeSpan.FromDays(5));
         Write(23, 3);
         Assert.Equal(["2026-03-01.0001.jsonl", "2026-03-01.0002.jsonl", "2026-03-02.0001.jsonl"], Names());
         Assert.Equal(
@@ -47,7 +47,7 @@ public sealed class TrailTests : IDisposable
         using (var log = new TrailLog(_folder, LongestPart, _time))
         {
             Append(log, Event(0));
-            _time.Ahead += TimeSpan.FromDays(1);
+            _time.Advance(TimeSpan.FromDays(1));
             var next = Path.Combine(_folder, "2026-03-02.0001.jsonl");
             File.CreateSymbolicLink(next, Path.Combine(_folder, "nowhere", "file"));
             Assert.ThrowsAny<IOException>(() => Append(log, Event(1)));
@@ -191,7 +191,7 @@ public sealed class TrailTests : IDisposable
         {
             Append(log, Event(0));
             using var place = log.Promise(100);
-            _time.Ahead += TimeSpan.FromDays(1);
+            _time.Advance(TimeSpan.FromDays(1));
             File.CreateSymbolicLink(Path.Combine(_folder, "2026-03-02.0001.jsonl"), Path.Combine(_folder, "nowhere", "file"));
             Assert.ThrowsAny<IOException>(() => Append(log, Event(1)));
             Assert.ThrowsAny<IOException>(() => log.Promise(100));

@@ -195,10 +195,10 @@ public sealed class VaultTests(VaultWorld vault) : IClassFixture<VaultWorld>
         Assert.Equal(204, (await vault.SendAsync("", "GET", "sys/health?activecode=204", null)).Status);
         Assert.Equal(400, (await vault.SendAsync("", "GET", "sys/health?activecode=much", null)).Status);
         vault.Trouble = new Trouble("the HSMs can't be used");
-        await KmsWorld.WaitAsync(async () => await vault.SendAsync("", "GET", "sys/health", null) is (503, var answer) && answer["sealed"]!.GetValue<bool>());
+        await Waiting.UntilAsync(async () => await vault.SendAsync("", "GET", "sys/health", null) is (503, var answer) && answer["sealed"]!.GetValue<bool>());
         Assert.Equal(299, (await vault.SendAsync("", "GET", "sys/health?sealedcode=299", null)).Status);
         vault.Trouble = null;
-        await KmsWorld.WaitAsync(async () => (await vault.SendAsync("", "GET", "sys/health", null)).Status == 200);
+        await Waiting.UntilAsync(async () => (await vault.SendAsync("", "GET", "sys/health", null)).Status == 200);
     }
 
     private async Task<int> EnabledKeysAsync()

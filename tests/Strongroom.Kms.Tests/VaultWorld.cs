@@ -72,7 +72,7 @@ public sealed class VaultWorld : IAsyncLifetime
         }.RunAsync(_stop.Token);
         Key = await Kms.KeyAsync();
         await AliasAsync("store");
-        await KmsWorld.WaitAsync(async () => (await AskAsync("GET", "sys/health")).Status == 200);
+        await Waiting.UntilAsync(async () => (await AskAsync("GET", "sys/health")).Status == 200);
     }
 
     public async ValueTask DisposeAsync()

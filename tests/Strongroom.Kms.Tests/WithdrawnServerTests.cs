@@ -59,11 +59,11 @@ public sealed class WithdrawnServerTests(KmsWorld world) : IDisposable
         Assert.Equal(Aws.Services.ServiceModel.Kms.Operations.Keys.Where(name => !TrailEvent.IsReadOnly(name)).Order(), Writes.Keys.Order());
 
     [Fact]
-    [Trait("Time", "real")]
+    [SystemTest(Needs.RealTime)]
     public async Task Withdrawn_server_changes_nothing_and_serves_again_with_a_new_identity()
     {
         await using var server = await SharedServer.StartAsync(world, "withdrawn", new SqliteStoreKind(), Database);
-        await KmsWorld.WaitAsync(() => Task.FromResult(server.Identities.Common is not null));
+        await Waiting.UntilAsync(() => server.Identities.Common is not null);
         var names = await PrepareAsync(server);
         var decrypt = new JsonObject
         {
@@ -92,14 +92,14 @@ public sealed class WithdrawnServerTests(KmsWorld world) : IDisposable
 
         // Without an approval, these two only return the statement to approve.
         Assert.DoesNotContain(answers, one => one.Answer.Status == 200 && one.Key is not ("ReplaceKeyPolicy" or "RestoreRecords"));
-        await KmsWorld.WaitAsync(() => Task.FromResult(server.Kms.Status == (false, KmsServer.NotEnrolled)));
+        await Waiting.UntilAsync(() => server.Kms.Status == (false, KmsServer.NotEnrolled));
         await server.StopAsync();
         Assert.Throws<IdentityException>(() => server.AddUser("later"));
         Assert.Equal(head, await HeadAsync());
 
         await server.EnrolAsync();
         server.Start();
-        await KmsWorld.WaitAsync(async () => (await server.CallAsync(server.Admin, "Decrypt", decrypt)).Result == "OK");
+        await Waiting.UntilAsync(async () => (await server.CallAsync(server.Admin, "Decrypt", decrypt)).Result == "OK");
         Assert.Equal(["withdrawn"], server.Identities.Read().Record.Users.Select(user => user.Name));
         Assert.Equal(200, (await server.CallAsync(server.AddUser("welcome"), "CreateKey", [])).Status);
     }

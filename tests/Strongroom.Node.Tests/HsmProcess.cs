@@ -14,7 +14,6 @@ internal sealed class HsmProcess : IAsyncDisposable
         Environment.GetEnvironmentVariable("STRONGROOM_PROGRAMS") ?? AppContext.BaseDirectory,
         "strongroom-hsm"
     );
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
     private readonly Process _process;
     private readonly StringBuilder _log = new();
 
@@ -127,22 +126,21 @@ internal sealed class HsmProcess : IAsyncDisposable
     /// <summary>Waits until the HSM's description is as the test wants it.</summary>
     public async Task<DescribeHsmReply> WaitForAsync(string state, Func<DescribeHsmReply, bool> reached, Func<bool>? hasExited = null)
     {
-        var watch = Stopwatch.StartNew();
-        while (true)
+        return (
+            await Waiting.ForAsync<DescribeHsmReply?>(DescribeAsync, description => description.HasValue && reached(description.Value), _ => $"the log: {Log}")
+        )!.Value;
+
+        async Task<DescribeHsmReply?> DescribeAsync()
         {
             await using var control = new ControlClient(Path.Combine(state, "control.sock"));
             try
             {
-                var description = await control.DescribeAsync();
-                if (reached(description))
-                {
-                    return description;
-                }
+                return await control.DescribeAsync();
             }
-            catch (HsmUnreachableException) when (!(hasExited?.Invoke() ?? _process.HasExited)) { }
-
-            Assert.True(watch.Elapsed < Patience, $"not reached; the log: {Log}");
-            await Task.Delay(20);
+            catch (HsmUnreachableException) when (!(hasExited?.Invoke() ?? _process.HasExited))
+            {
+                return null;
+            }
         }
     }
 
@@ -154,7 +152,7 @@ internal sealed class HsmProcess : IAsyncDisposable
 
     public async Task<int> ExitAsync()
     {
-        await _process.WaitForExitAsync().WaitAsync(Patience);
+        await _process.WaitForExitAsync().WaitAsync(Waiting.Limit);
         return _process.ExitCode;
     }
 

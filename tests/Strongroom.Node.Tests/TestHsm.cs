@@ -72,15 +72,7 @@ public sealed class TestHsm : IAsyncLifetime
     }
 
     /// <summary>Waits until the given number of connections are open.</summary>
-    internal async Task WaitForConnectionsAsync(long count)
-    {
-        for (var i = 0; i < 6000 && await MetricAsync("strongroom_connections") != count; i++)
-        {
-            await Task.Delay(20);
-        }
-
-        Assert.Equal(count, await MetricAsync("strongroom_connections"));
-    }
+    internal Task WaitForConnectionsAsync(long count) => Waiting.ForAsync(() => MetricAsync("strongroom_connections"), open => open == count);
 
     internal async Task RestartAsync()
     {

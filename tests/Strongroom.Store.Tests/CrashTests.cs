@@ -5,6 +5,7 @@ using Strongroom.Store.Anchors;
 namespace Strongroom.Store.Tests;
 
 /// <summary>Processes are killed while they write, and the disk loses what was not fsynced: no acknowledged commit may be lost.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class CrashTests : IDisposable
 {
     private readonly TestCluster _cluster = new();
@@ -34,9 +35,9 @@ public sealed class CrashTests : IDisposable
             using var b = new WriterProcess(_cluster.Folder.Path, "hsm-b");
             await a.StartedAsync(Cancel);
             await b.StartedAsync(Cancel);
-            await Task.Delay(RandomNumberGenerator.GetInt32(100), Cancel);
+            await RealTime.PassAsync(RandomNumberGenerator.GetInt32(100));
             var killed = a.KillAsync(Cancel);
-            await Task.Delay(RandomNumberGenerator.GetInt32(100), Cancel); // the second process must continue, even if the first died during its turn to commit
+            await RealTime.PassAsync(RandomNumberGenerator.GetInt32(100)); // the second process must continue, even if the first died during its turn to commit
             acknowledged.AddRange((await killed).Paths);
             acknowledged.AddRange((await b.KillAsync(Cancel)).Paths);
             await AllThereAsync(acknowledged);
@@ -94,7 +95,7 @@ public sealed class CrashTests : IDisposable
         ];
         using var writer = new WriterProcess(_cluster.Folder.Path, "hsm-a", environment);
         await writer.StartedAsync(Cancel);
-        await Task.Delay(200 + RandomNumberGenerator.GetInt32(200), Cancel);
+        await RealTime.PassAsync(200 + RandomNumberGenerator.GetInt32(200));
         var said = await writer.KillAsync(Cancel);
         Assert.NotEmpty(said.Paths);
         CopyTo(Shadow, _cluster.Folder.Path);

@@ -174,12 +174,12 @@ public abstract class StoreContract : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Time", "real")]
+    [SystemTest(Needs.RealTime)]
     public async Task Watch_wakes_only_for_commits_of_others()
     {
         await using var watch = Store.Watch("", await PutAsync("a", "1"));
         var waiting = watch.WaitAsync(Cancel).AsTask();
-        await Task.Delay(100, Cancel);
+        await RealTime.PassAsync(100);
         Assert.False(waiting.IsCompleted);
         await PutAsync("b", "2");
         await waiting.WaitAsync(TimeSpan.FromSeconds(60), Cancel);
@@ -226,12 +226,12 @@ public abstract class StoreContract : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Time", "real")]
+    [SystemTest(Needs.RealTime)]
     public async Task Turn_blocks_other_writers_until_it_ends()
     {
         var turn = await Store.TakeTurnAsync(Cancel);
         var other = Task.Run(async () => await PutAsync("other", "x"), Cancel);
-        await Task.Delay(100, Cancel);
+        await RealTime.PassAsync(100);
         Assert.False(other.IsCompleted);
         var outcome = await turn.CommitAsync(new([], [StoreOperation.Put("mine", Bytes("x"))]), Cancel);
         await turn.DisposeAsync();

@@ -110,7 +110,7 @@ public sealed class TamperingWhileRunningTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Time", "real")]
+    [SystemTest(Needs.RealTime)]
     public async Task Read_marks_in_the_shared_memory_do_not_stop_the_store()
     {
         for (var i = 0; i < 50; i++)
@@ -118,7 +118,7 @@ public sealed class TamperingWhileRunningTests : IAsyncLifetime
             await _store.PutAsync($"read between/{i}", "x");
             RawDatabase.Value(_cluster.Database, "head");
         }
-        await Task.Delay(1500, Cancel);
+        await RealTime.PassAsync(1500);
         await _store.PutAsync("goes on", "x");
     }
 
@@ -132,7 +132,7 @@ public sealed class TamperingWhileRunningTests : IAsyncLifetime
     [Fact]
     public async Task Overwriting_the_database_stops_the_store()
     {
-        await Task.Delay(50, Cancel); // longer than the resolution of file timestamps
+        await Waiting.UntilFileTimeMovesAsync();
         Overwrite(_cluster.Database, File.ReadAllBytes(Yesterday), 0);
         await StopsAsync(_cluster.Database);
     }
@@ -140,7 +140,7 @@ public sealed class TamperingWhileRunningTests : IAsyncLifetime
     [Fact]
     public async Task Changing_one_bit_of_the_database_stops_the_store()
     {
-        await Task.Delay(50, Cancel);
+        await Waiting.UntilFileTimeMovesAsync();
         var at = new FileInfo(_cluster.Database).Length / 2;
         Overwrite(_cluster.Database, [(byte)(ReadByte(_cluster.Database, at) ^ 4)], at);
         await StopsAsync(_cluster.Database);
@@ -149,7 +149,7 @@ public sealed class TamperingWhileRunningTests : IAsyncLifetime
     [Fact]
     public async Task Truncating_the_WAL_stops_the_store()
     {
-        await Task.Delay(50, Cancel);
+        await Waiting.UntilFileTimeMovesAsync();
         using (var file = File.OpenHandle(Wal, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
         {
             RandomAccess.SetLength(file, RandomAccess.GetLength(file) / 2);
@@ -162,7 +162,7 @@ public sealed class TamperingWhileRunningTests : IAsyncLifetime
     [Fact]
     public async Task Changing_one_bit_of_the_WAL_stops_the_store()
     {
-        await Task.Delay(50, Cancel);
+        await Waiting.UntilFileTimeMovesAsync();
         Overwrite(Wal, [(byte)(ReadByte(Wal, 5000) ^ 1)], 5000);
         await StopsAsync(Wal);
     }
@@ -179,7 +179,7 @@ public sealed class TamperingWhileRunningTests : IAsyncLifetime
     [Fact]
     public async Task Records_of_a_program_that_is_not_an_HSM_stop_the_store()
     {
-        await Task.Delay(50, Cancel);
+        await Waiting.UntilFileTimeMovesAsync();
         RawDatabase.Execute(_cluster.Database, "DELETE FROM records WHERE path='a'");
         await StopsAsync(Wal);
     }

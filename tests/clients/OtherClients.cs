@@ -28,6 +28,7 @@ internal static class ClientScripts
 
     private static string Run(string program, string[] arguments, AccessKey? user = null, Uri? server = null, string? folder = null)
     {
+        SystemTests.Require(Needs.Clients);
         var start = new ProcessStartInfo(program, arguments)
         {
             RedirectStandardOutput = true,

@@ -44,6 +44,7 @@ internal sealed class EtcdServers : IAsyncDisposable
     /// <param name="options">of each of them</param>
     public static async Task<EtcdServers> StartAsync(int members, int firstGroup, params string[] options)
     {
+        SystemTests.Require(Needs.Etcd);
         var servers = new EtcdServers(members, firstGroup, options);
         try
         {
@@ -136,15 +137,7 @@ internal sealed class EtcdServers : IAsyncDisposable
     public async Task HealthyAsync()
     {
         var running = Addresses.Where((_, i) => _processes[i] is not null);
-        for (var began = Stopwatch.GetTimestamp(); ; await Task.Delay(100, Cancel))
-        {
-            var (code, output) = await ControlAsync(["--endpoints", string.Join(',', running), "endpoint", "health"]);
-            if (code == 0)
-            {
-                return;
-            }
-            Assert.True(Stopwatch.GetElapsedTime(began) < TimeSpan.FromSeconds(60), output);
-        }
+        await Waiting.ForAsync(() => ControlAsync(["--endpoints", string.Join(',', running), "endpoint", "health"]), answer => answer.Code == 0);
     }
 
     /// <summary>The index of the leader.</summary>

@@ -12,20 +12,6 @@ internal static class HostProgram
     /// <summary>Where .NET is installed.</summary>
     public static string Runtime => Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", ".."));
 
-    private static string Repository
-    {
-        get
-        {
-            var folder = new DirectoryInfo(AppContext.BaseDirectory);
-            while (!File.Exists(Path.Combine(folder.FullName, "Strongroom.slnx")))
-            {
-                folder = folder.Parent ?? throw new DirectoryNotFoundException($"{AppContext.BaseDirectory} is not inside the repository");
-            }
-
-            return folder.FullName;
-        }
-    }
-
     /// <summary>Builds it.</summary>
     /// <param name="output">the program's path</param>
     /// <param name="fault">the fault's file, beside host.c</param>
@@ -45,7 +31,7 @@ internal static class HostProgram
                 "-pthread",
                 "-o",
                 output,
-                .. faults.Prepend("host.c").Select(name => Path.Combine(Repository, "tests", "faults", name)),
+                .. faults.Prepend("host.c").Select(name => Path.Combine(Repository.Folder, "tests", "faults", name)),
                 "-ldl",
                 "-Wl,--no-as-needed",
                 "-lm", // SQLite expects that the program has loaded libm, as .NET's own host does
@@ -56,7 +42,7 @@ internal static class HostProgram
         );
         compiler.WaitForExit();
         Assert.Equal(0, compiler.ExitCode);
-        return [output, Path.Combine(Repository, "artifacts", "bin", "Strongroom.Node", "release", "strongroom-hsm.dll")];
+        return [output, Path.Combine(Repository.Folder, "artifacts", "bin", "Strongroom.Node", "release", "strongroom-hsm.dll")];
     }
 
     private static string Define(string name, string value) => $"-D{name}=\"{value}\"";

@@ -21,6 +21,7 @@ internal sealed class SimulatedTpm : IDisposable
     /// <summary>Starts the TPM with its stored state and with empty PCRs, as after a reboot.</summary>
     public void PowerOn()
     {
+        SystemTests.Require(Needs.Tpm);
         _process = Process.Start(
             "swtpm",
             [
@@ -38,10 +39,8 @@ internal sealed class SimulatedTpm : IDisposable
                 "not-need-init,startup-clear",
             ]
         );
-        for (var watch = Stopwatch.StartNew(); !File.Exists(Socket) || TryRun("getcap", "handles-transient").Code != 0; Thread.Sleep(20))
-        {
-            Assert.True(watch.Elapsed < TimeSpan.FromMinutes(1) && !_process.HasExited, "swtpm did not start");
-        }
+        Waiting.Until(() => _process.HasExited || (File.Exists(Socket) && TryRun("getcap", "handles-transient").Code == 0), "swtpm answers");
+        Assert.False(_process.HasExited, "swtpm did not start");
     }
 
     public void PowerOff()

@@ -9,6 +9,7 @@ internal sealed class SmallDisk : IDisposable
 
     public SmallDisk(string folder, int mebibytes)
     {
+        SystemTests.Require(Needs.Root);
         _folder = folder;
         var aside = folder + ".aside";
         Directory.Move(folder, aside);

@@ -6,6 +6,7 @@ using Strongroom.Hsm.Audit;
 namespace Strongroom.Audit.Tests.Crashes;
 
 /// <summary>The log's process is killed, or the host loses everything that was not fsynced.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class CrashTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("audit-crash-").FullName;
@@ -176,24 +177,13 @@ public sealed class CrashTests : IDisposable
         var library = Path.Combine(_folder, name + ".so");
         if (!File.Exists(library))
         {
-            var source = Path.Combine(RepositoryRoot(), "tests", "faults", name + ".c");
+            var source = Path.Combine(Repository.Folder, "tests", "faults", name + ".c");
             using var compiler = Process.Start("cc", ["-shared", "-fPIC", "-O1", "-o", library, source, "-ldl"]);
             await compiler.WaitForExitAsync();
             Assert.Equal(0, compiler.ExitCode);
         }
 
         return library;
-    }
-
-    private static string RepositoryRoot()
-    {
-        var folder = AppContext.BaseDirectory;
-        while (!File.Exists(Path.Combine(folder, "Strongroom.slnx")))
-        {
-            folder = Path.GetDirectoryName(folder.TrimEnd('/')) ?? throw new DirectoryNotFoundException("the repository's root");
-        }
-
-        return folder;
     }
 
     /// <summary>Random but reproducible times between 50 and 550 ms.</summary>

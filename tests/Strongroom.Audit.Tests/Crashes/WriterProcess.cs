@@ -31,7 +31,7 @@ internal sealed class WriterProcess : IDisposable
     public async Task<IReadOnlyList<(ulong Thread, ulong Number)>> KillAfterAsync(TimeSpan running)
     {
         await AcknowledgesAsync();
-        await Task.Delay(running);
+        await RealTime.PassAsync(running);
         return await KillAsync();
     }
 
@@ -39,12 +39,7 @@ internal sealed class WriterProcess : IDisposable
     public async Task<IReadOnlyList<(ulong Thread, ulong Number)>> KillWhenAsync(Func<bool> condition)
     {
         await AcknowledgesAsync();
-        for (var i = 0; !condition() && !_process.HasExited; i++)
-        {
-            Assert.True(i < 6000, "the moment to kill the writer did not come within 60 seconds");
-            await Task.Delay(10);
-        }
-
+        await Waiting.UntilAsync(() => condition() || _process.HasExited, "the moment to kill the writer");
         return await KillAsync();
     }
 
@@ -57,20 +52,15 @@ internal sealed class WriterProcess : IDisposable
     }
 
     /// <summary>Waits for the first acknowledgement.</summary>
-    public async Task AcknowledgesAsync()
+    public Task AcknowledgesAsync()
     {
-        for (var i = 0; i < 6000 && !_process.HasExited; i++)
+        return Waiting.UntilAsync(() =>
         {
             lock (_acknowledged)
             {
-                if (_acknowledged.Count > 0)
-                {
-                    break;
-                }
+                return _acknowledged.Count > 0 || _process.HasExited;
             }
-
-            await Task.Delay(10);
-        }
+        });
     }
 
     private async Task<IReadOnlyList<(ulong Thread, ulong Number)>> KillAsync()

@@ -221,10 +221,10 @@ public sealed class AuditLogTests
         {
             test.Sign(1, count: 300);
             await test.Log.SettleAsync();
-            await Task.Delay(20, TestContext.Current.CancellationToken);
+            await Waiting.UntilAsync(() => test.Log.ReadStatus() is var log && log.Newest?.Sequence == log.Sequence);
         }
 
-        await Wait(() => test.Segments().Count(s => s.Compressed) >= 6);
+        await Waiting.UntilAsync(() => test.Segments().Count(s => s.Compressed) >= 6);
         await test.Log.DisposeAsync();
         Assert.Equal(6002, test.Entries().Count);
         Assert.True(test.Verify(test.Newest!).IsIntact, test.Verify().ToString());
@@ -263,7 +263,7 @@ public sealed class AuditLogTests
         await test.OpenAsync();
         test.Sign(1, count: 7);
         await test.Log.SettleAsync();
-        await Wait(() => test.Newest?.Sequence == 8);
+        await Waiting.UntilAsync(() => test.Newest?.Sequence == 8);
         Assert.True(test.Newest!.IsSignedBy(test.Signer.Certificate));
         Assert.True(test.Verify(test.Newest).IsIntact, test.Verify(test.Newest).ToString());
     }
@@ -274,13 +274,13 @@ public sealed class AuditLogTests
         await using var test = new TestLog(o => o with { HeadInterval = TimeSpan.FromMilliseconds(20) });
         var signer = new FailingSigner(test.Signer);
         await using var log = await AuditLog.OpenAsync(test.Options, signer, test);
-        await Wait(() => test.Newest is not null);
+        await Waiting.UntilAsync(() => test.Newest is not null);
         var before = test.Newest!.Sequence;
         signer.Fails = true;
         await log.RecordAsync(new AuditEvent { Operation = AuditOperation.CreateUser, Subject = test.Alice });
-        await Wait(() => test.Notices.Any(notice => notice.Contains("no signature", StringComparison.Ordinal)));
+        await Waiting.UntilAsync(() => test.Notices.Any(notice => notice.Contains("no signature", StringComparison.Ordinal)));
         signer.Fails = false;
-        await Wait(() => test.Newest!.Sequence > before);
+        await Waiting.UntilAsync(() => test.Newest!.Sequence > before);
     }
 
     private sealed class FailingSigner(IAuditSigner inner) : IAuditSigner
@@ -290,14 +290,5 @@ public sealed class AuditLogTests
         public AuditDigest PublicKeySha256 => inner.PublicKeySha256;
 
         public byte[] Sign(ReadOnlySpan<byte> data) => Fails ? throw new InvalidOperationException("no signature") : inner.Sign(data);
-    }
-
-    internal static async Task Wait(Func<bool> condition)
-    {
-        for (var i = 0; !condition(); i++)
-        {
-            Assert.True(i < 3000, "not within 30 seconds");
-            await Task.Delay(10, TestContext.Current.CancellationToken);
-        }
     }
 }

@@ -59,14 +59,14 @@ public sealed class FullLogTests
         await test.Log.DisposeAsync();
         test.Options = test.Options with { WhenFull = AuditFull.RemoveOldest };
         await test.OpenAsync();
-        await AuditLogTests.Wait(() => test.Log.Admits);
+        await Waiting.UntilAsync(() => test.Log.Admits);
         Assert.True(test.Verify().IsIntact, test.Verify().ToString());
     }
 
     [Fact]
     public async Task Refusals_because_of_a_full_log_are_counted_and_logged_later()
     {
-        var clock = new SteppedClock();
+        var clock = new TestClock();
         await using var test = Small(AuditFull.Refuse, clock, keep: TimeSpan.FromDays(30));
         await test.OpenAsync();
         await Fill(test);
@@ -76,9 +76,9 @@ public sealed class FullLogTests
         }
 
         Assert.Equal(17, test.Log.ReadStatus().Refused);
-        clock.Step(TimeSpan.FromDays(31));
-        await AuditLogTests.Wait(() => test.Log.Admits);
-        await AuditLogTests.Wait(() => test.Entries().Any(e => e.Event.Operation == AuditOperation.AuditRefusals));
+        clock.Advance(TimeSpan.FromDays(31));
+        await Waiting.UntilAsync(() => test.Log.Admits);
+        await Waiting.UntilAsync(() => test.Entries().Any(e => e.Event.Operation == AuditOperation.AuditRefusals));
         Assert.StartsWith(
             "while the log was full: 17 operations refused, 0 not logged",
             test.Entries().Single(e => e.Event.Operation == AuditOperation.AuditRefusals).Event.Detail,
@@ -89,7 +89,7 @@ public sealed class FullLogTests
     [Fact]
     public async Task Setting_continue_allows_unlogged_operations_and_counts_them()
     {
-        var clock = new SteppedClock();
+        var clock = new TestClock();
         await using var test = Small(AuditFull.Continue, clock, keep: TimeSpan.FromDays(30));
         await test.OpenAsync();
         await Fill(test);
@@ -98,8 +98,8 @@ public sealed class FullLogTests
         test.Sign(1, count: 50);
         await test.Log.SettleAsync();
         Assert.Equal((before.Sequence, before.Unlogged + 50), (test.Log.ReadStatus().Sequence, test.Log.ReadStatus().Unlogged));
-        clock.Step(TimeSpan.FromDays(31));
-        await AuditLogTests.Wait(() => test.Entries().Any(e => e.Event.Operation == AuditOperation.AuditRefusals));
+        clock.Advance(TimeSpan.FromDays(31));
+        await Waiting.UntilAsync(() => test.Entries().Any(e => e.Event.Operation == AuditOperation.AuditRefusals));
         await test.Log.DisposeAsync();
         Assert.Contains(
             string.Create(CultureInfo.InvariantCulture, $"{before.Unlogged + 50} not logged"),
@@ -126,14 +126,14 @@ public sealed class FullLogTests
     [Fact]
     public async Task Expired_events_are_deleted_and_a_signed_record_remains()
     {
-        var clock = new SteppedClock();
+        var clock = new TestClock();
         await using var test = Small(AuditFull.Refuse, clock, keep: TimeSpan.FromDays(30), capacity: 64 << 20);
         await test.OpenAsync();
         await SignSlowly(test, 3000);
         var first = await test.Log.SignHeadAsync(TestContext.Current.CancellationToken);
-        clock.Step(TimeSpan.FromDays(31));
+        clock.Advance(TimeSpan.FromDays(31));
         await SignSlowly(test, 1000);
-        await AuditLogTests.Wait(() => test.Segments()[0].Number > 2);
+        await Waiting.UntilAsync(() => test.Segments()[0].Number > 2);
         await test.Log.DisposeAsync();
         var report = test.Verify(test.Newest!);
         Assert.True(report.IsIntact, report.ToString());
@@ -195,7 +195,7 @@ public sealed class FullLogTests
             File.Delete(segment.Path);
         }
 
-        await AuditLogTests.Wait(() => test.Log.Admits && test.Log.ReadStatus().Fraction < 0.5);
+        await Waiting.UntilAsync(() => test.Log.Admits && test.Log.ReadStatus().Fraction < 0.5);
     }
 
     private static TestLog Small(
@@ -218,7 +218,7 @@ public sealed class FullLogTests
                 Compress = false,
                 Keep = keep,
                 Clock = clock ?? TimeProvider.System,
-                Passed = clock is SteppedClock stepped ? new PassedTime(null, stepped, stepped.Boot) : null,
+                Passed = clock is TestClock fake ? new PassedTime(null, fake, fake.Boot) : null,
             }
         );
 
@@ -228,11 +228,10 @@ public sealed class FullLogTests
         {
             test.Sign(1, count: 40);
             await test.Log.SettleAsync();
-            await Task.Delay(2, TestContext.Current.CancellationToken);
         }
 
         // The alarms and the notice appear in the next round of the log's loop.
-        await AuditLogTests.Wait(() => test.Notices.ToArray().Any(n => n.Contains("log is full", StringComparison.Ordinal)));
+        await Waiting.UntilAsync(() => test.Notices.ToArray().Any(n => n.Contains("log is full", StringComparison.Ordinal)));
     }
 
     // Does not sign faster than the log's own loop frees space and signs heads. On a busy disk this takes time.
@@ -242,26 +241,7 @@ public sealed class FullLogTests
         {
             test.Sign(1, count: AtOnce);
             await test.Log.SettleAsync();
-            await AuditLogTests.Wait(() => test.Log.ReadStatus() is var log && log.Newest?.Sequence == log.Sequence);
-        }
-    }
-
-    /// <summary>The real clock, which tests can move forward.</summary>
-    private sealed class SteppedClock : TimeProvider
-    {
-        private long _ahead;
-
-        public SteppedClock() => Boot = new BootOf(this);
-
-        public BootClock Boot { get; }
-
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UtcNow.AddTicks(Volatile.Read(ref _ahead));
-
-        public void Step(TimeSpan by) => Interlocked.Add(ref _ahead, by.Ticks);
-
-        private sealed class BootOf(SteppedClock clock) : BootClock
-        {
-            public override TimeSpan Now => clock.GetUtcNow() - DateTimeOffset.UnixEpoch;
+            await Waiting.UntilAsync(() => test.Log.ReadStatus() is var log && log.Newest?.Sequence == log.Sequence);
         }
     }
 }

@@ -17,12 +17,12 @@ public sealed class LostFileTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _log.DisposeAsync();
 
     [Fact]
-    [Trait("Time", "real")]
+    [SystemTest(Needs.RealTime)]
     public async Task Unchanged_log_continues_in_new_segments()
     {
         _log.Sign(1, count: 45_000);
         await _log.Log.SettleAsync();
-        await Task.Delay(300, TestContext.Current.CancellationToken);
+        await RealTime.PassAsync(300);
         Assert.True(_log.Segments().Count > 3);
         Assert.False(_log.Log.Broken.IsCompleted);
     }

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 namespace Strongroom.Aws.Tests.Serving;
 
 /// <summary>Runs Debian's AWS CLI and boto3 against the server on loopback.</summary>
+[SystemTest(Needs.Clients)]
 public sealed class AwsClientTests(ServedApi api)
 {
     [Fact]

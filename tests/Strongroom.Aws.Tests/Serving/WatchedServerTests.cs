@@ -34,13 +34,13 @@ public sealed class WatchedServerTests : IAsyncLifetime
     {
         var checks = 0;
         var health = WatchedServer.Check(
-            async cancel =>
+            async _ =>
             {
                 Interlocked.Increment(ref checks);
-                await Task.Delay(20, cancel);
+                await Task.Yield();
                 return new Trouble("the log can't be written", "/srv/secret/path");
             },
-            new StoppedClock()
+            new TestClock()
         );
         var server = new WatchedServer("kms", new CallCounters(), health, (_, _) => throw new InvalidOperationException());
         var answers = new ConcurrentBag<string>();
@@ -68,12 +68,7 @@ public sealed class WatchedServerTests : IAsyncLifetime
         await TestRequest.Sts(_api.Admin, "Nonsense").SendAsync(_api.Url);
 
         // The server counts a call after it has sent the answer.
-        var patience = new Strongroom.Files.Patience(TimeSpan.FromMinutes(2));
-        while (_api.Calls.Read().Sum(counter => (long)counter.Value) < 12 && !patience.IsOver)
-        {
-            await patience.PauseAsync(TestContext.Current.CancellationToken);
-        }
-
+        await Waiting.UntilAsync(() => _api.Calls.Read().Sum(counter => (long)counter.Value) >= 12);
         var counters = _api.Calls.Read().Where(counter => counter.Value > 0).Select(counter => $"{counter.Name} {counter.Value}");
         Assert.Equal(
             [
@@ -102,13 +97,5 @@ public sealed class WatchedServerTests : IAsyncLifetime
         var request = new TestRequest { Key = _api.Admin, Body = body };
         request.Headers["X-Amz-Target"] = target;
         await request.SendAsync(_api.Url);
-    }
-
-    private sealed class StoppedClock : TimeProvider
-    {
-        public override long GetTimestamp() => 0;
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 }

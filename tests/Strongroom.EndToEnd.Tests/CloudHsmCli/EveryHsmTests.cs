@@ -93,6 +93,23 @@ public sealed class EveryHsmTests(Members deployment) : IClassFixture<Members>, 
     }
 
     [Fact]
+    public async Task List_includes_an_HSM_that_answers_only_the_second_attempt()
+    {
+        Task<JsonElement> listing = null!;
+        deployment.WhileStopped(deployment.Ids()[0], () =>
+        {
+            listing = Task.Factory.StartNew(
+                () => _cli.AsAdmin("audit", "list", "--max-items", "1"),
+                CancellationToken.None,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            );
+            RealTime.Pass(TimeSpan.FromSeconds(6)); // the login, and the 3 seconds of the first attempt
+        });
+        Assert.False((await listing).TryGetProperty("missing_hsms", out _));
+    }
+
+    [Fact]
     public void Export_has_a_verifiable_folder_for_each_HSM_and_names_the_changed_log()
     {
         var ids = deployment.Ids();

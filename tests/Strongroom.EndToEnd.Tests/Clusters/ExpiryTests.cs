@@ -6,7 +6,6 @@ using Strongroom.EndToEnd.Tests.Machine;
 namespace Strongroom.EndToEnd.Tests.Clusters;
 
 /// <summary>A deployment whose certificates have expired is backed up, restored and renewed.</summary>
-[Trait("Time", "real")]
 public sealed class ExpiryTests : IDisposable
 {
     private readonly QuickstartDeployment _old = new();

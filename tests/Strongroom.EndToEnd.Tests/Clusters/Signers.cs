@@ -71,7 +71,7 @@ internal sealed class Signers
             }
 
             Interlocked.Increment(ref _count);
-            Thread.Sleep(Pause);
+            RealTime.Pass(Pause);
         }
     }
 }

@@ -52,7 +52,7 @@ internal sealed class KeyMakers
     public void WaitForMore(int keys)
     {
         var enough = Count + keys;
-        Machine.Waiting.Until(() => Count >= enough || HasFailed, $"{keys} more keys are made", TimeSpan.FromMinutes(2));
+        Waiting.Until(() => Count >= enough || HasFailed, $"{keys} more keys are made", TimeSpan.FromMinutes(2));
         Assert.True(!HasFailed, Failures());
     }
 

@@ -30,7 +30,7 @@ public sealed class KillTests
         for (var round = 0; round < rounds; round++)
         {
             makers.WaitForMore(1 + chance.Next(30));
-            Thread.Sleep(chance.Next(20));
+            RealTime.Pass(chance.Next(20));
             hsm.Kill();
             hsm.Start();
         }

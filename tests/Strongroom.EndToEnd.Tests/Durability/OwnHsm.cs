@@ -73,7 +73,7 @@ internal sealed class OwnHsm : IDisposable
     /// <summary>Waits for one of the states of <c>strongroom status</c>; returns the cause that is shown beside it.</summary>
     public string WaitFor(params string[] states)
     {
-        for (var began = Stopwatch.GetTimestamp(); ; Thread.Sleep(20))
+        for (var began = Stopwatch.GetTimestamp(); ; RealTime.Pass(20))
         {
             var hsm = _deployment.OnlyHsm();
             if (states.Contains(hsm.GetProperty("state").GetString()))

@@ -65,7 +65,7 @@ public sealed class PowerLossTests
         for (var round = 0; round < rounds; round++)
         {
             makers.WaitForMore(1 + chance.Next(20));
-            Thread.Sleep(chance.Next(20));
+            RealTime.Pass(chance.Next(20));
             hsm.Kill();
             disk.LosePower();
             hsm.Start();

@@ -10,7 +10,7 @@ public static class Programs
     private static readonly TimeSpan Usual = TimeSpan.FromMinutes(8);
 
     /// <summary>The repository: where ./strongroom is.</summary>
-    public static string Repository { get; } = FindRepository();
+    public static string Repository => Strongroom.Tests.Repository.Folder;
 
     /// <summary>Runs <paramref name="file"/> to its end; kills it, and fails the test, after <paramref name="within"/> (8 minutes if not given).</summary>
     public static Finished Run(
@@ -81,21 +81,10 @@ public static class Programs
 
     private static string Text((Task Done, StringBuilder Text) collected)
     {
-        _ = Task.WhenAny(collected.Done, Task.Delay(5000)).Result;
+        _ = Task.WaitAny([collected.Done], TimeSpan.FromSeconds(5));
         lock (collected.Text)
         {
             return collected.Text.ToString();
         }
-    }
-
-    private static string FindRepository()
-    {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (folder is not null && !File.Exists(Path.Combine(folder.FullName, "Strongroom.slnx")))
-        {
-            folder = folder.Parent;
-        }
-
-        return folder?.FullName ?? throw new InvalidOperationException($"{AppContext.BaseDirectory} is not inside the repository");
     }
 }

@@ -123,11 +123,11 @@ public sealed class AccountsTests
         Assert.Equal(Refusals.UserDelayed, (await Right()).Cause);
 
         // Setting the wall clock neither shortens nor lengthens the delay, even if the HSM is restarted.
-        hsm.Clock.Now += TimeSpan.FromDays(400);
+        hsm.Clock.Jump(TimeSpan.FromDays(400));
         Assert.Equal(Refusals.UserDelayed, (await Right()).Cause);
         await hsm.RestartAsync();
         Assert.Equal(Refusals.UserDelayed, (await Right()).Cause);
-        hsm.Clock.Now -= TimeSpan.FromDays(800);
+        hsm.Clock.Jump(-TimeSpan.FromDays(800));
         hsm.BootClock.Uptime += TimeSpan.FromSeconds(31);
         Assert.Equal(Outcome.Ok, await Right());
 

@@ -37,7 +37,7 @@ internal sealed class TestHsm : IAsyncDisposable
 
     public TestClock Clock { get; } = new();
 
-    public TestBootClock BootClock { get; } = new();
+    public TestBootClock BootClock => Clock.Boot;
 
     public Module Module { get; private set; } = null!;
 

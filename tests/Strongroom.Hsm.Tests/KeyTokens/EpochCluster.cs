@@ -23,7 +23,6 @@ internal sealed class EpochCluster : IAsyncDisposable
     private readonly SecretBuffer _anchorKey = SecretBuffer.Random(32);
     private readonly ClusterKeys _keys = new(new StoreClusterId(TestHsm.ClusterName));
     private readonly TestClock _clock = new();
-    private readonly TestBootClock _boot = new();
 
     public List<Node> Members { get; } = [new(TestHsm.HsmName)];
 
@@ -110,8 +109,7 @@ internal sealed class EpochCluster : IAsyncDisposable
     /// <summary>Lets days pass, and lets the running HSMs do everything that is due.</summary>
     public async Task PassAsync(int days)
     {
-        _clock.Now += TimeSpan.FromDays(days);
-        _boot.Uptime += TimeSpan.FromDays(days);
+        _clock.Suspend(TimeSpan.FromDays(days));
         for (ulong before = 0; before != Running.Max(node => node.Module.Position.Sequence); )
         {
             before = Running.Max(node => node.Module.Position.Sequence);
@@ -153,7 +151,7 @@ internal sealed class EpochCluster : IAsyncDisposable
         new(TestHsm.ClusterName, node.Name)
         {
             Clock = _clock,
-            BootClock = _boot,
+            BootClock = _clock.Boot,
             TokenKeys = node.Keys,
         };
 

@@ -132,8 +132,8 @@ public sealed class KeyPartnerTests : IAsyncLifetime
         Assert.Equal(Refusals.KeyParcelWrong, Receive(address).Cause);
         Assert.Equal(Refusals.KeyParcelWrong, Receive(parcel.AsMemory(0, 50)).Cause);
         Assert.True(Receive(parcel).IsOk);
-        _there.Clock.Now += TimeSpan.FromDays(8);
-        _here.Clock.Now += TimeSpan.FromDays(8);
+        _there.Clock.Jump(TimeSpan.FromDays(8));
+        _here.Clock.Jump(TimeSpan.FromDays(8));
         Assert.Equal(Refusals.KeyAddressOld, Receive(parcel).Cause);
         Assert.Equal(Refusals.KeyAddressOld, Send(key, [token], address).Cause);
     }

@@ -39,8 +39,7 @@ internal static class KmsHsm
 
     public static async Task PassAsync(TestHsm hsm, TimeSpan time)
     {
-        hsm.Clock.Now += time;
-        hsm.BootClock.Uptime += time;
+        hsm.Clock.Suspend(time);
         await hsm.Module.Parts.TokenEpochs.FollowAsync(TestHsm.Cancel);
     }
 }

@@ -74,7 +74,7 @@ public sealed class TokenEpochsTests
         Assert.True((await hsm.Module.KeyTokens.ScheduleEndAsync(server.Caller, ending, 7, Cancel)).IsOk);
         foreach (int days in new[] { 100, -100, -10_000, 10_000 })
         {
-            hsm.Clock.Now += TimeSpan.FromDays(days);
+            hsm.Clock.Jump(TimeSpan.FromDays(days));
             await PassAsync(hsm, TimeSpan.FromMinutes(10));
             Assert.Equal([1UL, 2], await EpochsAsync(hsm));
             Assert.Equal(Refusals.KmsKeyEnding, Seal(hsm, server, ending, endingToken).Cause);

@@ -86,7 +86,7 @@ public sealed class CreationTests
         ObjectHandle key = await Generate(number);
 
         // A new creation makes the HSM drop expired results. The jump of the wall clock must not expire this one.
-        hsm.Clock.Now += TimeSpan.FromHours(1);
+        hsm.Clock.Jump(TimeSpan.FromHours(1));
         await Generate(alice.NextCreation());
         Assert.Equal(key, await Generate(number));
         Assert.Equal(2, hsm.Find(alice).Count);
@@ -96,7 +96,7 @@ public sealed class CreationTests
         await hsm.RestartAsync();
         alice.Attach(hsm.Module, ticket);
         Assert.Equal(key, await Generate(number));
-        hsm.Clock.Now -= TimeSpan.FromDays(2);
+        hsm.Clock.Jump(-TimeSpan.FromDays(2));
         Assert.Equal(key, await Generate(number));
         Assert.Equal(2, hsm.Find(alice).Count);
 
@@ -161,7 +161,7 @@ public sealed class CreationTests
             if (token)
             {
                 byte[] ticket = hsm.Module.Logins.RenewTicket(alice.Caller).Value.Sealed.ToArray();
-                hsm.Clock.Now += TimeSpan.FromHours(1); // like another HSM whose wall clock is wrong
+                hsm.Clock.Jump(TimeSpan.FromHours(1)); // like another HSM whose wall clock is wrong
                 await hsm.RestartAsync();
                 alice.Attach(hsm.Module, ticket);
                 Assert.Equal(Outcome.Ok, await Destroy(number));
@@ -187,7 +187,7 @@ public sealed class CreationTests
         await Change(1, "first", "second");
 
         byte[] ticket = hsm.Module.Logins.RenewTicket(alice.Caller).Value.Sealed.ToArray();
-        hsm.Clock.Now += TimeSpan.FromHours(1); // like another HSM whose wall clock is wrong
+        hsm.Clock.Jump(TimeSpan.FromHours(1)); // like another HSM whose wall clock is wrong
         await hsm.RestartAsync();
         alice.Attach(hsm.Module, ticket);
         await Change(1, "first", "second");
@@ -210,7 +210,8 @@ public sealed class CreationTests
     [Fact]
     public void Records_of_finished_requests_are_deleted_after_ten_minutes_with_any_wall_clock()
     {
-        var (wall, boot) = (new TestClock(), new TestBootClock());
+        var wall = new TestClock();
+        var boot = wall.Boot;
         using var live = new LiveKeys(1);
         var clock = new Clock(wall, boot);
         var view = new ClusterView(clock);
@@ -219,7 +220,7 @@ public sealed class CreationTests
         // This record comes from an HSM whose clock is wrong.
         var done = new DoneRequest(new CreationId(new TestInstance().Key, new CreationNumber(1)), new ObjectHandle(1), wall.Now.AddHours(-1));
         follower.Apply([new(done.Path, 1, done.Write(), follower.Prepare(done.Path, done.Write()))], default);
-        wall.Now += TimeSpan.FromHours(1);
+        wall.Jump(TimeSpan.FromHours(1));
         Assert.Empty(view.ExpiredRequests(10));
         boot.Uptime += TimeSpan.FromMinutes(11);
         Assert.Equal([done.Path], view.ExpiredRequests(10));

@@ -10,6 +10,7 @@ namespace Strongroom.Hsm.Tests.Policy;
 /// switch in every check, and copied next to a copy of this test program. An environment variable tells each run of the copy which check is
 /// disabled.
 /// </summary>
+[SystemTest("a compiler and processes of its own")]
 public sealed class MutationTests
 {
     // Fast test classes run first. The slower ones run only if no fast one has failed for the disabled check.
@@ -45,21 +46,7 @@ public sealed class MutationTests
         await JudgeAsync(all, [.. Enumerable.Range(0, all.Count)], AllJudges);
     }
 
-    private static string Repository
-    {
-        get
-        {
-            var folder = new DirectoryInfo(AppContext.BaseDirectory);
-            while (!File.Exists(Path.Combine(folder.FullName, "Strongroom.slnx")))
-            {
-                folder = folder.Parent ?? throw new InvalidOperationException("The tests run outside the repository.");
-            }
-
-            return folder.FullName;
-        }
-    }
-
-    private static string Module => Path.Combine(Repository, "src", "Strongroom.Hsm");
+    private static string Module => Path.Combine(Repository.Folder, "src", "Strongroom.Hsm");
 
     private static async Task JudgeAsync(IReadOnlyList<Mutant> all, IReadOnlyList<int> chosen, string[][] judges)
     {
@@ -139,8 +126,8 @@ public sealed class MutationTests
         IEnumerable<string> sources = Directory
             .GetFiles(Module, "*.cs", SearchOption.AllDirectories)
             .Except(originals)
-            .Append(Path.Combine(Repository, "src", "Pkcs11Numbers.g.cs"))
-            .Concat(Directory.GetFiles(Path.Combine(Repository, "artifacts", "obj", "Strongroom.Hsm", "release"), "*.cs"))
+            .Append(Path.Combine(Repository.Folder, "src", "Pkcs11Numbers.g.cs"))
+            .Concat(Directory.GetFiles(Path.Combine(Repository.Folder, "artifacts", "obj", "Strongroom.Hsm", "release"), "*.cs"))
             .Concat(Directory.GetFiles(changed));
         IEnumerable<string> references = Directory.GetFiles(runtime, "*.dll").Concat(Directory.GetFiles(AppContext.BaseDirectory, "*.dll")).Where(IsReference);
         IEnumerable<string> generators = Directory.GetFiles(

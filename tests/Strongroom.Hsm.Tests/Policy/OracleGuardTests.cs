@@ -63,10 +63,10 @@ public sealed class OracleGuardTests
         Assert.Equal(Rv.EncryptedDataInvalid, hsm.Perform(bob, Use.Decrypt, Pkcs1, others.Private, bad).Rv);
         Assert.Equal(Rv.Ok, hsm.Perform(alice, Use.Decrypt, Raw, pair.Private, good).Rv);
 
-        hsm.Clock.Now += OracleGuard.Refill;
+        hsm.Clock.Jump(OracleGuard.Refill);
         Assert.Equal(Rv.EncryptedDataInvalid, hsm.Perform(alice, Use.Decrypt, Pkcs1, pair.Private, bad).Rv);
         Assert.Equal(Refusals.TooManyFailures, hsm.Perform(alice, Use.Decrypt, Pkcs1, pair.Private, good).Cause);
-        hsm.Clock.Now += OracleGuard.Burst * OracleGuard.Refill;
+        hsm.Clock.Jump(OracleGuard.Burst * OracleGuard.Refill);
         Assert.Equal(Rv.Ok, hsm.Perform(alice, Use.Decrypt, Pkcs1, pair.Private, good).Rv);
     }
 

@@ -48,7 +48,7 @@ internal sealed class PolicyWorld : IDisposable
         AddUser("unactivated", 6, Role.UnactivatedAdmin);
     }
 
-    public TestBootClock BootClock { get; } = new();
+    public TestBootClock BootClock { get; } = new TestClock().Boot;
 
     /// <summary>The cluster's settings, which an admin can change.</summary>
     public ClusterSettings Settings { get; set; } = ClusterSettings.AtBirth;

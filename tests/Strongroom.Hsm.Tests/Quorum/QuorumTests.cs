@@ -66,7 +66,7 @@ public sealed partial class QuorumTests
         await RefusedAsync();
 
         // Expired: one token waited too long for its approvals, another for its operation. The boot clock decides, because nobody can set it.
-        world.Hsm.Clock.Now += TimeSpan.FromDays(1);
+        world.Hsm.Clock.Jump(TimeSpan.FromDays(1));
         world.Hsm.BootClock.Uptime += TenMinutes - TimeSpan.FromSeconds(1);
         Assert.Equal(Refusals.TooFewApprovals, world.Show(who, token, one));
         world.Hsm.BootClock.Uptime += TimeSpan.FromSeconds(1);

@@ -63,9 +63,9 @@ public sealed class LoginAgeTests
         byte[] ticket = hsm.Module.Logins.RenewTicket(alice.Caller).Value.Sealed.ToArray();
 
         // The wall clock is set back and forth: nothing changes.
-        hsm.Clock.Now += TimeSpan.FromDays(400);
+        hsm.Clock.Jump(TimeSpan.FromDays(400));
         Assert.True(await ShowAfterRestart());
-        hsm.Clock.Now -= TimeSpan.FromDays(800);
+        hsm.Clock.Jump(-TimeSpan.FromDays(800));
         Assert.True(await ShowAfterRestart());
         hsm.BootClock.Uptime += TimeSpan.FromMinutes(9.9);
         Assert.True(await ShowAfterRestart());
@@ -74,11 +74,11 @@ public sealed class LoginAgeTests
 
         alice = await hsm.UserAsync("alice");
         ticket = hsm.Module.Logins.RenewTicket(alice.Caller).Value.Sealed.ToArray();
-        hsm.BootClock.Boot = Guid.NewGuid();
+        hsm.BootClock.Id = Guid.NewGuid();
         hsm.BootClock.Uptime = TimeSpan.FromSeconds(20);
-        hsm.Clock.Now += TimeSpan.FromMinutes(9);
+        hsm.Clock.Jump(TimeSpan.FromMinutes(9));
         Assert.True(await ShowAfterRestart());
-        hsm.Clock.Now += TimeSpan.FromMinutes(2);
+        hsm.Clock.Jump(TimeSpan.FromMinutes(2));
         Assert.False(await ShowAfterRestart());
 
         async Task<bool> ShowAfterRestart()

@@ -56,14 +56,14 @@ public sealed class TicketTests
         byte[] ticket = hsm.Module.Logins.RenewTicket(alice.Caller).Value.Sealed.ToArray();
 
         hsm.BootClock.Uptime += TimeSpan.FromDays(1000);
-        hsm.Clock.Now += TimeSpan.FromDays(1000);
+        hsm.Clock.Jump(TimeSpan.FromDays(1000));
         await hsm.RestartAsync();
         Assert.True(alice.Attach(hsm.Module, ticket).LoggedIn);
 
         // The machine was restarted, too, and its wall clock is wrong.
-        hsm.BootClock.Boot = Guid.NewGuid();
+        hsm.BootClock.Id = Guid.NewGuid();
         hsm.BootClock.Uptime = TimeSpan.FromSeconds(20);
-        hsm.Clock.Now -= TimeSpan.FromDays(3000);
+        hsm.Clock.Jump(-TimeSpan.FromDays(3000));
         await hsm.RestartAsync();
         Assert.True(alice.Attach(hsm.Module, ticket).LoggedIn);
         Assert.True(hsm.Module.Logins.RenewTicket(alice.Caller).IsOk);

@@ -10,6 +10,7 @@ namespace Strongroom.Node.Attacks;
 /// Floods of connections, and connections that occupy the HSM's memory as long as they can. Meanwhile another client goes on signing, and the HSM's memory
 /// stays bounded.
 /// </summary>
+[SystemTest(Needs.Processes)]
 public sealed class FloodTests(TestHsm hsm) : IClassFixture<TestHsm>, IAsyncLifetime
 {
     private const int Flood = 10_000;
@@ -199,7 +200,7 @@ public sealed class FloodTests(TestHsm hsm) : IClassFixture<TestHsm>, IAsyncLife
             for (var i = 0; i < 20; i++)
             {
                 await SignAsync();
-                await Task.Delay(50, Cancel);
+                await RealTime.PassAsync(50);
                 Bounded(before);
             }
         }

@@ -5,6 +5,7 @@ namespace Strongroom.Node.Attacks;
 /// <summary>
 /// Environment variables that load foreign code into a program. Each must work on another program; otherwise its failure on the HSM would prove nothing.
 /// </summary>
+[SystemTest(Needs.Processes)]
 public sealed class LoadedCodeTests : IDisposable
 {
     private readonly TestFolder _folder = new();

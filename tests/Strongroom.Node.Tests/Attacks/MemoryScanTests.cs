@@ -5,6 +5,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Attacks;
 
 /// <summary>An HSM leaves no trace of the keys and passwords that it processed in its memory, its files or its log.</summary>
+[SystemTest(Needs.Root)]
 public sealed class MemoryScanTests
 {
     private static readonly byte[] Yes = [1];
@@ -152,7 +153,7 @@ public sealed class MemoryScanTests
         var left = ProcessMemory.Look(process.Id, _scan);
         for (var i = 0; i < 20 && left.Count > 0; i++)
         {
-            await Task.Delay(200, Cancel);
+            await RealTime.PassAsync(200);
             left = ProcessMemory.Look(process.Id, _scan);
         }
 

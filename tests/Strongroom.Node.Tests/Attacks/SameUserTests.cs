@@ -6,6 +6,7 @@ namespace Strongroom.Node.Attacks;
 /// A program that runs as the HSM's own user, not as root, tries to read or control the running HSM. Each attack must succeed on an unprotected process;
 /// otherwise its failure on the HSM would prove nothing.
 /// </summary>
+[SystemTest(Needs.Root)]
 public sealed class SameUserTests : IAsyncLifetime
 {
     private const int BadSystemCall = 31; // SIGSYS: .NET has no handler for it
@@ -114,7 +115,7 @@ public sealed class SameUserTests : IAsyncLifetime
         Assert.Empty(doors(Sockets));
         _hsm.Signal("USR1");
         _hsm.Signal("USR2");
-        await Task.Delay(100, Cancel);
+        await RealTime.PassAsync(100);
         Assert.Empty(doors(Sockets));
         Assert.Empty(doors("clr-debug-pipe"));
     }

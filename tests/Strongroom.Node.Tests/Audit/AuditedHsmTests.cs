@@ -13,6 +13,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Audit;
 
 /// <summary>The log that the real HSM writes, read from its state directory as a reader with a copy of it would.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class AuditedHsmTests(TestHsm hsm) : IClassFixture<TestHsm>
 {
     private const string Planted = "plantedpass-7Qx2";
@@ -130,10 +131,7 @@ public sealed class AuditedHsmTests(TestHsm hsm) : IClassFixture<TestHsm>
         for (var round = 1; round <= rounds; round++)
         {
             var enough = acknowledged.Count + RandomNumberGenerator.GetInt32(1, 200);
-            while (acknowledged.Count < enough && !load.Any(task => task.IsCompleted))
-            {
-                await Task.Delay(1, Cancel);
-            }
+            await Waiting.UntilAsync(() => acknowledged.Count >= enough || load.Any(task => task.IsCompleted));
 
             await hsm.RestartAsync(); // SIGKILL
         }
@@ -196,17 +194,10 @@ public sealed class AuditedHsmTests(TestHsm hsm) : IClassFixture<TestHsm>
     // A head is signed about a second after the first event. Until then the HSM may be writing what is read here, which looks like damage.
     private async Task<VerificationReport> SignedReportAsync()
     {
-        var began = Stopwatch.GetTimestamp();
-        while (true)
-        {
-            var report = LogVerifier.Verify(Folder, Certificates());
-            if (report is { IsIntact: true, CompleteUpTo: not null } || Stopwatch.GetElapsedTime(began) > TimeSpan.FromMinutes(1))
-            {
-                return report;
-            }
-
-            await Task.Delay(100, Cancel);
-        }
+        return await Waiting.ForAsync(
+            () => Task.FromResult(LogVerifier.Verify(Folder, Certificates())),
+            report => report is { IsIntact: true, CompleteUpTo: not null }
+        );
     }
 
     private X509Certificate2[] Certificates()

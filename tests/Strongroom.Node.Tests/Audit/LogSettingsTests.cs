@@ -7,6 +7,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Audit;
 
 /// <summary>The documented effects of the audit log's settings, tested on the real HSM.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class LogSettingsTests(TestHsm hsm) : IClassFixture<TestHsm>
 {
     private const ulong DeviceMemory = 0x31;
@@ -22,7 +23,7 @@ public sealed class LogSettingsTests(TestHsm hsm) : IClassFixture<TestHsm>
         await using var session = await client.OpenSessionAsync(readWrite: false, Cancel);
 
         // The HSM compresses finished segments meanwhile, which makes room again a few times.
-        await Forwarding.ForwardingHsm.UntilAsync(
+        await Waiting.UntilAsync(
             async () =>
             {
                 var refused = await FillAsync(client, session);
@@ -57,7 +58,7 @@ public sealed class LogSettingsTests(TestHsm hsm) : IClassFixture<TestHsm>
         try
         {
             // Compressing segments also frees space, so the test fills the log until a segment must be deleted.
-            await Forwarding.ForwardingHsm.UntilAsync(
+            await Waiting.UntilAsync(
                 async () =>
                 {
                     await TryDigestAsync(client, session);

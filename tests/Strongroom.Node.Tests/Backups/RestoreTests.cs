@@ -8,6 +8,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Backups;
 
 /// <summary>A backup is restored into a new HSM, because the old one's host is lost.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class RestoreTests(BackedUpHsm lost) : IClassFixture<BackedUpHsm>, IAsyncLifetime
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

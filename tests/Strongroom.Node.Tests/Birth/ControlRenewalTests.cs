@@ -7,6 +7,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Birth;
 
 /// <summary>Renewals over the control socket, which need no TLS connection.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class ControlRenewalTests
 {
     private static readonly WireAdminWord[] Admin = [new("admin", TestCluster.AdminPassword, null)];

@@ -5,6 +5,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Birth;
 
 /// <summary>A new certificate for the cluster's key, and the warnings before a certificate expires.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class RenewalTests(TestHsm hsm) : IClassFixture<TestHsm>
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -47,7 +48,7 @@ public sealed class RenewalTests(TestHsm hsm) : IClassFixture<TestHsm>
                     ? (await client.CallAsync<RequestNextKeyRequest, RequestNextKeyReply>(new(), Cancel)).Csr
                     : File.ReadAllText(Path.Combine(hsm.State, "cluster.csr"));
                 var installing = client.CallAsync<InstallCertificateRequest, InstallCertificateReply>(new(authority.Sign(request), authority.Pem), Cancel);
-                await Task.Delay(milliseconds[round], Cancel);
+                await RealTime.PassAsync(milliseconds[round]);
                 await hsm.RestartAsync();
                 await installing.ContinueWith(_ => { }, TaskScheduler.Default);
             }

@@ -123,17 +123,17 @@ public sealed partial class KeyTypesTests
     [Fact]
     public async Task Server_switches_from_a_shared_key_to_its_own_key_within_a_second()
     {
-        var clock = new HandClock();
+        var clock = new TestClock();
         await using var login = new StandingLogin(new HsmClient(hsm.Options), User, Encoding.UTF8.GetBytes(Password)) { Time = clock };
         await _others.CreateAesGcmAsync("served", Cancel);
         await ShareAsync("served");
         var shared = await EncryptAsync();
         Assert.Equal(Message, (await _others.GetAesGcmAsync("served", Cancel)).Decrypt(shared));
         await _keys.CreateAesGcmAsync("served", Cancel);
-        clock.Now += TimeSpan.FromSeconds(1);
+        clock.Advance(TimeSpan.FromSeconds(1));
         Assert.Equal(Message, (await _keys.GetAesGcmAsync("served", Cancel)).Decrypt(await EncryptAsync()));
         await GenerateAsync(User, "served");
-        clock.Now += TimeSpan.FromSeconds(1);
+        clock.Advance(TimeSpan.FromSeconds(1));
         Assert.Contains("can use 2 secret keys", (await Assert.ThrowsAsync<HsmRefusedException>(EncryptAsync)).Message, StringComparison.Ordinal);
 
         async Task<byte[]> EncryptAsync() =>
@@ -167,13 +167,4 @@ public sealed partial class KeyTypesTests
     private static WireAttribute Number(ulong type, ulong value) => new(type, BitConverter.GetBytes(value));
 
     private static WireAttribute Flag(ulong type) => new(type, new byte[] { 1 });
-
-    private sealed class HandClock : TimeProvider
-    {
-        public TimeSpan Now { get; set; }
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => Now.Ticks;
-    }
 }

@@ -16,6 +16,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Client;
 
 /// <summary>Keys of a cluster as the types that .NET programs use, with what such programs do with them.</summary>
+[SystemTest(Needs.Processes)]
 public sealed partial class KeyTypesTests(TestHsm hsm) : IClassFixture<TestHsm>, IAsyncLifetime
 {
     private const string User = "dotnet",

@@ -31,7 +31,7 @@ internal sealed class ClusterFaults
     public void Add(string name, Func<Chance, Task> begin, Func<Task> end) => Add(name, async random =>
         {
             await begin(random);
-            await Task.Delay(random.Next(LongestFault));
+            await RealTime.PassAsync(random.Next(LongestFault));
             await end();
         });
 
@@ -41,7 +41,7 @@ internal sealed class ClusterFaults
     /// <summary>One fault at a random moment.</summary>
     public async Task StrikeAsync(Chance random)
     {
-        await Task.Delay(random.Next(400));
+        await RealTime.PassAsync(random.Next(400));
         var (name, strike) = _kinds[random.Next(_kinds.Count)];
         _struck[name] = _struck.GetValueOrDefault(name) + 1;
         await strike(random);
@@ -51,7 +51,7 @@ internal sealed class ClusterFaults
     {
         var node = Draw(random);
         node.Process!.Signal("STOP");
-        await Task.Delay(SupervisorPatience);
+        await RealTime.PassAsync(SupervisorPatience);
         if (TurnHolder.Read(_cluster.Store + "-lock") is { StandsStill: true })
         {
             // The HSM was suspended in its turn to write, which blocks all others. The supervisor ends such an HSM.
@@ -59,7 +59,7 @@ internal sealed class ClusterFaults
             return;
         }
 
-        await Task.Delay(random.Next(LongestFault));
+        await RealTime.PassAsync(random.Next(LongestFault));
         node.Process!.Signal("CONT");
     }
 

@@ -7,6 +7,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Consistency;
 
 /// <summary>What happens to the etcd under two running HSMs: compaction, a used-up quota, yesterday's snapshot. Each test leaves the HSMs running.</summary>
+[SystemTest(Needs.Etcd)]
 public sealed class EtcdFaultTests(EtcdFaultTests.Etcd fixture) : IClassFixture<EtcdFaultTests.Etcd>
 {
     private const ulong DeviceMemory = 0x31;

@@ -45,7 +45,7 @@ internal sealed class KeyClients(TestCluster cluster, int seed)
     {
         while ((_calls.Count < calls || Volatile.Read(ref _loggingIn) > 0) && !working.IsCompleted)
         {
-            await Task.Delay(10);
+            await RealTime.PassAsync(10);
         }
     }
 

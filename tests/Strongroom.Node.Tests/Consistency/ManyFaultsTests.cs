@@ -6,6 +6,7 @@ using Strongroom.Node.Membership;
 namespace Strongroom.Node.Consistency;
 
 /// <summary>Three HSMs answer as one while everything around them fails: processes, links, disks and clocks. docs/faults.md has the outcomes.</summary>
+[SystemTest(Needs.Root)]
 public sealed class ManyFaultsTests : IDisposable
 {
     private const int FirstGroup = 64_100;

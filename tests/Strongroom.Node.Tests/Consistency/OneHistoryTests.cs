@@ -2,6 +2,7 @@ namespace Strongroom.Node.Consistency;
 
 /// <summary>Three HSMs answer many clients as a single one could have answered, also while they are killed and stopped.</summary>
 [Collection(typeof(ThreeHsms))]
+[SystemTest(Needs.Processes)]
 public sealed class OneHistoryTests(ThreeHsms hsms)
 {
     [Fact]

@@ -11,6 +11,7 @@ namespace Strongroom.Node.Consistency;
 /// only once.
 /// </summary>
 [Collection(typeof(ThreeHsms))]
+[SystemTest(Needs.Processes)]
 public sealed class RepeatedRequestTests(ThreeHsms hsms)
 {
     private const ulong Id = 0x102;

@@ -31,7 +31,7 @@ public sealed class AcceptLoopTests
         {
             if (!script.TryDequeue(out var next))
             {
-                await Task.Delay(Timeout.Infinite, stopping);
+                await Waiting.ForeverAsync(stopping);
             }
 
             return next!();

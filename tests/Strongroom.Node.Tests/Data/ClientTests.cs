@@ -8,6 +8,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Data;
 
 /// <summary>The .NET client against the real HSM.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class ClientTests(TestHsm hsm) : IClassFixture<TestHsm>
 {
     private static readonly byte[] AdminPassword = "adminpassword"u8.ToArray();

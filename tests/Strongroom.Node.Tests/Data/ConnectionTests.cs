@@ -4,7 +4,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.Node.Data;
 
-/// <summary>The .NET client's connection when it is closed while calls are being written to it.</summary>
+/// <summary>The .NET client's connection when it ends.</summary>
 public sealed class ConnectionTests
 {
     private static readonly TimeSpan Within = TimeSpan.FromMinutes(1);
@@ -23,12 +23,47 @@ public sealed class ConnectionTests
         await Assert.ThrowsAsync<HsmUnreachableException>(() => queued);
     }
 
+    [Theory]
+    [InlineData("retired")]
+    [InlineData("retired during a call")]
+    [InlineData("given up")]
+    [InlineData("broken by a write")]
+    public async Task Stream_is_closed_when_the_connection_ends_without_being_disposed(string end)
+    {
+        var stream = new StuckStream();
+        await using var connection = new Connection(stream, "peer", new SeenPosition());
+        using var leaving = new CancellationTokenSource();
+        var call = end == "retired" ? Task.CompletedTask : connection.CallAsync<EchoRequest, EchoReply>(1, new(new byte[8]), Within, leaving.Token);
+        switch (end)
+        {
+            case "retired":
+                connection.Retire();
+                break;
+            case "retired during a call":
+                connection.Retire();
+                Assert.False(stream.IsDisposed);
+                await leaving.CancelAsync();
+                break;
+            case "given up":
+                connection.GiveUp("no answer");
+                break;
+            default:
+                stream.LetGo.SetResult();
+                break;
+        }
+
+        await call.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        Assert.True(stream.IsDisposed);
+    }
+
     /// <summary>A stream without input, whose writes end only when the test lets them.</summary>
     private sealed class StuckStream : Stream
     {
         public TaskCompletionSource Writing { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public TaskCompletionSource LetGo { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public bool IsDisposed { get; private set; }
 
         public override bool CanRead => true;
 
@@ -53,7 +88,7 @@ public sealed class ConnectionTests
 
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
-            await Task.Delay(Timeout.Infinite, cancellationToken);
+            await Waiting.ForeverAsync(cancellationToken);
             return 0;
         }
 
@@ -66,5 +101,11 @@ public sealed class ConnectionTests
         public override void SetLength(long value) => throw new NotSupportedException();
 
         public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+        protected override void Dispose(bool disposing)
+        {
+            IsDisposed = true;
+            base.Dispose(disposing);
+        }
     }
 }

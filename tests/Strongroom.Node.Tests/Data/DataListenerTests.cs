@@ -7,6 +7,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Data;
 
 /// <summary>Valid and invalid input on port 2223. After every test, another client must still be served.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class DataListenerTests(TestHsm hsm) : IClassFixture<TestHsm>, IAsyncLifetime
 {
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
@@ -71,7 +72,7 @@ public sealed class DataListenerTests(TestHsm hsm) : IClassFixture<TestHsm>, IAs
         var before = hsm.Process.Log.Length;
         await raw.Stream.WriteAsync(Convert.FromHexString(hex.Replace(" ", "", StringComparison.Ordinal)), TestContext.Current.CancellationToken);
         Assert.True(await raw.IsClosedAsync());
-        Assert.True(await Eventually(() => hsm.Process.Log[before..].Contains(cause, StringComparison.Ordinal)), hsm.Process.Log[before..]);
+        await Waiting.ForAsync(() => Task.FromResult(hsm.Process.Log[before..]), log => log.Contains(cause, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -204,7 +205,7 @@ public sealed class DataListenerTests(TestHsm hsm) : IClassFixture<TestHsm>, IAs
                 }
             }
 
-            Assert.True(await Eventually(() => hsm.Process.Log.Contains("256 handshakes are under way", StringComparison.Ordinal)));
+            await Waiting.UntilAsync(() => hsm.Process.Log.Contains("256 handshakes are under way", StringComparison.Ordinal));
 
             // 256 connection slots are occupied for 10 seconds; the client goes on trying until one is free.
             await using var client = new HsmClient(hsm.Options with { ReachWithin = TimeSpan.FromMinutes(2) });
@@ -234,16 +235,6 @@ public sealed class DataListenerTests(TestHsm hsm) : IClassFixture<TestHsm>, IAs
         Assert.IsType<IOException>(refused, exactMatch: false);
 
         // The line of the log may still be in the pipe.
-        Assert.True(await Eventually(() => hsm.Process.Log[before..].Contains("does not read", StringComparison.Ordinal)));
-    }
-
-    internal static async Task<bool> Eventually(Func<bool> condition)
-    {
-        for (var i = 0; i < 3000 && !condition(); i++)
-        {
-            await Task.Delay(20);
-        }
-
-        return condition();
+        await Waiting.UntilAsync(() => hsm.Process.Log[before..].Contains("does not read", StringComparison.Ordinal));
     }
 }

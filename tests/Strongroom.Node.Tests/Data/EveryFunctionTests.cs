@@ -17,6 +17,7 @@ namespace Strongroom.Node.Data;
 /// key. Written by hand from PKCS#11 3.2 and the permission
 /// table of the AWS CloudHSM user guide. A function that is missing in the table fails the test.
 /// </summary>
+[SystemTest(Needs.Processes)]
 public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
 {
     private const Rv Ok = Rv.Ok;

@@ -4,6 +4,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Data;
 
 /// <summary>The .NET client in a cluster of several HSMs, of which one falls silent, refuses, is slow or comes back.</summary>
+[SystemTest(Needs.RealTime)]
 public sealed class FailoverTests : IDisposable
 {
     // A limit for steps that normally take a second, but take five minutes (AnswerWithin) if the client does not notice the loss.
@@ -96,7 +97,7 @@ public sealed class FailoverTests : IDisposable
         Assert.Equal(2, next.Count(Function.Echo));
 
         // The request was sent to the silent HSM first, which reads it now.
-        await WaitForAsync(() => home.EchoIds.Count == 2);
+        await Waiting.UntilAsync(() => home.EchoIds.Count == 2);
         Assert.Equal(home.EchoIds.Last(), next.EchoIds.First());
     }
 
@@ -208,7 +209,7 @@ public sealed class FailoverTests : IDisposable
             {
                 _hsms[turn % 3].IsSilent = isSilent;
                 var wanted = Volatile.Read(ref done) + 100;
-                await WaitForAsync(() => Volatile.Read(ref done) >= wanted || calls.Exists(call => call.IsCompleted));
+                await Waiting.UntilAsync(() => Volatile.Read(ref done) >= wanted || calls.Exists(call => call.IsCompleted));
             }
         }
 
@@ -230,14 +231,6 @@ public sealed class FailoverTests : IDisposable
     }
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
-    private static async Task WaitForAsync(Func<bool> condition)
-    {
-        while (!condition())
-        {
-            await Task.Delay(10, Cancel);
-        }
-    }
 
     private static async Task EchoAsync(HsmClient client) => Assert.Equal(new byte[] { 7 }, (await client.EchoAsync(new byte[] { 7 }, Cancel)).ToArray());
 

@@ -111,6 +111,8 @@ internal sealed class FakeHsm : IDisposable
         }
     }
 
+    private static Task TakeAsync(TimeSpan time) => time == default ? Task.CompletedTask : RealTime.PassAsync(time);
+
     private Task WaitWhileSilentAsync() => _silence?.Task ?? Task.CompletedTask;
 
     private async Task AnswerAsync(SslStream stream)
@@ -153,7 +155,7 @@ internal sealed class FakeHsm : IDisposable
                         return;
                     }
 
-                    await Task.Delay(Slowness);
+                    await TakeAsync(Slowness);
                     writer.Reply(reply, head.Id, 1, 1, new EchoReply(reader.Fields<EchoRequest>().Data));
                     break;
                 default:
@@ -161,7 +163,7 @@ internal sealed class FakeHsm : IDisposable
                     break;
             }
 
-            await Task.Delay(Delay);
+            await TakeAsync(Delay);
             await stream.WriteAsync(reply.WrittenMemory);
         }
     }

@@ -8,6 +8,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Data;
 
 /// <summary>Checks the table <see cref="FunctionRights"/> against the protocol, the HSM's permissions and a real HSM under a quorum of two.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class FunctionRightsTests
 {
     private const ulong Session = EveryFunctionTests.Session;

@@ -7,7 +7,7 @@ namespace Strongroom.Node.Data;
 /// <summary>Which HSM the .NET client chooses: by its options, by the cluster's list, and by what was lost.</summary>
 public sealed class KnownHsmsTests
 {
-    private readonly HandClock _clock = new();
+    private readonly TestClock _clock = new();
 
     [Fact]
     public void List_adds_new_HSMs_and_removes_old_ones()
@@ -57,14 +57,14 @@ public sealed class KnownHsmsTests
         var home = Home(hsms);
         Assert.NotEqual(lost, home);
         Assert.True(hsms.IsLost(lost));
-        _clock.Pass(TimeSpan.FromSeconds(1));
+        _clock.Advance(TimeSpan.FromSeconds(1));
         Assert.False(hsms.IsLost(lost));
         hsms.Lose(lost);
-        _clock.Pass(TimeSpan.FromSeconds(1.9));
+        _clock.Advance(TimeSpan.FromSeconds(1.9));
         Assert.True(hsms.IsLost(lost));
         for (var i = 0; i < 20; i++)
         {
-            _clock.Pass(TimeSpan.FromMinutes(1));
+            _clock.Advance(TimeSpan.FromMinutes(1));
             Assert.False(hsms.IsLost(lost));
             hsms.Lose(lost);
         }
@@ -93,16 +93,4 @@ public sealed class KnownHsmsTests
     private static KnownHsm Home(KnownHsms hsms) => hsms.Next([])!;
 
     private KnownHsms Known(IPEndPoint[] configured, string zone = "") => new(configured, zone, isSpread: true, _clock);
-
-    /// <summary>Time passes when the test says so.</summary>
-    private sealed class HandClock : TimeProvider
-    {
-        private long _now;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public void Pass(TimeSpan time) => _now += time.Ticks;
-
-        public override long GetTimestamp() => _now;
-    }
 }

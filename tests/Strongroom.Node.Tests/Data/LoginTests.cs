@@ -8,6 +8,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Data;
 
 /// <summary>Logins to the real process, permitted and refused. Each test has an HSM of its own, because the tests lock users.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class LoginTests : IAsyncLifetime
 {
     private const ulong PinIncorrect = 0xA0;
@@ -191,10 +192,7 @@ public sealed class LoginTests : IAsyncLifetime
             Assert.Contains(why, refused.Cause, StringComparison.Ordinal);
 
             // Another thread reads the HSM's output, so the line may arrive later.
-            for (var tries = 0; tries < 6000 && !_hsm.Process.Log.Contains(refused.Cause, StringComparison.Ordinal); tries++)
-            {
-                await Task.Delay(20, Cancel);
-            }
+            await Waiting.UntilAsync(() => _hsm.Process.Log.Contains(refused.Cause, StringComparison.Ordinal));
 
             Assert.Matches($"crypto-user victim, from [0-9.]+: {Regex.Escape(refused.Cause)}", _hsm.Process.Log);
         }

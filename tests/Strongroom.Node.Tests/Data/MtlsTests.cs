@@ -5,6 +5,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Data;
 
 /// <summary>Client certificates at the real listener: trust anchors, enforcement, and what a change does to open connections.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class MtlsTests(TestHsm hsm) : IClassFixture<TestHsm>
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -103,14 +104,8 @@ public sealed class MtlsTests(TestHsm hsm) : IClassFixture<TestHsm>
     private static Task LoginAsync(HsmClient client) => client.LoginAsync(UserType.So, "admin", "adminpassword"u8.ToArray(), Cancel);
 
     // The HSM ends open connections in the background, so a few calls may still succeed.
-    private static async Task DisconnectedAsync(HsmClient client)
-    {
-        for (var tries = 0; await Record.ExceptionAsync(() => RefusedAsync(client)) is not null; tries++)
-        {
-            Assert.True(tries < 500, "the HSM still serves the client");
-            await Task.Delay(20, Cancel);
-        }
-    }
+    private static Task DisconnectedAsync(HsmClient client) =>
+        Waiting.UntilAsync(async () => await Record.ExceptionAsync(() => RefusedAsync(client)) is null, "the HSM refuses the client");
 
     // A client that is refused goes on trying until it is told to stop.
     private static async Task RefusedAsync(HsmClient client)

@@ -43,7 +43,7 @@ internal sealed class ForwardingHsm(TestHsm hsm)
     }
 
     /// <summary>Waits until the HSM has forwarded every event. The HSM itself may add more afterwards.</summary>
-    public Task CaughtUpAsync() => UntilAsync(async () => await LagAsync() == 0, "everything is forwarded");
+    public Task CaughtUpAsync() => Waiting.UntilAsync(async () => await LagAsync() == 0, "everything is forwarded");
 
     public async Task<long> LagAsync()
     {
@@ -52,15 +52,5 @@ internal sealed class ForwardingHsm(TestHsm hsm)
             .Split('\n')
             .Single(l => l.StartsWith("strongroom_audit_forward_lag_events{receiver=\"there\"}", StringComparison.Ordinal));
         return long.Parse(line[(line.LastIndexOf(' ') + 1)..], CultureInfo.InvariantCulture);
-    }
-
-    public static async Task UntilAsync(Func<Task<bool>> reached, string what)
-    {
-        using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(3));
-        while (!await reached())
-        {
-            Assert.False(deadline.IsCancellationRequested, $"not reached: {what}");
-            await Task.Delay(50, Cancel);
-        }
     }
 }

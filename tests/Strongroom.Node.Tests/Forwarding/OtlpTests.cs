@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Http;
 namespace Strongroom.Node.Forwarding;
 
 /// <summary>An HTTPS server takes the log as an OpenTelemetry collector does; it is unavailable at first.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class OtlpTests(TestHsm hsm) : IClassFixture<TestHsm>, IAsyncDisposable
 {
     private readonly TestFolder _folder = new();
@@ -39,7 +40,7 @@ public sealed class OtlpTests(TestHsm hsm) : IClassFixture<TestHsm>, IAsyncDispo
         await forwarding.CaughtUpAsync();
 
         // A head is signed about a second after the first event.
-        await ForwardingHsm.UntilAsync(() => Task.FromResult(Records().Any(IsHead)), "a head");
+        await Waiting.UntilAsync(() => Task.FromResult(Records().Any(IsHead)), "a head");
 
         Assert.True(_turnedAway > 0);
         var resource = Attributes(_requests.First().GetProperty("resourceLogs")[0].GetProperty("resource"));

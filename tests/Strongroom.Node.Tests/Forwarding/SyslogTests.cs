@@ -6,6 +6,7 @@ using Strongroom.Audit;
 namespace Strongroom.Node.Forwarding;
 
 /// <summary>Debian's rsyslogd receives the log over TLS, and is down for a while.</summary>
+[SystemTest("rsyslog")]
 public sealed class SyslogTests(TestHsm hsm) : IClassFixture<TestHsm>, IDisposable
 {
     private readonly TestFolder _folder = new();
@@ -34,7 +35,7 @@ public sealed class SyslogTests(TestHsm hsm) : IClassFixture<TestHsm>, IDisposab
 
         // Syslog has no acknowledgement: data that is sent but not read yet when the receiver ends would be lost.
         var last = SegmentEntries.Of(Path.Combine(hsm.State, "audit")).Last().Event.Sequence;
-        await ForwardingHsm.UntilAsync(
+        await Waiting.UntilAsync(
             () => Task.FromResult(Received().Any(m => m.Id != "Head" && m.Json.GetProperty("sequence").GetUInt64() >= last)),
             "the last event before the end"
         );
@@ -43,8 +44,8 @@ public sealed class SyslogTests(TestHsm hsm) : IClassFixture<TestHsm>, IDisposab
         Assert.True(await forwarding.LagAsync() >= 20);
         Start();
         await forwarding.CaughtUpAsync();
-        await ForwardingHsm.UntilAsync(() => Task.FromResult(Received().Count(m => m.Id == "Digest") >= 40), "40 digests");
-        await ForwardingHsm.UntilAsync(() => Task.FromResult(Received().Any(m => m.Id == "Head")), "a head");
+        await Waiting.UntilAsync(() => Task.FromResult(Received().Count(m => m.Id == "Digest") >= 40), "40 digests");
+        await Waiting.UntilAsync(() => Task.FromResult(Received().Any(m => m.Id == "Head")), "a head");
 
         var received = Received();
         var sequences = received.Where(m => m.Id != "Head").Select(m => m.Json.GetProperty("sequence").GetUInt64()).ToHashSet();
@@ -62,7 +63,7 @@ public sealed class SyslogTests(TestHsm hsm) : IClassFixture<TestHsm>, IDisposab
         await File.WriteAllTextAsync(_folder.File("other.pem"), another.Pem, TestContext.Current.CancellationToken);
         Start();
         await forwarding.ForwardAsync("syslog", $"{_address}:6514", _folder.File("other.pem"));
-        await ForwardingHsm.UntilAsync(
+        await Waiting.UntilAsync(
             () => Task.FromResult(hsm.Process.Log.Contains("there does not accept events", StringComparison.Ordinal)),
             "the refusal is in the log"
         );
@@ -82,7 +83,7 @@ public sealed class SyslogTests(TestHsm hsm) : IClassFixture<TestHsm>, IDisposab
         );
         Start();
         await forwarding.ForwardAsync("syslog", $"{_address}:6514", _folder.File("damaged.pem"));
-        await ForwardingHsm.UntilAsync(
+        await Waiting.UntilAsync(
             () => Task.FromResult(hsm.Process.Log.Contains("there does not accept events", StringComparison.Ordinal)),
             "the refusal is in the log"
         );

@@ -7,6 +7,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Life;
 
 /// <summary>Each step of an HSM's life, by the real process.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class HsmLifeTests : IDisposable
 {
     private const string Passphrase = "correct horse battery";
@@ -61,7 +62,7 @@ public sealed class HsmLifeTests : IDisposable
         await TestHsm.CreateAsync(State, TestHsm.RandomLoopback());
         await using var hsm = await HsmProcess.RunAsync(State);
         await hsm.WaitForAsync(State, d => d.State == (ulong)HsmState.Blank);
-        Assert.True(await DataListenerTests.Eventually(() => hsm.Log.Contains("DEVELOPMENT", StringComparison.Ordinal)));
+        await Waiting.UntilAsync(() => hsm.Log.Contains("DEVELOPMENT", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -9,6 +9,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Life;
 
 /// <summary>Faults that must not stop an HSM: an unavailable store and a full disk.</summary>
+[SystemTest(Needs.Root)]
 public sealed class PassingFaultTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

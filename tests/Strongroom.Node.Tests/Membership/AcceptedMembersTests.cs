@@ -3,6 +3,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Membership;
 
 /// <summary>Accepting an older store does not undo the changes of the cluster's members.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class AcceptedMembersTests
 {
     private static readonly WireAdminWord[] Admin = [new("admin", TestCluster.AdminPassword, null)];

@@ -6,6 +6,7 @@ namespace Strongroom.Node.Membership;
 /// <summary>
 /// Two HSMs of a cluster use two copies of its store. Each copy is consistent in itself. The HSMs detect the fork by comparing what they have seen.
 /// </summary>
+[SystemTest(Needs.Processes)]
 public sealed class ForkedStoreTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

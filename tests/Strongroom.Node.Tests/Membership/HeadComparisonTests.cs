@@ -9,11 +9,19 @@ public sealed class HeadComparisonTests
     public async Task Comparison_is_repeated_after_an_unexpected_failure()
     {
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
+        var clock = new TestClock();
         var commits = 0UL;
         var comparisons = 0;
         var compared = new TaskCompletionSource();
-        var loop = HeadComparison.FollowAsync(() => Math.Min(commits++, 1), CompareAsync, NullLogger.Instance, new HurriedClock(), stopping.Token);
-        await compared.Task.WaitAsync(TimeSpan.FromMinutes(1), stopping.Token);
+        var loop = HeadComparison.FollowAsync(() => Math.Min(commits++, 1), CompareAsync, NullLogger.Instance, clock, stopping.Token);
+
+        // The loop waits before each comparison, and pauses after the one that fails.
+        for (var waits = 0; waits < 3; waits++)
+        {
+            clock.Advance(await clock.NextWaitAsync());
+        }
+
+        await compared.Task.WaitAsync(Waiting.Limit, stopping.Token);
         await stopping.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => loop);
         Assert.Equal(2, comparisons);
@@ -28,12 +36,5 @@ public sealed class HeadComparisonTests
             compared.SetResult();
             return Task.CompletedTask;
         }
-    }
-
-    /// <summary>Every wait is over at once.</summary>
-    private sealed class HurriedClock : TimeProvider
-    {
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, dueTime == Timeout.InfiniteTimeSpan ? dueTime : TimeSpan.FromMilliseconds(1), period);
     }
 }

@@ -30,10 +30,7 @@ internal sealed partial class HeldThread : IDisposable
         var thread = HsmProcess.ThreadsOf(process, name).Single();
         while (true)
         {
-            while (!IsWaiting())
-            {
-                await Task.Delay(5);
-            }
+            await Waiting.UntilAsync(IsWaiting);
 
             var held = new HeldThread(int.Parse(Path.GetFileName(thread), System.Globalization.CultureInfo.InvariantCulture));
             await held._stopped.Task;

@@ -5,6 +5,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Membership;
 
 /// <summary>How HSMs join a cluster and leave it.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class JoiningTests
 {
     private static readonly WireMechanism HmacSha256 = new(0x251, 0, null, null, null, null, null, null, null);
@@ -284,10 +285,7 @@ public sealed class JoiningTests
                     ReachWithin = TimeSpan.FromSeconds(60),
                 }
             );
-            Assert.True(
-                await Data.DataListenerTests.Eventually(() => PresentsAsync(client).GetAwaiter().GetResult()),
-                $"{node.Hsm} presents the new certificate"
-            );
+            await Waiting.UntilAsync(() => PresentsAsync(client), $"{node.Hsm} presents the new certificate");
         }
 
         static async Task<bool> PresentsAsync(HsmClient client)

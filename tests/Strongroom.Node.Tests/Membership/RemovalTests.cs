@@ -4,6 +4,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Membership;
 
 /// <summary>However many removals run at once, one HSM keeps the cluster's keys.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class RemovalTests
 {
     private static readonly WireAdminWord[] Admin = [new("admin", TestCluster.AdminPassword, null)];

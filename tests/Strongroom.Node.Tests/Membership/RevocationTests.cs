@@ -6,6 +6,7 @@ namespace Strongroom.Node.Membership;
 
 /// <summary>When one HSM revokes access, all others refuse it, including one that was suspended meanwhile.</summary>
 [Collection(typeof(ThreeHsms))]
+[SystemTest(Needs.Processes)]
 public sealed class RevocationTests(ThreeHsms hsms)
 {
     private const int Signatures = 5;
@@ -24,7 +25,6 @@ public sealed class RevocationTests(ThreeHsms hsms)
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("Time", "real")]
     public async Task HSM_that_was_paused_during_a_deletion_does_not_sign_with_the_deleted_key()
     {
         var stopped = hsms.Cluster.Nodes[1];
@@ -35,7 +35,7 @@ public sealed class RevocationTests(ThreeHsms hsms)
         try
         {
             await session.DestroyObjectAsync(key, Cancel);
-            await Task.Delay(AfterRevocation, Cancel);
+            await RealTime.PassAsync(AfterRevocation);
             await AskForSignaturesAsync(signing, key);
         }
         finally
@@ -47,7 +47,6 @@ public sealed class RevocationTests(ThreeHsms hsms)
     }
 
     [Fact]
-    [Trait("Time", "real")]
     public async Task HSM_that_applies_no_changes_does_not_sign_with_a_deleted_key()
     {
         var held = hsms.Cluster.Nodes[1];
@@ -57,7 +56,7 @@ public sealed class RevocationTests(ThreeHsms hsms)
         using (await HeldThread.StopAsync(held.Process!.Id, "committer"))
         {
             await session.DestroyObjectAsync(key, Cancel);
-            await Task.Delay(AfterRevocation, Cancel);
+            await RealTime.PassAsync(AfterRevocation);
             await AskForSignaturesAsync(signing, key);
             await AllRefusedAsync(signing);
         }

@@ -4,6 +4,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Membership;
 
 /// <summary>Admins accept a store that was rolled back, at both HSMs of a cluster.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class SharedAcceptanceTests(SharedAcceptanceTests.TwoHsms fixture) : IClassFixture<SharedAcceptanceTests.TwoHsms>
 {
     private static readonly WireAttribute[] Secret =
@@ -47,7 +48,7 @@ public sealed class SharedAcceptanceTests(SharedAcceptanceTests.TwoHsms fixture)
         for (var after = 0; after < 4; after++)
         {
             var accepting = AcceptAsync(killed);
-            await Task.WhenAny(accepting, Task.Delay(after * 50, Cancel));
+            await Task.WhenAny(accepting, RealTime.PassAsync(after * 50));
             await Cluster.StopAsync(killed);
             await accepting.ContinueWith(_ => { }, Cancel, TaskContinuationOptions.None, TaskScheduler.Default);
             killed.Process = await HsmProcess.RunAsync(killed.State);

@@ -145,7 +145,7 @@ internal sealed class TestCluster(string? store, Func<int, string[]> program) : 
             }
 
             node.Process.Signal("CONT");
-            await Task.Delay(10);
+            await RealTime.PassAsync(10);
         }
     }
 

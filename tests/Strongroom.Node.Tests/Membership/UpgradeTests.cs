@@ -4,6 +4,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Membership;
 
 /// <summary>A cluster is upgraded one HSM at a time, by a program that knows a newer record format.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class UpgradeTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -2,6 +2,7 @@ using System.Collections;
 
 namespace Strongroom.Node.Start;
 
+[SystemTest(Needs.Processes)]
 public sealed class ClosedStartTests
 {
     [Fact]
@@ -79,7 +80,7 @@ public sealed class ClosedStartTests
         await using var hsm = await HsmProcess.RunAsync(folder.File("h"));
 
         // They may still be starting.
-        Assert.True(await Data.DataListenerTests.Eventually(() => HsmProcess.ThreadsOf(hsm.Id, ".NET Sockets").Count() == 64));
+        await Waiting.UntilAsync(() => HsmProcess.ThreadsOf(hsm.Id, ".NET Sockets").Count() == 64);
     }
 
     private static Hashtable Clean() => new(ClosedStart.CleanEnvironment().ToDictionary(pair => pair.Key, pair => (object)pair.Value));

@@ -3,6 +3,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Start;
 
 /// <summary>An HSM whose cryptography can't be trusted stops, with its reason.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class FailedSelfTestTests : IDisposable
 {
     private readonly TestFolder _folder = new();

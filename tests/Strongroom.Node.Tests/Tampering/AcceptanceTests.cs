@@ -6,6 +6,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Tampering;
 
 /// <summary>The HSM serves a store that was rolled back only after an admin has accepted it, and the acceptance is valid only for this store.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class AcceptanceTests : IClassFixture<KeptHsm>
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -5,6 +5,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Tampering;
 
 /// <summary>Admins let an HSM continue without a damaged record of its store. The HSM serves everything else.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class DamagedRecordTests : IClassFixture<KeptHsm>
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -10,6 +10,7 @@ namespace Strongroom.Node.Tampering;
 /// Each file of an HSM is changed in each way, while the real process runs and while it is stopped. Either the HSM does not serve and says what it found, or
 /// the file was not used. In the second case, everything that was acknowledged exists, and deleted data stays deleted.
 /// </summary>
+[SystemTest(Needs.Processes)]
 public sealed partial class EveryFileTests : IClassFixture<KilledHsm>
 {
     private const int PageSize = 4096;
@@ -92,13 +93,10 @@ public sealed partial class EveryFileTests : IClassFixture<KilledHsm>
             if (row.Name == ClosedSegment)
             {
                 // The HSM compresses this segment soon after the start and then deletes the plain file. A change during the compression would be lost with it.
-                Assert.True(
-                    await Data.DataListenerTests.Eventually(() => LogFiles.Segments(Path.Combine(_hsm.State, "audit"))[0].Compressed),
-                    "the closed segment is compressed"
-                );
+                await Waiting.UntilAsync(() => LogFiles.Segments(Path.Combine(_hsm.State, "audit"))[0].Compressed, "the closed segment is compressed");
             }
 
-            await Task.Delay(50); // longer than the resolution of the files' timestamps, by which the HSM notices a change
+            await Waiting.UntilFileTimeMovesAsync();
             Apply(row.Name, change);
             if (expected.Serves)
             {

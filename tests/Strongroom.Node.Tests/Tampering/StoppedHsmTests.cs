@@ -4,6 +4,7 @@ using Strongroom.Wire;
 namespace Strongroom.Node.Tampering;
 
 /// <summary>Files are changed while the HSM is stopped: the real process refuses to serve and says what it found.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class StoppedHsmTests : IClassFixture<KeptHsm>
 {
     private readonly KeptHsm _hsm;

@@ -8,6 +8,7 @@ using static Strongroom.Node.Trust.TrustedHsm;
 
 namespace Strongroom.Node.Trust;
 
+[SystemTest("age and libgfshare")]
 public sealed class ShareTests
 {
     private static readonly TestShares ThreeOfFive = new(3, "ana", "ben", "cem", "dora", "eli");

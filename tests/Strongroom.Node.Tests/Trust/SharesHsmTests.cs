@@ -5,6 +5,7 @@ using static Strongroom.Node.Trust.TrustedHsm;
 
 namespace Strongroom.Node.Trust;
 
+[SystemTest(Needs.Processes)]
 public sealed class SharesHsmTests
 {
     private const string Passphrase = "correct horse battery\n";

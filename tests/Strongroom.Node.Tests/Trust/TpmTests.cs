@@ -6,6 +6,7 @@ using static Strongroom.Node.Trust.TrustedHsm;
 
 namespace Strongroom.Node.Trust;
 
+[SystemTest(Needs.Tpm)]
 public sealed class TpmTests : IAsyncDisposable
 {
     private const string Passphrase = "correct horse battery\n";

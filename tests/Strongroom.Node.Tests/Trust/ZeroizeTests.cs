@@ -1,9 +1,11 @@
 using Strongroom.Faults;
+using Strongroom.Node.Membership;
 using Strongroom.Wire;
 using static Strongroom.Node.Trust.TrustedHsm;
 
 namespace Strongroom.Node.Trust;
 
+[SystemTest(Needs.Processes)]
 public sealed class ZeroizeTests
 {
     private const string Passphrase = "correct horse battery\n";
@@ -88,7 +90,6 @@ public sealed class ZeroizeTests
     }
 
     [Fact]
-    [Trait("Time", "real")]
     public async Task Sealed_hsm_waits_for_a_slow_disk_when_it_zeroizes_itself()
     {
         await using var hsm = new TrustedHsm();
@@ -100,16 +101,37 @@ public sealed class ZeroizeTests
 
         await File.WriteAllTextAsync(gate, "", Cancel);
         var guess = hsm.DoAsync("unseal", "a wrong passphrase\n");
-        while (!guess.IsCompleted && Directory.GetFiles(hsm.State, "zeroized*").Length == 0)
-        {
-            await Task.Delay(20, Cancel);
-        }
+        await Waiting.UntilAsync(() => guess.IsCompleted || Directory.GetFiles(hsm.State, "zeroized*").Length > 0);
 
-        await Task.Delay(TimeSpan.FromSeconds(3), Cancel); // longer than an unsealed HSM waits
+        await RealTime.PassAsync(TimeSpan.FromSeconds(3)); // longer than an HSM waits for the command of an operator
         File.Delete(gate);
         await guess;
         Assert.Equal(3, await hsm.Process.ExitAsync());
         Assert.Empty(KeyFiles(hsm));
+    }
+
+    [Fact]
+    public async Task Hsm_waits_for_a_slow_disk_when_an_admin_zeroizes_it()
+    {
+        using var folder = new TestFolder();
+        var gate = folder.File("gate");
+        var gated = HostProgram.Build(folder.File("host"), "gated.c", ("GATE", gate));
+        await using var cluster = await TestCluster.StartAsync(2, program: number => number == 0 ? gated : []);
+        var hsm = cluster.Nodes[0];
+        await using var admin = await cluster.AdminAsync(hsm);
+
+        // The disk stops when the zeroization has written its mark.
+        var mark = Path.Combine(hsm.State, "zeroized");
+        File.CreateSymbolicLink(gate, mark);
+        var zeroizing = admin.CallAsync<ZeroizeAsAdminRequest, ZeroizeAsAdminReply>(new(hsm.Hsm), Cancel);
+        await Waiting.UntilAsync(() => zeroizing.IsCompleted || File.Exists(mark));
+        await RealTime.PassAsync(TimeSpan.FromSeconds(8)); // longer than an HSM that has failed runs on
+        Assert.NotEmpty(Directory.GetFiles(hsm.State, "root.*"));
+        File.Delete(gate);
+
+        Assert.True((await zeroizing).Complete);
+        Assert.Equal(3, await hsm.Process!.ExitAsync());
+        Assert.Empty(Directory.GetFiles(hsm.State, "root.*").Union(Directory.GetFiles(hsm.State, "*.sealed")));
     }
 
     [Fact]

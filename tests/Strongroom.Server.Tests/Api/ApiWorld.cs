@@ -62,7 +62,7 @@ internal sealed class ApiWorld : IDisposable
     /// <summary>Runs the background work, including the checks that run every 5 s.</summary>
     public Task SettleAsync()
     {
-        Clock.Now += TimeSpan.FromSeconds(5);
+        Clock.Advance(TimeSpan.FromSeconds(5));
         return _api.SettleAsync(TestContext.Current.CancellationToken);
     }
 

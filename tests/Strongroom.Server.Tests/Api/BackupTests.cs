@@ -30,7 +30,7 @@ public sealed class BackupTests
         await world.CallAsync("ModifyBackupAttributes", new() { ["BackupId"] = kept, ["NeverExpires"] = true });
         for (var day = 0; day < 10; day++)
         {
-            world.Clock.Now += TimeSpan.FromHours(24);
+            world.Clock.Advance(TimeSpan.FromHours(24));
             await world.SettleAsync();
         }
 
@@ -41,7 +41,7 @@ public sealed class BackupTests
         world.Fleet.Set(cluster, null); // no HSM answers, so there is no new backup
         foreach (var days in new[] { 400, 7 })
         {
-            world.Clock.Now += TimeSpan.FromDays(days);
+            world.Clock.Advance(TimeSpan.FromDays(days));
             await world.SettleAsync();
         }
 
@@ -56,7 +56,7 @@ public sealed class BackupTests
         var cluster = await world.ActiveClusterAsync();
         for (var day = 0; day < 10; day++)
         {
-            world.Clock.Now += TimeSpan.FromHours(24);
+            world.Clock.Advance(TimeSpan.FromHours(24));
             await world.SettleAsync();
         }
 
@@ -75,11 +75,11 @@ public sealed class BackupTests
 
         // The same retention policy does not delete a restored backup at once.
         await world.CallAsync("RestoreBackup", new() { ["BackupId"] = (string)ending[0]["BackupId"]! });
-        world.Clock.Now += TimeSpan.FromDays(6.5);
+        world.Clock.Advance(TimeSpan.FromDays(6.5));
         await world.SettleAsync();
         Assert.All(ending, backup => Assert.Contains((string)backup["BackupId"]!, world.Fleet.Files));
         Assert.Equal("READY", State((await world.BackupsAsync()).Single(backup => (string)backup["BackupId"]! == (string)ending[0]["BackupId"]!)));
-        world.Clock.Now += TimeSpan.FromDays(0.5);
+        world.Clock.Advance(TimeSpan.FromDays(0.5));
         await world.SettleAsync();
         Assert.Equal([(string)ending[0]["BackupId"]!], ending.Select(backup => (string)backup["BackupId"]!).Where(world.Fleet.Files.Contains));
     }
@@ -91,7 +91,7 @@ public sealed class BackupTests
         var cluster = await world.ActiveClusterAsync();
         for (var day = 0; day < 8; day++)
         {
-            world.Clock.Now += TimeSpan.FromHours(24);
+            world.Clock.Advance(TimeSpan.FromHours(24));
             await world.SettleAsync();
         }
 
@@ -157,11 +157,11 @@ public sealed class BackupTests
         using var world = new ApiWorld();
         var cluster = await world.ActiveClusterAsync();
         world.Fleet.Set(cluster, HsmState.Unaccepted);
-        world.Clock.Now += TimeSpan.FromHours(24);
+        world.Clock.Advance(TimeSpan.FromHours(24));
         await world.SettleAsync();
         Assert.Single(await world.BackupsAsync());
         world.Fleet.Set(cluster, HsmState.Active);
-        world.Clock.Now += TimeSpan.FromMinutes(5);
+        world.Clock.Advance(TimeSpan.FromMinutes(5));
         await world.SettleAsync();
         Assert.Equal(2, (await world.BackupsAsync()).Length);
     }
@@ -173,7 +173,7 @@ public sealed class BackupTests
         world.Fleet.MakeByCommand(HsmState.Active, world.Clock.Now);
         await world.SettleAsync();
         Assert.Empty(await world.BackupsAsync());
-        world.Clock.Now += TimeSpan.FromMinutes(5);
+        world.Clock.Advance(TimeSpan.FromMinutes(5));
         await world.SettleAsync();
         Assert.Single(await world.BackupsAsync());
     }
@@ -199,7 +199,7 @@ public sealed class BackupTests
         {
             for (var day = 0; day < 100; day++)
             {
-                clock.Now += TimeSpan.FromHours(24);
+                clock.Advance(TimeSpan.FromHours(24));
                 await unserved.SettleAsync(TestContext.Current.CancellationToken);
             }
         }
@@ -230,11 +230,11 @@ public sealed class BackupTests
         var id = new JsonObject { ["BackupId"] = (string)(await world.BackupsAsync())[0]["BackupId"]! };
         var deleted = (await world.CallAsync("DeleteBackup", id.DeepClone().AsObject()))["Backup"]!;
         Assert.Equal(world.Clock.Now.AddDays(7).ToUnixTimeSeconds(), (double)deleted["DeleteTimestamp"]!);
-        world.Clock.Now += TimeSpan.FromDays(6.9);
+        world.Clock.Advance(TimeSpan.FromDays(6.9));
         await world.SettleAsync();
         Assert.Equal("READY", (string)(await world.CallAsync("RestoreBackup", id.DeepClone().AsObject()))["Backup"]!["BackupState"]!);
         await world.CallAsync("DeleteBackup", id.DeepClone().AsObject());
-        world.Clock.Now += TimeSpan.FromDays(7);
+        world.Clock.Advance(TimeSpan.FromDays(7));
         await world.SettleAsync();
         Assert.Empty(await world.BackupsAsync());
         Assert.Empty(world.Fleet.Files);
@@ -248,7 +248,7 @@ public sealed class BackupTests
         var backup = (string)(await world.BackupsAsync())[0]["BackupId"]!;
         world.Fleet.DeleteByCommand(cluster); // or it would be backed up again
         await world.CallAsync("DeleteBackup", new() { ["BackupId"] = backup });
-        world.Clock.Now += TimeSpan.FromDays(7);
+        world.Clock.Advance(TimeSpan.FromDays(7));
         var answers = new List<Task<AwsException>>();
         world.Fleet.Interrupt = step =>
         {
@@ -301,7 +301,7 @@ public sealed class BackupTests
         };
         records.Change(record => record.With(backup));
         fleet.Files.Add(backup.Backup);
-        clock.Now += BackupSteps.DeletedAfter;
+        clock.Advance(BackupSteps.DeletedAfter);
         var planned = steps.Next(backup)!;
         records.Change(record => record.With(backup with { State = BackupState.Ready, Deletion = null, Restored = clock.Now }));
         await planned(TestContext.Current.CancellationToken);
@@ -351,13 +351,13 @@ public sealed class BackupTests
         using var world = new ApiWorld();
         var cluster = await world.ActiveClusterAsync();
         world.Fleet.Set(cluster, null);
-        world.Clock.Now += TimeSpan.FromHours(1);
+        world.Clock.Advance(TimeSpan.FromHours(1));
         await world.CallAsync("DeleteHsm", new() { ["ClusterId"] = cluster, ["HsmId"] = world.Fleet.Read().Hsms[0].Hsm });
         await world.SettleAsync();
         var hsm = Assert.Single((await world.DescribeAsync(cluster))["Hsms"]!.AsArray())!;
         Assert.Equal(("DELETE_IN_PROGRESS", "No HSM answers."), ((string)hsm["State"]!, (string)hsm["StateMessage"]!));
         world.Fleet.Set(cluster, HsmState.Active);
-        world.Clock.Now += TimeSpan.FromMinutes(5);
+        world.Clock.Advance(TimeSpan.FromMinutes(5));
         await world.SettleAsync();
         Assert.Empty((await world.DescribeAsync(cluster))["Hsms"]!.AsArray());
     }

@@ -49,7 +49,7 @@ public sealed class InterruptionTests
         await SettleAsync();
         Assert.Equal([(first, "ACTIVE"), (second, "ACTIVE")], await HsmsAsync());
 
-        world.Clock.Now += TimeSpan.FromMinutes(1);
+        world.Clock.Advance(TimeSpan.FromMinutes(1));
         await world.CallAsync("DeleteHsm", new() { ["ClusterId"] = cluster, ["HsmId"] = first });
         await world.CallAsync("DeleteHsm", new() { ["ClusterId"] = cluster, ["HsmId"] = second });
         await SettleAsync();

@@ -3,6 +3,7 @@ using Strongroom.OtherClients;
 namespace Strongroom.Server.Tests.Api;
 
 /// <summary>The CloudHSM API with a current boto3, in both protocols. Each test has its own server, because it changes the only backup.</summary>
+[SystemTest(Needs.Clients)]
 public sealed class ProtocolTests : IAsyncLifetime
 {
     private readonly ServedCloudHsm _served = new();

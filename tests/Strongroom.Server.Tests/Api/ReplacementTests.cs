@@ -54,7 +54,7 @@ public sealed class ReplacementTests
     {
         for (var minute = 0; minute < minutes; minute++)
         {
-            world.Clock.Now += TimeSpan.FromMinutes(1);
+            world.Clock.Advance(TimeSpan.FromMinutes(1));
             await world.SettleAsync();
         }
     }

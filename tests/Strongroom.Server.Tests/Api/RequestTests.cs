@@ -14,14 +14,14 @@ public sealed class RequestTests
         for (var i = 0; i < 7; i++)
         {
             made.Add(await world.CreateClusterAsync());
-            world.Clock.Now += TimeSpan.FromSeconds(i % 2); // some at the same moment
+            world.Clock.Advance(TimeSpan.FromSeconds(i % 2)); // some at the same moment
         }
 
         var page = await world.CallAsync("DescribeClusters", new() { ["MaxResults"] = 2 });
         var listed = Ids(page);
         await world.CallAsync("DeleteCluster", new() { ["ClusterId"] = listed[0] });
         await world.SettleAsync();
-        world.Clock.Now += TimeSpan.FromHours(1); // then it is no longer listed
+        world.Clock.Advance(TimeSpan.FromHours(1)); // then it is no longer listed
         while ((string?)page["NextToken"] is { } token)
         {
             page = await world.CallAsync("DescribeClusters", new() { ["MaxResults"] = 2, ["NextToken"] = token });

@@ -10,10 +10,12 @@ public sealed class ServedApiTests(ServedCloudHsm served) : IClassFixture<Served
     public static TheoryData<string> Operations => [.. ServiceModel.CloudHsm.Operations.Keys.Order(StringComparer.Ordinal)];
 
     [Fact]
+    [SystemTest(Needs.Clients)]
     public void The_JavaScript_client_manages_clusters_and_backups() =>
         Assert.Equal("cloudhsm ok\n", ClientScripts.Run(served.User, served.Url, "cloudhsm.mjs"));
 
     [Fact]
+    [SystemTest(Needs.Clients)]
     public void Boto3_manages_a_cluster_from_creation_to_deletion() => Assert.Equal("cloudhsm ok\n", ClientScripts.Run(served.User, served.Url, "cloudhsm.py"));
 
     [Fact]

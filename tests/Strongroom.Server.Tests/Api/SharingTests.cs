@@ -49,7 +49,7 @@ public sealed class SharingTests
         );
         await world.SettleAsync();
         world.Fleet.Set(cluster, Wire.HsmState.Active);
-        world.Clock.Now += TimeSpan.FromDays(30);
+        world.Clock.Advance(TimeSpan.FromDays(30));
         await world.SettleAsync();
         Assert.Equal(arn, (string)Assert.Single(await world.BackupsAsync())["BackupArn"]!);
         Assert.Single(await world.BackupsAsync(ApiWorld.OtherAccount));

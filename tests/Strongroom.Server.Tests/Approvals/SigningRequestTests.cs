@@ -67,6 +67,7 @@ public sealed class SigningRequestTests : IDisposable
     }
 
     [Fact]
+    [SystemTest(Needs.RealTime)]
     public async Task Read_waits_while_another_approver_writes_the_file()
     {
         var file = await WriteAsync(Data("alice"));
@@ -74,7 +75,7 @@ public sealed class SigningRequestTests : IDisposable
         using (new FileStream(file, FileMode.Open, FileAccess.ReadWrite, FileShare.None))
         {
             reading = Task.Run(() => SigningRequest.Read(file));
-            await Task.WhenAny(reading, Task.Delay(200, TestContext.Current.CancellationToken));
+            await Task.WhenAny(reading, RealTime.PassAsync(200));
             Assert.False(reading.IsCompleted);
         }
 

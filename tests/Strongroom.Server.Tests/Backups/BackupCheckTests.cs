@@ -97,7 +97,7 @@ public sealed class BackupCheckTests
                 );
                 break;
             case "2 hours without work":
-                world.Clock.Now += TimeSpan.FromHours(2);
+                world.Clock.Advance(TimeSpan.FromHours(2));
                 break;
             case "servers just started":
                 File.Create(world.Layout.ServersSocket).Dispose();

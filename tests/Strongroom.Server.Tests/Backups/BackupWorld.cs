@@ -47,7 +47,7 @@ internal sealed class BackupWorld : IDisposable
 
     public Task SettleAsync(double minutes = 1)
     {
-        Clock.Now += TimeSpan.FromMinutes(minutes);
+        Clock.Advance(TimeSpan.FromMinutes(minutes));
         return _api.SettleAsync(TestContext.Current.CancellationToken);
     }
 

@@ -189,7 +189,7 @@ public sealed class WayBackTests : IDisposable
         for (var hour = 0; hour < 5; hour++)
         {
             await world.SettleAsync();
-            world.Clock.Now += TimeSpan.FromHours(1);
+            world.Clock.Advance(TimeSpan.FromHours(1));
         }
 
         Assert.Equal(3, world.Fleet.Files.Count);

@@ -92,13 +92,7 @@ public sealed class CertificateTableTests : IDisposable
     [Fact]
     public void Manual_has_a_row_for_every_kind()
     {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(folder.FullName, "Strongroom.slnx")))
-        {
-            folder = folder.Parent!;
-        }
-
-        var page = File.ReadAllText(Path.Combine(folder.FullName, "docs", "certificates.md"));
+        var page = File.ReadAllText(Path.Combine(Repository.Folder, "docs", "certificates.md"));
         Assert.All(Kinds, kind => Assert.Contains($"`{kind}`", page, StringComparison.Ordinal));
     }
 

@@ -43,10 +43,10 @@ public sealed class RootRenewalTests : IDisposable
     {
         var (layout, now) = (new Layout(_folder.Path), Start.AddDays(days));
         var files = new EndpointFiles(layout);
-        new EndpointSetup(layout, new FixedClock(Start)).Run();
+        new EndpointSetup(layout, new TestClock(Start)).Run();
         var clientsHave = File.ReadAllText(files.Authority);
 
-        new EndpointSetup(layout, new FixedClock(now)).Certify(null);
+        new EndpointSetup(layout, new TestClock(now)).Certify(null);
 
         Assert.True(IsValid(File.ReadAllText(files.Certificate), File.ReadAllText(files.Authority), now.AddYears(9)));
         Assert.Equal(days < 3650, IsValid(File.ReadAllText(files.Certificate), clientsHave, now));
@@ -66,10 +66,5 @@ public sealed class RootRenewalTests : IDisposable
         chain.ChainPolicy.CustomTrustStore.ImportFromPem(root);
         using var checkedOne = X509Certificate2.CreateFromPem(certificate);
         return chain.Build(checkedOne);
-    }
-
-    private sealed class FixedClock(DateTimeOffset now) : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => now;
     }
 }

@@ -32,10 +32,7 @@ public sealed class EndpointServiceTests
         );
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
         var running = service.RunAsync(stop.Token);
-        while (ApiFile.ReadFrom(layout).Clusters is not [{ Account: Ownership.Nobody }])
-        {
-            await Task.Delay(10, TestContext.Current.CancellationToken);
-        }
+        await Waiting.UntilAsync(() => ApiFile.ReadFrom(layout).Clusters is [{ Account: Ownership.Nobody }]);
 
         await stop.CancelAsync();
         await running;

@@ -10,6 +10,7 @@ public sealed class PidFileTests : IDisposable
     private Layout Layout => new(_folder.Path);
 
     [Fact]
+    [SystemTest(Needs.RealTime)]
     public void Only_one_supervisor_can_lock_a_directory()
     {
         using var first = PidFile.TryTake(Layout);

@@ -6,10 +6,6 @@ namespace Strongroom.Server.Tests.Supervision;
 
 public sealed class SupervisedProcessTests : IDisposable
 {
-    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(60);
-
-    // .NET's timers measure by a clock that goes in steps of a few milliseconds, so they may fire early by one step.
-    private static readonly TimeSpan TimerStep = TimeSpan.FromMilliseconds(20);
     private readonly TemporaryDirectory _folder = new();
     private readonly CancellationTokenSource _stop = new();
 
@@ -65,10 +61,16 @@ public sealed class SupervisedProcessTests : IDisposable
     [Fact]
     public async Task A_program_that_keeps_failing_is_started_again_after_ever_longer_waits()
     {
-        var (process, run) = Supervise("echo no luck >&2; exit 7", new EndlessLongWaits());
+        var clock = new TestClock();
+        var (process, run) = Supervise("echo no luck >&2; exit 7", clock);
 
-        var third = await WaitAsync(process, report => report is { State: ChildState.Waiting, Starts: 3 });
+        var first = await clock.NextWaitAsync();
+        clock.Advance(first);
+        var second = await clock.NextWaitAsync();
 
+        var third = process.Report;
+        Assert.Equal((ChildState.Waiting, 3, BackOff.First), (third.State, third.Starts, first));
+        Assert.True(second > first);
         Assert.Equal("ended with exit code 7; last line: no luck", third.Cause);
         Assert.Equal(["no luck", "no luck", "no luck"], Log().Split('\n', StringSplitOptions.RemoveEmptyEntries));
         await StopAsync(run);
@@ -104,14 +106,24 @@ public sealed class SupervisedProcessTests : IDisposable
     [Fact]
     public async Task Stopping_kills_a_program_that_ignores_SIGTERM_after_the_deadline()
     {
-        var (process, run) = Supervise("trap '' TERM; echo deaf; while :; do sleep 0.2; done");
+        var clock = new TestClock();
+        var (process, run) = Supervise("trap '' TERM; echo deaf; while :; do sleep 0.2; done", clock);
         var running = await WaitAsync(process, report => report.State == ChildState.Running);
         await WaitAsync(process, _ => Log().Contains("deaf", StringComparison.Ordinal));
-        var began = Stopwatch.GetTimestamp();
 
-        await StopAsync(run);
+        await _stop.CancelAsync();
+        Assert.Equal(SupervisedProcess.StopWithin, await clock.NextWaitAsync());
+        var poll = await clock.NextWaitAsync();
+        clock.Advance(SupervisedProcess.StopWithin - poll);
+        await clock.NextWaitAsync();
+        Assert.True(Directory.Exists($"/proc/{running.Pid}"));
+        await Waiting.UntilAsync(() =>
+        {
+            clock.Advance(poll);
+            return run.IsCompleted;
+        });
 
-        Assert.True(Stopwatch.GetElapsedTime(began) >= SupervisedProcess.StopWithin - TimerStep);
+        await run;
         Assert.False(Directory.Exists($"/proc/{running.Pid}"));
     }
 
@@ -152,28 +164,9 @@ public sealed class SupervisedProcessTests : IDisposable
     private async Task StopAsync(Task run)
     {
         await _stop.CancelAsync();
-        await run.WaitAsync(SupervisedProcess.StopWithin + Soon);
+        await run.WaitAsync(Waiting.Limit);
     }
 
-    private static async Task<ChildReport> WaitAsync(SupervisedProcess process, Func<ChildReport, bool> condition)
-    {
-        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < Soon; await Task.Delay(10, TestContext.Current.CancellationToken))
-        {
-            if (process.Report is var report && condition(report))
-            {
-                return report;
-            }
-        }
-
-        throw new TimeoutException($"still {process.Report}");
-    }
-
-    /// <summary>
-    /// Between two starts, every wait that is longer than the first one lasts forever. So a test can't miss what is reported during that wait.
-    /// </summary>
-    private sealed class EndlessLongWaits : TimeProvider
-    {
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, dueTime > BackOff.First ? Timeout.InfiniteTimeSpan : dueTime, period);
-    }
+    private static Task<ChildReport> WaitAsync(SupervisedProcess process, Func<ChildReport, bool> condition) =>
+        Waiting.ForAsync(() => Task.FromResult(process.Report), condition);
 }

@@ -18,9 +18,11 @@ public sealed class SupervisorTests : IDisposable
     {
         await File.WriteAllTextAsync(Layout.DeploymentFile, content, TestContext.Current.CancellationToken);
         var running = new Supervisor(Layout, TimeProvider.System, NullLogger.Instance).RunAsync();
-        for (var answers = 0; answers < 3; await Task.Delay(10, TestContext.Current.CancellationToken))
+        for (var answers = 0; answers < 3; answers++)
         {
-            answers += await SupervisorSocket.AskAsync(Layout, SupervisorVerb.Reload, TestContext.Current.CancellationToken) is null ? 0 : 1;
+            await Waiting.UntilAsync(async () =>
+                await SupervisorSocket.AskAsync(Layout, SupervisorVerb.Reload, TestContext.Current.CancellationToken) is not null
+            );
         }
 
         // The supervisor exits when DIR no longer belongs to it.

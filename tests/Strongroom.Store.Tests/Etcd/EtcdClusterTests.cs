@@ -7,6 +7,7 @@ using Strongroom.Store.Etcd;
 namespace Strongroom.Store.Tests.Etcd;
 
 /// <summary>Several HSMs store their encrypted records in one etcd.</summary>
+[SystemTest(Needs.Etcd)]
 public sealed class EtcdClusterTests
 {
     private const int Hsms = 3;
@@ -14,7 +15,6 @@ public sealed class EtcdClusterTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("Time", "real")]
     public async Task Writes_are_neither_lost_nor_repeated_when_the_leader_fails()
     {
         await using var etcd = await EtcdServers.StartAsync(3, SharedEtcd.RareElections);
@@ -67,14 +67,11 @@ public sealed class EtcdClusterTests
             )
             .ToList();
 
-        await Task.Delay(500, Cancel);
+        await RealTime.PassAsync(500);
         var leader = await etcd.LeaderAsync();
         await etcd.KillAsync(leader);
         var before = stores[0].Position;
-        for (var began = Stopwatch.GetTimestamp(); stores[0].Position.Sequence < before.Sequence + 20; await Task.Delay(50, Cancel))
-        {
-            Assert.True(Stopwatch.GetElapsedTime(began) < TimeSpan.FromSeconds(60), "nothing was committed after the leader's death");
-        }
+        await Waiting.UntilAsync(() => stores[0].Position.Sequence >= before.Sequence + 20, "commits after the leader's death");
         etcd.Start(leader);
         await enough.CancelAsync();
         var counts = await Task.WhenAll(writing);

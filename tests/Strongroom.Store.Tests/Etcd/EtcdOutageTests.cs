@@ -8,6 +8,7 @@ using Strongroom.Store.Etcd;
 namespace Strongroom.Store.Tests.Etcd;
 
 /// <summary>Members of etcd fail, return, or are replaced by others.</summary>
+[SystemTest(Needs.Etcd)]
 public sealed class EtcdOutageTests(SharedEtcd shared)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -46,6 +47,29 @@ public sealed class EtcdOutageTests(SharedEtcd shared)
         Assert.Equal("4", await OnlyChangeAsync(watch));
     }
 
+    [Fact]
+    public async Task Store_continues_when_its_connection_breaks_as_a_watch_begins()
+    {
+        await using var etcd = await EtcdServers.StartAsync(1, "--unsafe-no-fsync");
+        using var watches = new BrokenWatches(etcd.Addresses[0]);
+        await using var store = await NewStoreAsync(etcd);
+        watches.BreakNext();
+        await using var watch = store.Watch("", await PutAsync(store, "a", "0"));
+        var waiting = watch.WaitAsync(Cancel).AsTask();
+        await Waiting.UntilAsync(() => watches.Broken == 1);
+        await PutAsync(store, "a", "1");
+        await waiting.WaitAsync(Waiting.Limit, Cancel);
+        Assert.Equal("1", await OnlyChangeAsync(watch));
+
+        // A writer that has to wait for its turn watches the queue of writers.
+        await using var other = await new EtcdStoreKind().OpenAsync(etcd.Location("cluster-test"), Cancel);
+        await using var turn = await store.TakeTurnAsync(Cancel);
+        watches.BreakNext();
+        var next = await Record.ExceptionAsync(async () => await (await other.TakeTurnAsync(Cancel)).DisposeAsync());
+        Assert.True(next is null or StoreAwayException { Fatal: false }, $"{next}");
+        Assert.Equal(2, watches.Broken);
+    }
+
     /// <summary>The configuration names one member, as if the others had been replaced since it was written.</summary>
     [Fact]
     public async Task Store_uses_discovered_members_when_the_configured_members_are_lost()
@@ -55,22 +79,14 @@ public sealed class EtcdOutageTests(SharedEtcd shared)
         await SharedEtcd.CreateAsync(kind, location);
         await using (var store = await kind.OpenAsync(location, Cancel))
         {
-            await WaitForAsync(() => store.Members.Count == 3 && store.Members.All(member => member.Trouble is null));
+            await Waiting.UntilAsync(() => store.Members.Count == 3 && store.Members.All(member => member.Trouble is null));
             await etcd.KillAsync(0);
             await PutAsync(store, "a", "1");
-            await WaitForAsync(() => store.Members.Where(member => member.Trouble is not null).Select(member => member.Name).SequenceEqual(["m0"]));
+            await Waiting.UntilAsync(() => store.Members.Where(member => member.Trouble is not null).Select(member => member.Name).SequenceEqual(["m0"]));
         }
 
         await using var restarted = await kind.OpenAsync(location, Cancel);
         Assert.Equal("a", Assert.Single((await restarted.ReadAsync(new(""), Cancel)).Records!).Path);
-    }
-
-    private static async Task WaitForAsync(Func<bool> condition)
-    {
-        for (var began = Stopwatch.GetTimestamp(); !condition(); await Task.Delay(100, Cancel))
-        {
-            Assert.True(Stopwatch.GetElapsedTime(began) < TimeSpan.FromSeconds(60));
-        }
     }
 
     [Fact]

@@ -5,6 +5,7 @@ using Strongroom.Store.Etcd;
 namespace Strongroom.Store.Tests.Etcd;
 
 /// <summary>Follows the instructions in docs/etcd.md, but on one machine, with loopback addresses and other folders.</summary>
+[SystemTest(Needs.Etcd)]
 public sealed class EtcdPageTests : IAsyncLifetime
 {
     private readonly TestFolder _folder = new();
@@ -27,7 +28,7 @@ public sealed class EtcdPageTests : IAsyncLifetime
     [Fact]
     public async Task Commands_of_the_manual_set_up_etcd_free_space_and_replace_members()
     {
-        var page = (await File.ReadAllTextAsync(Path.Combine(Repository(), "docs", "etcd.md"), Cancel))
+        var page = (await File.ReadAllTextAsync(Path.Combine(Repository.Folder, "docs", "etcd.md"), Cancel))
             .Replace("10.0.0.", _network, StringComparison.Ordinal)
             .Replace("/etc/etcd", _folder.Path, StringComparison.Ordinal)
             .Replace(
@@ -104,15 +105,11 @@ public sealed class EtcdPageTests : IAsyncLifetime
     // Waits until a running store has exactly these members, and each answers.
     private static async Task WaitForAsync(IStore store, params string[] members)
     {
-        for (var began = Stopwatch.GetTimestamp(); ; await Task.Delay(200, Cancel))
-        {
-            var now = store.Members;
-            if (now.All(member => member.Trouble is null) && now.Select(member => member.Name).Order().SequenceEqual(members))
-            {
-                return;
-            }
-            Assert.True(Stopwatch.GetElapsedTime(began) < TimeSpan.FromSeconds(120), string.Join("; ", now));
-        }
+        await Waiting.ForAsync(
+            () => Task.FromResult(store.Members),
+            now => now.All(member => member.Trouble is null) && now.Select(member => member.Name).Order().SequenceEqual(members),
+            now => string.Join("; ", now)
+        );
     }
 
     // Uses the page's settings for etcd-a, adapted to another member. Later blocks replace lines of earlier ones.
@@ -144,16 +141,6 @@ public sealed class EtcdPageTests : IAsyncLifetime
 
     private static string[] Blocks(string page, string language) =>
         [.. page.Split($"\n```{language}\n").Skip(1).Select(block => block.Split("\n```")[0] + "\n")];
-
-    private static string Repository()
-    {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(folder.FullName, "Strongroom.slnx")))
-        {
-            folder = folder.Parent!;
-        }
-        return folder.FullName;
-    }
 
     private async Task ShellAsync(string commands)
     {

@@ -8,6 +8,7 @@ namespace Strongroom.Store.Tests.Etcd;
 /// Runs the tests that every store must pass, and tests for features that only an etcd store has: several processes in a queue, a history
 /// shared with others, and lost replies.
 /// </summary>
+[SystemTest(Needs.Etcd)]
 public sealed class EtcdStoreTests(SharedEtcd etcd) : StoreContract
 {
     private string _location = "";

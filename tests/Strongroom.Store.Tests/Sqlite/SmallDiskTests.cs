@@ -5,6 +5,7 @@ using Strongroom.Store.Sqlite;
 namespace Strongroom.Store.Tests.Sqlite;
 
 /// <summary>A store on a file system of a few MiB that is completely full.</summary>
+[SystemTest(Needs.Root)]
 public sealed class SmallDiskTests : IDisposable
 {
     private readonly TestFolder _folder = new();

@@ -23,6 +23,7 @@ public sealed class TurnLockTests : IDisposable
     }
 
     [Fact]
+    [SystemTest(Needs.RealTime)]
     public async Task Abandoned_wait_does_not_end_a_later_turn_of_the_same_HSM()
     {
         await _holder.TakeAsync(Cancel);
@@ -36,7 +37,7 @@ public sealed class TurnLockTests : IDisposable
         for (var i = 0; i < 50; i++)
         {
             Assert.False(_third.TryTake());
-            await Task.Delay(1, Cancel);
+            await RealTime.PassAsync(1);
         }
 
         _waiting.Give();

@@ -32,7 +32,6 @@ public sealed class OversightTests(ServedConsole console)
     }
 
     [Fact]
-    [Trait("Time", "real")]
     public async Task Overview_shows_the_cost_when_there_is_a_price_list()
     {
         var prices = Path.Combine(console.Deployment.Dir, "prices.json");
@@ -40,7 +39,7 @@ public sealed class OversightTests(ServedConsole console)
         for (var attempt = 0; !(await tab.TextAsync()).Contains("No price list", StringComparison.Ordinal); attempt++)
         {
             Assert.True(attempt < 150, "usage is counted once a minute");
-            await Task.Delay(TimeSpan.FromSeconds(2), TestContext.Current.CancellationToken);
+            await RealTime.PassAsync(TimeSpan.FromSeconds(2));
             await tab.Page.ReloadAsync();
         }
 

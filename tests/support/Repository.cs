@@ -1,6 +1,6 @@
-namespace Strongroom.Architecture.Tests;
+namespace Strongroom.Tests;
 
-/// <summary>Where the sources are that these tests read.</summary>
+/// <summary>The clone in which the tests were built.</summary>
 internal static class Repository
 {
     public static string Folder { get; } = Find();

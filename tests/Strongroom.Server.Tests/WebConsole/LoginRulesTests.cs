@@ -1,9 +1,10 @@
 using System.Text.Json.Nodes;
 using Strongroom.ControlPlane.Deployment;
+using Strongroom.WebConsole;
 using Strongroom.WebConsole.Logins;
 using Strongroom.WebConsole.Serving;
 
-namespace Strongroom.WebConsole.Tests.Logins;
+namespace Strongroom.Server.Tests.WebConsole;
 
 public sealed class LoginRulesTests : IDisposable
 {
@@ -12,12 +13,12 @@ public sealed class LoginRulesTests : IDisposable
     private static readonly ProviderSettings Provider = new("https://login.example", "console", "groups", "openid", [new GroupRole("staff", "AROA")]);
     private static readonly ConsoleSettings Usual = new(1, "127.0.0.1:2280", 30, []);
 
-    private readonly Scratch _folder = new();
-    private readonly SetClock _clock = new(DateTimeOffset.FromUnixTimeSeconds(1_800_000_000));
+    private readonly TemporaryDirectory _folder = new();
+    private readonly TestClock _clock = new(DateTimeOffset.FromUnixTimeSeconds(1_800_000_000));
     private readonly byte[] _key = "12345678901234567890"u8.ToArray();
 
     // Each use is a new object, as after a restart.
-    private PasswordLogins Passwords => new(new Layout(_folder.Folder), _clock);
+    private PasswordLogins Passwords => new(new Layout(_folder.Path), _clock);
 
     private string Code => Totp.CodeOf(_key, Totp.StepOf(_clock.Now));
 
@@ -39,30 +40,30 @@ public sealed class LoginRulesTests : IDisposable
         Assert.Throws<RefusedException>(() => Passwords.Set("AIDA", Password, _key, "000000"));
         Passwords.Set("AIDA", Password, _key, Code);
         Assert.False(Passwords.Check("AIDA", Password, Code));
-        _clock.Now += TimeSpan.FromSeconds(30);
+        _clock.Advance(TimeSpan.FromSeconds(30));
         Assert.True(Passwords.Check("AIDA", Password, Code));
         Assert.False(Passwords.Check("AIDA", Password, Code));
 
-        _clock.Now += TimeSpan.FromSeconds(30);
+        _clock.Advance(TimeSpan.FromSeconds(30));
         Assert.False(Passwords.Check(null, Password, Code));
         Assert.False(Passwords.Check("AIDA", Password, ""));
         Assert.False(Passwords.Check("AIDA", Password, Totp.CodeOf(_key, Totp.StepOf(_clock.Now) + 2)));
         Assert.False(Passwords.Check("AIDA", "", Code));
         Assert.False(Passwords.Check("AIDA", Password + " ", Code));
         Assert.False(Passwords.Check("AIDA", Password, Code));
-        _clock.Now += TimeSpan.FromMinutes(5);
+        _clock.Advance(TimeSpan.FromMinutes(5));
         Assert.True(Passwords.Check("AIDA", Password, Code));
     }
 
     [Fact]
     public void Login_address_is_refused_when_expired_or_revoked()
     {
-        var addresses = new LoginAddresses(new ConsoleFiles(new Layout(_folder.Folder)), _clock);
+        var addresses = new LoginAddresses(new ConsoleFiles(new Layout(_folder.Path)), _clock);
         var (late, revoked, good) = (New("A"), New("B"), New("C"));
         addresses.Revoke("B");
-        _clock.Now += TimeSpan.FromMinutes(9);
+        _clock.Advance(TimeSpan.FromMinutes(9));
         Assert.Equal((null, "C"), (addresses.Use(revoked), addresses.Use(good)));
-        _clock.Now += TimeSpan.FromMinutes(1);
+        _clock.Advance(TimeSpan.FromMinutes(1));
         Assert.Null(addresses.Use(late));
 
         string New(string user) => addresses.Create(Usual, user).Query.Split('=')[1];
@@ -75,7 +76,7 @@ public sealed class LoginRulesTests : IDisposable
         var (watched, used) = (await BeginAsync(), await BeginAsync());
         foreach (var (minutes, expected) in new[] { (29, (true, true)), (1, (false, true)), (29, (false, true)), (1, (false, false)) })
         {
-            _clock.Now += TimeSpan.FromMinutes(minutes);
+            _clock.Advance(TimeSpan.FromMinutes(minutes));
             Assert.Equal(expected, (sessions.Find(watched, isActivity: false) is not null, sessions.Find(used, isActivity: true) is not null));
         }
 
