@@ -1,9 +1,11 @@
-# Shared by ./strongroom and ./test: finds the SDK, installs packages, builds when sources are newer than the last build.
+# Shared by ./strongroom and ./test: finds the SDK, and builds the programs when their sources are newer than the last build.
 # Sourced with $root set to the repository's directory. Everything built lands in artifacts/strongroom.
 
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SKIP_FIRST_TIME_EXPERIENCE=1 MSBUILDDISABLENODEREUSE=1
 programs=$root/artifacts/strongroom
 build_log=$root/artifacts/build.log
+# shellcheck source=tools/packages.sh
+. "$(dirname "${BASH_SOURCE[0]}")/packages.sh"
 
 # Runs dotnet with settings for short-lived programs. The runtime then collects no profiles, and compiles only very hot methods again. The
 # compilers need about a third less time.
@@ -26,68 +28,18 @@ require_sdk() {
     fi
 }
 
-# missing_packages PROBE=PACKAGE…: prints the Debian packages whose probe (a command, or a file pattern with a slash) is not there.
-missing_packages() {
-    local pair probe
-    for pair in "$@"; do
-        probe=${pair%%=*}
-        case $probe in
-            */*) compgen -G "$probe" >/dev/null || printf '%s\n' "${pair#*=}" ;;
-            *) command -v "$probe" >/dev/null || PATH=$PATH:/usr/sbin:/sbin command -v "$probe" >/dev/null || printf '%s\n' "${pair#*=}" ;;
-        esac
-    done | sort -u
-}
-
-to_build=(gcc=gcc make=make '/usr/lib*/*/libcrypto.a=libssl-dev' '/usr/include/openssl/ssl.h=libssl-dev' '/usr/include/*/sys/socket.h=libc6-dev')
-# Debian 13's libcrypto.a, which compresses, is linked with these.
-to_link=('/usr/lib*/*/libz.a=zlib1g-dev' '/usr/lib*/*/libzstd.a=libzstd-dev')
-to_show=(pkcs11-tool=opensc openssl=openssl)
-to_package=(dpkg-deb=dpkg rpmbuild=rpm readelf=binutils python3=python3 javac=openjdk-17-jdk-headless)
-to_sign=(apt-ftparchive=apt-utils gpg=gpg gpg-agent=gpg-agent)
-# To cross-compile the packages for arm64.
-to_cross=(aarch64-linux-gnu-gcc=gcc-aarch64-linux-gnu '/usr/aarch64-linux-gnu/include/stdio.h=libc6-dev-arm64-cross')
-to_test=(nginx=nginx-light '/usr/sbin/apache2=apache2-bin' ab=apache2-utils h2load=nghttp2-client '/usr/lib/*/engines-3/pkcs11.so=libengine-pkcs11-openssl' clang=clang '/usr/lib/llvm-*/lib/clang/*/lib/linux/libclang_rt.fuzzer*=libclang-rt-14-dev' llvm-cov=llvm
-    valgrind=valgrind setsid=util-linux ip=iproute2 nft=nftables cryptsetup=cryptsetup-bin script=bsdutils zsh=zsh fish=fish curl=curl jarsigner=openjdk-17-jdk-headless ssh-keygen=openssh-client '/usr/sbin/sshd=openssh-server' p11tool=gnutls-bin modutil=libnss3-tools
-    chromium-headless-shell=chromium-headless-shell '/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core'
-    etcd=etcd-server etcdctl=etcd-client promtool=prometheus '/usr/sbin/rsyslogd=rsyslog' '/usr/lib/*/rsyslog/lmnsd_ossl.so=rsyslog-openssl'
-    swtpm=swtpm tpm2_getcap=tpm2-tools '/usr/lib/*/libgfshare.so.2=libgfshare2' age=age
-    qemu-aarch64-static=qemu-user-static mandoc=mandoc debootstrap=debootstrap systemd-analyze=systemd dpkg-deb=dpkg osslsigncode=osslsigncode keymgr=knot ods-hsmutil=libhsm-bin pki=strongswan-pki
-    p11-kit=p11-kit '/usr/lib/*/pkcs11/p11-kit-client.so=p11-kit-modules' haproxy=haproxy softhsm2-util=softhsm2 '/usr/lib/python3/dist-packages/PyKCS11=python3-pykcs11' psql=postgresql-client '/usr/lib/postgresql/*/bin/initdb=postgresql'
-    jq=jq git=git gpg=gnupg gnupg-pkcs11-scd=gnupg-pkcs11-scd apt-ftparchive=apt-utils rpmsign=rpm xmlsec1=xmlsec1 pdfsig=poppler-utils '/usr/share/java/pdfbox2.jar=libpdfbox2-java' '/usr/share/java/bcpkix.jar=libbcpkix-java'
-    protoc=protobuf-compiler '/usr/lib/python3/dist-packages/grpc=python3-grpcio' '/usr/lib/python3/dist-packages/google/protobuf=python3-protobuf' '/usr/lib/python3/dist-packages/jwt=python3-jwt'
-    '/usr/lib/python3/dist-packages/ansible_collections/amazon=ansible' ffmpeg=ffmpeg '/usr/sbin/mariadbd=mariadb-server' '/usr/lib/mysql/plugin/hashicorp_key_management.so=mariadb-plugin-hashicorp-key-management'
-    '/usr/bin/aws=awscli' node=nodejs npm=npm '/usr/lib/*/libmongocrypt.so.0=libmongocrypt0' '/usr/lib/python3/dist-packages/boto3=python3-boto3' '/usr/lib/python3/dist-packages/psycopg2=python3-psycopg2' '/usr/lib/python3/dist-packages/cryptography=python3-cryptography'
-    '/usr/lib/ipsec/plugins/libstrongswan-pkcs11.so=libstrongswan-extra-plugins' '/usr/lib/ipsec/plugins/libstrongswan-openssl.so=libstrongswan-standard-plugins')
-
-to_soak=(linux.uml=user-mode-linux insmod=kmod ceph-mon=ceph-mon ceph-osd=ceph-osd ceph=ceph-common radosgw=radosgw)
-
-install_packages() {
-    local packages elevate=()
-    mapfile -t packages < <(missing_packages "$@")
-    [ ${#packages[@]} -eq 0 ] && return
-    command -v apt-get >/dev/null || fail "these programs are missing and there is no apt-get to install them: ${packages[*]} (Debian's package names)"
-    if [ "$(id -u)" -ne 0 ]; then
-        command -v sudo >/dev/null || fail "missing packages; as root run: apt-get install -y ${packages[*]}"
-        elevate=(sudo)
-    fi
-    say "installing ${packages[*]}"
-    mkdir -p "$root/artifacts"
-    # A fresh machine may be installing its updates.
-    local install=("${elevate[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -o DPkg::Lock::Timeout=300 -o Acquire::Retries=5 -y --no-install-recommends "${packages[@]}")
-    if ! "${install[@]}" >"$root/artifacts/apt.log" 2>&1; then
-        # It has no package lists yet.
-        { "${elevate[@]}" apt-get -o Acquire::Retries=5 update && "${install[@]}"; } \
-            >"$root/artifacts/apt.log" 2>&1 || { tail -n 15 "$root/artifacts/apt.log" >&2; fail "apt-get could not install: ${packages[*]}"; }
-    fi
-}
-
-# Programs that are compiled ahead of time start faster, but take minutes longer to build. Who needs them (./test, ./package and the bench) sets Ahead=true.
+# Programs that are compiled ahead of time start faster, but take minutes longer to build. The system tests, ./package and
+# the benchmarks set Ahead=true to get them.
 compiled=$([ "${Ahead:-false}" = true ] && echo ahead || echo just-in-time)
 
-# Directories count too: a removed file changes its directory's time. Programs that were compiled ahead serve everybody.
+sources=(src pkcs11/{src,keys,engine,provider,include,glibc,Makefile} tools/{build.sh,Programs.proj} Directory.{Build.props,Build.targets,Packages.props} global.json)
+
 is_built() {
-    [ -e "$programs/.built" ] && { [ "$compiled" = just-in-time ] || grep -qsx ahead "$programs/.built"; } && [ -z "$(find "$root/src" "$root/pkcs11/src" "$root/pkcs11/keys" "$root/pkcs11/engine" "$root/pkcs11/provider" "$root/pkcs11/include" "$root/pkcs11/glibc" "$root/pkcs11/Makefile" "$root/tools/build.sh" "$root/tools/Programs.proj" \
-        "$root/Directory.Build.props" "$root/Directory.Build.targets" "$root/Directory.Packages.props" "$root/global.json" -newer "$programs/.built" -print -quit 2>/dev/null)" ]
+    [ -e "$programs/.built" ] || return 1
+    # Programs that were compiled ahead of time serve everybody.
+    [ "$compiled" = just-in-time ] || grep -qsx ahead "$programs/.built" || return 1
+    # Directories count too, because removing a file changes its directory's time.
+    [ -z "$(cd "$root" && find "${sources[@]}" -newer "$programs/.built" -print -quit 2>/dev/null)" ]
 }
 
 step() { # step TITLE COMMAND…: one progress line; the output goes to the log, and on failure its errors to the screen.
@@ -126,31 +78,45 @@ publish() {
     msbuild_programs -p:Ahead=false -restore "-m:$(nproc)"
 }
 
+# Copies the programs and the C libraries into one folder, as they are installed.
+collect_programs() { # FOLDER FOLDER-OF-A-PROGRAM…
+    local folder=$1 libraries=$root/pkcs11/build program
+    mkdir -p "$folder"/{engines,providers} || return
+    for program in "${@:2}"; do cp -r "$program/." "$folder" || return; done
+    cp "$libraries/libstrongroom_pkcs11.so" "$folder" &&
+        cp "$libraries/cloudhsm.so" "$folder/engines" &&
+        cp "$libraries/provider/cloudhsm.so" "$folder/providers"
+}
+
+# A running process keeps the files of the build it started from. So directories are exchanged, and files are never overwritten.
+replace_programs() { # FOLDER
+    rm -rf "$root/artifacts/previous"
+    [ ! -e "$programs" ] || mv "$programs" "$root/artifacts/previous"
+    mv "$1" "$programs"
+    rm -rf "$root/artifacts/previous"
+}
+
 build_programs() {
-    local missing next=$root/artifacts/next published=$root/artifacts/programs/publish
+    local missing library next=$root/artifacts/next published=$root/artifacts/programs/publish
     require_sdk
-    grep -qs '^Libs.private:.*-lz' /usr/lib*/*/pkgconfig/libcrypto.pc && to_build+=("${to_link[@]}")
-    missing=$(missing_packages "${to_build[@]}" | tr '\n' ' ')
+    missing=$(missing_packages compilers | tr '\n' ' ')
     [ -z "$missing" ] || fail "to build, these packages are missing: ${missing}(./strongroom quickstart installs them)"
+
     # A build that was killed leaves half a file, which the next one would take for a whole one.
     [ ! -e "$root/artifacts/unfinished" ] || rm -rf "$root/artifacts/programs"
     touch "$root/artifacts/unfinished"
     rm -rf "$next" "$published" && mkdir -p "$next" && echo "$compiled" >"$next/.built"
     say "building; the first time this takes $([ "$compiled" = ahead ] && echo "a few minutes" || echo "about a minute")"
+
     # The two builds run at the same time, because MSBuild leaves a core idle while it restores the packages.
     build_log=$root/artifacts/build-c.log step "built the PKCS#11 library, the OpenSSL engine and provider" make -j2 -C "$root/pkcs11" &
-    local library=$!
+    library=$!
     (step "built the programs" publish) || { wait "$library"; exit 1; }
     wait "$library" || exit 1
     rm "$root/artifacts/unfinished"
-    cp -r "$published"/*/*/. "$next"
-    cp "$root/pkcs11/build/libstrongroom_pkcs11.so" "$next/"
-    mkdir "$next/engines" "$next/providers" && cp "$root/pkcs11/build/cloudhsm.so" "$next/engines/" && cp "$root/pkcs11/build/provider/cloudhsm.so" "$next/providers/"
-    # A running process keeps the files of the build it started from: directories are exchanged, files never overwritten.
-    rm -rf "$root/artifacts/previous"
-    [ ! -e "$programs" ] || mv "$programs" "$root/artifacts/previous"
-    mv "$next" "$programs"
-    rm -rf "$root/artifacts/previous"
+
+    collect_programs "$next" "$published"/*/* || fail "the programs could not be copied to $next"
+    replace_programs "$next"
 }
 
 build_if_needed() {

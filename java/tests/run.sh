@@ -4,7 +4,7 @@
 set -uo pipefail
 jdk=$1 jar=$2 classes=$3
 strongroom=$(readlink -f "$(dirname "$0")/../../strongroom")
-work=$(mktemp -d /tmp/sr-jce-XXXXXX) || exit 1
+work=$(mktemp -d -t sr-jce-XXXXXX) || exit 1
 clean_up() {
     for dir in "$work/first" "$work/second"; do [ ! -d "$dir" ] || "$strongroom" stop --dir "$dir" >/dev/null; done
     rm -rf "$work"

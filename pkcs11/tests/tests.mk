@@ -62,11 +62,18 @@ hosts: $(LIBRARY) $(ENGINE) $(PROVIDER) $(HOST_PROGRAMS)
 
 REPLAYS := $(OUT)/replay_frame $(OUT)/replay_json
 
+# Each program has its own target, so that `make -j` runs them beside each other.
+RUN_TESTS := $(TEST_PROGRAMS:$(OUT)/%=run-%)
+$(RUN_TESTS): run-%: $(OUT)/% $(LIBRARY) $(ENGINE)
+	@echo "== $<"; STRONGROOM_TEST_LIBRARY=$(LIBRARY) STRONGROOM_TEST_ENGINE=$(ENGINE) timeout $(GUARD) $<
+
+RUN_REPLAYS := $(REPLAYS:$(OUT)/%=run-%)
+$(RUN_REPLAYS): run-replay_%: $(OUT)/replay_%
+	@echo "== $<"; timeout $(GUARD) $< fuzz/corpus/$*
+
 # No hosts under ThreadSanitizer: a forked child initialises its copy of a lock that was held at the fork, which is reported as
 # an error.
-test: $(if $(filter thread,$(SAN)),,hosts) $(LIBRARY) $(ENGINE) $(PROVIDER) $(TEST_PROGRAMS) $(REPLAYS)
-	@failed=0; for t in $(TEST_PROGRAMS); do echo "== $$t"; STRONGROOM_TEST_LIBRARY=$(LIBRARY) STRONGROOM_TEST_ENGINE=$(ENGINE) timeout $(GUARD) $$t || failed=1; done; \
-	for t in $(REPLAYS); do echo "== $$t"; timeout $(GUARD) $$t fuzz/corpus/$${t##*_} || failed=1; done; exit $$failed
+test: $(if $(filter thread,$(SAN)),,hosts) $(RUN_TESTS) $(RUN_REPLAYS)
 
 # Only memory that is definitely lost is an error. OpenSSL's tables, and what applications have not freed when they exit, are
 # still reachable; the C library's memory of threads that still run is "possibly lost".
@@ -102,9 +109,4 @@ fuzz-keep:
 # Builds what the targets above share and runs nothing. After it they can run beside each other.
 tests: $(LIBRARY) $(ENGINE) $(PROVIDER) $(TEST_PROGRAMS) $(REPLAYS) $(HOST_PROGRAMS) $(OUT)/live
 
-# The same for `make SAN=… test`.
-sanitized:
-	$(MAKE) SAN=address,undefined tests
-	$(MAKE) SAN=thread tests
-
-.PHONY: live fuzz fuzz-keep hosts valgrind tests sanitized
+.PHONY: live fuzz fuzz-keep hosts valgrind tests $(RUN_TESTS) $(RUN_REPLAYS)

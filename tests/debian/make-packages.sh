@@ -3,7 +3,7 @@
 # Only they use xz, like a release. The others use gzip, which is faster.
 set -euo pipefail
 [ -n "${STRONGROOM_SOAK:-}" ] || export DPKG_DEB_COMPRESSOR_TYPE=gzip
-GNUPGHOME=$(mktemp -d /tmp/sr-gpg-XXXXXX)
+GNUPGHOME=$(mktemp -d -t sr-gpg-XXXXXX)
 export GNUPGHOME
 trap 'gpgconf --kill gpg-agent; rm -rf "$GNUPGHOME"' EXIT
 gpg --batch --quiet --passphrase '' --quick-generate-key "Strongroom test key <test@example.com>" ed25519 sign never

@@ -47,7 +47,7 @@ install_system() (
     system=$root/artifacts/$1 programs=()
     case $1 in
         # trixie gets the same packages as for ./strongroom quickstart, and one for fips.sh.
-        trixie) packages=$(printf '%s\n' "${to_build[@]##*=}" "${to_link[@]##*=}" "${to_show[@]##*=}" openssl-provider-fips | sort -u | paste -sd,) ;;
+        trixie) packages=$(package_entries compilers compression quickstart | cut -d = -f 1 | sort -u | paste -sd,),openssl-provider-fips ;;
         bookworm) packages=systemd,systemd-sysv,dbus,systemd-container,procps,iproute2,openssl,opensc ;; # boots in boot.sh
         sid) packages=openssl ;;
         # Sid, with OpenSSL from experimental. The programs are for provider.sh. The name of sign-file's package changes with each kernel, so apt must find

@@ -1,0 +1,68 @@
+#!/usr/bin/env bash
+# Tests ./test itself, in a copy of its scripts that has other suites. Needs root.
+set -uo pipefail
+root=$(readlink -f "$(dirname "$0")/..")
+. "$root/tests/debian/check.sh"
+unset CI STRONGROOM_IN_LAYER STRONGROOM_SOAK
+clone=$(mktemp -d) && cd "$clone" || exit 1
+trap 'rm -rf "$clone"' EXIT
+mkdir tests tools && cp "$root"/{test,global.json,Strongroom.slnx} . && cp -r "$root"/tools/{test,*.sh,*.txt} tools || exit 1
+
+suites() { printf '%s\n' "$@" >tests/suites.txt; }
+
+ends_with() { # EXIT-CODE TEXT [ARGUMENT…]: the last line of ./test contains the text
+    local code
+    ./test "${@:3}" >output 2>&1
+    code=$?
+    [ "$code" -eq "$1" ] && tail -n 1 output | grep -qF -- "$2" || { echo "exit code $code" && sed 's/^/  | /' output && false; }
+}
+
+while IFS='|' read -r what code totals command; do
+    suites "one quick 1 - $command"
+    check "$what" ends_with "$code" "$totals"
+done <<'END'
+a command without totals is one test|0|1 passed, 0 failed|true
+a command that fails is one test|1|0 passed, 1 failed|false
+totals are added|0|5 passed, 0 failed|echo 2 passed, 0 failed; echo 3 passed, 0 failed
+failed tests count despite exit code 0|1|2 passed, 1 failed|echo 2 passed, 1 failed
+a crash after the totals counts|1|2 passed, 1 failed|echo 2 passed, 0 failed; exit 139
+xunit's summary is read|1|4 passed, 3 failed|echo X Total: 9, Errors: 1, Failed: 2, Skipped: 0, Not Run: 3, Time: 1s
+a filter that finds no test fails|1|0 passed, 1 failed|echo X Total: 0
+END
+
+for skipping in "echo skipped: no reason; exit 77" "echo X Total: 1, Errors: 0, Failed: 0, Skipped: 1, Not Run: 0, Time: 1s"; do
+    suites "one quick 1 - true" "two quick 1 - $skipping"
+    check "a skipped test does not fail" ends_with 0 "1 passed, 0 failed"
+    CI=true check "a skipped test fails in CI" ends_with 1 "1 passed, 1 failed"
+done
+
+suites "good build 1 - touch built" "bad build 1 - false" "next build 1 bad true" "one quick 1 good test -e built" "two quick 1 next touch ran"
+check "a name builds only what its suite needs" ends_with 0 "2 passed, 0 failed" one
+check "a suite does not run when its build has failed" eval 'ends_with 1 "2 passed, 1 failed" && [ ! -e ran ]'
+check "an unknown name is refused" ends_with 1 'no suite has "three" in its name' one three
+check "an unknown option is refused" ends_with 1 "unknown option --fast" --fast
+suites "one quick 1 nothing true"
+check "an unknown need is refused" ends_with 1 'one needs "nothing"'
+suites "one fast 1 - true"
+check "an unknown tier is refused" ends_with 1 "the row one needs"
+
+suites "one system 1 root touch /usr/probe-$$ /etc/probe-$$ /var/probe-$$ /run/probe-$$ && ! /usr/sbin/policy-rc.d sshd start"
+check "system tests change only their layer, and can't start services" eval 'ends_with 0 "1 passed, 0 failed" system && ! compgen -G "/*/probe-$$"'
+
+# The suite starts a child, a daemon, and a daemon without an environment like an HSM. Each of them holds the lock "alive".
+signal_ends_everything() { # SIGNAL TIER [ARGUMENT]
+    local run
+    rm -f started
+    suites "one $2 1 - exec 7>alive; flock 7; env -i sleep 600 & setsid sleep 600 & touch \$TMPDIR/f; setsid env -i tail -f \$TMPDIR/f & echo \$TMPDIR >started; wait"
+    set -m # without job control, a background job ignores SIGINT
+    ./test "${@:3}" >output 2>&1 &
+    run=$!
+    set +m
+    until [ -s started ] || ! kill -0 "$run"; do sleep 0.1; done
+    kill "-$1" "$run"
+    ! wait "$run" && flock --wait 60 alive true && [ ! -e "$(<started)" ]
+}
+check "Ctrl-C ends everything that the quick tests started" signal_ends_everything INT quick
+check "SIGTERM does too" signal_ends_everything TERM quick
+check "Ctrl-C ends everything that the system tests started" signal_ends_everything INT system system
+finish

@@ -1,0 +1,57 @@
+# Finds and installs the Debian packages of packages.txt. Sourced by build.sh.
+
+package_table=$(dirname "${BASH_SOURCE[0]}")/packages.txt
+
+# Prints the entries of the groups, one on each line.
+package_entries() { # GROUP…
+    awk -v groups=" $* " '!/^#/ && NF && index(groups, " " $1 " ") { for (i = 2; i <= NF; i++) print $i }' "$package_table"
+}
+
+is_installed() { # ENTRY
+    local probe=${1#*=}
+    case $1 in
+        *=*/*) compgen -G "$probe" >/dev/null ;;
+        *=*) PATH=$PATH:/usr/sbin:/sbin command -v "$probe" >/dev/null ;;
+        *) [ "$(dpkg-query --show --showformat '${db:Status-Status}' "$1" 2>/dev/null)" = installed ] ;;
+    esac
+}
+
+missing_packages() { # GROUP…
+    local groups=" $* " entry
+    if [[ $groups == *" compilers "* ]] && grep -qs '^Libs.private:.*-lz' /usr/lib*/*/pkgconfig/libcrypto.pc; then
+        groups+=compression
+    fi
+    # On arm64 the ordinary compiler builds the packages for arm64.
+    [ "$(uname -m)" = x86_64 ] || groups=${groups// cross / }
+    package_entries "$groups" | while read -r entry; do
+        is_installed "$entry" || echo "${entry%%=*}"
+    done | sort -u
+}
+
+apt_install() { # PACKAGE…
+    local log=$root/artifacts/apt.log elevate=()
+    command -v apt-get >/dev/null || fail "these programs are missing and there is no apt-get to install them: $* (Debian's package names)"
+    if [ "$(id -u)" -ne 0 ]; then
+        command -v sudo >/dev/null && sudo --validate || fail "missing packages; as root run: apt-get install -y $*"
+        elevate=(sudo)
+    fi
+    say "installing $*"
+    mkdir -p "$root/artifacts"
+    # A fresh machine may be installing its updates, or may have no package lists yet.
+    local apt=("${elevate[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 -o Acquire::Retries=5)
+    local install=("${apt[@]}" install -y --no-install-recommends "$@")
+    if ! { "${install[@]}" || { "${apt[@]}" update && "${install[@]}"; }; } >"$log" 2>&1; then
+        tail -n 15 "$log" >&2
+        fail "apt-get could not install: $*"
+    fi
+}
+
+install_packages() { # GROUP…
+    local packages
+    # The first round may install a libcrypto.a that needs the group "compression".
+    for _ in first second; do
+        mapfile -t packages < <(missing_packages "$@")
+        [ ${#packages[@]} -gt 0 ] || return 0
+        apt_install "${packages[@]}"
+    done
+}

@@ -1,0 +1,67 @@
+# The functions that the rows of tests/suites.txt call. Sourced by ./test. Each runs in a subshell, with $tier set to its row's tier.
+
+build_projects() {
+    local project files=
+    for project in $(printf '%s\n' "${projects[@]}" | sort -u); do files+="$root/$project/${project##*/}.csproj;"; done
+    Projects=$files sdk msbuild tools/Projects.proj -restore -maxCpuCount -nodeReuse:false -nologo -verbosity:quiet
+}
+
+# The system tests start hundreds of programs, and the packages contain them. So they are compiled ahead of time.
+build_installed_programs() {
+    compiled=ahead with_solution=true build_if_needed
+}
+
+# Runs the quick tests of a project, or its system tests.
+xunit() { # PROJECT [FILTER…]
+    local name=Strongroom.$1.Tests options=(-noColor -longRunning 300)
+    shift
+    if [ "$tier" = quick ]; then options+=(-trait- 'Needs=*'); else options+=(-trait 'Needs=*'); fi
+    [ -z "${STRONGROOM_SOAK:-}" ] || options+=(-explicit on)
+    DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x1000 "artifacts/bin/$name/release/$name" "${options[@]}" "$@"
+}
+
+# The build checks names and all other rules of style.
+check_format() {
+    sdk tool restore && sdk csharpier check --use-cache bench examples src tests tools
+}
+
+check_scripts() {
+    shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/deployment.sh &&
+        tests/runner.sh
+}
+
+# The test programs of the C library mostly wait, so they run beside each other.
+library_tests() { # [VARIABLE=VALUE…]
+    make -s -j2 -C pkcs11 "$@" tests && make -s -j6 --keep-going --output-sync -C pkcs11 "$@" test
+}
+
+# Gives a command the folder of programs that are collected from the build of the tests. This takes no further compiler run.
+with_own_programs() { # COMMAND…
+    local folder=$logs/programs
+    rm -rf "$folder"
+    collect_programs "$folder" artifacts/bin/Strongroom.{Server,Node,Cli}/release && "$@" "$folder"
+}
+
+# Gives a command the folder of a running deployment.
+with_cluster() { # COMMAND…
+    local dir code
+    dir=$(mktemp -d) || return
+    ./strongroom quickstart --dir "$dir" && "$@" "$dir"
+    code=$?
+    ./strongroom stop --dir "$dir" >/dev/null && rm -rf "$dir"
+    return $code
+}
+
+# OpenSSL 3.0, 3.5, 3.6 and 4.0 use the cluster through the provider, each in its own release of Debian.
+provider_in_each_release() { # DIR
+    local release
+    # shellcheck source=/dev/null
+    (. "$1/env" && tests/debian/provider-keys.sh "$1/keys") || return
+    for release in bookworm trixie sid experimental; do tests/debian/run.sh "$release" provider.sh "$1" || return; done
+}
+
+check_packages() {
+    local unit
+    for unit in packaging/*.service; do systemd-analyze security --offline=true --threshold=25 "$unit" | tail -n 1 || return; done
+    tests/debian/tar-file.sh && tests/debian/run.sh trixie packages.sh
+}

@@ -1,0 +1,71 @@
+# Keeps a run from leaving processes, temporary files, packages or services on the machine. Sourced by ./test.
+
+layer=$root/artifacts/system
+
+# Waits for other runs in this clone, and gives this run its own temporary folder. The path is short, because tests put Unix sockets into it.
+begin_run() {
+    mkdir -p artifacts && exec 9>artifacts/test.lock || fail "can't write to $root/artifacts. If root has built here, remove that folder"
+    flock --nonblock 9 || { say "waiting for another ./test in this clone" && flock 9; }
+    run_folder=$(mktemp -d /tmp/srXXXX) && chmod 1777 "$run_folder" || exit 1
+    export TMPDIR=$run_folder
+    trap end_run EXIT
+    trap 'exit 130' INT
+    trap 'exit 143' TERM HUP
+}
+
+# Daemons leave their process group. But they have the run's folder in their environment, or name a folder inside it on their command line.
+processes_of_run() {
+    (
+        unset TMPDIR
+        grep -lszxF "TMPDIR=$run_folder" /proc/[0-9]*/environ
+        grep -lszF -f - /proc/[0-9]*/cmdline <<<"$run_folder/"
+    ) | TMPDIR=/tmp cut -d / -f 3
+}
+
+end_run() {
+    local job left
+    trap '' INT TERM HUP
+    unset TMPDIR
+    exec 2>/dev/null # bash would report each job that is killed
+    for job in $(jobs -p); do kill -KILL -- "-$job"; done
+    # A supervisor may start another process before it is killed.
+    for _ in 1 2 3 4 5; do
+        mapfile -t left < <(processes_of_run)
+        [ ${#left[@]} -gt 0 ] || break
+        kill -KILL "${left[@]}"
+        sleep 0.1
+    done
+    rm -rf --one-file-system "$run_folder"
+}
+
+# Root runs the system tests in a layer. Other users can run those that need neither root nor a missing package.
+needs_layer() {
+    local name missing
+    for name in "${chosen[@]}"; do
+        [[ ${tier_of[$name]} == system || ${tier_of[$name]} == soak ]] || continue
+        [ "$(id -u)" -ne 0 ] || return 0
+        missing=$(missing_packages "${groups[@]}" | paste -sd ' ')
+        [ ${#need_root[@]} -eq 0 ] || fail "these suites need root: ${need_root[*]}. Run the command again as root"
+        [ -z "$missing" ] || fail "these packages are missing: $missing. Run the command again as root, which installs them into artifacts/system"
+    done
+    return 1
+}
+
+# The kernel ends all processes and mounts of these namespaces when their first process ends.
+run_in_layer() { # COMMAND…
+    unshare --mount --pid --fork true || fail "this machine does not let root make namespaces. In a container, add --privileged"
+    set -m
+    STRONGROOM_IN_LAYER=1 setpriv --pdeathsig KILL unshare --mount --propagation private --pid --fork --kill-child --mount-proc \
+        tools/test/layer.sh "$layer" "$@" </dev/null 9>&- &
+    set +m
+    wait $!
+}
+
+install_into_layer() { # GROUP…
+    [ -n "$(missing_packages "$@")" ] || return 0
+    say "the following packages go into artifacts/system, not into this machine. No service is started"
+    touch "$layer/unfinished"
+    install_packages "$@"
+    apt-get clean
+    rm "$layer/unfinished"
+}

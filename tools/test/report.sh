@@ -1,0 +1,55 @@
+# Counts the tests in a suite's output, and prints the results. Sourced by ./test.
+
+passed=0 failed=0 skipped=0
+
+# Prints the numbers of passed, failed and skipped tests. It adds up xunit's summaries and the lines `N passed, N failed`. A suite that
+# prints neither is one test. Exit code 77 says that the suite can't run on this machine.
+count_tests() { # LOG EXIT-CODE
+    sed -E 's/\x1b\[[0-9;]*m//g' "$1" | awk -v code="$2" '
+        /Total: [0-9]+, Errors: [0-9]+, Failed: [0-9]+/ {
+            gsub(",", "")
+            for (i = 1; i < NF; i++) value[$i] = $(i + 1)
+            passed += value["Total:"] - value["Failed:"] - value["Skipped:"] - value["Run:"]
+            failed += value["Errors:"] + value["Failed:"]
+            skipped += value["Skipped:"]
+            counted = 1
+        }
+        /Total: 0$/ { counted = 1 }
+        /^[0-9]+ passed, [0-9]+ failed$/ { passed += $1; failed += $3; counted = 1 }
+        END {
+            if (code == 77) skipped++
+            else if (code != 0 && !failed) failed = 1
+            else if (!counted) passed = 1
+            else if (passed + failed + skipped == 0) failed = 1
+            print passed + 0, failed + 0, skipped + 0
+        }'
+}
+
+# Prints the line of a suite that has ended, and returns whether it passed. In CI, a skipped test fails.
+report() { # NAME EXIT-CODE SECONDS
+    local log=$logs/$1.log good bad left_out
+    read -r good bad left_out < <(count_tests "$log" "$2")
+    if [ -n "${CI:-}" ]; then bad=$((bad + left_out)); else skipped=$((skipped + left_out)); fi
+    passed=$((passed + good)) failed=$((failed + bad))
+    printf '%-26s %5d passed, %d failed  (%d s)\n' "$1" "$good" "$bad" "$3"
+    {
+        [ "$left_out" -eq 0 ] || grep -A 1 -E '\[SKIP\]|^skipped: ' "$log"
+        if [ "$bad" -ne 0 ]; then
+            grep -E '(\[FAIL\]|: error |^(FAIL|not ok)|not true: |ERROR:|\*\*\*)' "$log" | sort -u | head -n 40
+            echo "the last lines of $log:"
+            tail -n 30 "$log"
+        fi
+    } | sed 's/^/    /'
+    [ "$bad" -eq 0 ]
+}
+
+report_not_run() { # NAME BUILD
+    printf '%-26s not run, because the build "%s" failed\n' "$1" "$2"
+}
+
+print_totals() {
+    say "took $SECONDS s"
+    [ "$skipped" -eq 0 ] || say "$skipped skipped"
+    echo "$passed passed, $failed failed"
+    [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
+}

@@ -1,0 +1,65 @@
+# Runs the chosen suites beside each other, each when its builds have ended. Sourced by ./test.
+
+logs=$root/artifacts/test
+declare -A state_of=()      # running, ok or failed. A suite that has not started has no entry
+declare -A suite_of_job=()  # by process id
+declare -A began_at
+
+# Tests often wait, so more suites run than there are cores.
+max_running=$(($(nproc) + 2))
+
+start_suite() { # NAME
+    state_of[$1]=running began_at[$1]=$SECONDS
+    # With job control, the suite gets a process group of its own. It must not inherit the run's lock.
+    set -m
+    (
+        tier=${tier_of[$1]}
+        [ "$tier" = quick ] || export STRONGROOM_SYSTEM_TESTS=1 STRONGROOM_PROGRAMS=$programs Ahead=true
+        eval "${command_of[$1]}"
+    ) >"$logs/$1.log" 2>&1 </dev/null 9>&- &
+    set +m
+    suite_of_job[$!]=$1
+}
+
+start_if_ready() { # NAME
+    local build
+    for build in ${waits_for[$1]}; do
+        case ${state_of[$build]:-} in
+            ok) ;;
+            failed) state_of[$1]=failed && report_not_run "$1" "$build" && return ;;
+            *) return ;;
+        esac
+    done
+    [ ${#suite_of_job[@]} -ge "$max_running" ] || start_suite "$1"
+}
+
+finish_next_suite() {
+    local job code name
+    wait -n -p job "${!suite_of_job[@]}"
+    code=$?
+    name=${suite_of_job[$job]}
+    unset "suite_of_job[$job]"
+    state_of[$name]=failed
+    if report "$name" "$code" $((SECONDS - began_at[$name])); then state_of[$name]=ok; fi
+}
+
+# The builds come first, each after those that it needs. Then the longest suites, so that no core is idle at the end.
+in_starting_order() {
+    local name
+    for name in "${chosen[@]}"; do
+        if [ "${tier_of[$name]}" = build ]; then echo "999999 $name"; else echo "${seconds_of[$name]} $name"; fi
+    done | sort --stable --numeric-sort --reverse --key 1,1 | cut -d ' ' -f 2
+}
+
+run_suites() {
+    local order name
+    mkdir -p "$logs"
+    order=$(in_starting_order)
+    while true; do
+        for name in $order; do
+            [ -n "${state_of[$name]:-}" ] || start_if_ready "$name"
+        done
+        [ ${#suite_of_job[@]} -gt 0 ] || break
+        finish_next_suite
+    done
+}
