@@ -24,7 +24,7 @@ generate_texts() {
     done
     packaging/copyright "${assets[@]}" >"$texts/copyright"
     # The README, SECURITY.md and the manual are installed in one folder.
-    for name in README.md SECURITY.md; do sed 's|](docs/|](|g' "$name" >"$texts/$name"; done
+    for name in README.md SECURITY.md CONTRIBUTING.md; do sed 's|](docs/|](|g' "$name" >"$texts/$name"; done
     for name in docs/*.md; do sed -E 's#\]\(\.\./(README|SECURITY|monitoring)#](\1#g' "$name" >"$texts/$name"; done
 }
 
@@ -88,7 +88,7 @@ server_files() {
     link "$lib/strongroom" /usr/bin/strongroom
     put 644 packaging/strongroom.service packaging/strongroom@.service /usr/lib/systemd/system
     put 644 monitoring/* /usr/share/strongroom/monitoring
-    put 644 "$texts"/docs/*.md /usr/share/doc/strongroom
+    put 644 "$texts"/docs/*.md "$texts/CONTRIBUTING.md" /usr/share/doc/strongroom
     link ../../strongroom/monitoring /usr/share/doc/strongroom/monitoring
     put 644 "$texts/man/strongroom.1.gz" /usr/share/man/man1
     completions strongroom vendor-completions
@@ -106,7 +106,7 @@ portable_files() {
     put 644 "$built/providers/cloudhsm.so" /providers
     java_files ""
     put 644 packaging/strongroom.service packaging/strongroom@.service /systemd
-    put 644 "$texts"/docs/*.md "$texts"/{README,SECURITY}.md /docs
+    put 644 "$texts"/docs/*.md "$texts"/{README,SECURITY,CONTRIBUTING}.md /docs
     put 644 "$texts"/man/* /man/man1
     put 644 monitoring/* /monitoring
     link ../monitoring /docs/monitoring

@@ -1,6 +1,7 @@
 # make            build/libstrongroom_pkcs11.so, build/cloudhsm.so, the OpenSSL engine, and
 #                 build/provider/cloudhsm.so, the OpenSSL provider
-# make test       its tests, against mock servers, and against an HSM where $STRONGROOM_PKCS11_CONFIG names one
+# make test       its tests against mock servers
+# make live       its tests against the HSM that $STRONGROOM_PKCS11_CONFIG names
 # make SAN=address,undefined test (or thread)   the same under sanitizers, in build/SAN
 # make CC=aarch64-linux-gnu-gcc OPENSSL_ROOT=FOLDER OUT=FOLDER   for another processor; OPENSSL_ROOT has its unpacked libssl-dev
 # make valgrind   those of them that run under valgrind in a minute

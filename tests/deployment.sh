@@ -29,7 +29,7 @@ decrypts() {
         cmp message decrypted
 }
 
-hsm_processes() { grep -lszF -f - /proc/[0-9]*/cmdline <<<"$dir/hsms/" | cut -d / -f 3; }
+hsm_processes() { grep -lszF --file=- /proc/[0-9]*/cmdline <<<"$dir/hsms/" | cut -d / -f 3; }
 
 # A stopped HSM keeps its connections and never answers. A killed one would be back at once.
 signs_while_each_hsm_is_stopped() {

@@ -33,7 +33,7 @@ END
 for skipping in "echo skipped: no reason; exit 77" "echo X Total: 1, Errors: 0, Failed: 0, Skipped: 1, Not Run: 0, Time: 1s"; do
     suites "one quick 1 - true" "two quick 1 - $skipping"
     check "a skipped test does not fail" ends_with 0 "1 passed, 0 failed"
-    CI=true check "a skipped test fails in CI" ends_with 1 "1 passed, 1 failed"
+    check "a skipped test fails in CI" eval 'CI=true ends_with 1 "1 passed, 1 failed"'
 done
 
 suites "good build 1 - touch built" "bad build 1 - false" "next build 1 bad true" "one quick 1 good test -e built" "two quick 1 next touch ran"
@@ -44,25 +44,33 @@ check "an unknown option is refused" ends_with 1 "unknown option --fast" --fast
 suites "one quick 1 nothing true"
 check "an unknown need is refused" ends_with 1 'one needs "nothing"'
 suites "one fast 1 - true"
-check "an unknown tier is refused" ends_with 1 "the row one needs"
+check "an unknown tier is refused" ends_with 1 "the row one is invalid"
 
 suites "one system 1 root touch /usr/probe-$$ /etc/probe-$$ /var/probe-$$ /run/probe-$$ && ! /usr/sbin/policy-rc.d sshd start"
 check "system tests change only their layer, and can't start services" eval 'ends_with 0 "1 passed, 0 failed" system && ! compgen -G "/*/probe-$$"'
 
 # The suite starts a child, a daemon, and a daemon without an environment like an HSM. Each of them holds the lock "alive".
 signal_ends_everything() { # SIGNAL TIER [ARGUMENT]
-    local run
+    local run reader code
     rm -f started
-    suites "one $2 1 - exec 7>alive; flock 7; env -i sleep 600 & setsid sleep 600 & touch \$TMPDIR/f; setsid env -i tail -f \$TMPDIR/f & echo \$TMPDIR >started; wait"
+    cp "$(command -v tail)" artifacts
+    suites "one $2 1 - exec 7>alive; flock 7; env -i sleep 600 & setsid sleep 600 & touch \$TMPDIR/f; setsid env -i $clone/artifacts/tail -f \$TMPDIR/f & echo \$TMPDIR >started; wait"
     set -m # without job control, a background job ignores SIGINT
     ./test "${@:3}" >output 2>&1 &
     run=$!
     set +m
     until [ -s started ] || ! kill -0 "$run"; do sleep 0.1; done
+    tail -f "$(<started)/f" & # a person who reads a log
+    reader=$!
+    until grep -qs tail "/proc/$reader/comm"; do sleep 0.1; done
     kill "-$1" "$run"
     ! wait "$run" && flock --wait 60 alive true && [ ! -e "$(<started)" ]
+    code=$?
+    kill "$reader"
+    wait "$reader"
+    [ $? -eq 143 ] && return $code
 }
-check "Ctrl-C ends everything that the quick tests started" signal_ends_everything INT quick
+check "Ctrl-C ends everything that the quick tests started, and nothing else" signal_ends_everything INT quick
 check "SIGTERM does too" signal_ends_everything TERM quick
 check "Ctrl-C ends everything that the system tests started" signal_ends_everything INT system system
 finish

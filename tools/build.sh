@@ -36,7 +36,7 @@ sources=(src pkcs11/{src,keys,engine,provider,include,glibc,Makefile} tools/{bui
 
 is_built() {
     [ -e "$programs/.built" ] || return 1
-    # Programs that were compiled ahead of time serve everybody.
+    # A build that was compiled ahead of time also satisfies a request for the other kind.
     [ "$compiled" = just-in-time ] || grep -qsx ahead "$programs/.built" || return 1
     # Directories count too, because removing a file changes its directory's time.
     [ -z "$(cd "$root" && find "${sources[@]}" -newer "$programs/.built" -print -quit 2>/dev/null)" ]

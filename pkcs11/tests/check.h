@@ -38,6 +38,13 @@ __attribute__((weak)) _Atomic unsigned check_failed_here, check_tests_passed, ch
     atomic_fetch_add(check_bad ? &check_tests_failed : &check_tests_passed, 1); \
   } while (0)
 
+// For a test that relies on one of the library's time limits, such as the one after which it leaves a silent HSM. A very
+// busy machine can exceed these limits, so only the system tests run it.
+#define RUN_IN_REAL_TIME(test)                                \
+  do {                                                        \
+    if (getenv("STRONGROOM_SYSTEM_TESTS") != NULL) RUN(test); \
+  } while (0)
+
 #define CHECK_END()                                                                                      \
   (printf("%u passed, %u failed\n", atomic_load(&check_tests_passed), atomic_load(&check_tests_failed)), \
    atomic_load(&check_tests_failed) == 0 ? EXIT_SUCCESS : EXIT_FAILURE)

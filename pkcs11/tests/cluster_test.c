@@ -108,11 +108,11 @@ static void Fast_call_does_not_wait_for_a_slow_one_on_its_link(void) {
 int main(void) {
   start_hsms();
   RUN(Instances_find_all_HSMs_and_are_distributed_among_them);
-  RUN(New_HSMs_are_used_and_removed_HSMs_are_left);
+  RUN_IN_REAL_TIME(New_HSMs_are_used_and_removed_HSMs_are_left);
   RUN(The_configured_HSM_is_used_when_no_listed_one_answers);
-  RUN(Slow_operation_does_not_change_the_HSM);
-  RUN(Client_keeps_its_HSM_when_all_HSMs_are_slow);
-  RUN(Fast_call_does_not_wait_for_a_slow_one_on_its_link);
+  RUN_IN_REAL_TIME(Slow_operation_does_not_change_the_HSM);
+  RUN_IN_REAL_TIME(Client_keeps_its_HSM_when_all_HSMs_are_slow);
+  RUN_IN_REAL_TIME(Fast_call_does_not_wait_for_a_slow_one_on_its_link);
   stop_hsms();
   return CHECK_END();
 }

@@ -188,13 +188,13 @@ static void No_call_of_many_threads_fails_while_HSMs_stop_in_turn(void) {
 
 int main(void) {
   start_hsms();
-  RUN(Call_to_a_stopped_HSM_succeeds_at_another_one_within_seconds);
-  RUN(Lost_HSM_is_not_tried_by_every_call);
-  RUN(Repeated_creation_at_another_HSM_makes_one_key);
-  RUN(Repeated_change_at_another_HSM_keeps_its_id);
-  RUN(Repeated_login_keeps_its_id_when_the_reply_was_lost);
-  RUN(Session_keys_and_multi_part_operations_end_with_their_HSM);
-  RUN(Former_home_HSM_has_no_open_sessions_when_the_client_returns_to_it);
+  RUN_IN_REAL_TIME(Call_to_a_stopped_HSM_succeeds_at_another_one_within_seconds);
+  RUN_IN_REAL_TIME(Lost_HSM_is_not_tried_by_every_call);
+  RUN_IN_REAL_TIME(Repeated_creation_at_another_HSM_makes_one_key);
+  RUN_IN_REAL_TIME(Repeated_change_at_another_HSM_keeps_its_id);
+  RUN_IN_REAL_TIME(Repeated_login_keeps_its_id_when_the_reply_was_lost);
+  RUN_IN_REAL_TIME(Session_keys_and_multi_part_operations_end_with_their_HSM);
+  RUN_IN_REAL_TIME(Former_home_HSM_has_no_open_sessions_when_the_client_returns_to_it);
   RUN(No_call_of_many_threads_fails_while_HSMs_stop_in_turn);
   stop_hsms();
   return CHECK_END();

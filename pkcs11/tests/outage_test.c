@@ -221,9 +221,9 @@ static void HSM_without_the_newest_changes_is_left_for_another_one(void) {
 int main(void) {
   alarm(250);  // ends the program if a call hangs
   start_hsm();
-  RUN(Unreachable_token_is_not_present_and_the_log_has_the_reason);
-  RUN(Session_gets_device_errors_while_its_HSM_is_away_and_works_when_it_returns);
-  RUN(Closing_and_finalising_work_while_the_HSM_is_unavailable);
+  RUN_IN_REAL_TIME(Unreachable_token_is_not_present_and_the_log_has_the_reason);
+  RUN_IN_REAL_TIME(Session_gets_device_errors_while_its_HSM_is_away_and_works_when_it_returns);
+  RUN_IN_REAL_TIME(Closing_and_finalising_work_while_the_HSM_is_unavailable);
   mock_stop(&hsm);
   mock_retry_seconds = 50;  // so that no call fails in the next tests, even if handshakes take long on a busy machine
   start_hsm();

@@ -187,7 +187,7 @@ int main(void) {
   mock_stop(&hsm);
   mock_retry_seconds = 10;  // for so long the next test waits
   start_hsm();
-  RUN(Calls_wait_for_an_HSM_that_returns_and_fail_when_it_does_not);
+  RUN_IN_REAL_TIME(Calls_wait_for_an_HSM_that_returns_and_fail_when_it_does_not);
   mock_stop(&hsm);
   return CHECK_END();
 }

@@ -207,7 +207,7 @@ public sealed partial class Module : IAsyncDisposable
     {
         try
         {
-            await _store.LookAsync().WaitAsync(StoreAnswersWithin, cancel).ConfigureAwait(false);
+            await _store.LookAsync().WaitAsync(StoreAnswersWithin, _parts.Options.Clock, cancel).ConfigureAwait(false);
             return null;
         }
         catch (TimeoutException)

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Strongroom.Architecture.Tests;
 
-/// <summary>README.md and docs/ name only files, headings and tests that exist.</summary>
+/// <summary>The pages at the top and in docs/ name only files, headings and tests that exist.</summary>
 public sealed partial class ManualLinkTests
 {
     [Fact]
@@ -10,7 +10,7 @@ public sealed partial class ManualLinkTests
     {
         string[] pages =
         [
-            Path.Combine(Repository.Folder, "README.md"),
+            .. Directory.EnumerateFiles(Repository.Folder, "*.md"),
             .. Directory.EnumerateFiles(Path.Combine(Repository.Folder, "docs"), "*.md", SearchOption.AllDirectories),
         ];
         var links =

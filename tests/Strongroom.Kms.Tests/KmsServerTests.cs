@@ -25,7 +25,7 @@ public sealed class KmsServerTests
             TimeProvider.System
         );
         var running = kms.RunAsync(stop.Token);
-        await tried.Task.WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+        await tried.Task.WaitAsync(Waiting.Limit, TestContext.Current.CancellationToken);
         Assert.Equal((false, "it is just starting"), kms.Status);
         await stop.CancelAsync();
         await running;

@@ -10,6 +10,7 @@ using Strongroom.Wire;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>Custom key stores in a cluster that requires client certificates.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class MtlsStoreTests(TestHsm customer) : IClassFixture<TestHsm>
 {
     private const string Password = "kmspassword";
@@ -42,7 +43,7 @@ public sealed class MtlsStoreTests(TestHsm customer) : IClassFixture<TestHsm>
             // Retries would take an hour.
             await using var client = new HsmClient(KmsUserLogin.Options(refused) with { ReachWithin = TimeSpan.FromHours(1) });
             var refusal = await Assert.ThrowsAsync<HsmUnreachableException>(() =>
-                client.EchoAsync(new byte[1], cancel).WaitAsync(TimeSpan.FromMinutes(2), cancel)
+                client.EchoAsync(new byte[1], cancel).WaitAsync(Waiting.Limit, cancel)
             );
             Assert.True(refusal.IsCertificateRefused);
 

@@ -7,6 +7,7 @@ using Strongroom.Wire;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>SendKey and ReceiveKey: a multi-Region key in a region that another deployment serves, with other HSMs.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class PartnerTests(KmsWorld here, PartnerTests.Partner partner) : IClassFixture<PartnerTests.Partner>
 {
     private const string There = "yy-west-1",

@@ -192,7 +192,7 @@ public sealed class VaultTests(VaultWorld vault) : IClassFixture<VaultWorld>
     [Fact]
     public async Task Vault_API_reports_sealed_while_the_KMS_cannot_use_keys()
     {
-        Assert.Equal(204, (await vault.SendAsync("", "GET", "sys/health?activecode=204", null)).Status);
+        await Waiting.UntilAsync(async () => (await vault.SendAsync("", "GET", "sys/health?activecode=204", null)).Status == 204);
         Assert.Equal(400, (await vault.SendAsync("", "GET", "sys/health?activecode=much", null)).Status);
         vault.Trouble = new Trouble("the HSMs can't be used");
         await Waiting.UntilAsync(async () => await vault.SendAsync("", "GET", "sys/health", null) is (503, var answer) && answer["sealed"]!.GetValue<bool>());

@@ -9,7 +9,7 @@ namespace Strongroom.Node;
 /// <summary>The real executable, started as its launcher starts it.</summary>
 internal sealed class HsmProcess : IAsyncDisposable
 {
-    /// <summary>The installed executable where ./test has built it, which starts faster; else the one beside the tests.</summary>
+    /// <summary>The installed executable where ./test system has built it, which starts faster; else the one beside the tests.</summary>
     public static readonly string Executable = Path.Combine(
         Environment.GetEnvironmentVariable("STRONGROOM_PROGRAMS") ?? AppContext.BaseDirectory,
         "strongroom-hsm"
@@ -88,7 +88,8 @@ internal sealed class HsmProcess : IAsyncDisposable
     {
         var stat = File.ReadAllText($"/proc/{process}/stat");
         var started = stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[19];
-        return kind => Directory.EnumerateFileSystemEntries("/tmp", $"{kind}-{process}-{started}-*");
+        string[] folders = ["/tmp/", Path.GetTempPath()]; // an HSM does not get the tests' TMPDIR
+        return kind => folders.Distinct().SelectMany(folder => Directory.EnumerateFileSystemEntries(folder, $"{kind}-{process}-{started}-*"));
     }
 
     /// <summary>Finds the threads of a process that have a name.</summary>

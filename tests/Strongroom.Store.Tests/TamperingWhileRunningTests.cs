@@ -189,7 +189,7 @@ public sealed class TamperingWhileRunningTests : IAsyncLifetime
     {
         await using var intruder = await SqliteStore.OpenAsync(_cluster.Database, new(), Cancel);
         await ((IStore)intruder).CommitAsync(new([], [StoreOperation.Delete("a")]), Cancel);
-        var cause = await _store.Stopped.WaitAsync(TimeSpan.FromSeconds(60), Cancel);
+        var cause = await _store.Stopped.WaitAsync(Waiting.Limit, Cancel);
         Assert.Contains("without the head", cause.Message, StringComparison.Ordinal);
     }
 
@@ -199,7 +199,7 @@ public sealed class TamperingWhileRunningTests : IAsyncLifetime
         var old = RawDatabase.Value(Yesterday, "head");
         await using var intruder = await SqliteStore.OpenAsync(_cluster.Database, new(), Cancel);
         await ((IStore)intruder).CommitAsync(new([], [StoreOperation.Put("head", old)]), Cancel);
-        Assert.IsType<RollbackException>(await _store.Stopped.WaitAsync(TimeSpan.FromSeconds(60), Cancel));
+        Assert.IsType<RollbackException>(await _store.Stopped.WaitAsync(Waiting.Limit, Cancel));
     }
 
     [Fact]
@@ -214,7 +214,7 @@ public sealed class TamperingWhileRunningTests : IAsyncLifetime
 
     private async Task StopsAsync(params string[] anyOf)
     {
-        var cause = await _store.Stopped.WaitAsync(TimeSpan.FromSeconds(60), Cancel);
+        var cause = await _store.Stopped.WaitAsync(Waiting.Limit, Cancel);
         Assert.Contains(Assert.IsType<StoreDamagedException>(cause).What, anyOf);
         await Assert.ThrowsAsync<StoreStoppedException>(() => _store.PutAsync("late", "x"));
     }

@@ -32,7 +32,7 @@ internal sealed class WriterProcess : IDisposable
     }
 
     /// <summary>Waits for the first acknowledgement.</summary>
-    public Task StartedAsync(CancellationToken cancel) => Task.WhenAny(_first.Task, _reading).WaitAsync(TimeSpan.FromSeconds(60), cancel);
+    public Task StartedAsync(CancellationToken cancel) => Task.WhenAny(_first.Task, _reading).WaitAsync(Waiting.Limit, cancel);
 
     /// <summary>Kills the process (SIGKILL). Returns the paths of the acknowledged records and the highest sequence number.</summary>
     public async Task<(List<string> Paths, ulong Sequence)> KillAsync(CancellationToken cancel)

@@ -9,13 +9,14 @@ set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/system.sh"
 job=$root/tests/debian/$1
 require_namespaces
-"${own[@]}" bash -euc 'mount -t cgroup2 cgroup2 /mnt; mkdir "/mnt/systemd-test-$$"; rmdir "/mnt/systemd-test-$$"' ||
+"${own[@]}" bash -euc 'mount -t cgroup2 cgroup2 /mnt; rmdir "$(mktemp -d /mnt/systemd-test-XXXXXX)"' ||
     skip "this machine does not let root make control groups (cgroup v2), which systemd needs"
 install_system bookworm
 
 export root job
 exec "${own[@]}" --mount-proc bash -euc '
-    system=$root/artifacts/bookworm/root group=/mnt/tools/sys/fs/cgroup/systemd-test-$RANDOM
+    system=$root/artifacts/bookworm/root run=${TMPDIR:-$RANDOM}
+    group=/mnt/tools/sys/fs/cgroup/systemd-test-${run##*/} # ./test removes it after an interruption
     mount -t tmpfs tmpfs /mnt
     mkdir /mnt/changed /mnt/work /mnt/tools
     mount --bind "$system" /mnt/tools            # systemd-nspawn itself runs from here

@@ -37,7 +37,7 @@ second_hsm_inherits_the_module() {
 
 known_answers() {
     PATH=$DOTNET_ROOT:$PATH DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 STRONGROOM_FIPS_MODULE=$module STRONGROOM_FIPS_CONFIG=$config DOTNET_TieredPGO=0 \
-        "$repository/artifacts/bin/Strongroom.EndToEnd.Tests/release/Strongroom.EndToEnd.Tests" -noColor -namespace '*.Acvp'
+        STRONGROOM_SYSTEM_TESTS=1 "$repository/artifacts/bin/Strongroom.EndToEnd.Tests/release/Strongroom.EndToEnd.Tests" -noColor -failSkips -namespace '*.Acvp'
 }
 
 damaged_module_is_refused() {

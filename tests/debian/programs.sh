@@ -30,7 +30,7 @@ rsa_decryption() {
     ! token --decrypt --mechanism RSA-PKCS --id 02 --input-file wrong --output-file made-up
 }
 
-xunit() { "$repository/artifacts/bin/$1/release/$1" -noColor "${@:2}"; }
+xunit() { STRONGROOM_SYSTEM_TESTS=1 "$repository/artifacts/bin/$1/release/$1" -noColor -failSkips "${@:2}"; }
 
 cd /tmp || exit 1
 openssl version

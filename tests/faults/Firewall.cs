@@ -14,7 +14,7 @@ internal sealed class Firewall : IDisposable
     /// <summary>The group of processes that were not given another one.</summary>
     public const int Root = 0;
 
-    private readonly string _table = string.Create(CultureInfo.InvariantCulture, $"strongroom_{Environment.ProcessId}");
+    private readonly string _table = $"strongroom_{Guid.NewGuid():n}";
 
     public Firewall() => Nft($"add table inet {_table}; add chain inet {_table} lost {{ type filter hook output priority 0; }}");
 

@@ -25,9 +25,8 @@ check_format() {
     sdk tool restore && sdk csharpier check --use-cache bench examples src tests tools
 }
 
-check_scripts() {
-    shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/deployment.sh &&
-        tests/runner.sh
+lint_scripts() {
+    shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/{deployment,runner}.sh
 }
 
 # The test programs of the C library mostly wait, so they run beside each other.

@@ -13,13 +13,23 @@ begin_run() {
     trap 'exit 143' TERM HUP
 }
 
-# Daemons leave their process group. But they have the run's folder in their environment, or name a folder inside it on their command line.
+# Daemons leave their process group. But they have the run's folder in their environment. The supervisor and the HSMs have no
+# environment, but are programs of this clone that name a folder of the run on their command line.
 processes_of_run() {
-    (
-        unset TMPDIR
-        grep -lszxF "TMPDIR=$run_folder" /proc/[0-9]*/environ
-        grep -lszF -f - /proc/[0-9]*/cmdline <<<"$run_folder/"
-    ) | TMPDIR=/tmp cut -d / -f 3
+    local file program
+    grep -lszxF "TMPDIR=$run_folder" /proc/[0-9]*/environ | cut -d / -f 3
+    grep -lszF "$run_folder/" /proc/[0-9]*/cmdline | while read -r file; do
+        read -r -d '' program <"$file" && [[ $program == "$root/artifacts/"* ]] && cut -d / -f 3 <<<"$file"
+    done
+}
+
+# Namespaces don't contain the loop devices and control groups of interrupted system tests.
+remove_kernel_objects() {
+    local device file
+    losetup --list --noheadings --raw --output NAME,BACK-FILE | while read -r device file; do
+        [[ $file != "$run_folder/"* ]] || losetup --detach "$device"
+    done
+    find /sys/fs/cgroup/{,unified/}"systemd-test-${run_folder##*/}" -depth -type d -delete
 }
 
 end_run() {
@@ -35,6 +45,7 @@ end_run() {
         kill -KILL "${left[@]}"
         sleep 0.1
     done
+    [ "$(id -u)" -ne 0 ] || remove_kernel_objects
     rm -rf --one-file-system "$run_folder"
 }
 

@@ -12,7 +12,7 @@ read_table() {
     while read -r name tier seconds needs command; do
         [[ -n $name && $name != "#"* ]] || continue
         [[ $tier =~ ^(quick|system|soak|build)$ && $seconds =~ ^[0-9]+$ && -n $command && -z ${tier_of[$name]:-} ]] ||
-            fail "tests/suites.txt: the row $name needs a new name, a tier, seconds, needs and a command"
+            fail "tests/suites.txt: the row $name is invalid, or its name is used twice. Expected: NAME TIER SECONDS NEEDS COMMAND"
         [ "$needs" != - ] || needs=
         if [[ $command == "xunit "* ]]; then
             read -r _ project _ <<<"$command"

@@ -73,10 +73,17 @@ public sealed class ClusterControl(Layout layout)
         var backup = WriteBackupAsync(control, cluster, file, withKms, cancel);
         while (report is not null && await Task.WhenAny(backup, Task.Delay(TimeSpan.FromMilliseconds(500), cancel)).ConfigureAwait(false) != backup)
         {
-            var counters = (await DescribeHsmAsync(hsm, cancel).ConfigureAwait(false)).Counters.ToDictionary(counter => counter.Name, counter => counter.Value);
-            report(
-                $"backing up: {counters.GetValueOrDefault("strongroom_copied_records")} records; the cluster has {counters.GetValueOrDefault("strongroom_keys")} keys"
-            );
+            try
+            {
+                var counters = (await DescribeHsmAsync(hsm, cancel).ConfigureAwait(false)).Counters.ToDictionary(counter => counter.Name, counter => counter.Value);
+                report(
+                    $"backing up: {counters.GetValueOrDefault("strongroom_copied_records")} records; the cluster has {counters.GetValueOrDefault("strongroom_keys")} keys"
+                );
+            }
+            catch (HsmUnreachableException)
+            {
+                // A busy HSM may not report its progress in time. If the HSM has ended, the backup fails too.
+            }
         }
 
         return await backup.ConfigureAwait(false);

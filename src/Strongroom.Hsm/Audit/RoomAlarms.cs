@@ -36,11 +36,12 @@ internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
         {
             _fullSince = options.Clock.GetUtcNow();
             _isUnlogged = options.WhenFull == AuditFull.Continue;
-            options.Notice(_isUnlogged ? $"audit: {Unlogged}" : "audit: the log is full; operations are refused");
             if (_isUnlogged)
             {
                 LogAlarm(Unlogged);
             }
+
+            options.Notice(_isUnlogged ? $"audit: {Unlogged}" : "audit: the log is full; operations are refused");
         }
     }
 

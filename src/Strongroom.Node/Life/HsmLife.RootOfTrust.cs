@@ -89,7 +89,7 @@ internal sealed partial class HsmLife
             throw new NotNowException($"this is {_state.Hsm.Hsm}, not {hsm}; nothing was zeroized");
         }
 
-        // The command that asks for this destroys the files too, so this process can remove its keys from memory without waiting for the disk.
+        // The command `strongroom-hsm zeroize` destroys the files too, so this process can remove its keys from memory without waiting for the disk.
         _ = await DestroyAsync(reason, ZeroizeWithin).ConfigureAwait(false);
     }
 
@@ -123,9 +123,10 @@ internal sealed partial class HsmLife
         _steps.TryFail($"this HSM was zeroized {reason}");
         Log.Zeroized(_logger, reason);
 
-        // The next start completes the slower parts, and reports any failure.
+        // The next start completes the slower parts, and reports any failure. Only the files justify a long wait with keys in memory.
         var all = Task.WhenAll(destruction, Task.Run(() => RecordAsync(AuditOperation.EraseHsm, $"{_state.Hsm.Hsm} zeroized {reason}")));
-        await Task.WhenAny(all, Task.Delay(within, _clock)).ConfigureAwait(false);
+        await Task.WhenAny(destruction, Task.Delay(within - ZeroizeWithin, _clock)).ConfigureAwait(false);
+        await Task.WhenAny(all, Task.Delay(ZeroizeWithin, _clock)).ConfigureAwait(false);
         _zeroized.TrySetResult();
         return destruction.IsCompletedSuccessfully && await destruction.ConfigureAwait(false) is null;
     }

@@ -46,7 +46,7 @@ internal sealed class WriterProcess : IDisposable
     /// <summary>Waits until the process ends by itself. Returns the acknowledged events.</summary>
     public async Task<IReadOnlyList<(ulong Thread, ulong Number)>> EndAsync()
     {
-        await _process.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(1));
+        await _process.WaitForExitAsync().WaitAsync(Waiting.Limit);
         await _reading;
         return _acknowledged;
     }

@@ -34,6 +34,8 @@ public sealed class LostFileTests : IAsyncLifetime
     [InlineData("cut")]
     public async Task Error_names_the_damaged_file(string change)
     {
+        // After this head, the log's loop has nothing to write while the file is changed.
+        await _log.Log.SignHeadAsync(TestContext.Current.CancellationToken);
         var path = _log.Segments().Last(segment => new FileInfo(segment.Path).Length > 0).Path;
         switch (change)
         {
@@ -63,7 +65,7 @@ public sealed class LostFileTests : IAsyncLifetime
             await Record.ExceptionAsync(async () => await _log.Log.SettleAsync());
         }
 
-        var cause = Assert.IsType<AuditFailedException>(await _log.Log.Broken.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken));
+        var cause = Assert.IsType<AuditFailedException>(await _log.Log.Broken.WaitAsync(Waiting.Limit, TestContext.Current.CancellationToken));
         Assert.StartsWith(path, cause.Message, StringComparison.Ordinal);
     }
 }

@@ -5,12 +5,17 @@ using System.Text;
 namespace Strongroom.Aws.Tests.Serving;
 
 /// <summary>Clients that know the id of an access key but not its secret, and send only a part of the announced body.</summary>
+[Collection(typeof(Alone))]
 public sealed class UnfinishedBodyTests(ServedApi api)
 {
     private const int Sent = 500_000;
 
     // Together the bodies are larger than the server's memory limit for incomplete bodies.
     private const int Uploads = 100;
+
+    /// <summary>The memory limit applies to the whole process, so these uploads would displace those of other tests.</summary>
+    [CollectionDefinition(DisableParallelization = true)]
+    public sealed class Alone;
 
     [Fact]
     public async Task Oldest_incomplete_bodies_are_refused_first_and_other_requests_are_served()
@@ -42,8 +47,16 @@ public sealed class UnfinishedBodyTests(ServedApi api)
         var time = DateTime.UtcNow.ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
         var headers =
             $"POST / HTTP/1.1\r\nHost: {api.Url.Authority}\r\nX-Amz-Target: BaldrApiService.DescribeClusters\r\nX-Amz-Date: {time}\r\n"
-            + $"Authorization: AWS4-HMAC-SHA256 Credential={api.Admin.Id}/{time[..8]}/{ServedApi.Region}/cloudhsm/aws4_request, SignedHeaders=host;x-amz-date;x-amz-target, Signature={new string('0', 64)}\r\nContent-Length: {Sent + 1}\r\n\r\n";
-        await connection.GetStream().WriteAsync(Encoding.ASCII.GetBytes(headers + new string('x', Sent)), TestContext.Current.CancellationToken);
+            + $"Authorization: AWS4-HMAC-SHA256 Credential={api.Admin.Id}/{time[..8]}/{ServedApi.Region}/cloudhsm/aws4_request, SignedHeaders=host;x-amz-date;x-amz-target, Signature={new string('0', 64)}\r\nContent-Length: {Sent + 1}\r\nExpect: 100-continue\r\n\r\n";
+        var (stream, cancel) = (connection.GetStream(), TestContext.Current.CancellationToken);
+        await stream.WriteAsync(Encoding.ASCII.GetBytes(headers), cancel);
+
+        // The server sends this when it begins to read the body. So its handlers start in the order of the uploads.
+        var expected = "HTTP/1.1 100 Continue\r\n\r\n"u8.ToArray();
+        var answer = new byte[expected.Length];
+        await stream.ReadExactlyAsync(answer, cancel);
+        Assert.Equal(expected, answer);
+        await stream.WriteAsync(Encoding.ASCII.GetBytes(new string('x', Sent)), cancel);
         return connection;
     }
 }

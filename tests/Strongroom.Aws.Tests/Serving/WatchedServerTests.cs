@@ -18,7 +18,7 @@ public sealed class WatchedServerTests : IAsyncLifetime
     {
         var cancel = TestContext.Current.CancellationToken;
         using var http = new HttpClient { BaseAddress = _api.Url };
-        using var healthy = await http.GetAsync(new Uri("/healthz", UriKind.Relative), cancel);
+        using var healthy = await Waiting.ForAsync(() => http.GetAsync(new Uri("/healthz", UriKind.Relative), cancel), answer => answer.IsSuccessStatusCode);
         Assert.Equal((200, "ok\n"), ((int)healthy.StatusCode, await healthy.Content.ReadAsStringAsync(cancel)));
 
         // The AWS CLI sends this request for the bucket "healthz" when its shell sets this server as the endpoint of all services.

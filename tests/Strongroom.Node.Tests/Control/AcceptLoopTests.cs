@@ -24,7 +24,7 @@ public sealed class AcceptLoopTests
         var loop = new AcceptLoop(AcceptAsync, ServeAsync, most: 1, NullLogger.Instance);
         await using (loop)
         {
-            await served.Task.WaitAsync(TimeSpan.FromMinutes(1), Cancel);
+            await served.Task.WaitAsync(Waiting.Limit, Cancel);
         }
 
         async ValueTask<Socket> AcceptAsync(CancellationToken stopping)

@@ -103,7 +103,7 @@ public sealed class ZeroizeTests
         var guess = hsm.DoAsync("unseal", "a wrong passphrase\n");
         await Waiting.UntilAsync(() => guess.IsCompleted || Directory.GetFiles(hsm.State, "zeroized*").Length > 0);
 
-        await RealTime.PassAsync(TimeSpan.FromSeconds(3)); // longer than an HSM waits for the command of an operator
+        await RealTime.PassAsync(TimeSpan.FromSeconds(3)); // longer than the second that an HSM waits after `strongroom-hsm zeroize`
         File.Delete(gate);
         await guess;
         Assert.Equal(3, await hsm.Process.ExitAsync());
@@ -125,7 +125,7 @@ public sealed class ZeroizeTests
         File.CreateSymbolicLink(gate, mark);
         var zeroizing = admin.CallAsync<ZeroizeAsAdminRequest, ZeroizeAsAdminReply>(new(hsm.Hsm), Cancel);
         await Waiting.UntilAsync(() => zeroizing.IsCompleted || File.Exists(mark));
-        await RealTime.PassAsync(TimeSpan.FromSeconds(8)); // longer than an HSM that has failed runs on
+        await RealTime.PassAsync(TimeSpan.FromSeconds(8)); // longer than the 5 seconds after which a failed HSM exits
         Assert.NotEmpty(Directory.GetFiles(hsm.State, "root.*"));
         File.Delete(gate);
 

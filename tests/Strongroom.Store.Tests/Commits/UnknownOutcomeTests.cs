@@ -83,7 +83,7 @@ public sealed class UnknownOutcomeTests : IAsyncLifetime
             _shared.IsAway = true;
             return happened;
         };
-        var result = await AppendAsync().WaitAsync(TimeSpan.FromSeconds(30), Cancel);
+        var result = await AppendAsync().WaitAsync(Waiting.Limit, Cancel);
         Assert.Equal(ChangeStatus.Unknown, result.Status);
 
         (_shared.NoAnswer, _shared.IsAway) = (_ => null, false);
@@ -110,7 +110,7 @@ public sealed class UnknownOutcomeTests : IAsyncLifetime
             _shared.IsAway = true;
             return null;
         };
-        await Assert.ThrowsAsync<StoreAwayException>(() => AppendAsync().WaitAsync(TimeSpan.FromSeconds(30), Cancel));
+        await Assert.ThrowsAsync<StoreAwayException>(() => AppendAsync().WaitAsync(Waiting.Limit, Cancel));
 
         (_shared.NoAnswer, _shared.IsAway) = (_ => null, false);
         Assert.Equal(ChangeStatus.Committed, (await AppendAsync()).Status);

@@ -28,7 +28,7 @@ public sealed class SqlitePollerTests : IDisposable
         await using var poller = new SqlitePoller(() => Throw(faults), turns, new SqliteReader(_files), Revision.None, _options);
         poller.Start();
         await ((IStore)store).CommitAsync(new([], [StoreOperation.Put("a", "1"u8.ToArray())]), Cancel);
-        await poller.WhenAfterAsync(Revision.None, Cancel).AsTask().WaitAsync(TimeSpan.FromMinutes(1), Cancel);
+        await poller.WhenAfterAsync(Revision.None, Cancel).AsTask().WaitAsync(Waiting.Limit, Cancel);
         Assert.Empty(faults);
     }
 
@@ -45,7 +45,7 @@ public sealed class SqlitePollerTests : IDisposable
         );
         poller.Start();
         var found = await Assert.ThrowsAsync<StoreException>(() =>
-            poller.WhenAfterAsync(Revision.None, Cancel).AsTask().WaitAsync(TimeSpan.FromMinutes(1), Cancel)
+            poller.WhenAfterAsync(Revision.None, Cancel).AsTask().WaitAsync(Waiting.Limit, Cancel)
         );
         Assert.Contains("a defect", found.Message, StringComparison.Ordinal);
     }

@@ -29,7 +29,7 @@ public sealed class SqliteStoreTests : StoreContract
         await using var watch = Store.Watch("", await PutAsync("a", "1"));
         var waiting = watch.WaitAsync(Cancel).AsTask();
         await ((IStore)other).CommitAsync(new([], [StoreOperation.Put("b", Bytes("2"))]), Cancel);
-        await waiting.WaitAsync(TimeSpan.FromSeconds(60), Cancel);
+        await waiting.WaitAsync(Waiting.Limit, Cancel);
         Assert.Equal("b", Assert.Single((await watch.CatchUpAsync(Cancel)).Changes!).Path);
     }
 
@@ -101,6 +101,7 @@ public sealed class SqliteStoreTests : StoreContract
     }
 
     [Fact]
+    [SystemTest(Needs.RealTime)]
     public async Task Turn_is_refused_with_the_reason_after_the_time_limit_and_released_when_it_comes()
     {
         await using var other = await SqliteStore.OpenAsync(Database, new() { TurnDeadline = TimeSpan.FromSeconds(2) }, Cancel);
