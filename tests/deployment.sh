@@ -29,7 +29,7 @@ decrypts() {
         cmp message decrypted
 }
 
-hsm_processes() { grep -lszF --file=- /proc/[0-9]*/cmdline <<<"$dir/hsms/" | cut -d / -f 3; }
+hsm_processes() { grep -lsz "$dir/hsm[s]/" /proc/[0-9]*/cmdline | cut -d / -f 3; } # the brackets keep grep from finding itself
 
 # A stopped HSM keeps its connections and never answers. A killed one would be back at once.
 signs_while_each_hsm_is_stopped() {

@@ -12,7 +12,7 @@ suites() { printf '%s\n' "$@" >tests/suites.txt; }
 
 ends_with() { # EXIT-CODE TEXT [ARGUMENT…]: the last line of ./test contains the text
     local code
-    ./test "${@:3}" >output 2>&1
+    bash test "${@:3}" >output 2>&1
     code=$?
     [ "$code" -eq "$1" ] && tail -n 1 output | grep -qF -- "$2" || { echo "exit code $code" && sed 's/^/  | /' output && false; }
 }
@@ -56,7 +56,7 @@ signal_ends_everything() { # SIGNAL TIER [ARGUMENT]
     cp "$(command -v tail)" artifacts
     suites "one $2 1 - exec 7>alive; flock 7; env -i sleep 600 & setsid sleep 600 & touch \$TMPDIR/f; setsid env -i $clone/artifacts/tail -f \$TMPDIR/f & echo \$TMPDIR >started; wait"
     set -m # without job control, a background job ignores SIGINT
-    ./test "${@:3}" >output 2>&1 &
+    bash test "${@:3}" >output 2>&1 &
     run=$!
     set +m
     until [ -s started ] || ! kill -0 "$run"; do sleep 0.1; done

@@ -42,9 +42,7 @@ public sealed class MtlsStoreTests(TestHsm customer) : IClassFixture<TestHsm>
         {
             // Retries would take an hour.
             await using var client = new HsmClient(KmsUserLogin.Options(refused) with { ReachWithin = TimeSpan.FromHours(1) });
-            var refusal = await Assert.ThrowsAsync<HsmUnreachableException>(() =>
-                client.EchoAsync(new byte[1], cancel).WaitAsync(Waiting.Limit, cancel)
-            );
+            var refusal = await Assert.ThrowsAsync<HsmUnreachableException>(() => client.EchoAsync(new byte[1], cancel).WaitAsync(Waiting.Limit, cancel));
             Assert.True(refusal.IsCertificateRefused);
 
             var failure = await Assert.ThrowsAsync<KeyStoreFailure>(() => ConnectAsync(refused));

@@ -11,11 +11,16 @@ build_installed_programs() {
     compiled=ahead with_solution=true build_if_needed
 }
 
-# Runs the quick tests of a project, or its system tests.
+# Runs the quick tests of a project, or its system tests. A row that has filters chooses its tests itself, because xunit would run the
+# tests that match any one of several -trait options.
 xunit() { # PROJECT [FILTER…]
     local name=Strongroom.$1.Tests options=(-noColor -longRunning 300)
     shift
-    if [ "$tier" = quick ]; then options+=(-trait- 'Needs=*'); else options+=(-trait 'Needs=*'); fi
+    if [ "$tier" = quick ]; then
+        options+=(-trait- 'Needs=*')
+    elif [ $# -eq 0 ]; then
+        options+=(-trait 'Needs=*')
+    fi
     [ -z "${STRONGROOM_SOAK:-}" ] || options+=(-explicit on)
     DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x1000 "artifacts/bin/$name/release/$name" "${options[@]}" "$@"
 }

@@ -75,7 +75,10 @@ public sealed class ClusterControl(Layout layout)
         {
             try
             {
-                var counters = (await DescribeHsmAsync(hsm, cancel).ConfigureAwait(false)).Counters.ToDictionary(counter => counter.Name, counter => counter.Value);
+                var counters = (await DescribeHsmAsync(hsm, cancel).ConfigureAwait(false)).Counters.ToDictionary(
+                    counter => counter.Name,
+                    counter => counter.Value
+                );
                 report(
                     $"backing up: {counters.GetValueOrDefault("strongroom_copied_records")} records; the cluster has {counters.GetValueOrDefault("strongroom_keys")} keys"
                 );

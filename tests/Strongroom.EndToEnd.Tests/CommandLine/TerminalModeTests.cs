@@ -20,7 +20,7 @@ public sealed class TerminalModeTests : IDisposable
     public void No_escape_sequence_precedes_the_output(string command, string begin)
     {
         using var terminal = Start($"{Built}/{command}");
-        terminal.Await("ended");
+        terminal.Await("FINISHED");
 
         Assert.StartsWith(begin, terminal.Text, StringComparison.Ordinal);
         AssertUnchanged(terminal);
@@ -34,14 +34,14 @@ public sealed class TerminalModeTests : IDisposable
         terminal.Type("passphrase\r");
         terminal.Await("again");
         terminal.Type("\u0003");
-        terminal.Await("ended");
+        terminal.Await("FINISHED");
 
         AssertUnchanged(terminal);
     }
 
     private PseudoTerminal Start(string command) =>
         new(
-            $"trap : INT; stty -g >{_scratch["before"]}; {command}; stty -g >{_scratch["after"]}; echo ended",
+            $"trap : INT; stty -g >{_scratch["before"]}; {command}; stty -g >{_scratch["after"]}; echo FINISHED",
             new Dictionary<string, string> { ["SHELL"] = "/bin/sh" }
         );
 

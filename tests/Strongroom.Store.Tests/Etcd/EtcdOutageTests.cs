@@ -54,19 +54,20 @@ public sealed class EtcdOutageTests(SharedEtcd shared)
         using var watches = new BrokenWatches(etcd.Addresses[0]);
         await using var store = await NewStoreAsync(etcd);
         watches.BreakNext();
-        await using var watch = store.Watch("", await PutAsync(store, "a", "0"));
+        var first = await PutAsync(store, "a", "0");
+        await using var watch = store.Watch("", first);
         var waiting = watch.WaitAsync(Cancel).AsTask();
         await Waiting.UntilAsync(() => watches.Broken == 1);
         await PutAsync(store, "a", "1");
         await waiting.WaitAsync(Waiting.Limit, Cancel);
         Assert.Equal("1", await OnlyChangeAsync(watch));
 
-        // A writer that has to wait for its turn watches the queue of writers.
+        // After a conflict, a writer stays in the queue until its turn ends. The writer behind it watches the queue.
         await using var other = await new EtcdStoreKind().OpenAsync(etcd.Location("cluster-test"), Cancel);
         await using var turn = await store.TakeTurnAsync(Cancel);
+        Assert.Equal(CommitStatus.Conflict, (await turn.CommitAsync(new([new("a", first)], [StoreOperation.Put("a", "2"u8.ToArray())]), Cancel)).Status);
         watches.BreakNext();
-        var next = await Record.ExceptionAsync(async () => await (await other.TakeTurnAsync(Cancel)).DisposeAsync());
-        Assert.True(next is null or StoreAwayException { Fatal: false }, $"{next}");
+        await PutAsync(other, "b", "0");
         Assert.Equal(2, watches.Broken);
     }
 

@@ -44,9 +44,7 @@ public sealed class SqlitePollerTests : IDisposable
             _options
         );
         poller.Start();
-        var found = await Assert.ThrowsAsync<StoreException>(() =>
-            poller.WhenAfterAsync(Revision.None, Cancel).AsTask().WaitAsync(Waiting.Limit, Cancel)
-        );
+        var found = await Assert.ThrowsAsync<StoreException>(() => poller.WhenAfterAsync(Revision.None, Cancel).AsTask().WaitAsync(Waiting.Limit, Cancel));
         Assert.Contains("a defect", found.Message, StringComparison.Ordinal);
     }
 
