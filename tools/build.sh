@@ -9,7 +9,7 @@ build_log=$root/artifacts/build.log
 
 # Runs dotnet with settings for short-lived programs. The runtime then collects no profiles, and compiles only very hot methods again. The
 # compilers need about a third less time.
-sdk() { DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x1000 DOTNET_gcConcurrent=0 dotnet "$@"; }
+sdk() { DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x1000 DOTNET_gcConcurrent=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 dotnet "$@"; }
 
 say() { printf '%s\n' "strongroom: $*" >&2; }
 fail() { say "$@"; exit 1; }
