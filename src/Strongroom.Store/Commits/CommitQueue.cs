@@ -80,14 +80,15 @@ internal sealed class CommitQueue(Task<StoreException> stopped)
         _single = members.Count;
     }
 
-    /// <summary>Refuses all waiting changes.</summary>
-    public void RefuseAll(StoreException cause)
+    /// <summary>Takes all waiting changes out of the queue.</summary>
+    public List<PendingChange> TakeAll()
     {
-        _putOff.ForEach(pending => pending.Refuse(cause));
+        var all = _putOff;
         _putOff = [];
         while (_new.Reader.TryRead(out var pending))
         {
-            pending.Refuse(cause);
+            all.Add(pending);
         }
+        return all;
     }
 }

@@ -119,8 +119,10 @@ public sealed class Committer : IAsyncDisposable
                 }
                 catch (StoreException passing) when (!passing.Fatal)
                 {
-                    GiveUpUnanswered(); // first, because these changes may have been committed
-                    _queue.RefuseAll(passing);
+                    // A caller may send its next change as soon as it has its answer. That change must be tried, not refused with this error.
+                    var waiting = _queue.TakeAll();
+                    GiveUpUnanswered(); // before the refusals, because these changes may have been committed
+                    waiting.ForEach(pending => pending.Refuse(passing));
                 }
             }
         }
@@ -135,7 +137,8 @@ public sealed class Committer : IAsyncDisposable
             Stop(new StoreException($"the committer failed: {fault.Message}", fault));
         }
 #pragma warning restore CA1031
-        _queue.RefuseAll(new StoreStoppedException(Stopped.Result));
+        var stopped = new StoreStoppedException(Stopped.Result);
+        _queue.TakeAll().ForEach(pending => pending.Refuse(stopped));
     }
 
     private void Look()

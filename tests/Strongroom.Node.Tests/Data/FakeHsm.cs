@@ -136,7 +136,7 @@ internal sealed class FakeHsm : IDisposable
                     break;
                 case Function.Attach:
                     Attaching?.Invoke();
-                    writer.Reply(reply, head.Id, 1, 1, new AttachReply(false, null));
+                    writer.Reply(reply, head.Id, 1, 1, new AttachReply(false, "the fake knows no ticket"));
                     break;
                 case var _ when IsBehind:
                     writer.Refusal(reply, head.Id, (ulong)Status.Behind, 1, 1, "behind");

@@ -78,17 +78,22 @@ public sealed class UnknownOutcomeTests : IAsyncLifetime
     [InlineData(false)]
     public async Task Outcome_is_unknown_when_the_store_fails_without_a_reply(bool happened)
     {
-        _shared.NoAnswer = _ =>
+        // Each second change is sent while the committer may still be answering the callers of the failed commit.
+        const int Rounds = 100;
+        for (var round = 0; round < Rounds; round++)
         {
-            _shared.IsAway = true;
-            return happened;
-        };
-        var result = await AppendAsync().WaitAsync(Waiting.Limit, Cancel);
-        Assert.Equal(ChangeStatus.Unknown, result.Status);
+            _shared.NoAnswer = _ =>
+            {
+                _shared.IsAway = true;
+                return happened;
+            };
+            var result = await AppendAsync().WaitAsync(Waiting.Limit, Cancel);
+            Assert.Equal(ChangeStatus.Unknown, result.Status);
 
-        (_shared.NoAnswer, _shared.IsAway) = (_ => null, false);
-        Assert.Equal(ChangeStatus.Committed, (await AppendAsync()).Status);
-        Assert.Equal(happened ? "xx" : "x", _records.Texts["log"]);
+            (_shared.NoAnswer, _shared.IsAway) = (_ => null, false);
+            Assert.Equal(ChangeStatus.Committed, (await AppendAsync()).Status);
+        }
+        Assert.Equal(new string('x', happened ? 2 * Rounds : Rounds), _records.Texts["log"]);
     }
 
     [Fact]
