@@ -7,14 +7,15 @@ cd "$root" || exit 1
 out=$root/artifacts/coverage
 rm -rf "$out" && mkdir -p "$out" || exit 1
 
+# The architecture tests read the assemblies, and would find the calls that the measurement adds.
 say "building and running the tests; their output is in $out/tests.log"
 Coverage=true RunAnalyzers=false sdk test --solution Strongroom.slnx --results-directory "$out/results" --no-ansi \
     --coverlet --coverlet-output-format cobertura --coverlet-include '[Strongroom.*]*' --coverlet-include '[strongroom*]*' \
     --coverlet-include '[cloudhsm-cli]*' --coverlet-exclude-by-file '**/*.g.cs' --coverlet-exclude-by-file '**/tests/**' \
-    --coverlet-single-hit >"$out/tests.log" 2>&1
+    --coverlet-single-hit --filter-not-namespace Strongroom.Architecture.Tests >"$out/tests.log" 2>&1
 code=$?
 sdk tool exec --yes dotnet-reportgenerator-globaltool@5.6.0 -- "-reports:$out/results/**/*.xml" "-targetdir:$out" \
-    '-reporttypes:Html;TextSummary;Cobertura' -verbosity:Error || fail "no report was written; see $out/tests.log"
+    '-reporttypes:Html;TextSummary;Cobertura' >"$out/report.log" || fail "no report was written; see the logs in $out"
 
 grep -E '^[^ ]+ +[0-9.]+%$' "$out/Summary.txt" | awk '{ printf "%-26s %6s of the lines\n", $1, $2 }'
 say "each line is shown in $out/index.html"

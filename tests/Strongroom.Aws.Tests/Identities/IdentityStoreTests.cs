@@ -25,6 +25,26 @@ public sealed class IdentityStoreTests : IDisposable
     }
 
     [Fact]
+    public void Frozen_store_takes_only_changes_of_other_servers_and_drops_its_own_when_it_thaws()
+    {
+        using var store = new IdentityStore(_folder);
+        var account = store.Change(record => record).Accounts[0];
+        store.Common = store.Change(record => record.WithUser(account, "shared", Now).WithUser(account, "leaving", Now));
+        store.Change(record => record.WithUser(account, "unshared", Now));
+        store.Freeze();
+
+        Assert.Throws<IdentityException>(() => store.Change(record => record.WithUser(account, "late", Now)));
+        store.Receive(WithoutLeaving);
+        store.Common = WithoutLeaving(store.Common);
+        Assert.Equal(["shared", "unshared"], store.Read().Record.Users.Select(user => user.Name));
+
+        store.Thaw();
+        Assert.Equal(["shared", "again"], store.Change(record => record.WithUser(account, "again", Now)).Users.Select(user => user.Name));
+
+        IdentityRecord WithoutLeaving(IdentityRecord record) => record.WithoutUser(record.Find(account, "leaving"));
+    }
+
+    [Fact]
     public async Task First_simultaneous_commands_use_the_same_key()
     {
         for (var turn = 0; turn < 10; turn++)

@@ -4,6 +4,7 @@ using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Tests.Cluster;
+using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Tests.Lifecycle;
 
@@ -65,6 +66,19 @@ public sealed class NewOwnerTests
         Assert.Equal(Refusals.NewOwnerUnknown, (await DeleteAsync(hsm, admin, "alice", "admin")).Cause);
         Assert.Equal(Refusals.UserUnknown, (await DeleteAsync(hsm, admin, "admin", "bob")).Cause);
         Assert.Equal([key], hsm.Find(alice));
+    }
+
+    [Fact]
+    public async Task Keys_stay_with_their_user_when_the_new_owner_is_deleted_at_the_same_time()
+    {
+        await using TestHsm hsm = await TestHsm.StartAsync("alice", "bob");
+        ObjectHandle key = await hsm.AesAsync(await hsm.UserAsync("alice"), Stored);
+        TestInstance admin = await hsm.AdminAsync();
+        string heir = hsm.Module.Parts.State.Users.Find(Role.CryptoUser, "bob")!.Path;
+        hsm.Meanwhile = () => hsm.WriteElsewhereAsync(Change.Delete(heir));
+
+        Assert.Equal(Refusals.NewOwnerUnknown, (await DeleteAsync(hsm, admin, "alice", "bob")).Cause);
+        Assert.Equal([key], hsm.Find(await hsm.UserAsync("alice")));
     }
 
     private static ValueTask<Outcome<int>> DeleteAsync(TestHsm hsm, TestInstance who, string name, string newOwner) =>

@@ -1,0 +1,33 @@
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Tests.Cluster;
+
+namespace Strongroom.Hsm.Tests.Sessions;
+
+public sealed class SweeperTests
+{
+    [Fact]
+    public async Task Sweep_destroys_only_the_session_keys_of_instances_that_have_left()
+    {
+        await using TestHsm hsm = await TestHsm.StartAsync("alice");
+        (TestInstance leaving, TestInstance staying) = (await hsm.UserAsync("alice"), await hsm.UserAsync("alice"));
+        RawAttribute encrypts = AttributeType.Encrypt.Is(true);
+        ObjectHandle stored = await hsm.AesAsync(leaving, encrypts, AttributeType.Token.Is(true));
+        ObjectHandle kept = await hsm.AesAsync(staying, encrypts);
+        await hsm.AesAsync(leaving, encrypts);
+        Assert.Equal(2, hsm.Find(leaving).Count);
+        hsm.Module.Logins.Detach(leaving.Caller);
+
+        // The sweeper's timer starts in the background, so one step of the clock may come too early for it.
+        await Waiting.UntilAsync(() =>
+        {
+            hsm.Clock.Advance(SessionLimits.Linger / 6);
+            return leaving.Caller.Objects.Count == 0;
+        });
+
+        Assert.Equal([stored, kept], hsm.Find(staying).OrderBy(handle => handle != stored));
+        Assert.All([stored, kept], key => Assert.True(hsm.Perform(staying, Use.Encrypt, TestCalls.AesCbcPad, key, [1]).IsOk));
+    }
+}
