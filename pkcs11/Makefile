@@ -1,6 +1,6 @@
 # make            build/libstrongroom_pkcs11.so, build/cloudhsm.so, the OpenSSL engine, and
 #                 build/provider/cloudhsm.so, the OpenSSL provider
-# make test       its tests against mock servers
+# make test       its tests against mock servers; with STRONGROOM_SYSTEM_TESTS=1 also those that need real time
 # make live       its tests against the HSM that $STRONGROOM_PKCS11_CONFIG names
 # make SAN=address,undefined test (or thread)   the same under sanitizers, in build/SAN
 # make CC=aarch64-linux-gnu-gcc OPENSSL_ROOT=FOLDER OUT=FOLDER   for another processor; OPENSSL_ROOT has its unpacked libssl-dev

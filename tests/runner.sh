@@ -3,7 +3,12 @@
 set -uo pipefail
 root=$(readlink -f "$(dirname "$0")/..")
 . "$root/tests/debian/check.sh"
-unset CI STRONGROOM_IN_LAYER STRONGROOM_SOAK
+
+# Linux allows only two overlays on each other, and a container's root is already one. So this script leaves the layer that it runs in.
+if [ -n "${STRONGROOM_IN_LAYER:-}" ]; then
+    exec env -u STRONGROOM_IN_LAYER unshare --mount sh -ec 'umount --lazy /var /etc /usr; exec "$0"' "$root/tests/runner.sh"
+fi
+unset CI STRONGROOM_SOAK
 clone=$(mktemp -d) && cd "$clone" || exit 1
 trap 'rm -rf "$clone"' EXIT
 mkdir tests tools && cp "$root"/{test,global.json,Strongroom.slnx} . && cp -r "$root"/tools/{test,*.sh,*.txt} tools || exit 1
@@ -49,20 +54,23 @@ check "an unknown tier is refused" ends_with 1 "the row one is invalid"
 suites "one system 1 root touch /usr/probe-$$ /etc/probe-$$ /var/probe-$$ /run/probe-$$ && ! /usr/sbin/policy-rc.d sshd start"
 check "system tests change only their layer, and can't start services" eval 'ends_with 0 "1 passed, 0 failed" system && ! compgen -G "/*/probe-$$"'
 
+suites "one system 1 root mkdir -p artifacts/bin artifacts/trixie/root"
+chown nobody .
+check "root returns its build output to the clone's owner, but not the Debian systems" \
+    eval 'ends_with 0 "1 passed" system && [ "$(stat -c %U artifacts/{bin,trixie/root,system} | xargs)" = "nobody root root" ]'
+
 # The suite starts a child, a daemon, and a daemon without an environment like an HSM. Each of them holds the lock "alive".
 signal_ends_everything() { # SIGNAL TIER [ARGUMENT]
     local run reader code
     rm -f started
     cp "$(command -v tail)" artifacts
     suites "one $2 1 - exec 7>alive; flock 7; env -i sleep 600 & setsid sleep 600 & touch \$TMPDIR/f; setsid env -i $clone/artifacts/tail -f \$TMPDIR/f & echo \$TMPDIR >started; wait"
-    set -m # without job control, a background job ignores SIGINT
-    bash test "${@:3}" >output 2>&1 &
+    env --default-signal=INT bash test "${@:3}" >output 2>&1 & # background jobs inherit an ignored SIGINT
     run=$!
-    set +m
-    until [ -s started ] || ! kill -0 "$run"; do sleep 0.1; done
+    until [ -s started ]; do kill -0 "$run" && sleep 0.1 || return; done
     tail -f "$(<started)/f" & # a person who reads a log
     reader=$!
-    until grep -qs tail "/proc/$reader/comm"; do sleep 0.1; done
+    until grep -qs tail "/proc/$reader/comm"; do kill -0 "$reader" && sleep 0.1 || return; done
     kill "-$1" "$run"
     ! wait "$run" && flock --wait 60 alive true && [ ! -e "$(<started)" ]
     code=$?

@@ -36,7 +36,9 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run
       - uses: actions/upload-artifact@v4
-        if: failure()
+        if: failure() || cancelled()
         with:
           name: logs
-          path: artifacts/test/*.log
+          path: |
+            artifacts/*.log
+            artifacts/test/*.log

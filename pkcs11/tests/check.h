@@ -40,9 +40,12 @@ __attribute__((weak)) _Atomic unsigned check_failed_here, check_tests_passed, ch
 
 // For a test that relies on one of the library's time limits, such as the one after which it leaves a silent HSM. A very
 // busy machine can exceed these limits, so only the system tests run it.
-#define RUN_IN_REAL_TIME(test)                                \
-  do {                                                        \
-    if (getenv("STRONGROOM_SYSTEM_TESTS") != NULL) RUN(test); \
+#define RUN_IN_REAL_TIME(test)                                            \
+  do {                                                                    \
+    if (getenv("STRONGROOM_SYSTEM_TESTS") != NULL)                        \
+      RUN(test);                                                          \
+    else                                                                  \
+      printf("left to ./test system: %s needs real time\n", #test);       \
   } while (0)
 
 #define CHECK_END()                                                                                      \

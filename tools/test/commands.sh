@@ -11,8 +11,7 @@ build_installed_programs() {
     compiled=ahead with_solution=true build_if_needed
 }
 
-# Runs the quick tests of a project, or its system tests. A row that has filters chooses its tests itself, because xunit would run the
-# tests that match any one of several -trait options.
+# Runs the quick tests of a project, or its system tests. With filters, no trait Needs is added, because xunit combines -trait options with OR.
 xunit() { # PROJECT [FILTER…]
     local name=Strongroom.$1.Tests options=(-noColor -longRunning 300)
     shift
@@ -39,14 +38,14 @@ library_tests() { # [VARIABLE=VALUE…]
     make -s -j2 -C pkcs11 "$@" tests && make -s -j6 --keep-going --output-sync -C pkcs11 "$@" test
 }
 
-# Gives a command the folder of programs that are collected from the build of the tests. This takes no further compiler run.
+# Copies the programs that are already built into one folder, and passes it to the command.
 with_own_programs() { # COMMAND…
     local folder=$logs/programs
     rm -rf "$folder"
     collect_programs "$folder" artifacts/bin/Strongroom.{Server,Node,Cli}/release && "$@" "$folder"
 }
 
-# Gives a command the folder of a running deployment.
+# Starts a deployment, and passes its folder to the command.
 with_cluster() { # COMMAND…
     local dir code
     dir=$(mktemp -d) || return

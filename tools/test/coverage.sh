@@ -7,7 +7,7 @@ cd "$root" || exit 1
 out=$root/artifacts/coverage
 rm -rf "$out" && mkdir -p "$out" || exit 1
 
-# The architecture tests read the assemblies, and would find the calls that the measurement adds.
+# The architecture tests are left out, because they would reject Coverlet's instrumentation.
 say "building and running the tests; their output is in $out/tests.log"
 Coverage=true RunAnalyzers=false sdk test --solution Strongroom.slnx --results-directory "$out/results" --no-ansi \
     --coverlet --coverlet-output-format cobertura --coverlet-include '[Strongroom.*]*' --coverlet-include '[strongroom*]*' \
@@ -18,7 +18,7 @@ sdk tool exec --yes dotnet-reportgenerator-globaltool@5.6.0 -- "-reports:$out/re
     '-reporttypes:Html;TextSummary;Cobertura' >"$out/report.log" || fail "no report was written; see the logs in $out"
 
 grep -E '^[^ ]+ +[0-9.]+%$' "$out/Summary.txt" | awk '{ printf "%-26s %6s of the lines\n", $1, $2 }'
-say "each line is shown in $out/index.html"
+say "the full report is in $out/index.html"
 [ "$code" -eq 0 ] || grep -E '^failed |: error ' "$out/tests.log" | head -n 40
 awk -v code="$code" '/^  succeeded: / { passed = $2 } /^  failed: / { failed = $2 }
     END { printf "%d passed, %d failed\n", passed, failed || !code ? failed : 1 }' "$out/tests.log"

@@ -23,13 +23,23 @@ processes_of_run() {
     done
 }
 
-# Namespaces don't contain the loop devices and control groups of interrupted system tests.
+# The loop devices and control groups of interrupted system tests outlive the namespaces.
 remove_kernel_objects() {
     local device file
     losetup --list --noheadings --raw --output NAME,BACK-FILE | while read -r device file; do
         [[ $file != "$run_folder/"* ]] || losetup --detach "$device"
     done
     find /sys/fs/cgroup/{,unified/}"systemd-test-${run_folder##*/}" -depth -type d -delete
+}
+
+# Otherwise the clone's owner could not build after root has run the tests. The installed Debian systems must keep their owners.
+return_output_to_owner() {
+    local entry
+    [ ! -O "$root" ] || return 0
+    chown --reference="$root" artifacts
+    for entry in artifacts/* pkcs11/build java/build; do
+        [[ $entry == artifacts/system || -d $entry/root ]] || chown --recursive --no-dereference --from=root --reference="$root" "$entry"
+    done
 }
 
 end_run() {
@@ -45,11 +55,14 @@ end_run() {
         kill -KILL "${left[@]}"
         sleep 0.1
     done
-    [ "$(id -u)" -ne 0 ] || remove_kernel_objects
+    if [ "$(id -u)" -eq 0 ]; then
+        remove_kernel_objects
+        return_output_to_owner
+    fi
     rm -rf --one-file-system "$run_folder"
 }
 
-# Root runs the system tests in a layer. Other users can run those that need neither root nor a missing package.
+# As root, system tests run in overlays, the layer of layer.sh. Other users can run those that need neither root nor a missing package.
 needs_layer() {
     local name missing
     for name in "${chosen[@]}"; do

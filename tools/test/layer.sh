@@ -7,7 +7,7 @@ shift
 folders=(usr etc var)
 [ "$$" -eq 1 ] || { echo "layer.sh must be the first process of its own namespaces. Run ./test system" >&2 && exit 1; }
 
-# The layer has a copy of dpkg's database, so it fits only the packages that the machine had when the layer was made.
+# The layer has a copy of dpkg's database, so it is discarded when the machine's packages change.
 base=$(cat /var/lib/dpkg/status /etc/passwd /etc/group 2>/dev/null | sha256sum || true)
 if [ -e "$layer/unfinished" ] || [ "$(cat "$layer/base" 2>/dev/null)" != "$base" ]; then rm -rf "$layer"; fi
 mkdir -p "$layer"

@@ -1,4 +1,4 @@
-# Runs the chosen suites beside each other, each when its builds have ended. Sourced by ./test.
+# Runs the chosen suites in parallel. Each starts after its builds have finished. Sourced by ./test.
 
 logs=$root/artifacts/test
 declare -A state_of=()      # running, ok or failed. A suite that has not started has no entry

@@ -17,7 +17,7 @@ public sealed class PairPoolTests
             using KeyMaterial pair = pool.Take(spec);
             Assert.Equal(2048, pair.Bits);
             Assert.True(seen.Add(Convert.ToHexString(KeyTokenMaker.PublicKeyOf(pair).Span)));
-            Assert.True(SpinWait.SpinUntil(() => pool.CountOf(spec.Name) == 4, TimeSpan.FromMinutes(1)));
+            Waiting.Until(() => pool.CountOf(spec.Name) == 4);
         }
     }
 
@@ -38,17 +38,12 @@ public sealed class PairPoolTests
         });
         KeySpec rsa = KeySpec.Find("RSA_2048")!;
         pool.Take(rsa).Dispose();
-        Assert.True(full.Wait(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken));
-        Assert.True(
-            SpinWait.SpinUntil(
-                () =>
-                {
-                    pool.Take(rsa).Dispose();
-                    return pool.CountOf(rsa.Name) > 0;
-                },
-                TimeSpan.FromMinutes(1)
-            )
-        );
+        Assert.True(full.Wait(Waiting.Limit, TestContext.Current.CancellationToken));
+        Waiting.Until(() =>
+        {
+            pool.Take(rsa).Dispose();
+            return pool.CountOf(rsa.Name) > 0;
+        });
     }
 
     [Fact]

@@ -42,6 +42,7 @@ public sealed class DraftFileTests : IDisposable
     }
 
     [Fact]
+    [SystemTest("a file system that limits the size of files, such as ext4")]
     public void Size_above_the_file_system_limit_is_refused_with_a_message()
     {
         Assert.SkipWhen(TakesAnySize(), "this file system allows files of any size");
