@@ -36,13 +36,17 @@ internal sealed class OpenedCache<TName, TValue>(int capacity) : IDisposable
     public void Keep(TName name, TValue value)
     {
         var fresh = new Entry(name, value);
-        Entry? replaced = null;
-        _entries.AddOrUpdate(name, fresh, (_, old) =>
+
+        // Only the thread that takes an entry out may release it. The callback of AddOrUpdate also sees entries that another thread then removes.
+        while (!_entries.TryAdd(name, fresh))
         {
-            replaced = old;
-            return fresh;
-        });
-        replaced?.Value.Release();
+            if (_entries.TryGetValue(name, out Entry? old) && _entries.TryUpdate(name, fresh, old))
+            {
+                old.Value.Release();
+                break;
+            }
+        }
+
         lock (_face)
         {
             _face.Enqueue(fresh);
