@@ -189,7 +189,7 @@ public sealed class ClockTests : IAsyncLifetime
         // The cluster creates a key, and the KMS stops before it gets the reply.
         path.LoseAnswers(alsoOnNewConnections: true);
         var creation = _world.CallAsync("CreateKey", create);
-        await path.Lost.WaitAsync(Waiting.Limit, cancel);
+        await path.Lost.WaitAsync(TimeSpan.FromMinutes(1), cancel);
         await Waiting.UntilAsync(async () => await _world.Hsm.MetricAsync("strongroom_keys") == 2);
         await _world.RestartAsync(path.Cut);
         Assert.NotEqual("OK", (await creation).Result);

@@ -32,28 +32,38 @@ public sealed class WatchedServerTests : IAsyncLifetime
     [Fact]
     public async Task Healthz_names_the_reason_without_the_details_and_checks_once_for_many_requests()
     {
-        var checks = 0;
+        var (checks, asked) = (0, 0);
+        var allAsked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var health = WatchedServer.Check(
             async _ =>
             {
                 Interlocked.Increment(ref checks);
-                await Task.Yield();
+                await allAsked.Task;
                 return new Trouble("the log can't be written", "/srv/secret/path");
             },
             new TestClock()
         );
         var server = new WatchedServer("kms", new CallCounters(), health, (_, _) => throw new InvalidOperationException());
         var answers = new ConcurrentBag<string>();
-        await Parallel.ForAsync(0, 200, TestContext.Current.CancellationToken, async (_, _) =>
+        await Task.WhenAll(Enumerable.Range(0, 200).Select(_ => Task.Run(AskAsync)));
+        Assert.Equal("503 the log can't be written\n", Assert.Single(answers.Distinct()));
+        Assert.Equal(1, checks);
+
+        // The check ends only when all requests are waiting for it.
+        async Task AskAsync()
         {
             var http = new DefaultHttpContext();
             (http.Request.Method, http.Request.Path, http.Response.Body) = ("GET", "/healthz", new MemoryStream());
-            await server.AnswerAsync(http);
+            var answering = server.AnswerAsync(http);
+            if (Interlocked.Increment(ref asked) == 200)
+            {
+                allAsked.SetResult();
+            }
+
+            await answering;
             http.Response.Body.Position = 0;
             answers.Add($"{http.Response.StatusCode} {await new StreamReader(http.Response.Body).ReadToEndAsync(CancellationToken.None)}");
-        });
-        Assert.Equal("503 the log can't be written\n", Assert.Single(answers.Distinct()));
-        Assert.Equal(1, checks);
+        }
     }
 
     [Fact]

@@ -50,7 +50,7 @@ public sealed class FailedSyncTests : IDisposable
         hsm.Kill();
         hsm.Start();
         hsm.WaitFor("active");
-        var rv = await answer.WaitAsync(Waiting.Limit, TestContext.Current.CancellationToken);
+        var rv = await answer.WaitAsync(TimeSpan.FromMinutes(2), TestContext.Current.CancellationToken);
         Assert.True(rv != Ck.Ok || isUse || token.Find(Label("during")).Length == 1, "an acknowledged key is missing");
         Assert.Equal(Ck.Ok, token.Encrypt(Cbc, key, [1, 2, 3]).Rv);
     }

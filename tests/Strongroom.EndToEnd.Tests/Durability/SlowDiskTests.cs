@@ -57,7 +57,7 @@ public sealed class SlowDiskTests
         Assert.DoesNotContain(creations, creation => creation.IsCompleted);
         Assert.Empty(token.Find(Label("while the disk hangs 0")));
         File.Delete(gate);
-        var made = await Task.WhenAll(creations).WaitAsync(Waiting.Limit, TestContext.Current.CancellationToken);
+        var made = await Task.WhenAll(creations).WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
         for (var writer = 0; writer < Writers; writer++)
         {
             Assert.Equal((Ck.Ok, Assert.Single(token.Find(Label($"while the disk hangs {writer}")))), made[writer]);

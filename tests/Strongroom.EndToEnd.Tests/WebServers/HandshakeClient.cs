@@ -21,7 +21,7 @@ internal sealed class HandshakeClient(int port, SslProtocols version, byte[] cer
         {
             try
             {
-                await ConnectAsync().WaitAsync(Waiting.Limit);
+                await ConnectAsync().WaitAsync(TimeSpan.FromSeconds(60));
                 Interlocked.Increment(ref _succeeded);
             }
             catch (Exception error) when (error is IOException or SocketException or AuthenticationException or TimeoutException or InvalidDataException)

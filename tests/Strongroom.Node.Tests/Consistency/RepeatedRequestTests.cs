@@ -181,7 +181,7 @@ public sealed class RepeatedRequestTests(ThreeHsms hsms)
 
         path.LoseAnswers(alsoOnNewConnections: false);
         var asked = request(client);
-        await path.Lost.WaitAsync(Waiting.Limit, Cancel);
+        await path.Lost.WaitAsync(TimeSpan.FromMinutes(1), Cancel);
         await (meanwhile?.Invoke() ?? Task.CompletedTask);
         await path.CloseAsync();
         await asked;

@@ -71,7 +71,7 @@ public sealed class FailoverTests : IDisposable
                 ReachWithin = TimeSpan.FromHours(1),
             }
         );
-        await Assert.ThrowsAsync<HsmUnreachableException>(() => EchoAsync(client).WaitAsync(Waiting.Limit, Cancel));
+        await Assert.ThrowsAsync<HsmUnreachableException>(() => EchoAsync(client).WaitAsync(TimeSpan.FromMinutes(2), Cancel));
     }
 
     [Fact]

@@ -104,8 +104,14 @@ public sealed class MtlsTests(TestHsm hsm) : IClassFixture<TestHsm>
     private static Task LoginAsync(HsmClient client) => client.LoginAsync(UserType.So, "admin", "adminpassword"u8.ToArray(), Cancel);
 
     // The HSM ends open connections in the background, so a few calls may still succeed.
-    private static Task DisconnectedAsync(HsmClient client) =>
-        Waiting.UntilAsync(async () => await Record.ExceptionAsync(() => RefusedAsync(client)) is null, "the HSM refuses the client");
+    private static async Task DisconnectedAsync(HsmClient client)
+    {
+        for (var tries = 0; await Record.ExceptionAsync(() => RefusedAsync(client)) is not null; tries++)
+        {
+            Assert.True(tries < 500, "the HSM still serves the client");
+            await RealTime.PassAsync(20);
+        }
+    }
 
     // A client that is refused goes on trying until it is told to stop.
     private static async Task RefusedAsync(HsmClient client)

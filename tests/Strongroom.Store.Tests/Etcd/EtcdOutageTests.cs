@@ -43,7 +43,7 @@ public sealed class EtcdOutageTests(SharedEtcd shared)
         }
         await etcd.HealthyAsync();
         await PutAsync(store, "a", "4");
-        await waiting.WaitAsync(Waiting.Limit, Cancel);
+        await waiting.WaitAsync(TimeSpan.FromSeconds(60), Cancel);
         Assert.Equal("4", await OnlyChangeAsync(watch));
     }
 
@@ -139,7 +139,7 @@ public sealed class EtcdOutageTests(SharedEtcd shared)
         await etcd.RestoreAsync(etcd.File("snapshot"));
         etcd.Start(0);
 
-        var damage = await Assert.ThrowsAsync<StoreDamagedException>(() => waiting.WaitAsync(Waiting.Limit, Cancel));
+        var damage = await Assert.ThrowsAsync<StoreDamagedException>(() => waiting.WaitAsync(TimeSpan.FromSeconds(60), Cancel));
         Assert.Contains("put back to an older state", damage.Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<StoreDamagedException>(() => PutAsync(store, "a", "newer"));
         await Assert.ThrowsAsync<StoreDamagedException>(async () => await store.ReadAsync(new(""), Cancel));

@@ -64,7 +64,7 @@ public sealed class EtcdStoreTests(SharedEtcd etcd) : StoreContract
         await using var watch = Store.Watch("", await PutAsync("a", "1"));
         var waiting = watch.WaitAsync(Cancel).AsTask();
         await other.CommitAsync(new([], [StoreOperation.Put("b", Bytes("2"))]), Cancel);
-        await waiting.WaitAsync(Waiting.Limit, Cancel);
+        await waiting.WaitAsync(TimeSpan.FromSeconds(60), Cancel);
         Assert.Equal("b", Assert.Single((await watch.CatchUpAsync(Cancel)).Changes!).Path);
     }
 
@@ -121,7 +121,7 @@ public sealed class EtcdStoreTests(SharedEtcd etcd) : StoreContract
         var outcome = await Store
             .CommitAsync(new([new("a", revision)], [StoreOperation.Put("a", Bytes("3"))]), Cancel)
             .AsTask()
-            .WaitAsync(Waiting.Limit, Cancel);
+            .WaitAsync(TimeSpan.FromSeconds(30), Cancel);
         Assert.Equal(CommitStatus.Committed, outcome.Status);
         await turn.DisposeAsync();
     }
@@ -172,7 +172,7 @@ public sealed class EtcdStoreTests(SharedEtcd etcd) : StoreContract
         await using var here = Store.Watch("", (await Store.ReadAsync(new(""), Cancel)).At);
         path.LoseAnswers(alsoOnNewConnections: true);
         var commit = store.CommitAsync(new([], [StoreOperation.Put("a", Bytes("2"))]), Cancel).AsTask();
-        await here.WaitAsync(Cancel).AsTask().WaitAsync(Waiting.Limit, Cancel);
+        await here.WaitAsync(Cancel).AsTask().WaitAsync(TimeSpan.FromSeconds(60), Cancel);
         path.Cut();
         Assert.Equal(CommitOutcome.Unknown, await commit);
         Assert.Equal("2", Text(Assert.Single((await watch.CatchUpAsync(Cancel)).Changes!).Value!.Value));
