@@ -32,7 +32,7 @@ apt_install() { # PACKAGE…
     local log=$root/artifacts/apt.log elevate=()
     command -v apt-get >/dev/null || fail "these programs are missing and there is no apt-get to install them: $* (Debian's package names)"
     if [ "$(id -u)" -ne 0 ]; then
-        command -v sudo >/dev/null && sudo --validate || fail "missing packages; as root run: apt-get install -y $*"
+        command -v sudo >/dev/null && sudo true || fail "missing packages; as root run: apt-get install -y $*"
         elevate=(sudo)
     fi
     say "installing $*"
