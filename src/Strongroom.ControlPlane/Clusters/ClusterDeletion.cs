@@ -43,6 +43,7 @@ public sealed class ClusterDeletion(Layout layout)
             }
 
             Directory.Delete(folder, recursive: true);
+            Files.DiskSync.DirectoryOf(folder);
         }
 
         HsmDraft.DeleteLeft(layout);

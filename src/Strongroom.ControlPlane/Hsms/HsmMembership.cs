@@ -121,6 +121,7 @@ public sealed class HsmMembership(Layout layout)
             KeptAuditLogs.Keep(layout, HsmId.Parse(hsm));
             await RootsOfTrust.ReleaseTpmAsync(layout.Hsm(HsmId.Parse(hsm)), cancel).ConfigureAwait(false);
             Directory.Delete(layout.Hsm(HsmId.Parse(hsm)), recursive: true);
+            Files.DiskSync.Directory(layout.Hsms);
         }
 
         ClientFiles.FollowHsms(layout, cluster);

@@ -116,7 +116,8 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
 
     private void Close(KeyName store, Connection connection)
     {
-        if (_connections.TryRemove(KeyValuePair.Create(store, connection)) && connection.Store.IsValueCreated)
+        // Another thread may be opening this connection right now, so it must be closed even if it is not open yet.
+        if (_connections.TryRemove(KeyValuePair.Create(store, connection)))
         {
             var closing = CloseAsync(connection.Store.Value);
             _closing[closing] = true;
