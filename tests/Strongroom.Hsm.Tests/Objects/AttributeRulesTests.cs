@@ -14,9 +14,18 @@ public sealed partial class AttributeRulesTests
 {
     public static TheoryData<string> Names => [.. Kinds.Select(kind => kind.Name)];
 
+    public static TheoryData<string> RsaNames => [.. Kinds.Where(kind => kind.Type == KeyType.Rsa).Select(kind => kind.Name)];
+
     [Theory]
     [MemberData(nameof(Names))]
-    public async Task Attributes_can_be_set_and_changed_as_the_standard_says(string name)
+    public Task Attributes_can_be_set_and_changed_as_the_standard_says(string name) => CheckAsync(name, generatesRsaKeys: false);
+
+    [Theory]
+    [MemberData(nameof(RsaNames))]
+    [SystemTest("the time to generate about 80 RSA keys")]
+    public Task RSA_keys_can_be_generated_with_every_attribute_that_the_standard_allows(string name) => CheckAsync(name, generatesRsaKeys: true);
+
+    private static async Task CheckAsync(string name, bool generatesRsaKeys)
     {
         await using TestHsm hsm = await TestHsm.StartAsync("alice");
         var world = await World.MakeAsync(hsm, Kinds.Single(kind => kind.Name == name));
@@ -29,9 +38,10 @@ public sealed partial class AttributeRulesTests
                 world.Given,
                 world.CreateAsync
             );
+            bool isSlow = world.Kind.Type == KeyType.Rsa && row.Generate == 'o' && !generatesRsaKeys;
             await CheckMakingAsync(
                 "C_GenerateKey",
-                world.Kind.Ways.Contains('G', StringComparison.Ordinal) ? row.Generate : '.',
+                world.Kind.Ways.Contains('G', StringComparison.Ordinal) && !isSlow ? row.Generate : '.',
                 world.Asked,
                 world.GenerateAsync
             );
