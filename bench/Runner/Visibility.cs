@@ -24,21 +24,20 @@ internal static class Visibility
     /// <returns>The delay of each creation and each deletion, in milliseconds.</returns>
     public static async Task<(List<double> Created, List<double> Deleted)> MeasureAsync(string configuration, string pin, MemberHsm writer, MemberHsm reader)
     {
-        await using var writing = await LogInAsync(configuration, pin, writer).ConfigureAwait(false);
-        await using var reading = await LogInAsync(configuration, pin, reader).ConfigureAwait(false);
-        await using var writes = await writing.OpenSessionAsync(readWrite: true).ConfigureAwait(false);
-        await using var reads = await reading.OpenSessionAsync(readWrite: false).ConfigureAwait(false);
+        await using var writing = await LogInAsync(configuration, pin, writer);
+        await using var reading = await LogInAsync(configuration, pin, reader);
+        await using var writes = await writing.OpenSessionAsync(readWrite: true);
+        await using var reads = await reading.OpenSessionAsync(readWrite: false);
         var created = new List<double>();
         var deleted = new List<double>();
         for (var change = 0; change < Changes; change++)
         {
             WireAttribute[] wanted = [new(Cka.Label, Encoding.UTF8.GetBytes($"seen-{change}"))];
             var handle = await writes
-                .CreateObjectAsync([new(Cka.Class, BitConverter.GetBytes(Cko.Data)), new(Cka.Token, new byte[] { 1 }), .. wanted])
-                .ConfigureAwait(false);
-            created.Add(await UntilAsync(reads, wanted, there: true).ConfigureAwait(false));
-            await writes.DestroyObjectAsync(handle).ConfigureAwait(false);
-            deleted.Add(await UntilAsync(reads, wanted, there: false).ConfigureAwait(false));
+                .CreateObjectAsync([new(Cka.Class, BitConverter.GetBytes(Cko.Data)), new(Cka.Token, new byte[] { 1 }), .. wanted]);
+            created.Add(await UntilAsync(reads, wanted, there: true));
+            await writes.DestroyObjectAsync(handle);
+            deleted.Add(await UntilAsync(reads, wanted, there: false));
         }
 
         return (created, deleted);
@@ -47,14 +46,14 @@ internal static class Visibility
     private static async Task<double> UntilAsync(HsmSession reads, WireAttribute[] wanted, bool there)
     {
         var began = Stopwatch.GetTimestamp();
-        while ((await reads.FindAsync(wanted).ConfigureAwait(false)).Count > 0 != there) { }
+        while ((await reads.FindAsync(wanted)).Count > 0 != there) { }
 
         return Stopwatch.GetElapsedTime(began).TotalMilliseconds;
     }
 
     private static async Task<HsmClient> LogInAsync(string configuration, string pin, MemberHsm hsm)
     {
-        using var read = JsonDocument.Parse(await File.ReadAllTextAsync(configuration).ConfigureAwait(false));
+        using var read = JsonDocument.Parse(await File.ReadAllTextAsync(configuration));
         var cluster = read.RootElement.GetProperty("clusters")[0];
         var client = new HsmClient(
             new HsmClientOptions
@@ -66,7 +65,7 @@ internal static class Visibility
             }
         );
         var (name, password) = (pin[..pin.IndexOf(':', StringComparison.Ordinal)], pin[(pin.IndexOf(':', StringComparison.Ordinal) + 1)..]);
-        await client.LoginAsync(UserType.User, name, Encoding.UTF8.GetBytes(password)).ConfigureAwait(false);
+        await client.LoginAsync(UserType.User, name, Encoding.UTF8.GetBytes(password));
         return client;
     }
 }

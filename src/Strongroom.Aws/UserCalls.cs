@@ -11,7 +11,6 @@ public sealed class UserCalls(IdentityStore identities, IAwsApi api, TimeProvide
     /// <param name="operation">Name of the API's operation.</param>
     /// <param name="input">The input as a client would send it.</param>
     /// <param name="origin">The origin of the request.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     /// <exception cref="AwsException">The user no longer exists, the request is not valid, or it is refused.</exception>
     public Task<JsonObject> AskAsync(string userId, string operation, JsonObject input, CallOrigin origin, CancellationToken cancel)
     {

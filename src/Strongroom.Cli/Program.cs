@@ -16,12 +16,12 @@ internal static partial class Program
         try
         {
             KeypadMode.LeaveUnchanged();
-            return await RunAsync(args).ConfigureAwait(false);
+            return await RunAsync(args);
         }
         catch (Exception e)
         {
             // The command could not print its result (a full disk, a closed pipe), or the connections could not be closed.
-            await Console.Error.WriteLineAsync($"{CalledAs()}: {e}").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync($"{CalledAs()}: {e}");
             return 1;
         }
     }

@@ -41,7 +41,6 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     /// <summary>Creates the cluster. Returns the one-time code that activates it. The code can't be shown again.</summary>
     /// <param name="clusterId">The cluster's id, "cluster-…".</param>
     /// <param name="mode">FIPS or NON_FIPS.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     public async Task<string> CreateClusterAsync(string clusterId, string mode, CancellationToken cancel = default) =>
         (await CallAsync<CreateClusterRequest, CreateClusterReply>(new(clusterId, mode), cancel).ConfigureAwait(false)).Code;
 
@@ -68,7 +67,6 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     /// written so far.
     /// </summary>
     /// <param name="path">Absolute path. An existing file is not overwritten.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     public Task<BackupReply> BackupAsync(string path, CancellationToken cancel = default) =>
         CallAsync<BackupRequest, BackupReply>(new(path), cancel, BackupWithin);
 
@@ -76,7 +74,6 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     /// <param name="path">Absolute path. An existing file is not overwritten.</param>
     /// <param name="kmsStore">The store with the KMS's records, named as in hsm.json.</param>
     /// <param name="files">The KMS's other files.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     public Task<BackupWithKmsReply> BackupAsync(string path, string kmsStore, WireBackupFile[] files, CancellationToken cancel = default) =>
         CallAsync<BackupWithKmsRequest, BackupWithKmsReply>(new(path, kmsStore, files), cancel, BackupWithin);
 
@@ -110,7 +107,6 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     /// <param name="ownerRoot">The ceremony's owner root, PEM.</param>
     /// <param name="manufacturerRoot">The ceremony's manufacturer root, PEM.</param>
     /// <param name="words">Approvals by admins. Empty if the cluster's setting auto-join is on.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     /// <returns>The admission for <see cref="JoinAsync"/>.</returns>
     public async Task<ReadOnlyMemory<byte>> AdmitHsmAsync(
         ReadOnlyMemory<byte> application,
@@ -127,7 +123,6 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     /// <param name="ownerRoot">The ceremony's owner root, PEM.</param>
     /// <param name="manufacturerRoot">The ceremony's manufacturer root, PEM.</param>
     /// <param name="words">Approvals by admins. Empty if the cluster's setting auto-join is on.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     /// <returns>The admission for <see cref="JoinAsync"/>.</returns>
     public async Task<ReadOnlyMemory<byte>> AdmitRemoteHsmAsync(
         ReadOnlyMemory<byte> application,
@@ -156,7 +151,6 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     /// </summary>
     /// <param name="hsm">Id of the HSM that leaves.</param>
     /// <param name="words">Approvals by admins. Empty if the cluster's setting auto-join is on.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     /// <exception cref="HsmRefusedException">Nothing has changed. <see cref="Status.LastHsm"/> or <see cref="Status.LastHolder"/>: no other
     /// HSM would have the keys of the cluster or of its KMS.</exception>
     public Task ReleaseHsmAsync(string hsm, WireAdminWord[] words, CancellationToken cancel = default) =>
@@ -167,7 +161,6 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     /// <see cref="ReleaseHsmAsync"/>, and if no HSM that stays answers.
     /// </summary>
     /// <param name="hsm">Id of this HSM.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     public async Task<ReadOnlyMemory<byte>> EraseAsync(string hsm, CancellationToken cancel = default) =>
         (await CallAsync<EraseRequest, EraseReply>(new(hsm), cancel).ConfigureAwait(false)).Receipt;
 
@@ -175,7 +168,6 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     /// <param name="hsm">Id of the other HSM.</param>
     /// <param name="receipt">From <see cref="EraseAsync"/>. Null if the HSM is lost.</param>
     /// <param name="words">Approvals by admins.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     /// <returns>The cluster's new epoch.</returns>
     public async Task<ulong> WithdrawHsmAsync(string hsm, ReadOnlyMemory<byte>? receipt, WireAdminWord[] words, CancellationToken cancel = default) =>
         (await CallAsync<WithdrawHsmRequest, WithdrawHsmReply>(new(hsm, receipt, words), cancel).ConfigureAwait(false)).Epoch;
@@ -183,7 +175,6 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     /// <summary>Admins approve a repair of the KMS.</summary>
     /// <param name="statement">what they approve, in one line; second factors sign its SHA-256</param>
     /// <param name="words">theirs</param>
-    /// <param name="cancel">stops waiting</param>
     /// <returns>what proves it to the KMS</returns>
     public async Task<ReadOnlyMemory<byte>> ApproveRepairAsync(string statement, WireAdminWord[] words, CancellationToken cancel = default) =>
         (await CallAsync<ApproveRepairRequest, ApproveRepairReply>(new(statement, words), cancel).ConfigureAwait(false)).Approval;

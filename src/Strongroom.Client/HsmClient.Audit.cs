@@ -23,7 +23,6 @@ public sealed partial class HsmClient
     /// <param name="segment">The segment's number.</param>
     /// <param name="compressed">Whether to read the compressed form.</param>
     /// <param name="offset">Position in the segment, in bytes.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     public Task<ReadAuditReply> ReadAuditAsync(ulong segment, bool compressed, ulong offset, CancellationToken cancel = default) =>
         CallAsync<ReadAuditRequest, ReadAuditReply>(new(segment, compressed, offset), cancel);
 }

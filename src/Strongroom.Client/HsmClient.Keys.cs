@@ -18,7 +18,6 @@ public sealed partial class HsmClient
 
     /// <summary>Returns random bytes from the HSM.</summary>
     /// <param name="length">At most 1048576.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     public async Task<ReadOnlyMemory<byte>> GenerateRandomAsync(int length, CancellationToken cancel = default) =>
         (await CallAsync<GenerateRandomRequest, GenerateRandomReply>(new((ulong)length), cancel).ConfigureAwait(false)).Data;
 

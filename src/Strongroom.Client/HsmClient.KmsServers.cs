@@ -15,7 +15,6 @@ public sealed partial class HsmClient
     /// <summary>Lets a KMS server use key tokens in the cluster. For admins. Repeating it changes nothing.</summary>
     /// <param name="name">Letters, digits and the characters ._-</param>
     /// <param name="publicKey">The public key of the server's instance.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     public Task EnrolKmsServerAsync(string name, ReadOnlyMemory<byte> publicKey, CancellationToken cancel = default) =>
         CallAsync<EnrolKmsServerRequest, EnrolKmsServerReply>(new(name, publicKey), cancel);
 
@@ -41,7 +40,6 @@ public sealed partial class HsmClient
     /// <summary>Allows multi-Region KMS keys to be sent to another cluster and received from it. For admins.</summary>
     /// <param name="name">Letters, digits and the characters ._-</param>
     /// <param name="address">The address that the other cluster has created.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     public Task EnrolKeyPartnerAsync(string name, ReadOnlyMemory<byte> address, CancellationToken cancel = default) =>
         CallAsync<EnrolKeyPartnerRequest, EnrolKeyPartnerReply>(new(name, address), cancel);
 

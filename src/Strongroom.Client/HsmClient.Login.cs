@@ -14,7 +14,6 @@ public sealed partial class HsmClient
     /// <param name="role">So for an admin, User for a crypto user.</param>
     /// <param name="user">The user's name.</param>
     /// <param name="password">In UTF-8.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     public async Task LoginAsync(UserType role, string user, ReadOnlyMemory<byte> password, CancellationToken cancel = default)
     {
         var pin = PinOf(user, password);
@@ -40,7 +39,6 @@ public sealed partial class HsmClient
     /// <param name="password">In UTF-8.</param>
     /// <param name="challenge">From <see cref="BeginMfaLoginAsync"/>.</param>
     /// <param name="signature">The signature of the challenge.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     public async Task LoginWithMfaAsync(
         UserType role,
         string user,

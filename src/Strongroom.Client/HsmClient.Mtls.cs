@@ -6,7 +6,6 @@ public sealed partial class HsmClient
 {
     /// <summary>Registers a CA. The cluster then accepts client certificates that it issued. For admins.</summary>
     /// <param name="certificates">PEM: the issuing CA first, the root last.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     /// <returns>The number of the trust anchor.</returns>
     public async Task<ulong> RegisterTrustAnchorAsync(string certificates, CancellationToken cancel = default) =>
         (await CallAsync<RegisterTrustAnchorRequest, RegisterTrustAnchorReply>(new(certificates), cancel).ConfigureAwait(false)).Reference;

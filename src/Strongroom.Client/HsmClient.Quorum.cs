@@ -12,7 +12,6 @@ public sealed partial class HsmClient
     /// <param name="key">The public key as SubjectPublicKeyInfo.</param>
     /// <param name="challenge">From <see cref="BeginQuorumRegistrationAsync"/>.</param>
     /// <param name="signature">The signature of the challenge's SHA-256.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     public Task RegisterQuorumKeyAsync(
         ReadOnlyMemory<byte> key,
         ReadOnlyMemory<byte> challenge,
@@ -28,7 +27,6 @@ public sealed partial class HsmClient
     /// <param name="operation">what will be done</param>
     /// <param name="target">name of the user, KMS server or cluster that it changes</param>
     /// <param name="role">of the user; null if the target is not one</param>
-    /// <param name="cancel">stops waiting</param>
     /// <returns>the approval data; approvers sign the SHA-256 of it</returns>
     public async Task<ReadOnlyMemory<byte>> GenerateQuorumTokenAsync(
         ApprovedOperation operation,

@@ -96,7 +96,6 @@ public sealed class HsmSession : IAsyncDisposable
     /// <param name="limit">Maximum number of keys to return, up to 4096.</param>
     /// <param name="count">Whether to count all matches.</param>
     /// <param name="types">The attributes to return.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     public Task<SearchKeysReply> SearchAsync(
         WireQueryTerm[] query,
         ulong after,
@@ -190,7 +189,6 @@ public sealed class HsmSession : IAsyncDisposable
     /// <summary>Returns the HSM's statement about a key, signed with the HSM's identity key and the cluster's key.</summary>
     /// <param name="handle">The key's handle.</param>
     /// <param name="nonce">At most 64 bytes, or null.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     public Task<AttestKeyReply> AttestAsync(ulong handle, ReadOnlyMemory<byte>? nonce, CancellationToken cancel = default) =>
         _client.CallAsync<AttestKeyRequest, AttestKeyReply>(new(Id, handle, nonce), cancel);
 

@@ -11,7 +11,6 @@ public static class SingleCall
     /// <summary>Connects as a new instance without a login, sends the request, and closes the connection.</summary>
     /// <param name="options">Only the first of its HSMs is used.</param>
     /// <param name="request">The request.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     /// <exception cref="HsmUnreachableException">No answer arrived within the time limits of the options.</exception>
     /// <exception cref="HsmNotTrustedException">The server does not belong to this cluster.</exception>
     /// <exception cref="HsmRefusedException">The HSM refused the request.</exception>

@@ -135,7 +135,6 @@ public sealed class StandingLogin : IAsyncDisposable
     /// <summary>Like the other overload, for any kind of key.</summary>
     /// <param name="template">The attributes of the key.</param>
     /// <param name="keys">Describes such keys in the message of the refusal.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     /// <exception cref="HsmRefusedException">Several keys match.</exception>
     public async Task<ulong?> FindOneAsync(WireAttribute[] template, string keys, CancellationToken cancel = default)
     {
@@ -164,7 +163,6 @@ public sealed class StandingLogin : IAsyncDisposable
     /// <param name="mechanism">The mechanism with its parameter.</param>
     /// <param name="label">The key's label.</param>
     /// <param name="data">The input.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     public async Task<PerformReply?> PerformAsync(
         Guid? request,
         Use use,

@@ -19,7 +19,7 @@ public sealed record ClusterBirth(Module Module, string Code)
     internal static async ValueTask<(IReadOnlyList<Change> Changes, string Code)> DrawAsync(ClusterMode mode, DateTimeOffset now, CancellationToken cancel)
     {
         string code = DrawCode();
-        byte[] hash = await PasswordHash.CreateAsync(System.Text.Encoding.ASCII.GetBytes(code), mode == ClusterMode.Fips, cancel).ConfigureAwait(false);
+        byte[] hash = await PasswordHash.CreateAsync(System.Text.Encoding.ASCII.GetBytes(code), mode == ClusterMode.Fips, cancel);
         Span<byte> numbers = stackalloc byte[2 * sizeof(ulong)];
         RandomSource.Fill(numbers);
         var admin = new UserRecord(

@@ -34,25 +34,23 @@ public sealed partial class Module
     /// <param name="mode">The cluster's mode, which can't be changed later.</param>
     /// <param name="openStore">See <see cref="OpenAsync"/>.</param>
     /// <param name="keys">See <see cref="OpenAsync"/>.</param>
-    /// <param name="cancel">Cancels the creation.</param>
     /// <exception cref="InvalidOperationException">The store already contains a cluster.</exception>
     public static async Task<ClusterBirth> CreateAsync(ModuleOptions options, ClusterMode mode, OpenStore openStore, ClusterKeys keys, CancellationToken cancel)
     {
         var live = new LiveKeys(options.LiveKeys);
         var clock = new Clock(options.Clock, options.BootClock);
         var state = new ClusterView(clock) { Membership = { TakeKey = options.TakeEpochKey } };
-        SealedStore store = await openStore(new RecordFollower(state, live, clock), cancel).ConfigureAwait(false);
-        (IReadOnlyList<Change> changes, string code) = await ClusterBirth.DrawAsync(mode, options.Clock.GetUtcNow(), cancel).ConfigureAwait(false);
+        SealedStore store = await openStore(new RecordFollower(state, live, clock), cancel);
+        (IReadOnlyList<Change> changes, string code) = await ClusterBirth.DrawAsync(mode, options.Clock.GetUtcNow(), cancel);
         CommitResult<bool> born = await store
-            .Committer.CommitAsync(_ => state.Cluster is null ? Proposal.Write(true, changes) : Proposal.Refuse(false), cancel)
-            .ConfigureAwait(false);
+            .Committer.CommitAsync(_ => state.Cluster is null ? Proposal.Write(true, changes) : Proposal.Refuse(false), cancel);
         if (born is not { Status: ChangeStatus.Committed, Value: true })
         {
             throw new InvalidOperationException("The store already contains a cluster, or did not confirm that the new one was created.");
         }
 
-        Module module = await ServeAsync(options, store, keys, state, live).ConfigureAwait(false);
-        await module.Audit.RecordAsync(AuditOperation.CreateCluster, null).ConfigureAwait(false);
+        Module module = await ServeAsync(options, store, keys, state, live);
+        await module.Audit.RecordAsync(AuditOperation.CreateCluster, null);
         return new ClusterBirth(module, code);
     }
 
@@ -60,7 +58,6 @@ public sealed partial class Module
     /// <param name="options">Identifies this HSM.</param>
     /// <param name="openStore">Opens the cluster's store. The caller must dispose the store after the module.</param>
     /// <param name="keys">The cluster's keys. The caller still owns them.</param>
-    /// <param name="cancel">Cancels opening.</param>
     /// <param name="begin">Called when the store is open and nothing has been written yet.</param>
     /// <exception cref="StoreException">The store is damaged or was rolled back.</exception>
     public static async Task<Module> OpenAsync(ModuleOptions options, OpenStore openStore, ClusterKeys keys, CancellationToken cancel, BeginEpoch? begin = null)
@@ -68,15 +65,15 @@ public sealed partial class Module
         var live = new LiveKeys(options.LiveKeys);
         var clock = new Clock(options.Clock, options.BootClock);
         var state = new ClusterView(clock) { Membership = { TakeKey = options.TakeEpochKey } };
-        SealedStore store = await openStore(new RecordFollower(state, live, clock), cancel).ConfigureAwait(false);
+        SealedStore store = await openStore(new RecordFollower(state, live, clock), cancel);
         if (begin?.Invoke([.. state.Membership.Members.Values]) is var (key, members))
         {
             string[] deleted = [.. store.Damaged, .. AcceptedKmsRecords.Reports(state.Kms)];
-            await EpochStart.CommitAsync(store.Committer, state.Membership, key, members, deleted, cancel).ConfigureAwait(false);
-            await AcceptedKmsRecords.RestartPeriodsAsync(store.Committer, state, options.Clock.GetUtcNow(), cancel).ConfigureAwait(false);
+            await EpochStart.CommitAsync(store.Committer, state.Membership, key, members, deleted, cancel);
+            await AcceptedKmsRecords.RestartPeriodsAsync(store.Committer, state, options.Clock.GetUtcNow(), cancel);
         }
 
-        return await ServeAsync(options, store, keys, state, live).ConfigureAwait(false);
+        return await ServeAsync(options, store, keys, state, live);
     }
 
     /// <summary>
@@ -88,7 +85,6 @@ public sealed partial class Module
     /// <param name="words">The admins' credentials.</param>
     /// <param name="statement">The statement in one line. A second factor signs its SHA-256.</param>
     /// <param name="clock">The wall clock.</param>
-    /// <param name="cancel">Cancels the check.</param>
     public static async Task<Outcome> ProveAdminsAsync(
         OpenStore openStore,
         IReadOnlyList<AdminWord> words,
@@ -100,8 +96,8 @@ public sealed partial class Module
         using var live = new LiveKeys(1);
         var clocks = new Clock(clock, BootClock.System);
         var state = new ClusterView(clocks);
-        SealedStore store = await openStore(new RecordFollower(state, live, clocks), cancel).ConfigureAwait(false);
-        await using (store.ConfigureAwait(false))
+        SealedStore store = await openStore(new RecordFollower(state, live, clocks), cancel);
+        await using (store)
         {
             byte[] said = new byte[SignerKey.ValueSize];
             Digest.Compute(DigestAlgorithm.Sha256, Encoding.UTF8.GetBytes(statement), said);
@@ -122,7 +118,7 @@ public sealed partial class Module
                         : refusal;
                 }
 
-                if (!await PasswordHash.VerifyAsync(word.Password, admin.PasswordHash, cancel).ConfigureAwait(false) || !factor.Holds(admin))
+                if (!await PasswordHash.VerifyAsync(word.Password, admin.PasswordHash, cancel) || !factor.Holds(admin))
                 {
                     return Refusals.NoSuchAdmin;
                 }
@@ -149,7 +145,6 @@ public sealed partial class Module
                     audit.Signer,
                     new ClusterHeadKeeper(state, store.Committer, options.Hsm)
                 )
-                .ConfigureAwait(false)
             : null;
         return new Module(new ModuleParts(options, store.Committer, keys, state, live, log), store);
     }

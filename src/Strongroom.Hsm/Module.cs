@@ -207,7 +207,7 @@ public sealed partial class Module : IAsyncDisposable
     {
         try
         {
-            await _store.LookAsync().WaitAsync(StoreAnswersWithin, _parts.Options.Clock, cancel).ConfigureAwait(false);
+            await _store.LookAsync().WaitAsync(StoreAnswersWithin, _parts.Options.Clock, cancel);
             return null;
         }
         catch (TimeoutException)
@@ -251,7 +251,7 @@ public sealed partial class Module : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _stopping.CancelAsync().ConfigureAwait(false);
+        await _stopping.CancelAsync();
         await Task.WhenAll(_background).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (CallingInstance caller in _parts.Instances.All)
         {
@@ -261,7 +261,7 @@ public sealed partial class Module : IAsyncDisposable
         _parts.Dispose();
         if (_parts.Log is not null)
         {
-            await _parts.Log.DisposeAsync().ConfigureAwait(false);
+            await _parts.Log.DisposeAsync();
         }
 
         _stopping.Dispose();
@@ -294,9 +294,9 @@ public sealed partial class Module : IAsyncDisposable
     private async Task<Exception> WatchAsync()
     {
         Task[] ends = [_store.Stopped, .. _background, .. _parts.Log is null ? [] : (Task[])[_parts.Log.Broken]];
-        Task first = await Task.WhenAny(ends).ConfigureAwait(false);
+        Task first = await Task.WhenAny(ends);
         return !_store.Stopped.IsCompleted && _background.Contains(first) && first.Exception is { } broken ? broken.GetBaseException()
-            : _parts.Log is not null && first == _parts.Log.Broken ? await _parts.Log.Broken.ConfigureAwait(false)
-            : await _store.Stopped.ConfigureAwait(false);
+            : _parts.Log is not null && first == _parts.Log.Broken ? await _parts.Log.Broken
+            : await _store.Stopped;
     }
 }

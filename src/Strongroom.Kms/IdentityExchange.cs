@@ -34,7 +34,7 @@ internal sealed class IdentityExchange(RecordStore store, SharedRecords shared, 
 
     private async Task ExchangeAsync(CancellationToken stop)
     {
-        await store.LookAsync().ConfigureAwait(false);
+        await store.LookAsync();
         Receive();
         var (own, authority) = (_identities.Read().Record, shared.Endpoint?.Authority);
         _hasJoined = _hasJoined || _identities.Common is not null;
@@ -67,8 +67,7 @@ internal sealed class IdentityExchange(RecordStore store, SharedRecords shared, 
                     return (joined, first, common is null && others is not null);
                 },
                 stop
-            )
-            .ConfigureAwait(false);
+            );
 
         // A command may have changed the file since it was read.
         _identities.Change(now => IdentityMerge.Join(own, now, all));

@@ -55,8 +55,8 @@ internal sealed class KmsApi
             _quotas.Count(call);
             var recipient = _recipients.Of(call);
             call = recipient is null ? call : call with { Proof = recipient.Prove };
-            await _store.FollowAsync().ConfigureAwait(false);
-            answer = await (_store.IsShared ? DoTwiceAsync(call, cancel) : _operations[call.Operation](call, cancel)).ConfigureAwait(false);
+            await _store.FollowAsync();
+            answer = await (_store.IsShared ? DoTwiceAsync(call, cancel) : _operations[call.Operation](call, cancel));
             if (recipient is not null)
             {
                 Recipients.Seal(answer, recipient.Key);
@@ -64,11 +64,11 @@ internal sealed class KmsApi
         }
         catch (AwsException refusal)
         {
-            await LogAsync(call, null, refusal, place).ConfigureAwait(false);
+            await LogAsync(call, null, refusal, place);
             throw;
         }
 
-        await LogAsync(call, answer, null, place).ConfigureAwait(false);
+        await LogAsync(call, answer, null, place);
         return answer;
     }
 
@@ -78,17 +78,17 @@ internal sealed class KmsApi
     {
         try
         {
-            return await _operations[call.Operation](call, cancel).ConfigureAwait(false);
+            return await _operations[call.Operation](call, cancel);
         }
         catch (AwsException refusal)
             when (refusal.Code is "NotFoundException" or "DisabledException" or "CustomKeyStoreInvalidStateException"
                 || (refusal.Code == "KMSInvalidStateException" && call.Operation != "CreateKey")
             )
         {
-            await _store.LookAsync().ConfigureAwait(false);
+            await _store.LookAsync();
         }
 
-        return await _operations[call.Operation](call, cancel).ConfigureAwait(false);
+        return await _operations[call.Operation](call, cancel);
     }
 
     private TrailPlace FindPlace(AwsCall call)
@@ -110,7 +110,7 @@ internal sealed class KmsApi
             var written = TrailEvent.Write(call, _time.GetUtcNow(), answer, refusal);
             if (place is null)
             {
-                await _trail.AppendAsync(written.Span).ConfigureAwait(false);
+                await _trail.AppendAsync(written.Span);
             }
             else
             {

@@ -65,7 +65,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     /// <summary>Like Status, but also checks whether calls would succeed now, for every key.</summary>
     public async Task<(bool IsServing, string Text)> LookAsync(CancellationToken cancel) =>
         !Status.IsServing ? Status
-        : await FindTroubleAsync(cancel).ConfigureAwait(false) is { } trouble ? (false, trouble.Text)
+        : await FindTroubleAsync(cancel) is { } trouble ? (false, trouble.Text)
         : _serving.Task is { IsCompletedSuccessfully: true, Result.Work.Trouble: { } unusable } ? (false, unusable)
         : Status;
 
@@ -73,7 +73,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     {
         try
         {
-            return _serving.Task is { IsCompletedSuccessfully: true, Result.Health: var health } ? await health.FindTroubleAsync(cancel).ConfigureAwait(false)
+            return _serving.Task is { IsCompletedSuccessfully: true, Result.Health: var health } ? await health.FindTroubleAsync(cancel)
                 : _isAbsent ? Trouble.Absent
                 : new Trouble("the KMS does not serve", _trouble);
         }
@@ -91,7 +91,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     /// <summary>The names of the custom key stores whose keys can't be used, and the causes.</summary>
     public async Task<IReadOnlyList<(string Store, string Cause)>> FindStoreTroublesAsync(CancellationToken cancel) =>
         _serving.Task is { IsCompletedSuccessfully: true, Result.Health: var health }
-            ? [.. (await health.FindStoreTroublesAsync(cancel).ConfigureAwait(false)).Select(one => ($"{one.Store.Name} ({one.Store.Id})", one.Cause))]
+            ? [.. (await health.FindStoreTroublesAsync(cancel)).Select(one => ($"{one.Store.Name} ({one.Store.Id})", one.Cause))]
             : [];
 
     /// <summary>Empty, because <see cref="KeyAccess"/> decides. It combines key policies, grants and the caller's own policies.</summary>
@@ -107,11 +107,11 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         {
             try
             {
-                var found = await setup(stop).ConfigureAwait(false);
+                var found = await setup(stop);
                 _isAbsent = found is null;
                 if (found is { } known)
                 {
-                    await ServeAsync(known, stop).ConfigureAwait(false);
+                    await ServeAsync(known, stop);
                 }
                 else
                 {
@@ -154,15 +154,15 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     public void Dispose() => _wake.Dispose();
 
     /// <summary>Does all work now that is due by the clock.</summary>
-    internal async Task DoDueAsync(CancellationToken cancel) => await (await _serving.Task.ConfigureAwait(false)).Work.DoDueAsync(cancel).ConfigureAwait(false);
+    internal async Task DoDueAsync(CancellationToken cancel) => await (await _serving.Task).Work.DoDueAsync(cancel);
 
     private async Task<JsonObject> WaitAndAnswerAsync(AwsCall call, CancellationToken cancel)
     {
         Wake();
         var serving = _serving.Task;
-        await Task.WhenAny(serving, Task.Delay(CallsWait, cancel)).ConfigureAwait(false);
+        await Task.WhenAny(serving, Task.Delay(CallsWait, cancel));
         return serving.IsCompletedSuccessfully
-            ? await (await serving.ConfigureAwait(false)).Api.AnswerAsync(call, cancel).ConfigureAwait(false)
+            ? await (await serving).Api.AnswerAsync(call, cancel)
             : throw KmsErrors.Unavailable($"the KMS does not serve: {_trouble}");
     }
 
@@ -171,11 +171,11 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         using var identities = known.Shared?.Identities;
         await using var fleet = new KeyFleet(
             new HsmClient(known.Hsms),
-            areOthers: async () => await ListedHsmsAsync(stop).ConfigureAwait(false) is { } now && !now.SetEquals(known.Hsms.Hsms),
-            areGone: async () => await ListedHsmsAsync(stop).ConfigureAwait(false) is { } now && !now.Overlaps(known.Hsms.Hsms)
+            areOthers: async () => await ListedHsmsAsync(stop) is { } now && !now.SetEquals(known.Hsms.Hsms),
+            areGone: async () => await ListedHsmsAsync(stop) is { } now && !now.Overlaps(known.Hsms.Hsms)
         );
         using var trail = new TrailLog(known.Trail, known.TrailPart, time);
-        if (await fleet.GetMetadataKeyAsync(stop).ConfigureAwait(false) is not { } metadataKey)
+        if (await fleet.GetMetadataKeyAsync(stop) is not { } metadataKey)
         {
             identities?.Freeze();
             throw new StoreException(NotEnrolled);
@@ -183,7 +183,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
         var passed = new PassedTime(Path.Combine(known.Folder, "time.json"), time, known.BootClock);
         _trouble = "it is reading its records";
-        await using var records = await OpenRecordsAsync(known, fleet, metadataKey, stop).ConfigureAwait(false);
+        await using var records = await OpenRecordsAsync(known, fleet, metadataKey, stop);
         var enrolment = new Enrolment(fleet, records.IsShared);
         records.RequirePermission = enrolment.RequireAsync;
         identities?.Thaw();
@@ -245,9 +245,9 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         );
         try
         {
-            if (await Task.WhenAny(records.Stopped, fleet.Unknown, enrolment.Withdrawn).WaitAsync(stop).ConfigureAwait(false) == records.Stopped)
+            if (await Task.WhenAny(records.Stopped, fleet.Unknown, enrolment.Withdrawn).WaitAsync(stop) == records.Stopped)
             {
-                var cause = await records.Stopped.ConfigureAwait(false);
+                var cause = await records.Stopped;
                 throw new StoreException(cause.Message, cause);
             }
 
@@ -264,8 +264,8 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         finally
         {
             _serving = new TaskCompletionSource<(KmsApi, KmsWork, KmsHealth)>(TaskCreationOptions.RunContinuationsAsynchronously);
-            await ending.CancelAsync().ConfigureAwait(false);
-            await working.ConfigureAwait(false);
+            await ending.CancelAsync();
+            await working;
         }
     }
 
@@ -275,8 +275,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         try
         {
             return await RecordStore
-                .OpenAsync(Path.Combine(known.Folder, "records"), known.Shared, known.Hsms.ClusterId!, metadataKey, anchorKey, time, stop)
-                .ConfigureAwait(false);
+                .OpenAsync(Path.Combine(known.Folder, "records"), known.Shared, known.Hsms.ClusterId!, metadataKey, anchorKey, time, stop);
         }
         catch (StoreException unread) when (unread.Fatal)
         {
@@ -289,7 +288,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     // The HSMs that the deployment lists now. Null if it has no KMS any more.
     private async Task<HashSet<IPEndPoint>?> ListedHsmsAsync(CancellationToken stop)
     {
-        var now = await setup(stop).ConfigureAwait(false);
+        var now = await setup(stop);
         using var identities = now?.Shared?.Identities;
         return now?.Hsms.Hsms.ToHashSet();
     }

@@ -83,15 +83,14 @@ if (TypedCommand.Refuse(parsed))
 
 try
 {
-    if (await DeploymentOwner.RunAsync(parsed, args).ConfigureAwait(false) is { } exitCode)
+    if (await DeploymentOwner.RunAsync(parsed, args) is { } exitCode)
     {
         return exitCode;
     }
 
     // Null switches off the library's handling of signals. Our own handlers must process them, because the supervisor has to stop its HSMs before it ends.
     return await parsed
-        .InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null })
-        .ConfigureAwait(false);
+        .InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
 }
 catch (RefusalException refusal)
 {

@@ -34,9 +34,9 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
     {
         try
         {
-            while (!await FollowAsync(stop).ConfigureAwait(false))
+            while (!await FollowAsync(stop))
             {
-                await _hurry.WaitAsync(_pause.Length, stop).ConfigureAwait(false);
+                await _hurry.WaitAsync(_pause.Length, stop);
                 _pause = _pause.Next;
             }
             received.Compacted();
@@ -64,7 +64,7 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
         try
         {
-            var start = await FindStartAsync(end.Token).ConfigureAwait(false);
+            var start = await FindStartAsync(end.Token);
             (member, var stream) = store.Etcd.Watch(end.Token);
             using (stream)
             {
@@ -75,8 +75,8 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
                     StartRevision = start.Value,
                     Fragment = true,
                 };
-                await stream.RequestStream.SendAsync(new() { CreateRequest = range }, end.Token).ConfigureAwait(false);
-                if (await ReadAsync(stream.ResponseStream, end.Token).ConfigureAwait(false))
+                await stream.RequestStream.SendAsync(new() { CreateRequest = range }, end.Token);
+                if (await ReadAsync(stream.ResponseStream, end.Token))
                 {
                     return true;
                 }
@@ -97,7 +97,7 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
     // started with the next commit, etcd might leave out deletions (etcd-io/etcd#19179).
     private async Task<Revision> FindStartAsync(CancellationToken end)
     {
-        var newest = await store.ReadNewestAsync(end).ConfigureAwait(false);
+        var newest = await store.ReadNewestAsync(end);
         var last = received.Received;
         if (newest.Commit > last)
         {
@@ -111,7 +111,7 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
     {
         // etcd divides a long answer into fragments. A fragment can end in the middle of a commit.
         var commit = new List<Event>();
-        while (await stream.MoveNext(end).ConfigureAwait(false))
+        while (await stream.MoveNext(end))
         {
             _pause = FirstPause;
             var answer = stream.Current;
@@ -135,7 +135,7 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
             {
                 Add(commit);
             }
-            await received.ForRoomAsync(end).ConfigureAwait(false);
+            await received.ForRoomAsync(end);
         }
         return false;
     }

@@ -15,15 +15,15 @@ internal sealed class CompactedRevision(EtcdStore store)
     public async Task<Revision> FindAsync(CancellationToken cancel)
     {
         var compacted = Volatile.Read(ref _known);
-        if (await IsReadableAsync(compacted, cancel).ConfigureAwait(false))
+        if (await IsReadableAsync(compacted, cancel))
         {
             return new(compacted);
         }
-        var readable = (await store.ReadNewestAsync(cancel).ConfigureAwait(false)).ReadAt.Value;
+        var readable = (await store.ReadNewestAsync(cancel)).ReadAt.Value;
         while (readable - compacted > 1)
         {
             var middle = compacted + ((readable - compacted) / 2);
-            if (await IsReadableAsync(middle, cancel).ConfigureAwait(false))
+            if (await IsReadableAsync(middle, cancel))
             {
                 readable = middle;
             }
@@ -41,8 +41,7 @@ internal sealed class CompactedRevision(EtcdStore store)
         try
         {
             await store
-                .Etcd.ReadAsync((records, options) => records.RangeAsync(new() { Key = store.Keys.Newest, Revision = revision }, options), cancel)
-                .ConfigureAwait(false);
+                .Etcd.ReadAsync((records, options) => records.RangeAsync(new() { Key = store.Keys.Newest, Revision = revision }, options), cancel);
             return true;
         }
         catch (RpcException failed) when (EtcdErrors.IsOutsideHistory(failed))

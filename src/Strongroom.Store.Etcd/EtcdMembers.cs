@@ -31,19 +31,19 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
     /// <summary>Sends a request that may be executed twice.</summary>
     /// <exception cref="StoreAwayException">No member answers.</exception>
     public async Task<T> ReadAsync<T>(Call<T> call, CancellationToken cancel)
-        where T : class, IAnswer => (await AskAsync(call, mayRepeat: true, AnswerDeadline, cancel).ConfigureAwait(false))!;
+        where T : class, IAnswer => (await AskAsync(call, mayRepeat: true, AnswerDeadline, cancel))!;
 
     /// <summary>Sends the first request of a program, which takes seconds on a busy machine.</summary>
     /// <exception cref="StoreAwayException">No member answers.</exception>
     public async Task<T> ReadFirstAsync<T>(Call<T> call, CancellationToken cancel)
-        where T : class, IAnswer => (await AskAsync(call, mayRepeat: true, FirstAnswerDeadline, cancel).ConfigureAwait(false))!;
+        where T : class, IAnswer => (await AskAsync(call, mayRepeat: true, FirstAnswerDeadline, cancel))!;
 
     /// <summary>
     /// Sends a request whose answer has only a few bytes. The deadline is short, so that another member is asked soon if one does not answer.
     /// </summary>
     /// <exception cref="StoreAwayException">No member answers.</exception>
     public async Task<T> ReadShortAsync<T>(Call<T> call, CancellationToken cancel)
-        where T : class, IAnswer => (await AskAsync(call, mayRepeat: true, ShortAnswerDeadline, cancel).ConfigureAwait(false))!;
+        where T : class, IAnswer => (await AskAsync(call, mayRepeat: true, ShortAnswerDeadline, cancel))!;
 
     /// <summary>Sends a request that must not be executed twice.</summary>
     /// <returns>Null if the request was sent but no answer arrived.</returns>
@@ -86,7 +86,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
             deadline.CancelAfter(within);
             try
             {
-                var answer = await call(member.Records, new CallOptions(RequireLeader, cancellationToken: deadline.Token)).ResponseAsync.ConfigureAwait(false);
+                var answer = await call(member.Records, new CallOptions(RequireLeader, cancellationToken: deadline.Token)).ResponseAsync;
                 _seen.Check(before, answer.Header);
                 return answer;
             }
@@ -125,7 +125,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
                     var remedy = lasts ? "the certificates fit each other" : "most of its members run and can be reached";
                     throw new StoreAwayException($"The store {location.Name} in etcd does not answer ({causes}). It will as soon as {remedy}.");
                 }
-                await Task.Delay(Pause, clock, cancel).ConfigureAwait(false);
+                await Task.Delay(Pause, clock, cancel);
             }
         }
     }

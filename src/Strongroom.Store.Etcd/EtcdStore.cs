@@ -53,7 +53,7 @@ internal sealed class EtcdStore : IStore
     public static async Task<bool> ExistsAsync(EtcdLocation location, EtcdStoreOptions options, CancellationToken cancel)
     {
         await using var store = new EtcdStore(location, options);
-        return (await store.Etcd.ReadFirstAsync((records, call) => records.RangeAsync(new() { Key = store.Keys.Newest }, call), cancel).ConfigureAwait(false))
+        return (await store.Etcd.ReadFirstAsync((records, call) => records.RangeAsync(new() { Key = store.Keys.Newest }, call), cancel))
                 .Kvs
                 .Count > 0;
     }
@@ -63,7 +63,7 @@ internal sealed class EtcdStore : IStore
     public static async Task CreateAsync(EtcdLocation location, EtcdStoreOptions options, CancellationToken cancel)
     {
         await using var store = new EtcdStore(location, options);
-        var made = await store.Etcd.WriteAsync((records, call) => records.TxnAsync(Transactions.Create(store.Keys), call), cancel).ConfigureAwait(false)
+        var made = await store.Etcd.WriteAsync((records, call) => records.TxnAsync(Transactions.Create(store.Keys), call), cancel)
             ?? throw new StoreAwayException(
                 $"{location}: etcd gave no answer, so the store may have been made or not. Try again; if it then exists already, it is this one."
             );
@@ -79,30 +79,30 @@ internal sealed class EtcdStore : IStore
         var store = new EtcdStore(location, options);
         try
         {
-            await store.ReadNewestAsync(cancel).ConfigureAwait(false);
+            await store.ReadNewestAsync(cancel);
             store.Etcd.Follow();
             return store;
         }
         catch
         {
-            await store.DisposeAsync().ConfigureAwait(false);
+            await store.DisposeAsync();
             throw;
         }
     }
 
     public async ValueTask<ReadPage> ReadAsync(ReadRequest request, CancellationToken cancel)
     {
-        var page = await ReadPageAsync(request, cancel).ConfigureAwait(false);
+        var page = await ReadPageAsync(request, cancel);
         var at = request.At ?? new(page?.Header.Revision ?? 0);
         var records = page?.Kvs.Select(record => new StoredRecord(Keys.Path(record), record.Value.Memory, new(record.ModRevision))).ToList();
-        return new(records, at, page is { More: true } ? records![^1].Path : null, await _compacted.FindAsync(cancel).ConfigureAwait(false));
+        return new(records, at, page is { More: true } ? records![^1].Path : null, await _compacted.FindAsync(cancel));
     }
 
     public IStoreWatch Watch(string prefix, Revision after) => new EtcdWatch(this, prefix, after);
 
     public async ValueTask<IStoreTurn> TakeTurnAsync(CancellationToken cancel)
     {
-        if (!await _turn.WaitAsync(_options.TurnDeadline, cancel).ConfigureAwait(false))
+        if (!await _turn.WaitAsync(_options.TurnDeadline, cancel))
         {
             throw new StoreBusyException(
                 string.Create(
@@ -115,7 +115,7 @@ internal sealed class EtcdStore : IStore
         try
         {
             var turn = new EtcdTurn(this);
-            await turn.BeginAsync(cancel).ConfigureAwait(false);
+            await turn.BeginAsync(cancel);
             return turn;
         }
         catch
@@ -128,11 +128,11 @@ internal sealed class EtcdStore : IStore
     /// <summary>Compacts the whole etcd, including the history of its other users.</summary>
     public async ValueTask CompactAsync(Revision upTo, CancellationToken cancel)
     {
-        var newest = await ReadNewestAsync(cancel).ConfigureAwait(false);
+        var newest = await ReadNewestAsync(cancel);
         var request = new CompactionRequest { Revision = Math.Min(upTo.Value, newest.ReadAt.Value) };
         try
         {
-            await Etcd.ReadAsync((records, options) => records.CompactAsync(request, options), cancel).ConfigureAwait(false);
+            await Etcd.ReadAsync((records, options) => records.CompactAsync(request, options), cancel);
         }
         catch (RpcException known) when (EtcdErrors.IsOutsideHistory(known))
         {
@@ -144,7 +144,7 @@ internal sealed class EtcdStore : IStore
     /// <exception cref="StoreDamagedException">The store does not exist, or etcd was restored to an older state.</exception>
     public async Task<NewestCommit> ReadNewestAsync(CancellationToken cancel)
     {
-        var answer = await ReadNewestKeyAsync(cancel).ConfigureAwait(false);
+        var answer = await ReadNewestKeyAsync(cancel);
         return answer.Kvs is [var newest]
             ? new(new(newest.ModRevision), new(answer.Header.Revision))
             : throw new StoreDamagedException(Location.ToString(), "there is no store of this name in etcd");
@@ -187,7 +187,7 @@ internal sealed class EtcdStore : IStore
         {
             try
             {
-                return await Etcd.ReadAsync((records, options) => records.RangeAsync(range, options), cancel).ConfigureAwait(false);
+                return await Etcd.ReadAsync((records, options) => records.RangeAsync(range, options), cancel);
             }
             catch (RpcException failed) when (EtcdErrors.IsOutsideHistory(failed))
             {

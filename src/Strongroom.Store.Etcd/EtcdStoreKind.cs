@@ -11,15 +11,15 @@ public sealed class EtcdStoreKind(string? membersFile = null) : IStoreKind
         Array.Exists([EtcdLocation.Scheme, "http://", "https://"], scheme => location.StartsWith(scheme, StringComparison.Ordinal));
 
     public async ValueTask<bool> ExistsAsync(string location, CancellationToken cancel) =>
-        await EtcdStore.ExistsAsync(EtcdLocation.Parse(location), _options, cancel).ConfigureAwait(false);
+        await EtcdStore.ExistsAsync(EtcdLocation.Parse(location), _options, cancel);
 
     public string? Folder(string location) => null;
 
     public string Removal(string location) => $"etcdctl del --prefix {EtcdLocation.Parse(location).Name}/, see docs/etcd.md";
 
     public async ValueTask CreateAsync(string location, CancellationToken cancel) =>
-        await EtcdStore.CreateAsync(EtcdLocation.Parse(location), _options, cancel).ConfigureAwait(false);
+        await EtcdStore.CreateAsync(EtcdLocation.Parse(location), _options, cancel);
 
     public async ValueTask<IStore> OpenAsync(string location, CancellationToken cancel) =>
-        await EtcdStore.OpenAsync(EtcdLocation.Parse(location), _options, cancel).ConfigureAwait(false);
+        await EtcdStore.OpenAsync(EtcdLocation.Parse(location), _options, cancel);
 }

@@ -26,12 +26,11 @@ internal sealed class EtcdTurn(EtcdStore store) : IStoreTurn
         (_queued, OthersWrote) = (true, true);
         if (
             await store
-                .Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.Queue(store.Keys, _place), options), cancel)
-                .ConfigureAwait(false) is
+                .Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.Queue(store.Keys, _place), options), cancel) is
             { } taken
         )
         {
-            await store.Queue.WaitAsync(_place, taken.Responses[1].ResponseRange, cancel).ConfigureAwait(false);
+            await store.Queue.WaitAsync(_place, taken.Responses[1].ResponseRange, cancel);
         }
     }
 
@@ -41,8 +40,7 @@ internal sealed class EtcdTurn(EtcdStore store) : IStoreTurn
         if (!_queued)
         {
             var first = await store
-                .Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.CommitOrQueue(store.Keys, transaction, _place), options), cancel)
-                .ConfigureAwait(false);
+                .Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.CommitOrQueue(store.Keys, transaction, _place), options), cancel);
             if (first is { Succeeded: true })
             {
                 return CommitOutcome.Committed(new(first.Header.Revision));
@@ -52,20 +50,18 @@ internal sealed class EtcdTurn(EtcdStore store) : IStoreTurn
             {
                 return CommitOutcome.Unknown;
             }
-            await store.Queue.WaitAsync(_place, first.Responses[1].ResponseRange, cancel).ConfigureAwait(false);
+            await store.Queue.WaitAsync(_place, first.Responses[1].ResponseRange, cancel);
 
             // The transaction may have failed only because there were other writers. That is not a conflict.
             var compared = await store
-                .Etcd.ReadAsync((records, options) => records.TxnAsync(Transactions.Compares(store.Keys, transaction), options), cancel)
-                .ConfigureAwait(false);
+                .Etcd.ReadAsync((records, options) => records.TxnAsync(Transactions.Compares(store.Keys, transaction), options), cancel);
             if (!compared.Succeeded)
             {
                 return CommitOutcome.Conflict;
             }
         }
         var answer = await store
-            .Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.Commit(store.Keys, transaction, _place), options), cancel)
-            .ConfigureAwait(false);
+            .Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.Commit(store.Keys, transaction, _place), options), cancel);
         if (answer is { Succeeded: true })
         {
             _queued = false;
@@ -80,11 +76,11 @@ internal sealed class EtcdTurn(EtcdStore store) : IStoreTurn
         {
             if (_queued)
             {
-                await store.Queue.RemoveAsync(_place).ConfigureAwait(false);
+                await store.Queue.RemoveAsync(_place);
             }
             if (store.History.TakeDue() is { } due)
             {
-                await store.CompactAsync(due, CancellationToken.None).ConfigureAwait(false);
+                await store.CompactAsync(due, CancellationToken.None);
             }
         }
         catch (StoreException passing) when (!passing.Fatal)

@@ -27,27 +27,27 @@ internal sealed class EtcdWatch : IStoreWatch
     {
         for (var seen = Revision.None; ; )
         {
-            var first = await _received.ForNewsAsync(cancel).ConfigureAwait(false);
+            var first = await _received.ForNewsAsync(cancel);
             var turn = _store.TurnEnd;
             if (first == seen || turn.IsCompleted)
             {
                 return;
             }
             seen = first;
-            await turn.WaitAsync(cancel).ConfigureAwait(false);
+            await turn.WaitAsync(cancel);
         }
     }
 
     /// <summary>Asks etcd for the newest commit, and waits until the stream has delivered it.</summary>
     public async ValueTask<WatchResult> CatchUpAsync(CancellationToken cancel)
     {
-        var newest = await _store.ReadNewestAsync(cancel).ConfigureAwait(false);
+        var newest = await _store.ReadNewestAsync(cancel);
         for (var late = 0; ; late++)
         {
             _stream.Hurry();
             try
             {
-                await _received.ForAllAsync(newest.Commit, cancel).WaitAsync(DeliveryDeadline, _store.Clock, cancel).ConfigureAwait(false);
+                await _received.ForAllAsync(newest.Commit, cancel).WaitAsync(DeliveryDeadline, _store.Clock, cancel);
                 return _received.Take(newest);
             }
             catch (TimeoutException) when (late < Streams)
@@ -67,8 +67,8 @@ internal sealed class EtcdWatch : IStoreWatch
 
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync().ConfigureAwait(false);
-        await _reading.ConfigureAwait(false);
+        await _stop.CancelAsync();
+        await _reading;
         _stream.Dispose();
         _stop.Dispose();
     }

@@ -40,8 +40,8 @@ internal sealed class MemberList : IDisposable
 
     private async Task CheckAsync(CancellationToken stop)
     {
-        await FollowAsync(stop).ConfigureAwait(false);
-        States = await Task.WhenAll(_listed.Select(member => FindStateAsync(member, stop))).ConfigureAwait(false);
+        await FollowAsync(stop);
+        States = await Task.WhenAll(_listed.Select(member => FindStateAsync(member, stop)));
     }
 
     // If etcd's own access control refuses to show the list, the members from the configuration stay in use.
@@ -52,10 +52,9 @@ internal sealed class MemberList : IDisposable
             MemberListResponse? answer = null;
             await AskAsync(
                     member,
-                    async options => answer = await member.Cluster.MemberListAsync(new() { Linearizable = true }, options).ResponseAsync.ConfigureAwait(false),
+                    async options => answer = await member.Cluster.MemberListAsync(new() { Linearizable = true }, options).ResponseAsync,
                     stop
-                )
-                .ConfigureAwait(false);
+                );
             if (answer is not null && _seen.IsSameEtcd(answer.Header))
             {
                 _listed = answer.Members;
@@ -110,7 +109,7 @@ internal sealed class MemberList : IDisposable
         return new(
             name,
             address,
-            await AskAsync(member, options => member.Records.RangeAsync(new() { Key = _keys.Newest }, options).ResponseAsync, stop).ConfigureAwait(false)
+            await AskAsync(member, options => member.Records.RangeAsync(new() { Key = _keys.Newest }, options).ResponseAsync, stop)
         );
     }
 
@@ -121,7 +120,7 @@ internal sealed class MemberList : IDisposable
         deadline.CancelAfter(AnswerWithin);
         try
         {
-            await ask(new CallOptions(EtcdMembers.RequireLeader, cancellationToken: deadline.Token)).ConfigureAwait(false);
+            await ask(new CallOptions(EtcdMembers.RequireLeader, cancellationToken: deadline.Token));
             return null;
         }
         catch (RpcException failed)

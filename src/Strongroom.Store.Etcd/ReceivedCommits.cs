@@ -144,7 +144,7 @@ internal sealed class ReceivedCommits(Revision after)
                 }
                 changed = _changed.Task;
             }
-            await changed.WaitAsync(cancel).ConfigureAwait(false);
+            await changed.WaitAsync(cancel);
         }
     }
 

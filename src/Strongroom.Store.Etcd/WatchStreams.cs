@@ -11,7 +11,7 @@ internal static class WatchStreams
     {
         try
         {
-            await stream.WriteAsync(request, cancel).ConfigureAwait(false);
+            await stream.WriteAsync(request, cancel);
         }
         catch (Exception lost) when (lost is IOException or HttpRequestException or InvalidOperationException)
         {

@@ -46,13 +46,12 @@ internal sealed class WriterQueue(EtcdStore store) : IDisposable
             var at = queue.Kvs.First(place => place.Key == own).CreateRevision;
             if (_stream is null)
             {
-                await FollowAsync(cancel).ConfigureAwait(false);
+                await FollowAsync(cancel);
                 queue = await store
-                    .Etcd.ReadAsync((records, options) => records.RangeAsync(Transactions.Queue(store.Keys), options), cancel)
-                    .ConfigureAwait(false);
+                    .Etcd.ReadAsync((records, options) => records.RangeAsync(Transactions.Queue(store.Keys), options), cancel);
                 (before, at) = (Before(own, queue), queue.Header.Revision);
             }
-            await WaitAsync(before, at, cancel).ConfigureAwait(false);
+            await WaitAsync(before, at, cancel);
         }
         catch (Exception broken) when (broken is RpcException or OperationCanceledException && !cancel.IsCancellationRequested)
         {
@@ -65,7 +64,7 @@ internal sealed class WriterQueue(EtcdStore store) : IDisposable
         using var deadline = new CancellationTokenSource(LongestTurn);
         try
         {
-            await store.Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.GiveUp(place), options), deadline.Token).ConfigureAwait(false);
+            await store.Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.GiveUp(place), options), deadline.Token);
         }
         catch (OperationCanceledException)
         {
@@ -101,9 +100,8 @@ internal sealed class WriterQueue(EtcdStore store) : IDisposable
                     CreateRequest = new() { Key = store.Keys.Writers, RangeEnd = store.Keys.WritersEnd },
                 },
                 deadline.Token
-            )
-            .ConfigureAwait(false);
-        await _stream.ResponseStream.MoveNext(deadline.Token).ConfigureAwait(false); // etcd confirms that it watches
+            );
+        await _stream.ResponseStream.MoveNext(deadline.Token); // etcd confirms that it watches
         _next = _stream.ResponseStream.MoveNext(CancellationToken.None);
     }
 
@@ -113,13 +111,13 @@ internal sealed class WriterQueue(EtcdStore store) : IDisposable
         while (before.Count > 0)
         {
             var first = before[0];
-            if (await Task.WhenAny(_next, turn).ConfigureAwait(false) == turn)
+            if (await Task.WhenAny(_next, turn) == turn)
             {
-                await turn.ConfigureAwait(false); // throws if it was cancelled
+                await turn; // throws if it was cancelled
                 before.RemoveAt(0);
-                await RemoveAsync(first).ConfigureAwait(false);
+                await RemoveAsync(first);
             }
-            else if (await _next.ConfigureAwait(false))
+            else if (await _next)
             {
                 var gone = _stream!
                     .ResponseStream.Current.Events.Where(change => change.Type == Event.Types.Type.Delete && change.Kv.ModRevision > at)

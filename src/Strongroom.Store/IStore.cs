@@ -27,7 +27,7 @@ public interface IStore : IAsyncDisposable
     /// <summary>Waits for a turn, commits one transaction, and ends the turn.</summary>
     async ValueTask<CommitOutcome> CommitAsync(StoreTransaction transaction, CancellationToken cancel)
     {
-        await using var turn = await TakeTurnAsync(cancel).ConfigureAwait(false);
-        return await turn.CommitAsync(transaction, cancel).ConfigureAwait(false);
+        await using var turn = await TakeTurnAsync(cancel);
+        return await turn.CommitAsync(transaction, cancel);
     }
 }

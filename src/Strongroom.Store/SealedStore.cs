@@ -56,13 +56,13 @@ public sealed class SealedStore : IAsyncDisposable
     public static async Task CreateAsync(IStore store, ClusterKeys keys, CancellationToken cancel)
     {
         using var vault = new RecordVault(keys);
-        if ((await store.ReadAsync(new("", Limit: 1), cancel).ConfigureAwait(false)).Records is not [])
+        if ((await store.ReadAsync(new("", Limit: 1), cancel)).Records is not [])
         {
             throw new StoreException("A new cluster needs an empty store, but this one has records.");
         }
         var head = new Head(new(keys.CurrentEpoch, 1), default, CommitId.Draw(), default, 0);
         var transaction = new StoreTransaction([new(Head.Path, Revision.None)], [StoreOperation.Put(Head.Path, vault.SealHead(head))]);
-        if ((await store.CommitAsync(transaction, cancel).ConfigureAwait(false)).Status != CommitStatus.Committed)
+        if ((await store.CommitAsync(transaction, cancel)).Status != CommitStatus.Committed)
         {
             throw new StoreException("The first head could not be written: the store did not answer, or another cluster was created in it at the same time.");
         }
@@ -89,13 +89,13 @@ public sealed class SealedStore : IAsyncDisposable
         var state = new VerifiedStore(store, vault, anchor, consumer);
         try
         {
-            await state.OpenAsync(accepted, cancel).ConfigureAwait(false);
+            await state.OpenAsync(accepted, cancel);
         }
         catch
         {
             vault.Dispose();
             anchor.Dispose();
-            await store.DisposeAsync().ConfigureAwait(false);
+            await store.DisposeAsync();
             throw;
         }
         var opened = new SealedStore(store, vault, anchor, state, new(store, vault, anchor, consumer, state));
@@ -124,7 +124,7 @@ public sealed class SealedStore : IAsyncDisposable
         }
         try
         {
-            await LookAsync().WaitAsync(within, cancel).ConfigureAwait(false);
+            await LookAsync().WaitAsync(within, cancel);
         }
         catch (TimeoutException) { }
         return Position >= position;
@@ -140,7 +140,7 @@ public sealed class SealedStore : IAsyncDisposable
         var found = new List<RecordChange>();
         for (string? after = null; ; )
         {
-            var page = await store.ReadAsync(new(prefix, After: after), cancel).ConfigureAwait(false);
+            var page = await store.ReadAsync(new(prefix, After: after), cancel);
             foreach (var record in (page.Records ?? []).Where(record => record.Path != Head.Path))
             {
                 try
@@ -174,8 +174,8 @@ public sealed class SealedStore : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await Committer.DisposeAsync().ConfigureAwait(false);
-        await _store.DisposeAsync().ConfigureAwait(false);
+        await Committer.DisposeAsync();
+        await _store.DisposeAsync();
         _anchor.Dispose();
         _vault.Dispose();
     }

@@ -19,7 +19,7 @@ internal static class Batch
         if (!request.ContainsKey(Input))
         {
             kind.Check(request);
-            return new VaultAnswer(StatusCodes.Status200OK, await work(request).ConfigureAwait(false));
+            return new VaultAnswer(StatusCodes.Status200OK, await work(request));
         }
 
         if (request[Input] is not JsonArray { Count: > 0 } batch || batch.Any(item => item is not JsonObject))
@@ -36,7 +36,7 @@ internal static class Batch
             try
             {
                 kind.Check(item);
-                result = await work(item).ConfigureAwait(false);
+                result = await work(item);
             }
             catch (Exception wrong) when (Refusal(wrong) is { Status: StatusCodes.Status400BadRequest } refusal)
             {

@@ -39,7 +39,6 @@ internal sealed class SecretEngine(VaultFile file, Func<string, JsonObject, Task
                             ["EncryptionContext"] = context.DeepClone(),
                         }
                     )
-                    .ConfigureAwait(false)
             )["CiphertextBlob"]!.GetValue<string>();
 
             // If another request has created the secret meanwhile, that one is used.
@@ -57,7 +56,7 @@ internal sealed class SecretEngine(VaultFile file, Func<string, JsonObject, Task
         }
 
         var key = Convert.FromBase64String(
-            (await ask("Decrypt", new JsonObject { ["CiphertextBlob"] = secret.Ciphertext, ["EncryptionContext"] = context }).ConfigureAwait(false))[
+            (await ask("Decrypt", new JsonObject { ["CiphertextBlob"] = secret.Ciphertext, ["EncryptionContext"] = context }))[
                 "Plaintext"
             ]!.GetValue<string>()
         );

@@ -38,22 +38,18 @@ internal sealed class TransitEngine(TransitKeys keys)
     public async Task<VaultAnswer> ChangeAsync(string[] route, JsonObject request) =>
         route switch
         {
-            ["datakey", var kind and ("plaintext" or "wrapped"), _, ..] => await DrawAsync(TransitKeyName.Of(route[2..]), request, kind == "plaintext")
-                .ConfigureAwait(false),
+            ["datakey", var kind and ("plaintext" or "wrapped"), _, ..] => await DrawAsync(TransitKeyName.Of(route[2..]), request, kind == "plaintext"),
             ["encrypt", _, ..] => await Batch
-                .AnswerAsync(request, TransitRequest.Encrypt, item => CreateAndEncryptAsync(TransitKeyName.Of(route[1..]), item))
-                .ConfigureAwait(false),
+                .AnswerAsync(request, TransitRequest.Encrypt, item => CreateAndEncryptAsync(TransitKeyName.Of(route[1..]), item)),
             ["decrypt", _, ..] => await Batch
-                .AnswerAsync(request, TransitRequest.Decrypt, item => DecryptAsync(TransitKeyName.Of(route[1..]), item))
-                .ConfigureAwait(false),
+                .AnswerAsync(request, TransitRequest.Decrypt, item => DecryptAsync(TransitKeyName.Of(route[1..]), item)),
             ["rewrap", _, ..] => await Batch
-                .AnswerAsync(request, TransitRequest.Rewrap, item => RewrapAsync(TransitKeyName.Of(route[1..]), item))
-                .ConfigureAwait(false),
+                .AnswerAsync(request, TransitRequest.Rewrap, item => RewrapAsync(TransitKeyName.Of(route[1..]), item)),
 
             // The path after the name could be an operation of Vault, such as /rotate, so the name can't contain slashes here.
-            ["keys", var name] => await keys.CreateAsync(TransitKeyName.Of([name]), request).ConfigureAwait(false),
-            ["keys", _, .., "rotate"] => await keys.RotateAsync(TransitKeyName.Of(route[1..^1]), request).ConfigureAwait(false),
-            ["keys", _, .., "config"] => await keys.ConfigureAsync(TransitKeyName.Of(route[1..^1]), request).ConfigureAwait(false),
+            ["keys", var name] => await keys.CreateAsync(TransitKeyName.Of([name]), request),
+            ["keys", _, .., "rotate"] => await keys.RotateAsync(TransitKeyName.Of(route[1..^1]), request),
+            ["keys", _, .., "config"] => await keys.ConfigureAsync(TransitKeyName.Of(route[1..^1]), request),
             ["keys", _, .., var operation] when OtherKeyOperations.Contains(operation) => throw Unsupported($"keys/NAME/{operation}"),
             [var operation, ..] when OtherOperations.Contains(operation) => throw Unsupported(operation),
             _ => throw VaultRefusal.NotFound,
@@ -63,8 +59,8 @@ internal sealed class TransitEngine(TransitKeys keys)
     public async Task<JsonObject> ReadAsync(string[] route) =>
         route switch
         {
-            ["keys"] => new JsonObject { ["keys"] = await keys.ListAsync().ConfigureAwait(false) },
-            ["keys", ..] => await keys.DescribeAsync(TransitKeyName.Of(route[1..])).ConfigureAwait(false),
+            ["keys"] => new JsonObject { ["keys"] = await keys.ListAsync() },
+            ["keys", ..] => await keys.DescribeAsync(TransitKeyName.Of(route[1..])),
             ["export", ..] => throw Parameters.Invalid("key is not exportable: it never leaves the HSMs"),
             [var operation, ..] when OtherOperations.Contains(operation) => throw Unsupported(operation),
             _ => throw VaultRefusal.NotFound,
@@ -79,7 +75,7 @@ internal sealed class TransitEngine(TransitKeys keys)
             ["NumberOfBytes"] = bits is 128 or 256 or 512 ? bits / 8 : throw Parameters.Invalid("invalid bit length"),
             ["EncryptionContext"] = ContextBinding.Of(request).Current,
         };
-        var made = await keys.UseAsync(key, reveal ? "GenerateDataKey" : "GenerateDataKeyWithoutPlaintext", input, request).ConfigureAwait(false);
+        var made = await keys.UseAsync(key, reveal ? "GenerateDataKey" : "GenerateDataKeyWithoutPlaintext", input, request);
         var answer = Encrypted(made, null, request);
         if (reveal)
         {
@@ -100,17 +96,17 @@ internal sealed class TransitEngine(TransitKeys keys)
 
         try
         {
-            return await EncryptAsync(key, item, plaintext).ConfigureAwait(false);
+            return await EncryptAsync(key, item, plaintext);
         }
         catch (AwsException missing) when (missing.Code == TransitKeys.NotFound && !key.IsOfKms)
         {
-            if (!await keys.TryCreateAsync(key, ContextBinding.HasContext(item)).ConfigureAwait(false))
+            if (!await keys.TryCreateAsync(key, ContextBinding.HasContext(item)))
             {
                 throw;
             }
         }
 
-        return await EncryptAsync(key, item, plaintext).ConfigureAwait(false);
+        return await EncryptAsync(key, item, plaintext);
     }
 
     private async Task<JsonObject> EncryptAsync(TransitKeyName key, JsonObject item, byte[] plaintext)
@@ -119,11 +115,10 @@ internal sealed class TransitEngine(TransitKeys keys)
         if (plaintext.Length is > 0 and <= SealedValue.LongestDirect)
         {
             var input = new JsonObject { ["Plaintext"] = Convert.ToBase64String(plaintext), ["EncryptionContext"] = context };
-            return Encrypted(await keys.UseAsync(key, "Encrypt", input, item).ConfigureAwait(false), null, item);
+            return Encrypted(await keys.UseAsync(key, "Encrypt", input, item), null, item);
         }
 
-        var drawn = await keys.UseAsync(key, "GenerateDataKey", new JsonObject { ["KeySpec"] = "AES_256", ["EncryptionContext"] = context }, item)
-            .ConfigureAwait(false);
+        var drawn = await keys.UseAsync(key, "GenerateDataKey", new JsonObject { ["KeySpec"] = "AES_256", ["EncryptionContext"] = context }, item);
         return Encrypted(drawn, SealedValue.Seal(drawn.Blob("CiphertextBlob")!, drawn.Blob("Plaintext")!, plaintext), item);
     }
 
@@ -137,8 +132,7 @@ internal sealed class TransitEngine(TransitKeys keys)
                     new JsonObject { ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.OfKms), ["EncryptionContext"] = context },
                     item
                 )
-            )
-            .ConfigureAwait(false);
+            );
         CheckVersion(ciphertext);
         return new JsonObject
         {
@@ -159,8 +153,7 @@ internal sealed class TransitEngine(TransitKeys keys)
                         ["DestinationEncryptionContext"] = ContextBinding.Of(item).Current,
                     },
                     item
-                ))
-            .ConfigureAwait(false);
+                ));
         CheckVersion(ciphertext);
         return Encrypted(made, ciphertext.Value, item);
     }
@@ -171,13 +164,13 @@ internal sealed class TransitEngine(TransitKeys keys)
         var (current, earlier) = ContextBinding.Of(item);
         try
         {
-            return await open(current).ConfigureAwait(false);
+            return await open(current);
         }
         catch (AwsException refusal) when (refusal.Code == "InvalidCiphertextException" && earlier is not null)
         {
             try
             {
-                return await open(earlier).ConfigureAwait(false);
+                return await open(earlier);
             }
             catch (AwsException)
             {

@@ -15,14 +15,14 @@ internal sealed partial class TransitKeys
     {
         TransitRequest.CreateKey.Check(request);
         var (isDerived, days) = (request.Flag("derived"), RotationPeriod.DaysOf(request) ?? 0);
-        await EnsureAsync(name, isDerived, days).ConfigureAwait(false);
+        await EnsureAsync(name, isDerived, days);
         if (!isDerived && days == 0)
         {
             return new VaultAnswer(StatusCodes.Status204NoContent, null);
         }
 
         // Vault gives the same answer if the key exists with other settings.
-        var key = await DescribeAsync(name).ConfigureAwait(false);
+        var key = await DescribeAsync(name);
         var difference =
             isDerived && !key["derived"]!.GetValue<bool>() ? "does not demand a context"
             : days != 0 && key[RotationPeriod.Name]!.GetValue<int>() != days * RotationPeriod.SecondsOfDay ? $"has another {RotationPeriod.Name}"
@@ -43,7 +43,7 @@ internal sealed partial class TransitKeys
 
         try
         {
-            await EnsureAsync(name, isDerived, days: 0).ConfigureAwait(false);
+            await EnsureAsync(name, isDerived, days: 0);
             return true;
         }
         catch (AwsException refusal) when (refusal.Code == "AccessDeniedException")
@@ -54,17 +54,17 @@ internal sealed partial class TransitKeys
 
     private async Task EnsureAsync(TransitKeyName name, bool isDerived, int days)
     {
-        if (await ExistsAsync(name).ConfigureAwait(false))
+        if (await ExistsAsync(name))
         {
             return;
         }
 
-        await Creating.WaitAsync().ConfigureAwait(false);
+        await Creating.WaitAsync();
         try
         {
-            if (!await ExistsAsync(name).ConfigureAwait(false))
+            if (!await ExistsAsync(name))
             {
-                await CreateAsync(name, isDerived, days).ConfigureAwait(false);
+                await CreateAsync(name, isDerived, days);
             }
         }
         finally
@@ -80,19 +80,19 @@ internal sealed partial class TransitKeys
                 $"'{name.Text}' can't be the name of a new key here: use at most 240 letters, digits, _ and -, with either dots or slashes"
             );
         var input = new JsonObject { ["Description"] = $"transit/{name.Text}{(isDerived ? Derived : "")}", ["Policy"] = isDerived ? PolicyOfDerived() : null };
-        var made = (await ask("CreateKey", input).ConfigureAwait(false))["KeyMetadata"]!["KeyId"]!;
+        var made = (await ask("CreateKey", input))["KeyMetadata"]!["KeyId"]!;
         try
         {
             if (days > 0)
             {
-                await SetRotationAsync(made.GetValue<string>(), days).ConfigureAwait(false);
+                await SetRotationAsync(made.GetValue<string>(), days);
             }
 
-            await ask("CreateAlias", new JsonObject { ["AliasName"] = alias, ["TargetKeyId"] = made.DeepClone() }).ConfigureAwait(false);
+            await ask("CreateAlias", new JsonObject { ["AliasName"] = alias, ["TargetKeyId"] = made.DeepClone() });
         }
         catch (AwsException refusal)
         {
-            await RemoveAsync(made).ConfigureAwait(false);
+            await RemoveAsync(made);
             if (refusal.Code != "AlreadyExistsException")
             {
                 throw;
@@ -123,7 +123,7 @@ internal sealed partial class TransitKeys
     {
         try
         {
-            await ask("ScheduleKeyDeletion", new JsonObject { ["KeyId"] = key.DeepClone(), ["PendingWindowInDays"] = 7 }).ConfigureAwait(false);
+            await ask("ScheduleKeyDeletion", new JsonObject { ["KeyId"] = key.DeepClone(), ["PendingWindowInDays"] = 7 });
         }
         catch (AwsException)
         {

@@ -38,12 +38,11 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
                     }
 
                     return ask(operation, named);
-                })
-                .ConfigureAwait(false);
+                });
         }
         catch (AwsException refusal) when (refusal.Code == "AccessDeniedException" && !ContextBinding.HasContext(request))
         {
-            if (await IsDerivedAsync(key).ConfigureAwait(false))
+            if (await IsDerivedAsync(key))
             {
                 throw Parameters.Invalid(
                     "missing 'context' for key derivation; the key was created using a derived key, which means additional, per-request information must be included in order to perform operations with the key"
@@ -60,7 +59,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
         var names = new JsonArray();
         for (JsonNode? marker = null, page = null; page is null || marker is not null; marker = page["NextMarker"])
         {
-            page = await ask("ListAliases", new JsonObject { ["Marker"] = marker?.DeepClone() }).ConfigureAwait(false);
+            page = await ask("ListAliases", new JsonObject { ["Marker"] = marker?.DeepClone() });
             foreach (var alias in page["Aliases"]!.AsArray().Where(alias => alias!["TargetKeyId"] is not null))
             {
                 names.Add((JsonNode)TransitKeyName.OfAlias(alias!["AliasName"]!.GetValue<string>()));
@@ -72,7 +71,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
 
     public async Task<JsonObject> DescribeAsync(TransitKeyName name)
     {
-        var key = await FindAsync(name).ConfigureAwait(false);
+        var key = await FindAsync(name);
         var id = key["KeyId"]!.GetValue<string>();
         var dates = versions.DatesOf(region, id) is { Count: > 0 } known
             ? known.Select(date => date.ToUnixTimeSeconds()).ToArray()
@@ -101,9 +100,9 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     public async Task<VaultAnswer> RotateAsync(TransitKeyName name, JsonObject request)
     {
         TransitRequest.Rotate.Check(request);
-        var key = await FindAsync(name).ConfigureAwait(false);
-        await ask("RotateKeyOnDemand", new JsonObject { ["KeyId"] = key["KeyId"]!.DeepClone() }).ConfigureAwait(false);
-        return new VaultAnswer(StatusCodes.Status200OK, await DescribeAsync(name).ConfigureAwait(false));
+        var key = await FindAsync(name);
+        await ask("RotateKeyOnDemand", new JsonObject { ["KeyId"] = key["KeyId"]!.DeepClone() });
+        return new VaultAnswer(StatusCodes.Status200OK, await DescribeAsync(name));
     }
 
     /// <summary>Changes the period of automatic rotation. Other settings are accepted only with values that are true already.</summary>
@@ -111,7 +110,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     {
         TransitRequest.Configure.Check(request);
         var days = RotationPeriod.DaysOf(request);
-        var key = (await FindAsync(name).ConfigureAwait(false))["KeyId"]!.GetValue<string>();
+        var key = (await FindAsync(name))["KeyId"]!.GetValue<string>();
         if (request.Number("min_decryption_version") > 1)
         {
             throw Parameters.Invalid("min_decryption_version is not supported here: all versions of a key can decrypt");
@@ -124,10 +123,10 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
 
         if (days is { } period && period != (versions.RotationDaysOf(region, key) ?? 0))
         {
-            await SetRotationAsync(key, period).ConfigureAwait(false);
+            await SetRotationAsync(key, period);
         }
 
-        return new VaultAnswer(StatusCodes.Status200OK, await DescribeAsync(name).ConfigureAwait(false));
+        return new VaultAnswer(StatusCodes.Status200OK, await DescribeAsync(name));
     }
 
     private Task<JsonObject> SetRotationAsync(string key, int days) =>
@@ -136,13 +135,13 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
             : ask("EnableKeyRotation", new JsonObject { ["KeyId"] = key, ["RotationPeriodInDays"] = days });
 
     private async Task<JsonNode> FindAsync(TransitKeyName key) =>
-        (await AskAsync(key, name => ask("DescribeKey", new JsonObject { ["KeyId"] = name })).ConfigureAwait(false))["KeyMetadata"]!;
+        (await AskAsync(key, name => ask("DescribeKey", new JsonObject { ["KeyId"] = name })))["KeyMetadata"]!;
 
     private async Task<bool> ExistsAsync(TransitKeyName key)
     {
         try
         {
-            await FindAsync(key).ConfigureAwait(false);
+            await FindAsync(key);
             return true;
         }
         catch (AwsException refusal) when (refusal.Code == NotFound)
@@ -156,7 +155,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     {
         try
         {
-            return IsDerived(await FindAsync(key).ConfigureAwait(false));
+            return IsDerived(await FindAsync(key));
         }
         catch (AwsException)
         {
@@ -175,11 +174,11 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
         {
             try
             {
-                return await ask(name).ConfigureAwait(false);
+                return await ask(name);
             }
             catch (AwsException refusal) when (refusal.Code == NotFound) { }
         }
 
-        return await ask(key.Candidates[^1]).ConfigureAwait(false);
+        return await ask(key.Candidates[^1]);
     }
 }

@@ -27,25 +27,24 @@ internal sealed class VaultApi(VaultFile file, UserCalls kms, IKeyVersions versi
         try
         {
             using var body = new VaultBody(http);
-            var answer = await AskAsync(http, body, call).ConfigureAwait(false);
-            await WriteAsync(http, answer.Status, answer.Data).ConfigureAwait(false);
+            var answer = await AskAsync(http, body, call);
+            await WriteAsync(http, answer.Status, answer.Data);
         }
         catch (VaultRefusal refusal)
         {
-            await RefuseAsync(http, call, refusal).ConfigureAwait(false);
+            await RefuseAsync(http, call, refusal);
         }
         catch (AwsException refusal)
         {
-            await RefuseAsync(http, call, VaultRefusal.Of(refusal)).ConfigureAwait(false);
+            await RefuseAsync(http, call, VaultRefusal.Of(refusal));
         }
         catch (TooManyBodiesException busy)
         {
-            await RefuseAsync(http, call, new VaultRefusal(StatusCodes.Status429TooManyRequests, busy.Message)).ConfigureAwait(false);
+            await RefuseAsync(http, call, new VaultRefusal(StatusCodes.Status429TooManyRequests, busy.Message));
         }
         catch (Exception wrong) when (wrong is JsonException or InvalidOperationException or FormatException or BadHttpRequestException)
         {
-            await RefuseAsync(http, call, new VaultRefusal(StatusCodes.Status400BadRequest, "error parsing JSON, or a member of a wrong type"))
-                .ConfigureAwait(false);
+            await RefuseAsync(http, call, new VaultRefusal(StatusCodes.Status400BadRequest, "error parsing JSON, or a member of a wrong type"));
         }
         catch (Exception) when (http.RequestAborted.IsCancellationRequested)
         {
@@ -56,7 +55,7 @@ internal sealed class VaultApi(VaultFile file, UserCalls kms, IKeyVersions versi
 #pragma warning restore CA1031
         {
             log.Failed(failed, http.Request.Path);
-            await RefuseAsync(http, call, new VaultRefusal(StatusCodes.Status500InternalServerError, "internal error")).ConfigureAwait(false);
+            await RefuseAsync(http, call, new VaultRefusal(StatusCodes.Status500InternalServerError, "internal error"));
         }
     }
 
@@ -73,7 +72,7 @@ internal sealed class VaultApi(VaultFile file, UserCalls kms, IKeyVersions versi
         if (route is ["v1", "sys", "health"])
         {
             call.Operation = "sys/health";
-            return Describe(http.Request.Query, isSealed: await health.AskAsync().ConfigureAwait(false) is not null);
+            return Describe(http.Request.Query, isSealed: await health.AskAsync() is not null);
         }
 
         call.Operation = NameOf(route);
@@ -99,7 +98,7 @@ internal sealed class VaultApi(VaultFile file, UserCalls kms, IKeyVersions versi
         if (!isReading)
         {
             var changed = route is ["v1", "transit", .. var work]
-                ? await transit.ChangeAsync(work, await body.ReadAsync().ConfigureAwait(false)).ConfigureAwait(false)
+                ? await transit.ChangeAsync(work, await body.ReadAsync())
                 : throw VaultRefusal.NotFound;
             return changed.Data is null ? changed : changed with { Data = Wrap(changed.Data, changed.Warning) };
         }
@@ -108,7 +107,7 @@ internal sealed class VaultApi(VaultFile file, UserCalls kms, IKeyVersions versi
             StatusCodes.Status200OK,
             route switch
             {
-                ["v1", "transit", .. var rest] => Wrap(await transit.ReadAsync(rest).ConfigureAwait(false)),
+                ["v1", "transit", .. var rest] => Wrap(await transit.ReadAsync(rest)),
                 ["v1", "auth", "token", "lookup-self"] => Wrap(
                     new JsonObject
                     {
@@ -124,7 +123,7 @@ internal sealed class VaultApi(VaultFile file, UserCalls kms, IKeyVersions versi
                     SecretEngine.Tune()
                 ),
                 ["v1", var mount, "data", var id] when http.Request.Query["version"].ToString() is "" or "0" or "1" => Wrap(
-                    await secrets.ReadAsync(mount, id).ConfigureAwait(false)
+                    await secrets.ReadAsync(mount, id)
                 ),
                 _ => throw VaultRefusal.NotFound,
             }
@@ -233,7 +232,7 @@ internal sealed class VaultApi(VaultFile file, UserCalls kms, IKeyVersions versi
         {
             var content = JsonText.Bytes(answer);
             (http.Response.ContentType, http.Response.ContentLength) = ("application/json", content.Length);
-            await http.Response.Body.WriteAsync(content, http.RequestAborted).ConfigureAwait(false);
+            await http.Response.Body.WriteAsync(content, http.RequestAborted);
         }
     }
 }

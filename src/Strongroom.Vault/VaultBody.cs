@@ -43,8 +43,8 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
     {
         var body =
             http.Request.ContentLength <= RequestBody.Limit
-                ? await RequestBody.ReadAsync(http.Request).ConfigureAwait(false) ?? throw TooLarge
-                : await ReadLargeAsync().ConfigureAwait(false);
+                ? await RequestBody.ReadAsync(http.Request) ?? throw TooLarge
+                : await ReadLargeAsync();
         return body.IsEmpty ? [] : Parse(body.Span);
     }
 
@@ -90,7 +90,7 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
         {
             while (true)
             {
-                var read = await http.Request.BodyReader.ReadAsync(deadline.Token).ConfigureAwait(false);
+                var read = await http.Request.BodyReader.ReadAsync(deadline.Token);
                 length += read.Buffer.Length;
                 if (length <= LongestBody)
                 {
@@ -101,7 +101,7 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
                 http.Request.BodyReader.AdvanceTo(read.Buffer.End);
                 if (length > RequestBody.Limit && !_hasTurn)
                 {
-                    await TakeTurnAsync(deadline.Token).ConfigureAwait(false);
+                    await TakeTurnAsync(deadline.Token);
                 }
 
                 if (read.IsCompleted)
@@ -125,7 +125,7 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
 
     private async Task TakeTurnAsync(CancellationToken cancel)
     {
-        await LargeTurn.WaitAsync(cancel).ConfigureAwait(false);
+        await LargeTurn.WaitAsync(cancel);
         _hasTurn = true;
 
         // A client that reads its answer slowly must not keep the turn for hours.

@@ -31,7 +31,7 @@ public sealed class VaultServer(VaultFile file, string endpoint, IAwsApi kms, IL
         {
             null => Trouble.Absent,
             (false, var cause) => new Trouble("the server for Vault's clients does not serve", cause),
-            _ => await kms.FindTroubleAsync(cancel).ConfigureAwait(false),
+            _ => await kms.FindTroubleAsync(cancel),
         };
 
     /// <summary>Serves until it is told to stop; its own failures don't end it.</summary>
@@ -53,7 +53,7 @@ public sealed class VaultServer(VaultFile file, string endpoint, IAwsApi kms, IL
             watched.AnswerAsync,
             loggers
         );
-        await LastingServer.ServeAsync(application, $"Vault's clients at https://{record.Listens}", IsSame, _log, stop, State).ConfigureAwait(false);
+        await LastingServer.ServeAsync(application, $"Vault's clients at https://{record.Listens}", IsSame, _log, stop, State);
         return true;
 
         bool IsSame() => file.Read()?.Listens == record.Listens && File.GetLastWriteTimeUtc(certificateFile) == issued;

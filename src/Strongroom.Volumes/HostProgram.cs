@@ -30,7 +30,7 @@ internal static class HostProgram
         var (output, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
         try
         {
-            await process.StandardInput.BaseStream.WriteAsync(input).ConfigureAwait(false);
+            await process.StandardInput.BaseStream.WriteAsync(input);
             process.StandardInput.Close();
         }
         catch (IOException)
@@ -38,10 +38,10 @@ internal static class HostProgram
             // The program has already ended. Its error output says why.
         }
 
-        await process.WaitForExitAsync().ConfigureAwait(false);
+        await process.WaitForExitAsync();
         return process.ExitCode == 0
-            ? await output.ConfigureAwait(false)
-            : throw new VolumeException($"{program} {string.Join(' ', arguments)} failed: {(await errors.ConfigureAwait(false)).Trim()}");
+            ? await output
+            : throw new VolumeException($"{program} {string.Join(' ', arguments)} failed: {(await errors).Trim()}");
     }
 
     private static Process Start(string program, string[] arguments)

@@ -34,7 +34,6 @@ public sealed class KmsCaller(KmsAccess access) : IDisposable
                     },
                     cancel
                 )
-                .ConfigureAwait(false)
         );
         return (answer["KeyId"]!.GetValue<string>(), Convert.FromBase64String(answer["CiphertextBlob"]!.GetValue<string>()));
     }
@@ -52,8 +51,7 @@ public sealed class KmsCaller(KmsAccess access) : IDisposable
                     ["EncryptionContext"] = Context(volume.Id),
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         try
         {
             return Plaintext(answer);
@@ -75,7 +73,7 @@ public sealed class KmsCaller(KmsAccess access) : IDisposable
             ["DestinationKeyId"] = key,
             ["DestinationEncryptionContext"] = Context(copy),
         };
-        var answer = Parse(await CallAsync("ReEncrypt", input, cancel).ConfigureAwait(false));
+        var answer = Parse(await CallAsync("ReEncrypt", input, cancel));
         return (answer["KeyId"]!.GetValue<string>(), Convert.FromBase64String(answer["CiphertextBlob"]!.GetValue<string>()));
     }
 
@@ -91,7 +89,7 @@ public sealed class KmsCaller(KmsAccess access) : IDisposable
             ["Operations"] = new JsonArray("Decrypt"),
             ["Constraints"] = new JsonObject { ["EncryptionContextEquals"] = Context(volume.Id) },
         };
-        return Parse(await CallAsync("CreateGrant", input, cancel).ConfigureAwait(false))["GrantId"]!.GetValue<string>();
+        return Parse(await CallAsync("CreateGrant", input, cancel))["GrantId"]!.GetValue<string>();
     }
 
     public void Dispose() => _kms.Dispose();
@@ -103,11 +101,11 @@ public sealed class KmsCaller(KmsAccess access) : IDisposable
         {
             try
             {
-                return await _kms.CallAsync(operation, input, cancel).ConfigureAwait(false);
+                return await _kms.CallAsync(operation, input, cancel);
             }
             catch (KmsClientException failed) when (failed.IsTransient && attempt < Attempts)
             {
-                await Task.Delay(pause.Length * (RandomNumberGenerator.GetInt32(50, 101) / 100.0), cancel).ConfigureAwait(false);
+                await Task.Delay(pause.Length * (RandomNumberGenerator.GetInt32(50, 101) / 100.0), cancel);
             }
         }
     }

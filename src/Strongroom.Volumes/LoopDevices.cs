@@ -7,7 +7,7 @@ internal static class LoopDevices
 {
     /// <summary>Returns the devices of a volume. There is more than one only after an interrupted attempt.</summary>
     public static async Task<string[]> OfAsync(string volume) =>
-        (await HostProgram.RunAsync("losetup", ["--associated", volume, "--noheadings", "--output", "NAME"]).ConfigureAwait(false)).Split(
+        (await HostProgram.RunAsync("losetup", ["--associated", volume, "--noheadings", "--output", "NAME"])).Split(
             (char[]?)null,
             StringSplitOptions.RemoveEmptyEntries
         );
@@ -16,7 +16,6 @@ internal static class LoopDevices
         (
             await HostProgram
                 .RunAsync("losetup", ["--find", "--show", "--offset", VolumeHeader.ContentAt.ToString(CultureInfo.InvariantCulture), volume])
-                .ConfigureAwait(false)
         ).Trim();
 
     /// <summary>Removes a device as soon as it is no longer in use.</summary>
@@ -24,7 +23,7 @@ internal static class LoopDevices
 
     /// <summary>Returns the size of a block device in bytes. The size of its file is always 0.</summary>
     public static async Task<long> SizeAsync(string device) =>
-        long.Parse(await HostProgram.RunAsync("blockdev", ["--getsize64", device]).ConfigureAwait(false), CultureInfo.InvariantCulture);
+        long.Parse(await HostProgram.RunAsync("blockdev", ["--getsize64", device]), CultureInfo.InvariantCulture);
 
     /// <summary>Returns where a block device is mounted. The newest mount is first.</summary>
     public static string[] MountsOf(string device) => MountsIn(File.ReadLines("/proc/self/mountinfo"), device);

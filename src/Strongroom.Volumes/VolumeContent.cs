@@ -52,29 +52,28 @@ internal static class VolumeContent
                     device,
                 ],
                 key
-            )
-            .ConfigureAwait(false);
-        await OpenAsync(volume, device, key).ConfigureAwait(false);
+            );
+        await OpenAsync(volume, device, key);
         try
         {
-            await HostProgram.RunAsync("mkfs.ext4", ["-q", "-F", "-E", "nodiscard", Mapped(volume)]).ConfigureAwait(false);
+            await HostProgram.RunAsync("mkfs.ext4", ["-q", "-F", "-E", "nodiscard", Mapped(volume)]);
         }
         finally
         {
-            await CloseAsync(volume).ConfigureAwait(false);
+            await CloseAsync(volume);
         }
     }
 
     private static async Task MountLuksAsync(VolumeHeader volume, string device, ReadOnlyMemory<byte> key, string at)
     {
-        await OpenAsync(volume, device, key).ConfigureAwait(false);
+        await OpenAsync(volume, device, key);
         try
         {
-            await HostProgram.RunAsync("mount", [Mapped(volume), at]).ConfigureAwait(false);
+            await HostProgram.RunAsync("mount", [Mapped(volume), at]);
         }
         catch
         {
-            await CloseAsync(volume).ConfigureAwait(false);
+            await CloseAsync(volume);
             throw;
         }
     }
@@ -87,20 +86,19 @@ internal static class VolumeContent
 
     private static async Task FormatExt4Async(string device, ReadOnlyMemory<byte> key)
     {
-        await HostProgram.RunAsync("mkfs.ext4", ["-q", "-F", "-E", "nodiscard,lazy_itable_init=0", "-O", "encrypt", device]).ConfigureAwait(false);
+        await HostProgram.RunAsync("mkfs.ext4", ["-q", "-F", "-E", "nodiscard,lazy_itable_init=0", "-O", "encrypt", device]);
         await MountWholeAsync(device, whole =>
             {
                 var data = Directory.CreateDirectory(Path.Combine(whole, EncryptedDirectory)).FullName;
                 DirectoryKey.Encrypt(data, DirectoryKey.Add(whole, key.Span));
                 return Task.CompletedTask;
-            })
-            .ConfigureAwait(false);
+            });
     }
 
     private static Task MountExt4Async(string device, ReadOnlyMemory<byte> key, string at) => MountWholeAsync(device, async whole =>
         {
             DirectoryKey.Add(whole, key.Span);
-            await HostProgram.RunAsync("mount", ["--bind", Path.Combine(whole, EncryptedDirectory), at]).ConfigureAwait(false);
+            await HostProgram.RunAsync("mount", ["--bind", Path.Combine(whole, EncryptedDirectory), at]);
         });
 
     // The root of an ext4 file system can't be encrypted, so users get a directory in it. The root is only mounted during this work.
@@ -109,14 +107,14 @@ internal static class VolumeContent
         var whole = Directory.CreateTempSubdirectory("strongroom-volume-").FullName;
         try
         {
-            await HostProgram.RunAsync("mount", ["-t", "ext4", device, whole]).ConfigureAwait(false);
+            await HostProgram.RunAsync("mount", ["-t", "ext4", device, whole]);
             try
             {
-                await work(whole).ConfigureAwait(false);
+                await work(whole);
             }
             finally
             {
-                await HostProgram.RunAsync("umount", [whole]).ConfigureAwait(false);
+                await HostProgram.RunAsync("umount", [whole]);
             }
         }
         finally

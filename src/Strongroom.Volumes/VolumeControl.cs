@@ -30,7 +30,6 @@ public sealed class VolumeControl(KmsCaller kms)
     /// <param name="kind">how it is encrypted</param>
     /// <param name="key">KMS key: id, ARN or alias</param>
     /// <param name="grantee">ARN of a user or role that may also attach it, in addition to those that policies allow; null for none</param>
-    /// <param name="cancel">cancels the request</param>
     /// <returns>its id, the id of the grant, and whether the disk has space for the whole volume</returns>
     /// <exception cref="VolumeException">The volume was not created.</exception>
     public async Task<(string Id, string? Grant, bool HasRoom)> CreateAsync(
@@ -55,9 +54,9 @@ public sealed class VolumeControl(KmsCaller kms)
 
         using var draft = isDevice ? null : new DraftFile(path, size);
         var id = NewId();
-        var (arn, encrypted) = await kms.DrawAsync(key, KeySize, id, cancel).ConfigureAwait(false);
+        var (arn, encrypted) = await kms.DrawAsync(key, KeySize, id, cancel);
         var header = new VolumeHeader(id, kind, arn, encrypted, IsFormatted: false);
-        var grant = grantee is null ? null : await kms.GrantAsync(header, grantee, cancel).ConfigureAwait(false);
+        var grant = grantee is null ? null : await kms.GrantAsync(header, grantee, cancel);
         if (draft is null)
         {
             using var device = File.OpenHandle(path, FileMode.Open, FileAccess.Write);
@@ -83,7 +82,7 @@ public sealed class VolumeControl(KmsCaller kms)
 
         using var file = VolumeHeader.Lock(path);
         var volume = VolumeHeader.Read(file.SafeFileHandle, path);
-        if (await LoopDevices.OfAsync(path).ConfigureAwait(false) is { Length: > 0 } devices)
+        if (await LoopDevices.OfAsync(path) is { Length: > 0 } devices)
         {
             throw new VolumeException(
                 $"{path} is already attached{(Where(devices, volume) is [var place, ..] ? $", at {place}" : "")}.",
@@ -91,7 +90,7 @@ public sealed class VolumeControl(KmsCaller kms)
             );
         }
 
-        var key = await kms.DecryptAsync(volume, cancel).ConfigureAwait(false);
+        var key = await kms.DecryptAsync(volume, cancel);
         try
         {
             if (key.Length != KeySize)
@@ -99,22 +98,22 @@ public sealed class VolumeControl(KmsCaller kms)
                 throw new VolumeException($"The data key of {path} has {key.Length} bytes instead of {KeySize}.");
             }
 
-            var device = await LoopDevices.AddAsync(path).ConfigureAwait(false);
+            var device = await LoopDevices.AddAsync(path);
             try
             {
                 if (!volume.IsFormatted)
                 {
                     // Write this before anybody can create files, because a volume without this mark is formatted again.
-                    await VolumeContent.FormatAsync(volume, device, key).ConfigureAwait(false);
+                    await VolumeContent.FormatAsync(volume, device, key);
                     (volume with { IsFormatted = true }).Write(file.SafeFileHandle, path);
                 }
 
-                await VolumeContent.MountAsync(volume, device, key, Path.GetFullPath(at)).ConfigureAwait(false);
+                await VolumeContent.MountAsync(volume, device, key, Path.GetFullPath(at));
             }
             finally
             {
                 // The device stays as long as it is mounted.
-                await LoopDevices.RemoveAsync(device).ConfigureAwait(false);
+                await LoopDevices.RemoveAsync(device);
             }
         }
         finally
@@ -130,7 +129,7 @@ public sealed class VolumeControl(KmsCaller kms)
         RequireRoot();
         using var file = VolumeHeader.Lock(path);
         var volume = VolumeHeader.Read(file.SafeFileHandle, path);
-        var devices = await LoopDevices.OfAsync(path).ConfigureAwait(false);
+        var devices = await LoopDevices.OfAsync(path);
         if (devices.Length == 0)
         {
             throw new VolumeException($"{path} is not attached.");
@@ -138,17 +137,17 @@ public sealed class VolumeControl(KmsCaller kms)
 
         foreach (var place in Where(devices, volume))
         {
-            await HostProgram.RunAsync("umount", [place]).ConfigureAwait(false);
+            await HostProgram.RunAsync("umount", [place]);
         }
 
         if (File.Exists(VolumeContent.Mapped(volume)))
         {
-            await VolumeContent.CloseAsync(volume).ConfigureAwait(false);
+            await VolumeContent.CloseAsync(volume);
         }
 
-        foreach (var device in await LoopDevices.OfAsync(path).ConfigureAwait(false))
+        foreach (var device in await LoopDevices.OfAsync(path))
         {
-            await LoopDevices.RemoveAsync(device).ConfigureAwait(false);
+            await LoopDevices.RemoveAsync(device);
         }
     }
 
@@ -159,15 +158,15 @@ public sealed class VolumeControl(KmsCaller kms)
     {
         using var file = VolumeHeader.Lock(path);
         var volume = VolumeHeader.Read(file.SafeFileHandle, path);
-        if ((await LoopDevices.OfAsync(path).ConfigureAwait(false)).Length > 0)
+        if ((await LoopDevices.OfAsync(path)).Length > 0)
         {
             throw new VolumeException($"{path} is attached, so a copy of it would not be consistent.", "Detach it first.");
         }
 
-        using var draft = new DraftFile(copy, IsDevice(path) ? await LoopDevices.SizeAsync(path).ConfigureAwait(false) : file.Length);
+        using var draft = new DraftFile(copy, IsDevice(path) ? await LoopDevices.SizeAsync(path) : file.Length);
         var id = NewId();
-        var (arn, encrypted) = await kms.ReEncryptAsync(volume, id, key ?? volume.Key, cancel).ConfigureAwait(false);
-        await HostProgram.RunAsync("cp", ["--sparse=always", "--reflink=auto", "--", path, draft.Path]).ConfigureAwait(false);
+        var (arn, encrypted) = await kms.ReEncryptAsync(volume, id, key ?? volume.Key, cancel);
+        await HostProgram.RunAsync("cp", ["--sparse=always", "--reflink=auto", "--", path, draft.Path]);
         draft.Finish(volume with { Id = id, Key = arn, DataKey = encrypted });
         return (id, draft.HasRoom);
     }
@@ -177,7 +176,7 @@ public sealed class VolumeControl(KmsCaller kms)
     public static async Task<(string Id, VolumeKind Kind, string Key, string[] Mounts)> DescribeAsync(string path)
     {
         var volume = VolumeHeader.Read(path);
-        return (volume.Id, volume.Kind, volume.Key, Where(await LoopDevices.OfAsync(path).ConfigureAwait(false), volume));
+        return (volume.Id, volume.Kind, volume.Key, Where(await LoopDevices.OfAsync(path), volume));
     }
 
     private static string[] Where(string[] devices, VolumeHeader volume) => [.. devices.Append(VolumeContent.Mapped(volume)).SelectMany(LoopDevices.MountsOf)];

@@ -20,14 +20,13 @@ internal sealed class XksApi(XksFile file, XksKeys keys, ILogger log, TimeProvid
     {
         try
         {
-            await WriteAsync(http, StatusCodes.Status200OK, await AskAsync(http, call).ConfigureAwait(false)).ConfigureAwait(false);
+            await WriteAsync(http, StatusCodes.Status200OK, await AskAsync(http, call));
         }
         catch (XksRefusal refusal)
         {
             log.Refused(http.Request.Path, refusal.Name, refusal.Message);
             call.Error = refusal.Name;
-            await WriteAsync(http, refusal.Status, new JsonObject { ["errorName"] = refusal.Name, ["errorMessage"] = Printable(refusal.Message) })
-                .ConfigureAwait(false);
+            await WriteAsync(http, refusal.Status, new JsonObject { ["errorName"] = refusal.Name, ["errorMessage"] = Printable(refusal.Message) });
         }
         catch (Exception) when (http.RequestAborted.IsCancellationRequested)
         {
@@ -39,7 +38,7 @@ internal sealed class XksApi(XksFile file, XksKeys keys, ILogger log, TimeProvid
         {
             log.Failed(failed, http.Request.Path);
             call.Error = "InternalException";
-            await WriteAsync(http, StatusCodes.Status500InternalServerError, new JsonObject { ["errorName"] = call.Error }).ConfigureAwait(false);
+            await WriteAsync(http, StatusCodes.Status500InternalServerError, new JsonObject { ["errorName"] = call.Error });
         }
     }
 
@@ -54,7 +53,7 @@ internal sealed class XksApi(XksFile file, XksKeys keys, ILogger log, TimeProvid
             throw new XksRefusal(StatusCodes.Status405MethodNotAllowed, "UnsupportedOperationException", "Only POST is supported.");
         }
 
-        var body = await ReadAsync(http).ConfigureAwait(false);
+        var body = await ReadAsync(http);
         if (
             ServerSignature.Refuse(
                 http.Request,
@@ -71,24 +70,21 @@ internal sealed class XksApi(XksFile file, XksKeys keys, ILogger log, TimeProvid
 
         return route switch
         {
-            ["health"] => await HealthAsync(new XksRequest(body, "kmsRequestId", "kmsOperation"), http.RequestAborted).ConfigureAwait(false),
+            ["health"] => await HealthAsync(new XksRequest(body, "kmsRequestId", "kmsOperation"), http.RequestAborted),
             ["keys", var key, "metadata"] => await keys.DescribeAsync(
                     Admit(store, key, new XksRequest(body, "awsPrincipalArn", "kmsOperation", "kmsRequestId"), "metadata"),
                     http.RequestAborted
-                )
-                .ConfigureAwait(false),
+                ),
             ["keys", var key, "encrypt"] when ReadUse(body) is var request => await keys.EncryptAsync(
                     Admit(store, key, request, "encrypt"),
                     request,
                     http.RequestAborted
-                )
-                .ConfigureAwait(false),
+                ),
             ["keys", var key, "decrypt"] when ReadUse(body) is var request => await keys.DecryptAsync(
                     Admit(store, key, request, "decrypt"),
                     request,
                     http.RequestAborted
-                )
-                .ConfigureAwait(false),
+                ),
             _ => throw XksRefusal.NoPath(),
         };
     }
@@ -130,7 +126,7 @@ internal sealed class XksApi(XksFile file, XksKeys keys, ILogger log, TimeProvid
 
     private async Task<JsonObject> HealthAsync(XksRequest request, CancellationToken cancel)
     {
-        var failure = await keys.CheckAsync(cancel).ConfigureAwait(false);
+        var failure = await keys.CheckAsync(cancel);
         if (failure is not null)
         {
             log.NotHealthy(failure, request.Id);
@@ -157,7 +153,7 @@ internal sealed class XksApi(XksFile file, XksKeys keys, ILogger log, TimeProvid
     {
         try
         {
-            return await RequestBody.ReadAsync(http.Request).ConfigureAwait(false)
+            return await RequestBody.ReadAsync(http.Request)
                 ?? throw new XksRefusal(StatusCodes.Status501NotImplemented, "UnsupportedOperationException", "The request is too large.");
         }
         catch (TooManyBodiesException busy)
@@ -175,7 +171,7 @@ internal sealed class XksApi(XksFile file, XksKeys keys, ILogger log, TimeProvid
         (http.Response.StatusCode, http.Response.ContentType) = (status, "application/json");
         var content = JsonText.Bytes(answer);
         http.Response.ContentLength = content.Length;
-        await http.Response.Body.WriteAsync(content, http.RequestAborted).ConfigureAwait(false);
+        await http.Response.Body.WriteAsync(content, http.RequestAborted);
     }
 
     // The specification allows fewer than 512 characters, all of them printable ASCII.

@@ -33,11 +33,10 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
 
     public async Task<JsonObject> DescribeAsync(string key, CancellationToken cancel)
     {
-        var handle = await AskAsync(hsms.FindOneAsync(key, cancel)).ConfigureAwait(false) ?? throw Missing(key);
+        var handle = await AskAsync(hsms.FindOneAsync(key, cancel)) ?? throw Missing(key);
         var found = await AskAsync(
                 hsms.AskAsync(session => session.GetAttributesAsync(handle, [Cka.KeyType, Cka.ValueLen, Cka.Encrypt, Cka.Decrypt], cancel), cancel)
-            )
-            .ConfigureAwait(false);
+            );
         if (Number(found[0]) != Ckk.Aes || Number(found[1]) != KeySize)
         {
             throw new XksRefusal(400, "InvalidKeyUsageException", $"{key} is not an AES-256 key.");
@@ -57,7 +56,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     {
         CheckAlgorithm(request);
         var (plaintext, associated) = (request.Bytes("plaintext", isRequired: true), request.Bytes("additionalAuthenticatedData", isRequired: false));
-        var encrypted = await UseAsync(request, Use.Encrypt, key, Bound(associated, []), plaintext, cancel).ConfigureAwait(false);
+        var encrypted = await UseAsync(request, Use.Encrypt, key, Bound(associated, []), plaintext, cancel);
         var (iv, ciphertext, tag) = (encrypted[..IvSize], encrypted[IvSize..^TagSize], encrypted[^TagSize..]);
         var answer = new JsonObject
         {
@@ -73,7 +72,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
                 // AWS KMS compares this value with the data that it received. So send it only after the ciphertext was successfully
                 // decrypted again.
                 answer["ciphertextDataIntegrityValue"] = Text(SHA256.HashData([.. associated, .. iv.Span, .. ciphertext.Span, .. tag.Span]));
-                return (await UseAsync(request, Use.Decrypt, key, Bound(associated, []), encrypted, cancel).ConfigureAwait(false)).Span.SequenceEqual(plaintext)
+                return (await UseAsync(request, Use.Decrypt, key, Bound(associated, []), encrypted, cancel)).Span.SequenceEqual(plaintext)
                     ? answer
                     : throw XksRefusal.Internal("Decrypting the new ciphertext did not return the original data.");
             default:
@@ -94,7 +93,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
             ? new JsonObject
             {
                 ["plaintext"] = Text(
-                    await UseAsync(request, Use.Decrypt, key, Bound(associated, metadata), (byte[])[.. iv, .. ciphertext, .. tag], cancel).ConfigureAwait(false)
+                    await UseAsync(request, Use.Decrypt, key, Bound(associated, metadata), (byte[])[.. iv, .. ciphertext, .. tag], cancel)
                 ),
             }
             : throw new XksRefusal(400, "InvalidCiphertextException", "The ciphertext was not made by this key store.");
@@ -106,7 +105,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     {
         try
         {
-            return await AskAsync(hsms.AskAsync(session => TryAsync(session, cancel), cancel)).ConfigureAwait(false)
+            return await AskAsync(hsms.AskAsync(session => TryAsync(session, cancel), cancel))
                 ? null
                 : "The ciphertext has the wrong length.";
         }
@@ -122,10 +121,10 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     {
         try
         {
-            await AskAsync(hsms.GetSettingsAsync(cancel)).ConfigureAwait(false);
+            await AskAsync(hsms.GetSettingsAsync(cancel));
             if (_hasFailed)
             {
-                var failure = await CheckAsync(cancel).ConfigureAwait(false);
+                var failure = await CheckAsync(cancel);
                 _hasFailed = failure is not null;
                 return failure;
             }
@@ -149,11 +148,10 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     private static async Task<bool> TryAsync(HsmSession session, CancellationToken cancel)
     {
         WireAttribute[] template = [new(Cka.Token, No), new(Cka.ValueLen, BitConverter.GetBytes((ulong)KeySize)), new(Cka.Encrypt, Yes)];
-        var key = await session.GenerateKeyAsync(new WireMechanism(Ckm.AesKeyGen, 0), template, cancel).ConfigureAwait(false);
+        var key = await session.GenerateKeyAsync(new WireMechanism(Ckm.AesKeyGen, 0), template, cancel);
         var encrypted = await session
-            .PerformAsync(Use.Encrypt, new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Bits: TagBits), key, new byte[KeySize], cancel)
-            .ConfigureAwait(false);
-        await session.DestroyObjectAsync(key, cancel).ConfigureAwait(false);
+            .PerformAsync(Use.Encrypt, new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Bits: TagBits), key, new byte[KeySize], cancel);
+        await session.DestroyObjectAsync(key, cancel);
         return encrypted.Data.Length == IvSize + KeySize + TagSize;
     }
 
@@ -172,7 +170,6 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         {
             return (
                 await AskAsync(hsms.PerformAsync(id, use, new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Aad: bound, Bits: TagBits), key, data, cancel))
-                    .ConfigureAwait(false)
                 ?? throw Missing(key)
             ).Data;
         }
@@ -189,7 +186,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     {
         try
         {
-            return await answer.ConfigureAwait(false);
+            return await answer;
         }
         catch (HsmRefusedException refusal)
         {

@@ -52,7 +52,7 @@ public sealed class XksServer(
 
         try
         {
-            return await keys.FindTroubleAsync(cancel).ConfigureAwait(false) is { } cause ? new Trouble("no key of the cluster can be used", cause) : null;
+            return await keys.FindTroubleAsync(cancel) is { } cause ? new Trouble("no key of the cluster can be used", cause) : null;
         }
         catch (OperationCanceledException)
         {
@@ -73,7 +73,7 @@ public sealed class XksServer(
     // Returns when the settings require a new server.
     private async Task<bool> ServeAsync(XksRecord record, CancellationToken stop)
     {
-        var options = await hsms(record.Cluster, stop).ConfigureAwait(false) with
+        var options = await hsms(record.Cluster, stop) with
         {
             Application = "strongroom-xks",
             ReachWithin = ReachWithin,
@@ -93,7 +93,7 @@ public sealed class XksServer(
         var keys = new XksKeys(login, record.User);
 
         // Log in now, because this takes longer than AWS KMS would wait for the first answer.
-        await keys.CheckAsync(stop).ConfigureAwait(false);
+        await keys.CheckAsync(stop);
         if (keys.Stranger is { } stranger)
         {
             throw stranger;
@@ -123,8 +123,7 @@ public sealed class XksServer(
                     _log,
                     stop,
                     State
-                )
-                .ConfigureAwait(false);
+                );
         }
         finally
         {

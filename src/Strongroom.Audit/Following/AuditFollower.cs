@@ -25,7 +25,6 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
 
     /// <summary>Returns the next items, in order.</summary>
     /// <param name="most">The maximum number of items.</param>
-    /// <param name="cancel">Cancels reading.</param>
     /// <returns>The items; empty if there are no more for now.</returns>
     /// <exception cref="AuditFormatException">The log is damaged at this place. The next call continues with the next segment.</exception>
     public async ValueTask<IReadOnlyList<FollowedItem>> NextAsync(int most, CancellationToken cancel)
@@ -37,7 +36,7 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
             {
                 Take(record, items);
             }
-            else if (!await TryReadOnAsync(items.Count > 0, cancel).ConfigureAwait(false))
+            else if (!await TryReadOnAsync(items.Count > 0, cancel))
             {
                 break;
             }
@@ -78,7 +77,7 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
     {
         try
         {
-            return await ReadOnAsync(cancel).ConfigureAwait(false);
+            return await ReadOnAsync(cancel);
         }
         catch (Exception e) when (hasItems && e is not AuditFormatException)
         {
@@ -91,15 +90,15 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
     {
         if (_whole is not null)
         {
-            return await GoOnAsync(cancel).ConfigureAwait(false);
+            return await GoOnAsync(cancel);
         }
 
-        if (await feed.ReadAsync(Segment, _offset, cancel).ConfigureAwait(false) is not { } part)
+        if (await feed.ReadAsync(Segment, _offset, cancel) is not { } part)
         {
             // Read the compressed segment from its start. Events that were already returned are skipped by their numbers.
             _entries = new SegmentEntries();
-            _whole = await feed.OpenAsync(Segment, cancel).ConfigureAwait(false);
-            return _whole is not null || await GoOnAsync(cancel).ConfigureAwait(false);
+            _whole = await feed.OpenAsync(Segment, cancel);
+            return _whole is not null || await GoOnAsync(cancel);
         }
 
         if (part.Data.Length > 0)
@@ -109,12 +108,12 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
             return true;
         }
 
-        return part.IsFinished && await GoOnAsync(cancel).ConfigureAwait(false);
+        return part.IsFinished && await GoOnAsync(cancel);
     }
 
     private async ValueTask<bool> GoOnAsync(CancellationToken cancel)
     {
-        if (await feed.NextAsync(Segment, cancel).ConfigureAwait(false) is not { } next)
+        if (await feed.NextAsync(Segment, cancel) is not { } next)
         {
             return false;
         }

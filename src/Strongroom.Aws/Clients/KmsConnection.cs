@@ -39,7 +39,6 @@ public sealed class KmsConnection : IDisposable
 
     /// <param name="operation">Name of an operation of the KMS API.</param>
     /// <param name="input">The operation's input.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     /// <returns>The response in JSON.</returns>
     /// <exception cref="KmsClientException">The KMS refused the request or does not answer.</exception>
     public async Task<byte[]> CallAsync(string operation, JsonObject input, CancellationToken cancel)
@@ -64,8 +63,8 @@ public sealed class KmsConnection : IDisposable
         );
         try
         {
-            using var response = await _http.SendAsync(request, cancel).ConfigureAwait(false);
-            var answer = await response.Content.ReadAsByteArrayAsync(cancel).ConfigureAwait(false);
+            using var response = await _http.SendAsync(request, cancel);
+            var answer = await response.Content.ReadAsByteArrayAsync(cancel);
             return response.StatusCode == HttpStatusCode.OK ? answer : throw Refusal(operation, response.StatusCode, answer);
         }
         catch (HttpRequestException failed)

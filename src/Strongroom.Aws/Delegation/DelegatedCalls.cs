@@ -49,7 +49,7 @@ public static class DelegatedCalls
                 throw new AwsException("UnknownOperationException", $"There is no operation {call.Api}:{call.Operation} in the region {call.Region}.");
             }
 
-            var output = await CheckedCall.AnswerAsync(api, operation, JsonText.Bytes(call.Input), who, origin, request, now, cancel).ConfigureAwait(false);
+            var output = await CheckedCall.AnswerAsync(api, operation, JsonText.Bytes(call.Input), who, origin, request, now, cancel);
             return new DelegatedAnswer(output, Request: request);
         }
         catch (AwsException refusal)

@@ -34,7 +34,7 @@ public static class DelegationSocket
         {
             while (true)
             {
-                var connection = await listener.AcceptAsync(stop).ConfigureAwait(false);
+                var connection = await listener.AcceptAsync(stop);
                 _ = Task.Run(() => AnswerAsync(connection, answer, stop), CancellationToken.None);
             }
         }
@@ -47,7 +47,6 @@ public static class DelegationSocket
     /// <param name="path">The socket's path.</param>
     /// <param name="call">The call.</param>
     /// <param name="act">Runs if the server permits the act. Must not throw. Null if the call is not an act.</param>
-    /// <param name="cancel">Stops waiting for the answer.</param>
     public static async Task<DelegatedAnswer> AskAsync(string path, DelegatedCall call, Func<Task<ActOutcome>>? act, CancellationToken cancel)
     {
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -55,22 +54,22 @@ public static class DelegationSocket
         deadline.CancelAfter(AnswerWithin);
         try
         {
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), deadline.Token).ConfigureAwait(false);
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), deadline.Token);
             using var stream = new NetworkStream(socket);
-            await WriteLineAsync(stream, JsonSerializer.SerializeToUtf8Bytes(call, DelegationJson.Default.DelegatedCall), deadline.Token).ConfigureAwait(false);
+            await WriteLineAsync(stream, JsonSerializer.SerializeToUtf8Bytes(call, DelegationJson.Default.DelegatedCall), deadline.Token);
             if (act is not null)
             {
                 using var reader = new StreamReader(stream, leaveOpen: true);
-                if (await reader.ReadLineAsync(deadline.Token).ConfigureAwait(false) is var refusal and not "")
+                if (await reader.ReadLineAsync(deadline.Token) is var refusal and not "")
                 {
                     return JsonSerializer.Deserialize(refusal ?? "", DelegationJson.Default.DelegatedAnswer)!;
                 }
 
-                var outcome = JsonSerializer.SerializeToUtf8Bytes(await act().ConfigureAwait(false), DelegationJson.Default.ActOutcome);
-                await WriteLineAsync(stream, outcome, deadline.Token).ConfigureAwait(false);
+                var outcome = JsonSerializer.SerializeToUtf8Bytes(await act(), DelegationJson.Default.ActOutcome);
+                await WriteLineAsync(stream, outcome, deadline.Token);
             }
 
-            return (await JsonSerializer.DeserializeAsync(stream, DelegationJson.Default.DelegatedAnswer, deadline.Token).ConfigureAwait(false))!;
+            return (await JsonSerializer.DeserializeAsync(stream, DelegationJson.Default.DelegatedAnswer, deadline.Token))!;
         }
         catch (Exception failed)
             when (failed is SocketException or IOException or JsonException or OperationCanceledException && !cancel.IsCancellationRequested)
@@ -87,20 +86,19 @@ public static class DelegationSocket
         deadline.CancelAfter(AnswerWithin);
         try
         {
-            var line = await reader.ReadLineAsync(deadline.Token).ConfigureAwait(false);
+            var line = await reader.ReadLineAsync(deadline.Token);
             var call = JsonSerializer.Deserialize(line ?? "", DelegationJson.Default.DelegatedCall)!;
 
             // This read ends with an act's outcome, or when the console leaves. The answer is computed on another thread, because it may block.
             var next = reader.ReadLineAsync(deadline.Token).AsTask();
             var answering = Task.Run(() => answer(call, () => LetActAsync(stream, next, deadline.Token), deadline.Token), CancellationToken.None);
-            if (call.Kind != DelegatedKind.Act && await Task.WhenAny(answering, next).ConfigureAwait(false) == next)
+            if (call.Kind != DelegatedKind.Act && await Task.WhenAny(answering, next) == next)
             {
-                await deadline.CancelAsync().ConfigureAwait(false);
+                await deadline.CancelAsync();
             }
 
             await JsonSerializer
-                .SerializeAsync(stream, await answering.ConfigureAwait(false), DelegationJson.Default.DelegatedAnswer, deadline.Token)
-                .ConfigureAwait(false);
+                .SerializeAsync(stream, await answering, DelegationJson.Default.DelegatedAnswer, deadline.Token);
             connection.Shutdown(SocketShutdown.Send);
         }
         catch (Exception left) when (left is SocketException or IOException or JsonException or OperationCanceledException)
@@ -113,8 +111,8 @@ public static class DelegationSocket
     {
         try
         {
-            await WriteLineAsync(stream, [], cancel).ConfigureAwait(false);
-            return JsonSerializer.Deserialize(await outcome.ConfigureAwait(false) ?? "", DelegationJson.Default.ActOutcome);
+            await WriteLineAsync(stream, [], cancel);
+            return JsonSerializer.Deserialize(await outcome ?? "", DelegationJson.Default.ActOutcome);
         }
         catch (Exception left) when (left is SocketException or IOException or JsonException or OperationCanceledException)
         {

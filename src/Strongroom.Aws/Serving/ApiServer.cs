@@ -70,7 +70,7 @@ public sealed class ApiServer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _server.DisposeAsync().ConfigureAwait(false);
+        await _server.DisposeAsync();
         _uses.Dispose();
     }
 
@@ -87,7 +87,7 @@ public sealed class ApiServer : IAsyncDisposable
 
         foreach (var api in apis)
         {
-            if (await api.FindTroubleAsync(cancel).ConfigureAwait(false) is { } trouble && trouble != Trouble.Absent)
+            if (await api.FindTroubleAsync(cancel) is { } trouble && trouble != Trouble.Absent)
             {
                 return trouble;
             }
@@ -107,7 +107,7 @@ public sealed class ApiServer : IAsyncDisposable
                 isCbor ? cbor.AnswerAsync(http, call, requestId)
                 : http.Request.Headers.ContainsKey(JsonProtocol.TargetHeader) ? json.AnswerAsync(http, call, requestId)
                 : sts.AnswerAsync(http, call, requestId)
-            ).ConfigureAwait(false);
+            );
         }
         catch (Exception) when (http.RequestAborted.IsCancellationRequested)
         {
@@ -121,7 +121,7 @@ public sealed class ApiServer : IAsyncDisposable
             call.Error = JsonProtocol.Failure;
             if (!http.Response.HasStarted)
             {
-                await (isCbor ? cbor.WriteFailureAsync(http) : json.WriteFailureAsync(http)).ConfigureAwait(false);
+                await (isCbor ? cbor.WriteFailureAsync(http) : json.WriteFailureAsync(http));
             }
         }
     }

@@ -35,7 +35,7 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
         var known = identities.Read();
         var credential = Find(authorization, known);
         SignatureCheck.CheckScope(request, authorization, service, time.GetUtcNow());
-        var body = await ReadBodyAsync(http).ConfigureAwait(false);
+        var body = await ReadBodyAsync(http);
         SignatureCheck.Check(request, authorization, credential.Secret, body);
         uses.Note(credential.AccessKeyId, service, authorization.Region);
         return new Authenticated(credential.Caller, credential.AccessKeyId, credential.IsSession, authorization.Region, body, known);
@@ -94,7 +94,7 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
     {
         try
         {
-            return await RequestBody.ReadAsync(http).ConfigureAwait(false)
+            return await RequestBody.ReadAsync(http)
                 ?? throw new AwsException("RequestEntityTooLargeException", $"The request has more than {RequestBody.Limit} bytes.");
         }
         catch (TooManyBodiesException busy)

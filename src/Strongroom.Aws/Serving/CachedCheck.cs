@@ -32,12 +32,12 @@ public sealed class CachedCheck<T>(Func<CancellationToken, Task<T>> check, TimeS
         }
 
         await ((Task)newest).WaitAsync(Patience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return newest.IsCompletedSuccessfully ? await newest.ConfigureAwait(false) : late;
+        return newest.IsCompletedSuccessfully ? await newest : late;
     }
 
     private async Task<T> CheckAsync()
     {
         using var deadline = new CancellationTokenSource(Within, time);
-        return await check(deadline.Token).ConfigureAwait(false);
+        return await check(deadline.Token);
     }
 }

@@ -34,14 +34,13 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
 
             call.Operation = operation.Name;
             CheckHeaders(http.Request);
-            var who = await authentication.RunAsync(http.Request, model.SigningName, mayBePresigned: false).ConfigureAwait(false);
+            var who = await authentication.RunAsync(http.Request, model.SigningName, mayBePresigned: false);
             var (input, origin) = (CborInput.Read(who.Body, operation.Input), CallOrigin.Of(http, who.Region));
             var output = api is null
                 ? sts.Run(http, who, operation.Name, input)
                 : await CheckedCall
-                    .AnswerAsync(api, operation, input, (who.Caller, who.Identities), origin, requestId, time.GetUtcNow(), http.RequestAborted)
-                    .ConfigureAwait(false);
-            await WriteAsync(http, StatusCodes.Status200OK, operation.Output is null ? [] : CborOutput.Bytes(output, operation.Output)).ConfigureAwait(false);
+                    .AnswerAsync(api, operation, input, (who.Caller, who.Identities), origin, requestId, time.GetUtcNow(), http.RequestAborted);
+            await WriteAsync(http, StatusCodes.Status200OK, operation.Output is null ? [] : CborOutput.Bytes(output, operation.Output));
         }
         catch (Exception refusal) when (refusal is AwsException or StsException or SignatureException)
         {
@@ -52,7 +51,7 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
                 SignatureException wrong => (JsonProtocol.CodeOf(wrong.Problem), StatusCodes.Status400BadRequest),
                 _ => (((AwsException)refusal).Code, JsonProtocol.StatusOf(model, ((AwsException)refusal).Code)),
             };
-            await WriteErrorAsync(http, status, call.Error, refusal.Message).ConfigureAwait(false);
+            await WriteErrorAsync(http, status, call.Error, refusal.Message);
         }
     }
 

@@ -37,22 +37,20 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
 
             call.Operation = operation.Name;
             var (caller, _, _, region, body, identities) = await authentication
-                .RunAsync(request, api.Model.SigningName, mayBePresigned: false)
-                .ConfigureAwait(false);
+                .RunAsync(request, api.Model.SigningName, mayBePresigned: false);
             var output = await CheckedCall
-                .AnswerAsync(api, operation, body, (caller, identities), CallOrigin.Of(http, region), requestId, time.GetUtcNow(), http.RequestAborted)
-                .ConfigureAwait(false);
-            await WriteAsync(http, StatusCodes.Status200OK, operation.Output is null ? null : output).ConfigureAwait(false);
+                .AnswerAsync(api, operation, body, (caller, identities), CallOrigin.Of(http, region), requestId, time.GetUtcNow(), http.RequestAborted);
+            await WriteAsync(http, StatusCodes.Status200OK, operation.Output is null ? null : output);
         }
         catch (SignatureException refusal)
         {
             call.Error = CodeOf(refusal.Problem);
-            await WriteErrorAsync(http, api, call.Error, refusal.Message).ConfigureAwait(false);
+            await WriteErrorAsync(http, api, call.Error, refusal.Message);
         }
         catch (AwsException refusal)
         {
             call.Error = refusal.Code;
-            await WriteErrorAsync(http, api, call.Error, refusal.Message).ConfigureAwait(false);
+            await WriteErrorAsync(http, api, call.Error, refusal.Message);
         }
     }
 

@@ -27,7 +27,7 @@ public static class LastingServer
             try
             {
                 pause = TimeSpan.Zero;
-                if (!await serve(stop).ConfigureAwait(false))
+                if (!await serve(stop))
                 {
                     pause = Interval;
                     state?.HasNothingToServe();
@@ -73,20 +73,20 @@ public static class LastingServer
         ServingState? state = null
     )
     {
-        await application.StartAsync(stop).ConfigureAwait(false);
+        await application.StartAsync(stop);
         state?.Serves(what);
         log.Serves(what);
         try
         {
             while (isSame())
             {
-                await Task.Delay(Interval, stop).ConfigureAwait(false);
+                await Task.Delay(Interval, stop);
             }
         }
         finally
         {
             using var deadline = new CancellationTokenSource(StopWithin);
-            await application.StopAsync(deadline.Token).ConfigureAwait(false);
+            await application.StopAsync(deadline.Token);
         }
     }
 }

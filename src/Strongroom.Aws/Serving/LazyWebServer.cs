@@ -35,18 +35,18 @@ public sealed class LazyWebServer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _first.Dispose();
-        if (await _application.ConfigureAwait(false) is { } application)
+        if (await _application is { } application)
         {
             using var deadline = new CancellationTokenSource(StopWithin);
-            await application.StopAsync(deadline.Token).ConfigureAwait(false);
-            await application.DisposeAsync().ConfigureAwait(false);
+            await application.StopAsync(deadline.Token);
+            await application.DisposeAsync();
         }
     }
 
     // Null if it was stopped before anyone connected.
     private static async Task<WebApplication?> ServeAsync(FirstConnection first, X509Certificate2? certificate, RequestDelegate answer, ILoggerFactory loggers)
     {
-        if (await first.WaitAsync().ConfigureAwait(false) is not { } socket)
+        if (await first.WaitAsync() is not { } socket)
         {
             return null;
         }
@@ -60,7 +60,7 @@ public sealed class LazyWebServer : IAsyncDisposable
         );
         try
         {
-            await application.StartAsync().ConfigureAwait(false);
+            await application.StartAsync();
         }
 #pragma warning disable CA1031 // Nobody waits for this task but the end of the server.
         catch (Exception failure)

@@ -25,11 +25,11 @@ public static class RequestBody
         ArgumentNullException.ThrowIfNull(request);
         try
         {
-            var read = await request.BodyReader.ReadAsync(request.HttpContext.RequestAborted).ConfigureAwait(false);
+            var read = await request.BodyReader.ReadAsync(request.HttpContext.RequestAborted);
             if (!read.IsCompleted || read.Buffer.Length > Limit)
             {
                 request.BodyReader.AdvanceTo(read.Buffer.Start);
-                return await ReadPartsAsync(request).ConfigureAwait(false);
+                return await ReadPartsAsync(request);
             }
 
             // Most bodies arrive as a whole.
@@ -52,7 +52,7 @@ public static class RequestBody
         {
             while (true)
             {
-                var read = await request.BodyReader.ReadAsync(place.Refused).ConfigureAwait(false);
+                var read = await request.BodyReader.ReadAsync(place.Refused);
                 isTooLarge |= body.Length + read.Buffer.Length > Limit;
                 if (isTooLarge)
                 {

@@ -25,14 +25,14 @@ public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Tr
         ArgumentNullException.ThrowIfNull(http);
         if (IsAboutHealth(http.Request))
         {
-            await WriteHealthAsync(http, await health.AskAsync().ConfigureAwait(false)).ConfigureAwait(false);
+            await WriteHealthAsync(http, await health.AskAsync());
             return;
         }
 
         var call = new ServedCall(api);
         try
         {
-            await answer(http, call).ConfigureAwait(false);
+            await answer(http, call);
         }
         finally
         {
@@ -50,7 +50,7 @@ public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Tr
         http.Response.Headers.CacheControl = "no-store";
         if (!HttpMethods.IsHead(http.Request.Method))
         {
-            await http.Response.Body.WriteAsync(text, http.RequestAborted).ConfigureAwait(false);
+            await http.Response.Body.WriteAsync(text, http.RequestAborted);
         }
     }
 

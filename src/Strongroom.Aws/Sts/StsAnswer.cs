@@ -64,7 +64,7 @@ internal static class StsAnswer
     private static async Task WriteAsync(HttpContext http, int status, string type, byte[] content)
     {
         (http.Response.StatusCode, http.Response.ContentType, http.Response.ContentLength) = (status, type, content.Length);
-        await http.Response.Body.WriteAsync(content, http.RequestAborted).ConfigureAwait(false);
+        await http.Response.Body.WriteAsync(content, http.RequestAborted);
     }
 
     // XML 1.0 does not allow control characters, not even escaped, and messages quote the client's input.

@@ -35,27 +35,27 @@ internal sealed class StsProtocol(ServedServices services, Authentication authen
                 throw new StsException("InvalidAction", StatusCodes.Status400BadRequest, services.Refusal);
             }
 
-            var authenticated = await authentication.RunAsync(http.Request, "sts", mayBePresigned: true).ConfigureAwait(false);
+            var authenticated = await authentication.RunAsync(http.Request, "sts", mayBePresigned: true);
             var parameters = Read(http.Request, authenticated.Body);
             var action = parameters.GetValueOrDefault("Action", "");
             call.Operation = Array.Find(Actions, known => known == action) ?? ServedCall.Unknown;
             var result = Run(http, authenticated, parameters);
-            await StsAnswer.WriteAsync(http, action, result, requestId).ConfigureAwait(false);
+            await StsAnswer.WriteAsync(http, action, result, requestId);
         }
         catch (StsException refusal)
         {
             call.Error = refusal.Code;
-            await StsAnswer.WriteErrorAsync(http, requestId, refusal.Status, refusal.Code, refusal.Message).ConfigureAwait(false);
+            await StsAnswer.WriteErrorAsync(http, requestId, refusal.Status, refusal.Code, refusal.Message);
         }
         catch (SignatureException refusal)
         {
             (call.Error, var status) = ErrorOf(refusal.Problem);
-            await StsAnswer.WriteErrorAsync(http, requestId, status, call.Error, refusal.Message).ConfigureAwait(false);
+            await StsAnswer.WriteErrorAsync(http, requestId, status, call.Error, refusal.Message);
         }
         catch (AwsException refusal)
         {
             call.Error = refusal.Code;
-            await StsAnswer.WriteErrorAsync(http, requestId, StatusCodes.Status400BadRequest, refusal.Code, refusal.Message).ConfigureAwait(false);
+            await StsAnswer.WriteErrorAsync(http, requestId, StatusCodes.Status400BadRequest, refusal.Code, refusal.Message);
         }
     }
 

@@ -47,11 +47,11 @@ internal static class AttestCommand
             throw new CommandRefusedException($"--nonce can have at most {MaxNonce} bytes");
         }
 
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        var session = await cluster.SessionAsync(call.Cancel).ConfigureAwait(false);
-        var key = await filter.FindOneAsync(session, call.Cancel).ConfigureAwait(false);
-        var reply = await session.AttestAsync(key, nonce, call.Cancel).ConfigureAwait(false);
-        await new AttestationFiles(folder).WriteAsync(reply, call.Cancel).ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
+        var key = await filter.FindOneAsync(session, call.Cancel);
+        var reply = await session.AttestAsync(key, nonce, call.Cancel);
+        await new AttestationFiles(folder).WriteAsync(reply, call.Cancel);
         return new JsonObject
         {
             ["key-reference"] = KeyReference.Text(key),

@@ -28,11 +28,11 @@ internal sealed class AttestationFiles(string folder)
     public async Task WriteAsync(AttestKeyReply reply, CancellationToken cancel)
     {
         Directory.CreateDirectory(folder);
-        await File.WriteAllBytesAsync(Statement, reply.Statement, cancel).ConfigureAwait(false);
-        await File.WriteAllBytesAsync(HsmSignature, reply.HsmSignature, cancel).ConfigureAwait(false);
-        await File.WriteAllTextAsync(HsmCertificates, reply.HsmCertificates, cancel).ConfigureAwait(false);
-        await File.WriteAllBytesAsync(ClusterSignature, reply.ClusterSignature, cancel).ConfigureAwait(false);
-        await File.WriteAllTextAsync(ClusterCertificate, reply.ClusterCertificate, cancel).ConfigureAwait(false);
+        await File.WriteAllBytesAsync(Statement, reply.Statement, cancel);
+        await File.WriteAllBytesAsync(HsmSignature, reply.HsmSignature, cancel);
+        await File.WriteAllTextAsync(HsmCertificates, reply.HsmCertificates, cancel);
+        await File.WriteAllBytesAsync(ClusterSignature, reply.ClusterSignature, cancel);
+        await File.WriteAllTextAsync(ClusterCertificate, reply.ClusterCertificate, cancel);
     }
 
     public static byte[] Read(string path) =>

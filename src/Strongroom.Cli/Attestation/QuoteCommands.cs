@@ -57,8 +57,8 @@ internal static class QuoteCommands
     {
         var nonce = NonceOf(call) ?? RandomNumberGenerator.GetBytes(LongestNonce);
         var maker = call.Get(TpmCa) is { } file ? new TpmMakerCheck(file) : null;
-        var cluster = maker is null ? call.Cluster() : await call.LoggedInAsync().ConfigureAwait(false);
-        var chosen = await EveryHsm.ChooseAsync(cluster, call.Get(Hsm), call.Cancel).ConfigureAwait(false);
+        var cluster = maker is null ? call.Cluster() : await call.LoggedInAsync();
+        var chosen = await EveryHsm.ChooseAsync(cluster, call.Get(Hsm), call.Cancel);
         var answer = new JsonObject
         {
             ["hsm-id"] = chosen.Name,
@@ -66,15 +66,15 @@ internal static class QuoteCommands
             ["path"] = call.Need(Folder),
         };
         var client = maker is null ? cluster.Single(chosen.Address) : cluster.Client.At(chosen.Address.Resolve(), TpmMakerCheck.AnswerWithin);
-        await using (client.ConfigureAwait(false))
+        await using (client)
         {
-            var reply = await client.CallAsync<GetQuoteRequest, GetQuoteReply>(new(nonce), call.Cancel).ConfigureAwait(false);
+            var reply = await client.CallAsync<GetQuoteRequest, GetQuoteReply>(new(nonce), call.Cancel);
             if (maker is not null)
             {
-                answer["tpm"] = await maker.RunAsync(client, reply.Key, call.Cancel).ConfigureAwait(false);
+                answer["tpm"] = await maker.RunAsync(client, reply.Key, call.Cancel);
             }
 
-            await new QuoteFiles(call.Need(Folder)).WriteAsync(reply, call.Cancel).ConfigureAwait(false);
+            await new QuoteFiles(call.Need(Folder)).WriteAsync(reply, call.Cancel);
         }
 
         return answer;

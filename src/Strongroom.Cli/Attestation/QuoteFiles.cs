@@ -27,11 +27,11 @@ internal sealed class QuoteFiles(string folder)
     public async Task WriteAsync(GetQuoteReply reply, CancellationToken cancel)
     {
         Directory.CreateDirectory(folder);
-        await File.WriteAllBytesAsync(Quote, reply.Quote, cancel).ConfigureAwait(false);
-        await File.WriteAllBytesAsync(Signature, reply.Signature, cancel).ConfigureAwait(false);
-        await File.WriteAllTextAsync(Key, PemEncoding.WriteString("PUBLIC KEY", reply.Key.Span) + "\n", cancel).ConfigureAwait(false);
-        await File.WriteAllBytesAsync(Pcrs, reply.Pcrs, cancel).ConfigureAwait(false);
-        await File.WriteAllTextAsync(Certificates, reply.HsmCertificates, cancel).ConfigureAwait(false);
+        await File.WriteAllBytesAsync(Quote, reply.Quote, cancel);
+        await File.WriteAllBytesAsync(Signature, reply.Signature, cancel);
+        await File.WriteAllTextAsync(Key, PemEncoding.WriteString("PUBLIC KEY", reply.Key.Span) + "\n", cancel);
+        await File.WriteAllBytesAsync(Pcrs, reply.Pcrs, cancel);
+        await File.WriteAllTextAsync(Certificates, reply.HsmCertificates, cancel);
     }
 
     /// <summary>Checks the quote, and returns what it proves.</summary>

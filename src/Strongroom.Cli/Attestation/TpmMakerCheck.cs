@@ -31,11 +31,10 @@ internal sealed class TpmMakerCheck(string caFile)
     /// <summary>Runs the check, and describes the TPM's certificate.</summary>
     /// <param name="hsm">A client of the one HSM, logged in as an admin.</param>
     /// <param name="quoteKey">The key of the quote, as SubjectPublicKeyInfo.</param>
-    /// <param name="cancel">Stops waiting.</param>
     /// <exception cref="CommandRefusedException">A check has failed.</exception>
     public async Task<JsonObject> RunAsync(HsmClient hsm, ReadOnlyMemory<byte> quoteKey, CancellationToken cancel)
     {
-        var stored = await hsm.CallAsync<GetTpmCertificateRequest, GetTpmCertificateReply>(new(), cancel).ConfigureAwait(false);
+        var stored = await hsm.CallAsync<GetTpmCertificateRequest, GetTpmCertificateReply>(new(), cancel);
         try
         {
             using var certificate = X509CertificateLoader.LoadCertificate(stored.Certificate.Span);
@@ -44,8 +43,8 @@ internal sealed class TpmMakerCheck(string caFile)
             Require(endorsementKey?.KeySize == 2048, "the TPM's certificate is not for an RSA key of 2048 bits");
 
             var secret = RandomNumberGenerator.GetBytes(32);
-            var challenge = await EncryptAsync(secret, endorsementKey!, NameOf(quoteKey.Span), cancel).ConfigureAwait(false);
-            var opened = await hsm.CallAsync<OpenTpmChallengeRequest, OpenTpmChallengeReply>(challenge, cancel).ConfigureAwait(false);
+            var challenge = await EncryptAsync(secret, endorsementKey!, NameOf(quoteKey.Span), cancel);
+            var opened = await hsm.CallAsync<OpenTpmChallengeRequest, OpenTpmChallengeReply>(challenge, cancel);
             Require(CryptographicOperations.FixedTimeEquals(opened.Answer.Span, secret), "the key of the quote is not in the certified TPM");
             return new JsonObject { ["certified-by"] = certificate.Issuer, ["serial"] = certificate.SerialNumber.ToLowerInvariant() };
         }
@@ -71,8 +70,8 @@ internal sealed class TpmMakerCheck(string caFile)
         var folder = Directory.CreateTempSubdirectory("cloudhsm-cli-").FullName;
         try
         {
-            await File.WriteAllTextAsync(Path.Combine(folder, "key"), endorsementKey.ExportSubjectPublicKeyInfoPem(), cancel).ConfigureAwait(false);
-            await File.WriteAllBytesAsync(Path.Combine(folder, "secret"), secret, cancel).ConfigureAwait(false);
+            await File.WriteAllTextAsync(Path.Combine(folder, "key"), endorsementKey.ExportSubjectPublicKeyInfoPem(), cancel);
+            await File.WriteAllBytesAsync(Path.Combine(folder, "secret"), secret, cancel);
             string[] arguments =
             [
                 "--tcti=none",
@@ -84,15 +83,15 @@ internal sealed class TpmMakerCheck(string caFile)
                 "--credential-blob=out",
             ];
             using var tool = Process.Start(new ProcessStartInfo("tpm2_makecredential", arguments) { WorkingDirectory = folder, RedirectStandardError = true })!;
-            var errors = await tool.StandardError.ReadToEndAsync(cancel).ConfigureAwait(false);
-            await tool.WaitForExitAsync(cancel).ConfigureAwait(false);
+            var errors = await tool.StandardError.ReadToEndAsync(cancel);
+            await tool.WaitForExitAsync(cancel);
             if (tool.ExitCode != 0)
             {
                 throw new CommandRefusedException($"tpm2_makecredential has failed: {errors.Trim()}");
             }
 
             // After its header, the file has two fields that each begin with their length.
-            var fields = (await File.ReadAllBytesAsync(Path.Combine(folder, "out"), cancel).ConfigureAwait(false)).AsMemory(HeaderSize);
+            var fields = (await File.ReadAllBytesAsync(Path.Combine(folder, "out"), cancel)).AsMemory(HeaderSize);
             var end = 2 + BinaryPrimitives.ReadUInt16BigEndian(fields.Span);
             return new OpenTpmChallengeRequest(fields[2..end], fields[(end + 2)..]);
         }

@@ -20,17 +20,16 @@ internal sealed class AuditSource(HsmClient client) : IAuditFeed
     /// <summary>Returns all entries from a number and a time on, in order.</summary>
     /// <param name="first">The number of the first entry to return.</param>
     /// <param name="since">The time of the first entry to return. Null: no limit.</param>
-    /// <param name="cancel">Cancels the call.</param>
     public async IAsyncEnumerable<AuditEntry> EntriesAsync(
         ulong first,
         DateTimeOffset? since,
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel
     )
     {
-        var listed = await ListAsync(cancel).ConfigureAwait(false);
+        var listed = await ListAsync(cancel);
         foreach (var segment in Wanted(listed.Segments, first, since))
         {
-            await foreach (var entry in EntriesAsync(segment, cancel).ConfigureAwait(false))
+            await foreach (var entry in EntriesAsync(segment, cancel))
             {
                 if (entry.Event.Sequence >= first && (since is null || entry.Event.Time >= since))
                 {
@@ -44,7 +43,6 @@ internal sealed class AuditSource(HsmClient client) : IAuditFeed
     /// <param name="count">The maximum number of entries.</param>
     /// <param name="first">The number of the first entry to search.</param>
     /// <param name="filter">Selects the entries.</param>
-    /// <param name="cancel">Cancels the call.</param>
     public async IAsyncEnumerable<AuditEntry> NewestAsync(
         int count,
         ulong first,
@@ -52,12 +50,11 @@ internal sealed class AuditSource(HsmClient client) : IAuditFeed
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel
     )
     {
-        var listed = await ListAsync(cancel).ConfigureAwait(false);
+        var listed = await ListAsync(cancel);
         var wanted = Wanted(listed.Segments, first, filter.From).ToList();
         foreach (
             var entry in await NewestEntries
                 .FindAsync(wanted, segment => EntriesAsync(segment, cancel), entry => entry.Event.Sequence >= first && filter.Takes(entry), count)
-                .ConfigureAwait(false)
         )
         {
             yield return entry;
@@ -71,12 +68,12 @@ internal sealed class AuditSource(HsmClient client) : IAuditFeed
         var file = NamelessFile();
         try
         {
-            await CopyAsync(segment, file, cancel).ConfigureAwait(false);
+            await CopyAsync(segment, file, cancel);
             return file;
         }
         catch
         {
-            await file.DisposeAsync().ConfigureAwait(false);
+            await file.DisposeAsync();
             throw;
         }
     }
@@ -87,7 +84,6 @@ internal sealed class AuditSource(HsmClient client) : IAuditFeed
     /// </summary>
     /// <param name="segment">The segment as the HSM listed it.</param>
     /// <param name="to">The file to overwrite. Afterwards it is positioned at its start.</param>
-    /// <param name="cancel">Cancels the call.</param>
     /// <returns>Whether the copy is compressed.</returns>
     public async Task<bool> CopyAsync(WireAuditSegment segment, FileStream to, CancellationToken cancel)
     {
@@ -96,7 +92,7 @@ internal sealed class AuditSource(HsmClient client) : IAuditFeed
         {
             try
             {
-                await CopyAsync(segment, compressed, to, cancel).ConfigureAwait(false);
+                await CopyAsync(segment, compressed, to, cancel);
                 to.Position = 0;
                 return compressed;
             }
@@ -132,7 +128,7 @@ internal sealed class AuditSource(HsmClient client) : IAuditFeed
     {
         try
         {
-            var part = await client.ReadAuditAsync(segment, compressed: false, (ulong)offset, cancel).ConfigureAwait(false);
+            var part = await client.ReadAuditAsync(segment, compressed: false, (ulong)offset, cancel);
             return new AuditPart(part.Data, part.Finished);
         }
         catch (HsmRefusedException e) when (e.Rv == Ckr.ObjectHandleInvalid)
@@ -145,7 +141,7 @@ internal sealed class AuditSource(HsmClient client) : IAuditFeed
     {
         try
         {
-            return SegmentReader.Of(await FetchAsync(new WireAuditSegment(segment, 0, Compressed: true, Finished: true, 0, 0), cancel).ConfigureAwait(false));
+            return SegmentReader.Of(await FetchAsync(new WireAuditSegment(segment, 0, Compressed: true, Finished: true, 0, 0), cancel));
         }
         catch (HsmRefusedException e) when (e.Rv == Ckr.ObjectHandleInvalid)
         {
@@ -155,7 +151,7 @@ internal sealed class AuditSource(HsmClient client) : IAuditFeed
 
     public async ValueTask<uint?> NextAsync(uint segment, CancellationToken cancel)
     {
-        var next = (await ListAsync(cancel).ConfigureAwait(false)).Segments.FirstOrDefault(s => s.Number > segment);
+        var next = (await ListAsync(cancel)).Segments.FirstOrDefault(s => s.Number > segment);
         return next.Number == 0 ? null : (uint)next.Number;
     }
 
@@ -178,7 +174,7 @@ internal sealed class AuditSource(HsmClient client) : IAuditFeed
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel
     )
     {
-        using var file = await FetchAsync(segment, cancel).ConfigureAwait(false);
+        using var file = await FetchAsync(segment, cancel);
         foreach (var entry in Entries(file))
         {
             yield return entry;
@@ -191,8 +187,8 @@ internal sealed class AuditSource(HsmClient client) : IAuditFeed
         ReadAuditReply part;
         do
         {
-            part = await client.ReadAuditAsync(segment.Number, compressed, (ulong)to.Length, cancel).ConfigureAwait(false);
-            await to.WriteAsync(part.Data, cancel).ConfigureAwait(false);
+            part = await client.ReadAuditAsync(segment.Number, compressed, (ulong)to.Length, cancel);
+            await to.WriteAsync(part.Data, cancel);
             if (!segment.Finished && !part.Finished && (ulong)to.Length >= segment.Bytes)
             {
                 to.SetLength((long)segment.Bytes);

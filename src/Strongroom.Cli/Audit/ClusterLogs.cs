@@ -47,9 +47,9 @@ internal sealed class ClusterLogs : IAsyncDisposable
     /// <exception cref="CommandRefusedException">The cluster has no HSM with this id, or the HSM does not answer.</exception>
     public static async Task<ClusterLogs> OpenAsync(Call call)
     {
-        var link = await call.LoggedInAsync().ConfigureAwait(false);
+        var link = await call.LoggedInAsync();
         var wanted = call.Get(Hsm);
-        var hsms = await EveryHsm.FindAsync(link, wanted, call.Cancel).ConfigureAwait(false);
+        var hsms = await EveryHsm.FindAsync(link, wanted, call.Cancel);
         var logs = new ClusterLogs(call, link) { IsOfOnlyHsm = hsms.Count == 1 };
         foreach (var hsm in hsms.Where(hsm => wanted is null || hsm.Hsm == wanted))
         {
@@ -92,13 +92,10 @@ internal sealed class ClusterLogs : IAsyncDisposable
         [EnumeratorCancellation] CancellationToken cancel
     )
     {
-        var entries = read(log.Source).GetAsyncEnumerator(cancel);
-        await using (entries.ConfigureAwait(false))
+        await using var entries = read(log.Source).GetAsyncEnumerator(cancel);
+        while (await MoveNextAsync(log, entries))
         {
-            while (await MoveNextAsync(log, entries).ConfigureAwait(false))
-            {
-                yield return entries.Current;
-            }
+            yield return entries.Current;
         }
     }
 
@@ -108,7 +105,7 @@ internal sealed class ClusterLogs : IAsyncDisposable
     {
         try
         {
-            var places = _call.Get(Hsm) is null ? (await _link.Client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel).ConfigureAwait(false)).Hsms : [];
+            var places = _call.Get(Hsm) is null ? (await _link.Client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms : [];
             return
             [
                 .. places
@@ -127,7 +124,7 @@ internal sealed class ClusterLogs : IAsyncDisposable
     {
         foreach (var client in _clients)
         {
-            await client.DisposeAsync().ConfigureAwait(false);
+            await client.DisposeAsync();
         }
     }
 
@@ -144,7 +141,7 @@ internal sealed class ClusterLogs : IAsyncDisposable
     {
         try
         {
-            return await entries.MoveNextAsync().ConfigureAwait(false);
+            return await entries.MoveNextAsync();
         }
         catch (HsmUnreachableException e) when (_logs.Count > 1)
         {

@@ -21,27 +21,27 @@ internal static class EventOrder
             var next = new PriorityQueue<IAsyncEnumerator<AuditEntry>, (DateTimeOffset, string)>();
             foreach (var log in open)
             {
-                await AdvanceAsync(next, log).ConfigureAwait(false);
+                await AdvanceAsync(next, log);
             }
 
             while (next.TryDequeue(out var first, out _))
             {
                 yield return first.Current;
-                await AdvanceAsync(next, first).ConfigureAwait(false);
+                await AdvanceAsync(next, first);
             }
         }
         finally
         {
             foreach (var log in open)
             {
-                await log.DisposeAsync().ConfigureAwait(false);
+                await log.DisposeAsync();
             }
         }
     }
 
     private static async Task AdvanceAsync(PriorityQueue<IAsyncEnumerator<AuditEntry>, (DateTimeOffset, string)> next, IAsyncEnumerator<AuditEntry> log)
     {
-        if (await log.MoveNextAsync().ConfigureAwait(false))
+        if (await log.MoveNextAsync())
         {
             next.Enqueue(log, (log.Current.Event.Time, log.Current.Log.Hsm));
         }

@@ -15,7 +15,7 @@ internal static class EventTable
 
     public static async Task<JsonArray> RowsAsync(Call call, IReadOnlyCollection<AuditEntry> entries)
     {
-        var labels = await LabelsAsync(call, entries.Select(entry => entry.Event.Key).OfType<ulong>().Distinct()).ConfigureAwait(false);
+        var labels = await LabelsAsync(call, entries.Select(entry => entry.Event.Key).OfType<ulong>().Distinct());
         return new JsonArray([
             .. entries.Select(entry =>
             {
@@ -56,13 +56,12 @@ internal static class EventTable
     private static async Task<Dictionary<ulong, string>> LabelsAsync(Call call, IEnumerable<ulong> handles)
     {
         var labels = new Dictionary<ulong, string>();
-        var link = await call.LoggedInAsync().ConfigureAwait(false);
+        var link = await call.LoggedInAsync();
         foreach (var handle in handles)
         {
             var (_, keys) = await KeyFilter
                 .Parse([$"key-reference={KeyReference.Text(handle)}"])
-                .FindAsync(await link.SessionAsync(call.Cancel).ConfigureAwait(false), 0, 1, KeyView.BriefTypes, call.Cancel)
-                .ConfigureAwait(false);
+                .FindAsync(await link.SessionAsync(call.Cancel), 0, 1, KeyView.BriefTypes, call.Cancel);
             if (keys is [{ Attributes: [{ Value: { IsEmpty: false } label }] }])
             {
                 labels[handle] = Encoding.UTF8.GetString(label.Span);

@@ -38,8 +38,7 @@ internal static class ExportLogCommand
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var (directory, text) = (call.Need(Directory), call.Need(Text));
-        var logs = await ClusterLogs.OpenAsync(call).ConfigureAwait(false);
-        await using var closing = logs.ConfigureAwait(false);
+        await using var logs = await ClusterLogs.OpenAsync(call);
         var isOnly = logs.All.Count == 1;
         var exported = new List<JsonObject>();
         var faults = new List<string>();
@@ -47,7 +46,7 @@ internal static class ExportLogCommand
         {
             try
             {
-                exported.Add(await ExportAsync(log.Source, ExportFolders.Of(directory, log.Hsm, logs.IsOfOnlyHsm), call.Cancel).ConfigureAwait(false));
+                exported.Add(await ExportAsync(log.Source, ExportFolders.Of(directory, log.Hsm, logs.IsOfOnlyHsm), call.Cancel));
             }
             catch (HsmUnreachableException e) when (!isOnly)
             {
@@ -75,13 +74,13 @@ internal static class ExportLogCommand
             };
         if (text == EventFormat.JsonLinesName)
         {
-            answer["text"] = await WriteAllAsync(directory, call.Cancel).ConfigureAwait(false);
+            answer["text"] = await WriteAllAsync(directory, call.Cancel);
         }
         else if (text == EventFormat.AwsName)
         {
             foreach (var hsm in exported)
             {
-                hsm["text"] = await WriteAwsAsync(directory, (string)hsm["path"]!, (string)hsm["hsm"]!).ConfigureAwait(false);
+                hsm["text"] = await WriteAwsAsync(directory, (string)hsm["path"]!, (string)hsm["hsm"]!);
             }
         }
 
@@ -91,24 +90,24 @@ internal static class ExportLogCommand
     // Exports the log of one HSM into its own folder.
     private static async Task<JsonObject> ExportAsync(AuditSource source, string directory, CancellationToken cancel)
     {
-        var listed = await source.ListAsync(cancel).ConfigureAwait(false);
+        var listed = await source.ListAsync(cancel);
         System.IO.Directory.CreateDirectory(directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         var newest = AuditHead.FromJson(listed.Head);
         var before = Earlier(directory, newest);
 
         foreach (var segment in listed.Segments.Where(s => !IsThere(directory, s)))
         {
-            await CopyAsync(source, segment, directory, cancel).ConfigureAwait(false);
+            await CopyAsync(source, segment, directory, cancel);
         }
 
         // Keep the certificates of an earlier export, so that verification fails if there is now another HSM at this address.
         var certificates = Path.Combine(directory, LogFiles.Certificates);
         if (!File.Exists(certificates))
         {
-            await WriteAsync(certificates, to => to.WriteAsync(listed.Certificates)).ConfigureAwait(false);
+            await WriteAsync(certificates, to => to.WriteAsync(listed.Certificates));
         }
 
-        await WriteAsync(Path.Combine(directory, LogFiles.End), to => to.WriteLineAsync(listed.Head)).ConfigureAwait(false);
+        await WriteAsync(Path.Combine(directory, LogFiles.End), to => to.WriteLineAsync(listed.Head));
         var answer = VerifyLogCommand.Verify(directory, certificates, before is null ? [newest] : [newest, before]);
         answer["path"] = directory;
         return answer;
@@ -148,7 +147,7 @@ internal static class ExportLogCommand
         bool compressed;
         using (var file = new FileStream(temporary, FileMode.Create, FileAccess.ReadWrite))
         {
-            compressed = await source.CopyAsync(segment, file, cancel).ConfigureAwait(false);
+            compressed = await source.CopyAsync(segment, file, cancel);
             file.Flush();
             DiskSync.File(file.SafeFileHandle, temporary);
         }
@@ -168,12 +167,11 @@ internal static class ExportLogCommand
         var write = EventFormat.Writer(EventFormat.JsonLinesName);
         await WriteAsync(path, async to =>
             {
-                await foreach (var entry in events.ConfigureAwait(false))
+                await foreach (var entry in events)
                 {
                     write(to, entry);
                 }
-            })
-            .ConfigureAwait(false);
+            });
         return path;
     }
 
@@ -190,8 +188,7 @@ internal static class ExportLogCommand
                 }
 
                 return Task.CompletedTask;
-            })
-            .ConfigureAwait(false);
+            });
         return path;
     }
 
@@ -202,7 +199,7 @@ internal static class ExportLogCommand
         {
             using (var to = new StreamWriter(file, leaveOpen: true))
             {
-                await write(to).ConfigureAwait(false);
+                await write(to);
             }
 
             file.Flush();

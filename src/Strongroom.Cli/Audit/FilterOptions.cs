@@ -44,7 +44,7 @@ internal static class FilterOptions
     public static async Task<EntryFilter> ReadAsync(Call call)
     {
         var filter = Read(call);
-        return call.Get(Key) is { } key ? filter with { Keys = await KeysAsync(call, key).ConfigureAwait(false) } : filter;
+        return call.Get(Key) is { } key ? filter with { Keys = await KeysAsync(call, key) } : filter;
     }
 
     private static EntryFilter Read(Call call) =>
@@ -66,11 +66,10 @@ internal static class FilterOptions
             return new HashSet<ulong> { handle };
         }
 
-        var link = await call.LoggedInAsync().ConfigureAwait(false);
+        var link = await call.LoggedInAsync();
         var (total, keys) = await KeyFilter
             .Parse(["attr.label=" + key])
-            .FindAsync(await link.SessionAsync(call.Cancel).ConfigureAwait(false), 0, MostKeys, [], call.Cancel)
-            .ConfigureAwait(false);
+            .FindAsync(await link.SessionAsync(call.Cancel), 0, MostKeys, [], call.Cancel);
         return total switch
         {
             0 => throw new CommandRefusedException(

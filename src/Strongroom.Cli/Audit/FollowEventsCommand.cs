@@ -27,10 +27,9 @@ internal static class FollowEventsCommand
 
     private static async Task RunAsync(Call call)
     {
-        var (filter, write) = (await FilterOptions.ReadAsync(call).ConfigureAwait(false), EventFormat.Writer(call.Need(Format)));
+        var (filter, write) = (await FilterOptions.ReadAsync(call), EventFormat.Writer(call.Need(Format)));
         var started = DateTimeOffset.UtcNow;
-        var logs = await ClusterLogs.OpenAsync(call).ConfigureAwait(false);
-        await using var closing = logs.ConfigureAwait(false);
+        await using var logs = await ClusterLogs.OpenAsync(call);
         List<FollowedLog> followed =
         [
             .. logs.All.Select(log => logs.CauseOf(log) is { } cause ? new FollowedLog(log, filter.From ?? started, cause) : new FollowedLog(log, filter.From)),
@@ -38,7 +37,7 @@ internal static class FollowEventsCommand
         followed.ForEach(log => Report(log, null));
         try
         {
-            await FollowAsync(call, logs, followed, filter, write).ConfigureAwait(false);
+            await FollowAsync(call, logs, followed, filter, write);
         }
         catch (OperationCanceledException) when (call.Cancel.IsCancellationRequested)
         {
@@ -57,8 +56,7 @@ internal static class FollowEventsCommand
         for (var round = 0; left > 0; round++)
         {
             followed.ForEach(log => log.BeginReading(call.Cancel));
-            await Task.WhenAny(Task.WhenAll(followed.Where(log => log.Trouble is null).Select(log => log.Reading)), Task.Delay(Patience, call.Cancel))
-                .ConfigureAwait(false);
+            await Task.WhenAny(Task.WhenAll(followed.Where(log => log.Trouble is null).Select(log => log.Reading)), Task.Delay(Patience, call.Cancel));
             call.Cancel.ThrowIfCancellationRequested();
             foreach (var log in followed)
             {
@@ -73,14 +71,14 @@ internal static class FollowEventsCommand
                 left--;
             }
 
-            await call.Shell.Output.FlushAsync(call.Cancel).ConfigureAwait(false);
+            await call.Shell.Output.FlushAsync(call.Cancel);
             if (Stopwatch.GetElapsedTime(searched) > SearchInterval)
             {
                 searched = Stopwatch.GetTimestamp();
-                followed.AddRange((await logs.FindNewAsync(call.Cancel).ConfigureAwait(false)).Select(log => new FollowedLog(log, DateTimeOffset.MinValue)));
+                followed.AddRange((await logs.FindNewAsync(call.Cancel)).Select(log => new FollowedLog(log, DateTimeOffset.MinValue)));
             }
 
-            await Task.Delay(followed.TrueForAll(log => log.IsAtEnd || log.Trouble is not null) ? Pause : TimeSpan.Zero, call.Cancel).ConfigureAwait(false);
+            await Task.Delay(followed.TrueForAll(log => log.IsAtEnd || log.Trouble is not null) ? Pause : TimeSpan.Zero, call.Cancel);
         }
     }
 

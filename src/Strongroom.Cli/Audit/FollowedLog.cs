@@ -93,13 +93,13 @@ internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? tro
 
     private async Task<IReadOnlyList<FollowedItem>> ReadAsync(CancellationToken cancel)
     {
-        _follower ??= await FollowAsync(cancel).ConfigureAwait(false);
-        return await _follower.NextAsync(Batch, cancel).ConfigureAwait(false);
+        _follower ??= await FollowAsync(cancel);
+        return await _follower.NextAsync(Batch, cancel);
     }
 
     private async Task<AuditFollower> FollowAsync(CancellationToken cancel)
     {
-        var listed = await log.Source.ListAsync(cancel).ConfigureAwait(false);
+        var listed = await log.Source.ListAsync(cancel);
         return since is null
             ? new AuditFollower(log.Source, (uint)listed.Segments[^1].Number, AuditHead.FromJson(listed.Head).Sequence)
             : new AuditFollower(log.Source, (uint)AuditSource.Wanted(listed.Segments, 0, since).First().Number, 0);

@@ -40,9 +40,8 @@ internal static class ListEventsCommand
             throw new CommandRefusedException("Give either --json or --output table");
         }
 
-        var filter = await FilterOptions.ReadAsync(call).ConfigureAwait(false);
-        var logs = await ClusterLogs.OpenAsync(call).ConfigureAwait(false);
-        await using var closing = logs.ConfigureAwait(false);
+        var filter = await FilterOptions.ReadAsync(call);
+        await using var logs = await ClusterLogs.OpenAsync(call);
         var position = new ListPosition(call.Get(StartingToken), [.. logs.All.Select(log => log.Hsm)]);
         var matching = logs
             .Reachable.Select(log =>
@@ -58,7 +57,7 @@ internal static class ListEventsCommand
             .ToList();
         var page = new Queue<AuditEntry>();
         string? next = null;
-        await foreach (var entry in EventOrder.MergeAsync(matching, call.Cancel).ConfigureAwait(false))
+        await foreach (var entry in EventOrder.MergeAsync(matching, call.Cancel))
         {
             if (page.Count == count && !last)
             {
@@ -79,7 +78,7 @@ internal static class ListEventsCommand
         {
             ["events"] =
                 call.Get(CommonOptions.Output) == CommonOptions.Table
-                    ? await EventTable.RowsAsync(call, page).ConfigureAwait(false)
+                    ? await EventTable.RowsAsync(call, page)
                     : new JsonArray([.. page.Select(e => JsonNode.Parse(JsonLines.ToText(e)))]),
             ["returned_event_count"] = page.Count,
         };

@@ -24,7 +24,7 @@ internal static class NewestEntries
         for (var i = segments.Count - 1; i >= 0 && found.Count < count; i--)
         {
             var newest = new Queue<AuditEntry>();
-            await foreach (var entry in read(segments[i]).ConfigureAwait(false))
+            await foreach (var entry in read(segments[i]))
             {
                 if (takes(entry))
                 {

@@ -69,7 +69,7 @@ internal static class VerifyLogCommand
         }
 
         var answers = VerifyAll(found, anchors);
-        return named.Contains(LiveAnchor) ? await CompareAsync(call, found, answers, anchors).ConfigureAwait(false) : Join(answers);
+        return named.Contains(LiveAnchor) ? await CompareAsync(call, found, answers, anchors) : Join(answers);
     }
 
     // Verifies all logs, even after one has failed, so that every change is reported.
@@ -107,8 +107,7 @@ internal static class VerifyLogCommand
     // counted. If the live log is not longer, verification with its head as an anchor shows whether it is another log.
     private static async Task<JsonObject> CompareAsync(Call call, IReadOnlyList<ExportedLog> found, List<JsonObject> answers, IReadOnlyList<AuditHead> anchors)
     {
-        var logs = await ClusterLogs.OpenAsync(call).ConfigureAwait(false);
-        await using var closing = logs.ConfigureAwait(false);
+        await using var logs = await ClusterLogs.OpenAsync(call);
         foreach (var log in logs.Reachable.ToArray())
         {
             // If there is only one copy and one HSM, the verifier checks whether they belong together.
@@ -121,7 +120,7 @@ internal static class VerifyLogCommand
 
             try
             {
-                var live = AuditHead.FromJson((await log.Source.ListAsync(call.Cancel).ConfigureAwait(false)).Head);
+                var live = AuditHead.FromJson((await log.Source.ListAsync(call.Cancel)).Head);
                 var last = answers[index]["last_event"]!.GetValue<ulong>();
                 answers[index] =
                     live.Sequence > last && (string?)answers[index]["hsm"] == live.Hsm

@@ -28,7 +28,7 @@ internal static class ActivateCommand
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var cluster = call.Cluster();
-        if ((await cluster.Client.GetClusterInfoAsync(call.Cancel).ConfigureAwait(false)).State == (ulong)HsmState.Active)
+        if ((await cluster.Client.GetClusterInfoAsync(call.Cancel)).State == (ulong)HsmState.Active)
         {
             throw new CommandRefusedException("The cluster is already active");
         }
@@ -38,8 +38,8 @@ internal static class ActivateCommand
         var password = PasswordChoice.New(call.Prompt, call.Get(Password));
         try
         {
-            await cluster.Client.ActivateAsync(code, password, call.Cancel).ConfigureAwait(false);
-            await Console.Error.WriteLineAsync(HealthCommand.OnlyAdmin).ConfigureAwait(false);
+            await cluster.Client.ActivateAsync(code, password, call.Cancel);
+            await Console.Error.WriteLineAsync(HealthCommand.OnlyAdmin);
             return JsonValue.Create("Cluster activation successful");
         }
         finally

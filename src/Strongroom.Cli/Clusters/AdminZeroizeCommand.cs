@@ -30,36 +30,33 @@ internal static class AdminZeroizeCommand
 
     private static async Task<JsonNode> RunAsync(Call call)
     {
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        var hsm = await EveryHsm.ChooseAsync(cluster, call.Need(Hsm), call.Cancel).ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
+        var hsm = await EveryHsm.ChooseAsync(cluster, call.Need(Hsm), call.Cancel);
         if (hsm.Cause is { } cause)
         {
             throw new CommandRefusedException($"{hsm.Name} does not answer: {cause}. Run strongroom hsm zeroize on its machine");
         }
 
-        var client = cluster.Client.At(hsm.Address.Resolve(), AnswerWithin);
-        await using (client.ConfigureAwait(false))
+        await using var client = cluster.Client.At(hsm.Address.Resolve(), AnswerWithin);
+        if (call.Get(Token) is { } path)
         {
-            if (call.Get(Token) is { } path)
-            {
-                await CollectApprovalsAsync(call, client, path).ConfigureAwait(false);
-            }
-
-            var reply = await SendAsync(client, hsm.Name, call.Cancel).ConfigureAwait(false);
-            call.IsIncomplete = !reply.Complete;
-            return Call.Message(
-                reply.Complete
-                    ? $"{hsm.Name} is zeroized. Remove it from the cluster with strongroom hsm remove"
-                    : $"{hsm.Name} has stopped, but its TPM or its disk has not confirmed the zeroization. Run strongroom hsm zeroize on its machine"
-            );
+            await CollectApprovalsAsync(call, client, path);
         }
+
+        var reply = await SendAsync(client, hsm.Name, call.Cancel);
+        call.IsIncomplete = !reply.Complete;
+        return Call.Message(
+            reply.Complete
+                ? $"{hsm.Name} is zeroized. Remove it from the cluster with strongroom hsm remove"
+                : $"{hsm.Name} has stopped, but its TPM or its disk has not confirmed the zeroization. Run strongroom hsm zeroize on its machine"
+        );
     }
 
     private static async Task<ZeroizeAsAdminReply> SendAsync(HsmClient client, string hsm, CancellationToken cancel)
     {
         try
         {
-            return await client.CallAsync<ZeroizeAsAdminRequest, ZeroizeAsAdminReply>(new(hsm), cancel).ConfigureAwait(false);
+            return await client.CallAsync<ZeroizeAsAdminRequest, ZeroizeAsAdminReply>(new(hsm), cancel);
         }
         catch (HsmRefusedException refused) when (refused.Cause.StartsWith("Quorum approval is required", StringComparison.Ordinal))
         {
@@ -71,11 +68,11 @@ internal static class AdminZeroizeCommand
     private static async Task CollectApprovalsAsync(Call call, HsmClient hsm, string path)
     {
         // An admin can have only one token for a service, and a refused attempt may have left one.
-        await hsm.DeleteQuorumTokensAsync(all: false, call.Cancel).ConfigureAwait(false);
+        await hsm.DeleteQuorumTokensAsync(all: false, call.Cancel);
         var service = Service.Named("cluster");
-        var token = await hsm.GenerateQuorumTokenAsync(service.Number, null, call.Cancel).ConfigureAwait(false);
-        await QuorumTokenFile.WriteAsync(path, QuorumTokenFile.New(service.InFile, token, null), call.Cancel).ConfigureAwait(false);
+        var token = await hsm.GenerateQuorumTokenAsync(service.Number, null, call.Cancel);
+        await QuorumTokenFile.WriteAsync(path, QuorumTokenFile.New(service.InFile, token, null), call.Cancel);
         var (approvalData, approvals) = QuorumTokenFile.ReadApproved(ChallengeFiles.AskForSignedFile(call.Prompt, path));
-        await hsm.ApproveQuorumTokenAsync(approvalData, approvals, call.Cancel).ConfigureAwait(false);
+        await hsm.ApproveQuorumTokenAsync(approvalData, approvals, call.Cancel);
     }
 }

@@ -58,11 +58,11 @@ internal static class CertificateCommands
 
     private static async Task<JsonNode> RequestAsync(Call call)
     {
-        var cluster = await LoggedInAsync(call).ConfigureAwait(false);
+        var cluster = await LoggedInAsync(call);
         if (call.Parsed.GetValue(NextKey))
         {
-            var next = await cluster.Client.CallAsync<RequestNextKeyRequest, RequestNextKeyReply>(new(), call.Cancel).ConfigureAwait(false);
-            await File.WriteAllTextAsync(call.Need(RequestPath), next.Csr, call.Cancel).ConfigureAwait(false);
+            var next = await cluster.Client.CallAsync<RequestNextKeyRequest, RequestNextKeyReply>(new(), call.Cancel);
+            await File.WriteAllTextAsync(call.Need(RequestPath), next.Csr, call.Cancel);
             return new JsonObject
             {
                 ["path"] = call.Need(RequestPath),
@@ -72,17 +72,17 @@ internal static class CertificateCommands
             };
         }
 
-        var reply = await cluster.Client.CallAsync<RequestCertificateRequest, RequestCertificateReply>(new(), call.Cancel).ConfigureAwait(false);
-        await File.WriteAllTextAsync(call.Need(RequestPath), reply.Csr, call.Cancel).ConfigureAwait(false);
+        var reply = await cluster.Client.CallAsync<RequestCertificateRequest, RequestCertificateReply>(new(), call.Cancel);
+        await File.WriteAllTextAsync(call.Need(RequestPath), reply.Csr, call.Cancel);
         return new JsonObject { ["path"] = call.Need(RequestPath), ["message"] = "Certificate request written successfully" };
     }
 
     private static async Task<JsonNode> InstallAsync(Call call)
     {
         var request = new InstallCertificateRequest(Read(call.Need(Certificate)), Read(call.Need(Anchor)));
-        var cluster = await LoggedInAsync(call).ConfigureAwait(false);
-        await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
-        await cluster.Client.CallAsync<InstallCertificateRequest, InstallCertificateReply>(request, call.Cancel).ConfigureAwait(false);
+        var cluster = await LoggedInAsync(call);
+        await ApprovalFile.ShowAsync(call, cluster);
+        await cluster.Client.CallAsync<InstallCertificateRequest, InstallCertificateReply>(request, call.Cancel);
         return Call.Message("Certificate installed successfully");
     }
 

@@ -23,14 +23,13 @@ internal static class EveryHsm
     /// </summary>
     /// <param name="cluster">The cluster whose HSMs are asked.</param>
     /// <param name="needed">The id of the only HSM that the command needs. Null if it needs all.</param>
-    /// <param name="cancel">Cancels the call.</param>
     /// <exception cref="CommandRefusedException">No HSM answers.</exception>
     public static async Task<IReadOnlyList<HsmAnswer<string>>> FindAsync(ClusterLink cluster, string? needed, CancellationToken cancel)
     {
         var triesAgain = cluster.Configuration.TriesAgain;
         try
         {
-            var hsms = await AskAsync(cluster, IdOf, Within, cancel).ConfigureAwait(false);
+            var hsms = await AskAsync(cluster, IdOf, Within, cancel);
             if (!triesAgain || !hsms.Any(hsm => hsm.Cause is not null && (needed is null || hsm.Hsm == needed)))
             {
                 return hsms;
@@ -38,7 +37,7 @@ internal static class EveryHsm
         }
         catch (CommandRefusedException) when (triesAgain) { }
 
-        return await AskAsync(cluster, IdOf, SecondAttemptWithin, cancel).ConfigureAwait(false);
+        return await AskAsync(cluster, IdOf, SecondAttemptWithin, cancel);
 
         static Task<string> IdOf(HsmClient hsm, GetClusterInfoReply info, CancellationToken cancel) => Task.FromResult(info.Hsm);
     }
@@ -47,7 +46,7 @@ internal static class EveryHsm
     /// <exception cref="CommandRefusedException">The cluster has no such HSM.</exception>
     public static async Task<HsmAnswer<string>> ChooseAsync(ClusterLink cluster, string? name, CancellationToken cancel)
     {
-        var hsms = await FindAsync(cluster, name, cancel).ConfigureAwait(false);
+        var hsms = await FindAsync(cluster, name, cancel);
         return hsms.Where(hsm => name is null || hsm.Hsm == name).ToArray() is [var chosen]
             ? chosen
             : throw new CommandRefusedException($"Choose one of these HSMs with --hsm-id: {string.Join(", ", hsms.Select(hsm => hsm.Name))}");
@@ -56,7 +55,6 @@ internal static class EveryHsm
     /// <summary>Returns the answers, in the order of the HSM ids. An HSM that is down delays them by <see cref="Within"/>.</summary>
     /// <param name="cluster">The cluster whose HSMs are asked.</param>
     /// <param name="ask">Asks one HSM. The client is connected to this HSM and not logged in. The HSM has already described itself.</param>
-    /// <param name="cancel">Cancels the call.</param>
     /// <exception cref="CommandRefusedException">No HSM answers.</exception>
     public static Task<IReadOnlyList<HsmAnswer<T>>> AskAsync<T>(
         ClusterLink cluster,
@@ -76,9 +74,9 @@ internal static class EveryHsm
         var configured = cluster.Configuration.Hsms;
         List<Task<Reply<T>>> replies = [.. configured.Select(hsm => AskOneAsync(cluster, hsm, ask, within, cancel))];
         WireHsmPlace[] places = [];
-        await foreach (var reply in Task.WhenEach(replies.ToArray()).ConfigureAwait(false))
+        await foreach (var reply in Task.WhenEach(replies.ToArray()))
         {
-            if ((await reply.ConfigureAwait(false)).Places is { Length: > 0 } listed)
+            if ((await reply).Places is { Length: > 0 } listed)
             {
                 places = listed;
                 var known = configured.Select(hsm => hsm.TryResolve()).ToHashSet();
@@ -89,7 +87,7 @@ internal static class EveryHsm
             }
         }
 
-        var all = await Task.WhenAll(replies).ConfigureAwait(false);
+        var all = await Task.WhenAll(replies);
         return all.Any(reply => reply.Value is not null)
             ? [.. Merge(all, places).OrderBy(hsm => hsm.Name, StringComparer.Ordinal)]
             : throw new CommandRefusedException(string.Join("; ", all.Select(reply => reply.Cause).Distinct()));
@@ -135,23 +133,20 @@ internal static class EveryHsm
 
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(within);
-        var client = cluster.Single(address, within);
-        await using (client.ConfigureAwait(false))
+        await using var client = cluster.Single(address, within);
+        try
         {
-            try
-            {
-                var info = await client.GetClusterInfoAsync(deadline.Token).ConfigureAwait(false);
-                var places = await ListAsync(client, deadline.Token).ConfigureAwait(false);
-                return new Reply<T>(address, info.Hsm, places, await ask(client, info, deadline.Token).ConfigureAwait(false), null);
-            }
-            catch (Exception e) when (e is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
-            {
-                return new Reply<T>(address, null, [], null, e is HsmRefusedException refused ? RefusalText.Of(refused) : e.Message);
-            }
-            catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
-            {
-                return new Reply<T>(address, null, [], null, $"{address}: no answer within {within.TotalSeconds:0} s");
-            }
+            var info = await client.GetClusterInfoAsync(deadline.Token);
+            var places = await ListAsync(client, deadline.Token);
+            return new Reply<T>(address, info.Hsm, places, await ask(client, info, deadline.Token), null);
+        }
+        catch (Exception e) when (e is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
+        {
+            return new Reply<T>(address, null, [], null, e is HsmRefusedException refused ? RefusalText.Of(refused) : e.Message);
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            return new Reply<T>(address, null, [], null, $"{address}: no answer within {within.TotalSeconds:0} s");
         }
     }
 
@@ -159,7 +154,7 @@ internal static class EveryHsm
     {
         try
         {
-            return (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel).ConfigureAwait(false)).Hsms;
+            return (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms;
         }
         catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
         {

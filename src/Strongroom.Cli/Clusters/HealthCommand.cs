@@ -36,11 +36,11 @@ internal static class HealthCommand
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var cluster = call.Cluster();
-        var hsms = await EveryHsm.AskAsync(cluster, (hsm, _, cancel) => HsmHealth.AskAsync(hsm, cancel), call.Cancel).ConfigureAwait(false);
+        var hsms = await EveryHsm.AskAsync(cluster, (hsm, _, cancel) => HsmHealth.AskAsync(hsm, cancel), call.Cancel);
         var answers = hsms.Select(hsm => hsm.Value).OfType<HsmHealth>().ToArray();
         var settings = answers.Select(answer => answer.Settings).FirstOrDefault(known => known.Length > 0)
-            ?? await SettingsAsync(cluster, hsms.First(hsm => hsm.Value is not null).Address, call.Cancel).ConfigureAwait(false);
-        var admins = await CountAdminsAsync(cluster, hsms.First(hsm => hsm.Value is not null).Address, call.Cancel).ConfigureAwait(false);
+            ?? await SettingsAsync(cluster, hsms.First(hsm => hsm.Value is not null).Address, call.Cancel);
+        var admins = await CountAdminsAsync(cluster, hsms.First(hsm => hsm.Value is not null).Address, call.Cancel);
         string[] warnings = [.. hsms.SelectMany(hsm => Trouble(hsm, hsms.Count, settings)).Concat(OwnCertificates(cluster.Configuration)).Distinct()];
         return new JsonObject
         {
@@ -107,34 +107,28 @@ internal static class HealthCommand
     // Listing users needs no login. Returns 0 if the HSM does not answer.
     private static async Task<int> CountAdminsAsync(ClusterLink cluster, HostAndPort hsm, CancellationToken cancel)
     {
-        var client = cluster.Single(hsm, EveryHsm.Within);
-        await using (client.ConfigureAwait(false))
+        await using var client = cluster.Single(hsm, EveryHsm.Within);
+        try
         {
-            try
-            {
-                return (await client.ListUsersAsync(cancel).ConfigureAwait(false)).Count(user => user.Role == (ulong)Role.Admin);
-            }
-            catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException)
-            {
-                return 0;
-            }
+            return (await client.ListUsersAsync(cancel)).Count(user => user.Role == (ulong)Role.Admin);
+        }
+        catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException)
+        {
+            return 0;
         }
     }
 
     // HSMs of older releases do not send their settings with their health. HSMs of the first release do not send them at all.
     private static async Task<WireSetting[]> SettingsAsync(ClusterLink cluster, HostAndPort hsm, CancellationToken cancel)
     {
-        var client = cluster.Single(hsm, EveryHsm.Within);
-        await using (client.ConfigureAwait(false))
+        await using var client = cluster.Single(hsm, EveryHsm.Within);
+        try
         {
-            try
-            {
-                return [.. await client.ListSettingsAsync(cancel).ConfigureAwait(false)];
-            }
-            catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException)
-            {
-                return [];
-            }
+            return [.. await client.ListSettingsAsync(cancel)];
+        }
+        catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException)
+        {
+            return [];
         }
     }
 

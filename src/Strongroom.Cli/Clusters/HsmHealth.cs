@@ -44,14 +44,14 @@ internal sealed record HsmHealth(
     public static async Task<HsmHealth> AskAsync(HsmClient client, CancellationToken cancel)
     {
         // Ask this first: the HSM reads the store for it, so that afterwards it reports the newest position.
-        var cluster = await OptionalAsync<GetClusterHealthRequest, GetClusterHealthReply>(client, new(), cancel).ConfigureAwait(false);
+        var cluster = await OptionalAsync<GetClusterHealthRequest, GetClusterHealthReply>(client, new(), cancel);
         var began = Stopwatch.GetTimestamp();
-        var health = await client.CallAsync<GetHealthRequest, GetHealthReply>(new(), cancel).ConfigureAwait(false);
+        var health = await client.CallAsync<GetHealthRequest, GetHealthReply>(new(), cancel);
         var latency = Stopwatch.GetElapsedTime(began);
-        var disks = await OptionalAsync<GetFullDisksRequest, GetFullDisksReply>(client, new(), cancel).ConfigureAwait(false);
-        var members = await OptionalAsync<GetStoreMembersRequest, GetStoreMembersReply>(client, new(), cancel).ConfigureAwait(false);
-        var gcm = await OptionalAsync<GetEarlierGcmUseRequest, GetEarlierGcmUseReply>(client, new(), cancel).ConfigureAwait(false);
-        var info = await OptionalAsync<GetClusterInfoRequest, GetClusterInfoReply>(client, new(), cancel).ConfigureAwait(false);
+        var disks = await OptionalAsync<GetFullDisksRequest, GetFullDisksReply>(client, new(), cancel);
+        var members = await OptionalAsync<GetStoreMembersRequest, GetStoreMembersReply>(client, new(), cancel);
+        var gcm = await OptionalAsync<GetEarlierGcmUseRequest, GetEarlierGcmUseReply>(client, new(), cancel);
+        var info = await OptionalAsync<GetClusterInfoRequest, GetClusterInfoReply>(client, new(), cancel);
         return new HsmHealth(
             health,
             latency,
@@ -83,7 +83,7 @@ internal sealed record HsmHealth(
     {
         try
         {
-            return await client.CallAsync<TRequest, TReply>(request, cancel).ConfigureAwait(false);
+            return await client.CallAsync<TRequest, TReply>(request, cancel);
         }
         catch (HsmRefusedException)
         {

@@ -20,7 +20,7 @@ internal static class HsmInfoCommand
 
     private static async Task<JsonNode> RunAsync(Call call)
     {
-        var hsms = await EveryHsm.AskAsync(call.Cluster(), AskAsync, call.Cancel).ConfigureAwait(false);
+        var hsms = await EveryHsm.AskAsync(call.Cluster(), AskAsync, call.Cancel);
         return new JsonObject
         {
             ["hsms"] = new JsonArray([.. hsms.Select(hsm => Describe(hsm, HsmHealth.Behind(hsm.Value?.Health, hsms.Select(other => other.Value?.Health))))]),
@@ -30,9 +30,9 @@ internal static class HsmInfoCommand
     private static async Task<Description> AskAsync(HsmClient client, GetClusterInfoReply info, CancellationToken cancel) =>
         new(
             info,
-            await client.CallAsync<GetTokenInfoRequest, GetTokenInfoReply>(new(), cancel).ConfigureAwait(false),
-            await HsmHealth.AskAsync(client, cancel).ConfigureAwait(false),
-            info.FipsProvider ? await HsmHealth.OptionalAsync<GetFipsModuleRequest, GetFipsModuleReply>(client, new(), cancel).ConfigureAwait(false) : null
+            await client.CallAsync<GetTokenInfoRequest, GetTokenInfoReply>(new(), cancel),
+            await HsmHealth.AskAsync(client, cancel),
+            info.FipsProvider ? await HsmHealth.OptionalAsync<GetFipsModuleRequest, GetFipsModuleReply>(client, new(), cancel) : null
         );
 
     private static JsonObject Describe(HsmAnswer<Description> hsm, ulong? behind)

@@ -54,41 +54,41 @@ internal static class MtlsCommands
             throw new CommandRefusedException($"Oversized Certificate: Certificate is too long. {path} has more than {MaxSize} bytes");
         }
 
-        var certificates = await SavedText.ReadPemFileAsync(path, call.Cancel).ConfigureAwait(false);
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
-        var reference = await cluster.Client.RegisterTrustAnchorAsync(certificates, call.Cancel).ConfigureAwait(false);
-        var anchors = await cluster.Client.ListTrustAnchorsAsync(call.Cancel).ConfigureAwait(false);
+        var certificates = await SavedText.ReadPemFileAsync(path, call.Cancel);
+        var cluster = await call.LoggedInAsync();
+        await ApprovalFile.ShowAsync(call, cluster);
+        var reference = await cluster.Client.RegisterTrustAnchorAsync(certificates, call.Cancel);
+        var anchors = await cluster.Client.ListTrustAnchorsAsync(call.Cancel);
         return new JsonObject { ["trust_anchor"] = Describe(anchors.First(anchor => anchor.Reference == reference)) };
     }
 
     private static async Task<JsonNode> DeregisterAsync(Call call)
     {
         var reference = ParseReference(call.Need(Reference));
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
-        await cluster.Client.DeregisterTrustAnchorAsync(reference, call.Cancel).ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
+        await ApprovalFile.ShowAsync(call, cluster);
+        await cluster.Client.DeregisterTrustAnchorAsync(reference, call.Cancel);
         return Call.Message($"Trust anchor with reference {Text(reference)} deregistered successfully");
     }
 
     private static async Task<JsonNode> ListAsync(Call call) =>
         new JsonObject
         {
-            ["trust_anchors"] = new JsonArray([.. (await call.Cluster().Client.ListTrustAnchorsAsync(call.Cancel).ConfigureAwait(false)).Select(Describe)]),
+            ["trust_anchors"] = new JsonArray([.. (await call.Cluster().Client.ListTrustAnchorsAsync(call.Cancel)).Select(Describe)]),
         };
 
     private static async Task<JsonNode> GetAsync(Call call)
     {
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        return new JsonObject { ["mtls-enforcement-level"] = await cluster.Client.GetMtlsEnforcementAsync(call.Cancel).ConfigureAwait(false) ? Cluster : None };
+        var cluster = await call.LoggedInAsync();
+        return new JsonObject { ["mtls-enforcement-level"] = await cluster.Client.GetMtlsEnforcementAsync(call.Cancel) ? Cluster : None };
     }
 
     private static async Task<JsonNode> SetAsync(Call call)
     {
         var level = call.Need(Level);
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
-        await cluster.Client.SetMtlsEnforcementAsync(level == Cluster, call.Cancel).ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
+        await ApprovalFile.ShowAsync(call, cluster);
+        await cluster.Client.SetMtlsEnforcementAsync(level == Cluster, call.Cancel);
         return Call.Message($"Mtls enforcement level set to {char.ToUpperInvariant(level[0])}{level[1..]} successfully");
     }
 

@@ -38,26 +38,24 @@ internal static class ReplicateCommands
     private static async Task<JsonNode> KeyAsync(Call call)
     {
         var filter = KeyFilter.Parse(call.Need(Filter));
-        var source = await call.LoggedInAsync().ConfigureAwait(false);
-        var key = await filter.FindOneAsync(await source.SessionAsync(call.Cancel).ConfigureAwait(false), call.Cancel).ConfigureAwait(false);
+        var source = await call.LoggedInAsync();
+        var key = await filter.FindOneAsync(await source.SessionAsync(call.Cancel), call.Cancel);
         return await CopyAsync(call, source, new SendReplicaRequest(key, 0, ""), async (there, handle) =>
                 new JsonObject
                 {
-                    ["key"] = await KeyView.ReadAsync(await there.SessionAsync(call.Cancel).ConfigureAwait(false), handle, call.Cancel).ConfigureAwait(false),
+                    ["key"] = await KeyView.ReadAsync(await there.SessionAsync(call.Cancel), handle, call.Cancel),
                     ["message"] = "Successfully replicated key",
                 }
-            )
-            .ConfigureAwait(false);
+            );
     }
 
     private static async Task<JsonNode> UserAsync(Call call)
     {
         var identity = Identity.Of(call.Need(Username), call.Need(Role));
-        var source = await call.LoggedInAsync().ConfigureAwait(false);
+        var source = await call.LoggedInAsync();
         return await CopyAsync(call, source, new SendReplicaRequest(0, (ulong)identity.Role, identity.Name), (_, _) =>
                 Task.FromResult(new JsonObject { ["user"] = identity.ToJson(), ["message"] = "Successfully replicated user" })
-            )
-            .ConfigureAwait(false);
+            );
     }
 
     private static async Task<JsonNode> CopyAsync(Call call, ClusterLink source, SendReplicaRequest wanted, Func<ClusterLink, ulong, Task<JsonObject>> answer)
@@ -66,16 +64,15 @@ internal static class ReplicateCommands
         var other = new CommandShell(call.Prompt, call.Shell.Output, name =>
             name == CliConfiguration.Variable ? path : call.Shell.Variable(OfDestination + name) ?? call.Shell.Variable(name)
         );
-        await using (other.ConfigureAwait(false))
+        await using (other)
         {
-            var there = await other.LoggedInAsync(null, call.Cancel).ConfigureAwait(false);
-            await ApprovalFile.ShowAsync(call, source, Approval).ConfigureAwait(false);
-            var sent = await source.Client.CallAsync<SendReplicaRequest, SendReplicaReply>(wanted, call.Cancel).ConfigureAwait(false);
-            await ApprovalFile.ShowAsync(call, there, DestinationApproval).ConfigureAwait(false);
+            var there = await other.LoggedInAsync(null, call.Cancel);
+            await ApprovalFile.ShowAsync(call, source, Approval);
+            var sent = await source.Client.CallAsync<SendReplicaRequest, SendReplicaReply>(wanted, call.Cancel);
+            await ApprovalFile.ShowAsync(call, there, DestinationApproval);
             var taken = await there
-                .Client.CallAsync<ReceiveReplicaRequest, ReceiveReplicaReply>(new(sent.Path, sent.Content), call.Cancel)
-                .ConfigureAwait(false);
-            return await answer(there, taken.Key).ConfigureAwait(false);
+                .Client.CallAsync<ReceiveReplicaRequest, ReceiveReplicaReply>(new(sent.Path, sent.Content), call.Cancel);
+            return await answer(there, taken.Key);
         }
     }
 }

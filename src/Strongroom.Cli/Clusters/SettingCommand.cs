@@ -54,7 +54,7 @@ internal static class SettingCommand
     }
 
     private static async Task<JsonNode> ListAsync(Call call) =>
-        await DescribeAsync(await call.LoggedInAsync().ConfigureAwait(false), call.Cancel).ConfigureAwait(false);
+        await DescribeAsync(await call.LoggedInAsync(), call.Cancel);
 
     private static async Task<JsonNode> SetAsync(Call call)
     {
@@ -62,16 +62,16 @@ internal static class SettingCommand
         [
             .. Settings.Where(setting => call.Get(setting) is not null).Select(setting => new WireSetting(setting.Name[2..], call.Get(setting)!)),
         ];
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
-        await cluster.Client.ChangeSettingsAsync(changes, call.Cancel).ConfigureAwait(false);
-        return await DescribeAsync(cluster, call.Cancel).ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
+        await ApprovalFile.ShowAsync(call, cluster);
+        await cluster.Client.ChangeSettingsAsync(changes, call.Cancel);
+        return await DescribeAsync(cluster, call.Cancel);
     }
 
     private static async Task<JsonNode> DescribeAsync(ClusterLink cluster, CancellationToken cancel)
     {
         var json = new JsonObject();
-        foreach (var setting in await cluster.Client.ListSettingsAsync(cancel).ConfigureAwait(false))
+        foreach (var setting in await cluster.Client.ListSettingsAsync(cancel))
         {
             json[setting.Name] = setting.Value;
         }

@@ -44,8 +44,8 @@ internal static class ClusterDirectory
         using var request = Sign(url, region, Encoding.UTF8.GetBytes(body), DateTimeOffset.UtcNow);
         try
         {
-            using var answer = await http.SendAsync(request, cancel).ConfigureAwait(false);
-            var text = await answer.Content.ReadAsStringAsync(cancel).ConfigureAwait(false);
+            using var answer = await http.SendAsync(request, cancel);
+            var text = await answer.Content.ReadAsStringAsync(cancel);
             return answer.IsSuccessStatusCode
                 ? Read(clusterId, JsonNode.Parse(text))
                 : throw new CommandRefusedException($"The CloudHSM API at {url.Host} refused: {Reason(text)} (HTTP {(int)answer.StatusCode})");

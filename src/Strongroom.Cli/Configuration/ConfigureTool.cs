@@ -37,12 +37,12 @@ internal static class ConfigureTool
         var parsed = root.Parse(args);
         try
         {
-            return await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false }).ConfigureAwait(false);
+            return await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false });
         }
         catch (Exception e)
             when (e is CommandRefusedException or HsmUnreachableException or HsmNotTrustedException or IOException or UnauthorizedAccessException)
         {
-            await Console.Error.WriteLineAsync($"{component.Tool}: {e.Message}").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync($"{component.Tool}: {e.Message}");
             return 1;
         }
     }
@@ -74,11 +74,11 @@ internal static class ConfigureTool
 
         if (!ConfiguredCluster.IsAddressed(parsed))
         {
-            return await ChangeSettingsAsync(component, parsed, path, file, cancel).ConfigureAwait(false);
+            return await ChangeSettingsAsync(component, parsed, path, file, cancel);
         }
 
         var wanted = parsed.GetValue(ConfigureOptions.ClusterId);
-        var found = await ConfiguredCluster.FindAsync(parsed, file.Find(wanted) ?? file.Find(null), cancel).ConfigureAwait(false);
+        var found = await ConfiguredCluster.FindAsync(parsed, file.Find(wanted) ?? file.Find(null), cancel);
         var cluster = file.Find(found.Id);
         if (cluster is null && file.Clusters.Count > 1)
         {
@@ -101,7 +101,7 @@ internal static class ConfigureTool
 
         found.WriteTo(cluster ?? file.Add(found.Id), component, parsed);
         file.ChangeLog(component, ConfigureOptions.LogChanges(parsed));
-        return await SaveAsync(path, file, found, cancel).ConfigureAwait(false);
+        return await SaveAsync(path, file, found, cancel);
     }
 
     private static async Task<int> AddAsync(Component component, ParseResult parsed, CancellationToken cancel)
@@ -110,11 +110,10 @@ internal static class ConfigureTool
         var found = ConfiguredCluster.IsAddressed(parsed)
             ? await ConfiguredCluster
                 .FindAsync(parsed, parsed.GetValue(ConfigureOptions.ClusterId) is { } wanted ? file.Find(wanted) : null, cancel)
-                .ConfigureAwait(false)
             : throw new CommandRefusedException("Name the cluster: --cluster-id ID, with -a ADDRESS if the CloudHSM API does not know it");
         found.WriteTo(file.Find(found.Id) ?? file.Add(found.Id), component, parsed);
         file.ChangeLog(component, new Dictionary<string, string>());
-        return await SaveAsync(path, file, found, cancel).ConfigureAwait(false);
+        return await SaveAsync(path, file, found, cancel);
     }
 
     private static async Task<int> RemoveAsync(Component component, ParseResult parsed, CancellationToken cancel)
@@ -122,8 +121,8 @@ internal static class ConfigureTool
         var (path, file) = Open(component, parsed);
         var id = parsed.GetValue(ConfigureOptions.ClusterId) ?? throw new CommandRefusedException("Name the cluster: --cluster-id ID");
         file.Remove(file.Find(id) ?? throw new CommandRefusedException($"{path} has no cluster {id}"));
-        await file.SaveAsync(cancel).ConfigureAwait(false);
-        await Console.Out.WriteLineAsync($"Removed {id} from {path}").ConfigureAwait(false);
+        await file.SaveAsync(cancel);
+        await Console.Out.WriteLineAsync($"Removed {id} from {path}");
         return 0;
     }
 
@@ -136,12 +135,12 @@ internal static class ConfigureTool
 
         foreach (var cluster in file.Clusters)
         {
-            await ConfiguredCluster.ChangeAsync(cluster, component, parsed, cancel).ConfigureAwait(false);
+            await ConfiguredCluster.ChangeAsync(cluster, component, parsed, cancel);
         }
 
         file.ChangeLog(component, ConfigureOptions.LogChanges(parsed));
-        await file.SaveAsync(cancel).ConfigureAwait(false);
-        await Console.Out.WriteLineAsync($"Wrote {path}").ConfigureAwait(false);
+        await file.SaveAsync(cancel);
+        await Console.Out.WriteLineAsync($"Wrote {path}");
         return 0;
     }
 
@@ -154,8 +153,8 @@ internal static class ConfigureTool
 
     private static async Task<int> SaveAsync(string path, ConfigurationFile file, ConfiguredCluster found, CancellationToken cancel)
     {
-        await file.SaveAsync(cancel).ConfigureAwait(false);
-        await Console.Out.WriteLineAsync($"Wrote {path}: {found.Id}, key SHA-256 {found.KeySha256}").ConfigureAwait(false);
+        await file.SaveAsync(cancel);
+        await Console.Out.WriteLineAsync($"Wrote {path}: {found.Id}, key SHA-256 {found.KeySha256}");
         return 0;
     }
 }

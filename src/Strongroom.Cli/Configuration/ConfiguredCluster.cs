@@ -23,7 +23,6 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
     /// <param name="parsed">The options.</param>
     /// <param name="present">The existing configuration of the cluster, or null. Its CA and client certificate are used if the options do
     /// not contain others.</param>
-    /// <param name="cancel">Cancels the call.</param>
     /// <exception cref="CommandRefusedException">The HSM belongs to another cluster than the one in the options.</exception>
     public static async Task<ConfiguredCluster> FindAsync(ParseResult parsed, JsonObject? present, CancellationToken cancel)
     {
@@ -31,13 +30,11 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         var addresses = parsed.GetValue(ConfigureOptions.Addresses) is { Length: > 0 } given
             ? [.. given.Select(ParseAddress)]
             : await ClusterDirectory
-                .AddressesAsync(wanted!, parsed.GetValue(ConfigureOptions.Region), parsed.GetValue(ConfigureOptions.Endpoint), cancel)
-                .ConfigureAwait(false);
+                .AddressesAsync(wanted!, parsed.GetValue(ConfigureOptions.Region), parsed.GetValue(ConfigureOptions.Endpoint), cancel);
         var caFile = Path.GetFullPath(
             parsed.GetValue(ConfigureOptions.CaFile) ?? (string?)present?["hsm_ca_file"] ?? (string?)present?["ca_file"] ?? ConfigureOptions.UsualCa
         );
-        var probe = await ProbeAsync(addresses, new ClusterConfiguration(null, caFile, null, addresses).Trust(), ClientCertificate(parsed, present), cancel)
-            .ConfigureAwait(false);
+        var probe = await ProbeAsync(addresses, new ClusterConfiguration(null, caFile, null, addresses).Trust(), ClientCertificate(parsed, present), cancel);
         return wanted is null || wanted == probe.ClusterId
             ? new ConfiguredCluster(probe.ClusterId, probe.KeySha256, caFile, addresses)
             : throw new CommandRefusedException($"The HSM serves {probe.ClusterId}, not {wanted}");
@@ -112,8 +109,7 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
                     }.Trust(),
                     ClientCertificate(parsed, cluster),
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
             cluster[isOurs ? "ca_file" : "hsm_ca_file"] = caFile;
         }
 
@@ -195,7 +191,7 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         {
             try
             {
-                return await ClusterProbe.AskAsync(address, trust, client, cancel).ConfigureAwait(false);
+                return await ClusterProbe.AskAsync(address, trust, client, cancel);
             }
             catch (HsmUnreachableException e)
             {

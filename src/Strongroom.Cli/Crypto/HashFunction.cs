@@ -56,8 +56,8 @@ internal sealed record HashFunction(string Name, ulong Mechanism, ulong Mgf, int
     /// <summary>Computes the digest of a stream. The data is read in pieces, so it may have any length.</summary>
     public async Task<byte[]> ComputeAsync(Stream data, HsmSession session, HsmClient client, CancellationToken cancel) =>
         Local is { } local
-            ? await ComputeLocallyAsync(data, local, cancel).ConfigureAwait(false)
-            : await ComputeRemotelyAsync(data, session, client, cancel).ConfigureAwait(false);
+            ? await ComputeLocallyAsync(data, local, cancel)
+            : await ComputeRemotelyAsync(data, session, client, cancel);
 
     /// <summary>Refuses a digest whose length is wrong for this hash.</summary>
     public byte[] Check(byte[] digest) =>
@@ -67,7 +67,7 @@ internal sealed record HashFunction(string Name, ulong Mechanism, ulong Mgf, int
     {
         using var hash = IncrementalHash.CreateHash(name);
         var buffer = new byte[Chunk];
-        for (int read; (read = await data.ReadAsync(buffer, cancel).ConfigureAwait(false)) > 0; )
+        for (int read; (read = await data.ReadAsync(buffer, cancel)) > 0; )
         {
             hash.AppendData(buffer, 0, read);
         }
@@ -78,13 +78,13 @@ internal sealed record HashFunction(string Name, ulong Mechanism, ulong Mgf, int
     private async Task<byte[]> ComputeRemotelyAsync(Stream data, HsmSession session, HsmClient client, CancellationToken cancel)
     {
         const ulong use = (ulong)Use.Digest;
-        await client.CallAsync<BeginRequest, BeginReply>(new(session.Id, use, Mechanisms.Plain(Mechanism), 0), cancel).ConfigureAwait(false);
+        await client.CallAsync<BeginRequest, BeginReply>(new(session.Id, use, Mechanisms.Plain(Mechanism), 0), cancel);
         var buffer = new byte[Chunk];
-        for (int read; (read = await data.ReadAsync(buffer, cancel).ConfigureAwait(false)) > 0; )
+        for (int read; (read = await data.ReadAsync(buffer, cancel)) > 0; )
         {
-            await client.CallAsync<UpdateRequest, UpdateReply>(new(session.Id, use, buffer.AsMemory(0, read), null), cancel).ConfigureAwait(false);
+            await client.CallAsync<UpdateRequest, UpdateReply>(new(session.Id, use, buffer.AsMemory(0, read), null), cancel);
         }
 
-        return (await client.CallAsync<FinishRequest, FinishReply>(new(session.Id, use, null), cancel).ConfigureAwait(false)).Data.ToArray();
+        return (await client.CallAsync<FinishRequest, FinishReply>(new(session.Id, use, null), cancel)).Data.ToArray();
     }
 }

@@ -21,9 +21,9 @@ internal static class SignCommand
 
     private static async Task<JsonNode> RunAsync(Call call, SignatureAlgorithm algorithm)
     {
-        var (session, key, mechanism, input) = await SignatureInput.ReadAsync(call, algorithm).ConfigureAwait(false);
-        await ApprovalFile.ShowAsync(call, await call.LoggedInAsync().ConfigureAwait(false)).ConfigureAwait(false);
-        var signature = await session.SignAsync(mechanism, key, input, call.Cancel).ConfigureAwait(false);
+        var (session, key, mechanism, input) = await SignatureInput.ReadAsync(call, algorithm);
+        await ApprovalFile.ShowAsync(call, await call.LoggedInAsync());
+        var signature = await session.SignAsync(mechanism, key, input, call.Cancel);
         return new JsonObject { ["key-reference"] = KeyReference.Text(key), ["signature"] = Convert.ToBase64String(signature.Span) };
     }
 }

@@ -23,10 +23,10 @@ internal static class SignatureInput
             : plan.IsDigest ? plan.Hash.Check(Data.Read(call))
             : null;
         using var data = given is null ? Data.Open(call) : Stream.Null;
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        var session = await cluster.SessionAsync(call.Cancel).ConfigureAwait(false);
-        var key = await filter.FindOneAsync(session, call.Cancel).ConfigureAwait(false);
-        var input = given ?? await plan.Hash!.ComputeAsync(data, session, cluster.Client, call.Cancel).ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
+        var key = await filter.FindOneAsync(session, call.Cancel);
+        var input = given ?? await plan.Hash!.ComputeAsync(data, session, cluster.Client, call.Cancel);
         return (session, key, plan.Mechanism, [.. plan.Prefix, .. input]);
     }
 }

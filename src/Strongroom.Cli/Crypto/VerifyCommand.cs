@@ -22,8 +22,8 @@ internal static class VerifyCommand
     private static async Task<JsonNode> RunAsync(Call call, SignatureAlgorithm algorithm)
     {
         var signature = Signature.Read(call);
-        var (session, key, mechanism, input) = await SignatureInput.ReadAsync(call, algorithm).ConfigureAwait(false);
-        await session.VerifyAsync(mechanism, key, input, signature, call.Cancel).ConfigureAwait(false);
+        var (session, key, mechanism, input) = await SignatureInput.ReadAsync(call, algorithm);
+        await session.VerifyAsync(mechanism, key, input, signature, call.Cancel);
         return Call.Message("Signature verified successfully");
     }
 }

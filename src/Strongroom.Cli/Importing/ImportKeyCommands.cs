@@ -114,13 +114,13 @@ internal static class ImportKeyCommands
             throw new CommandRefusedException($"{PublicLabel.Name}: a secret key has no public key");
         }
 
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        var session = await cluster.SessionAsync(call.Cancel).ConfigureAwait(false);
-        var handle = await SecureImport.RunAsync(session, key, template, call.Cancel).ConfigureAwait(false);
-        var answer = new JsonObject { ["key"] = await KeyView.ReadAsync(session, handle, call.Cancel).ConfigureAwait(false) };
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
+        var handle = await SecureImport.RunAsync(session, key, template, call.Cancel);
+        var answer = new JsonObject { ["key"] = await KeyView.ReadAsync(session, handle, call.Cancel) };
         if (publicTemplate is not null)
         {
-            answer["public_key"] = await PublicHalfAsync(session, handle, publicTemplate, call.Get(PublicAttributes) ?? [], call.Cancel).ConfigureAwait(false);
+            answer["public_key"] = await PublicHalfAsync(session, handle, publicTemplate, call.Get(PublicAttributes) ?? [], call.Cancel);
         }
 
         answer["message"] = "Successfully imported key";
@@ -135,10 +135,9 @@ internal static class ImportKeyCommands
         CancellationToken cancel
     )
     {
-        var read = await session.GetAttributesAsync(privateKey, [Cka.PublicKeyInfo], cancel).ConfigureAwait(false);
+        var read = await session.GetAttributesAsync(privateKey, [Cka.PublicKeyInfo], cancel);
         var handle = await session
-            .CreateObjectAsync(template.Set(PublicKeyFile.Components((read[0].Value ?? default).ToArray())).Set(attributes).ToArray(), cancel)
-            .ConfigureAwait(false);
-        return await KeyView.ReadAsync(session, handle, cancel).ConfigureAwait(false);
+            .CreateObjectAsync(template.Set(PublicKeyFile.Components((read[0].Value ?? default).ToArray())).Set(attributes).ToArray(), cancel);
+        return await KeyView.ReadAsync(session, handle, cancel);
     }
 }

@@ -34,16 +34,14 @@ internal static class SecureImport
                 new AttributeList().Set(Cka.Token, false).Set(AttributeValue.Bytes(Cka.EcParams, Curve.Named("secp256r1").Parameters)).ToArray(),
                 new AttributeList().Set(Cka.Token, false).Set(Cka.Derive, true).Set(Cka.Extractable, false).ToArray(),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         var temporary = new List<ulong> { pair.PublicHandle, pair.PrivateHandle };
         try
         {
-            var read = await session.GetAttributesAsync(pair.PublicHandle, [Cka.EcPoint], cancel).ConfigureAwait(false);
+            var read = await session.GetAttributesAsync(pair.PublicHandle, [Cka.EcPoint], cancel);
             var (mine, wrapped) = Wrap(AttributeValue.WithoutOctetString((read[0].Value ?? default).Span), key.Bytes);
             var agreed = await session
-                .DeriveKeyAsync(Mechanisms.EcdhX963Sha256(mine, SharedInfo), pair.PrivateHandle, AgreedKey().ToArray(), cancel)
-                .ConfigureAwait(false);
+                .DeriveKeyAsync(Mechanisms.EcdhX963Sha256(mine, SharedInfo), pair.PrivateHandle, AgreedKey().ToArray(), cancel);
             temporary.Add(agreed);
             return await session
                 .UnwrapKeyAsync(
@@ -52,14 +50,13 @@ internal static class SecureImport
                     wrapped,
                     template.Set(Cka.Class, key.Class.Number).Set(Cka.KeyType, key.Type).ToArray(),
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
         }
         finally
         {
             foreach (var handle in temporary)
             {
-                await session.DestroyObjectAsync(handle, CancellationToken.None).ConfigureAwait(false);
+                await session.DestroyObjectAsync(handle, CancellationToken.None);
             }
         }
     }

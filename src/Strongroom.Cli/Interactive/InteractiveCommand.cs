@@ -38,13 +38,13 @@ internal static class InteractiveCommand
                 case ["quit" or "exit"]:
                     return status;
                 case ["help", .. var about]:
-                    status = await CommandLineRun.RunAsync(root, shell, [.. about, "--help"]).ConfigureAwait(false);
+                    status = await CommandLineRun.RunAsync(root, shell, [.. about, "--help"]);
                     break;
                 case ["interactive", ..]:
                     status = Envelope.Refuse(shell, "You are already in interactive mode");
                     break;
                 case var words:
-                    status = await CommandLineRun.RunAsync(root, shell, words).ConfigureAwait(false);
+                    status = await CommandLineRun.RunAsync(root, shell, words);
                     break;
             }
         }

@@ -14,10 +14,10 @@ internal static class DeleteKeyCommand
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var filter = KeyFilter.Parse(call.Need(Filter));
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        var session = await cluster.SessionAsync(call.Cancel).ConfigureAwait(false);
-        var key = await filter.FindOneAsync(session, call.Cancel).ConfigureAwait(false);
-        await session.DestroyObjectAsync(key, call.Cancel).ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
+        var key = await filter.FindOneAsync(session, call.Cancel);
+        await session.DestroyObjectAsync(key, call.Cancel);
         return Call.Message("Key deleted successfully");
     }
 }

@@ -52,16 +52,16 @@ internal static class ExportKeyCommand
         }
 
         var components = recipient is null ? null : PublicKeyFile.Read(recipient, type => type == KeyKind.Rsa.Number, "RSA public");
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        var session = await cluster.SessionAsync(call.Cancel).ConfigureAwait(false);
-        var key = await filter.FindOneAsync(session, call.Cancel).ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
+        var key = await filter.FindOneAsync(session, call.Cancel);
         var wrapping = components is null
-            ? await KeyFilter.Parse(wrappingTerms!).FindOneAsync(session, call.Cancel).ConfigureAwait(false)
-            : await session.CreateObjectAsync(Temporary(components), call.Cancel).ConfigureAwait(false);
+            ? await KeyFilter.Parse(wrappingTerms!).FindOneAsync(session, call.Cancel)
+            : await session.CreateObjectAsync(Temporary(components), call.Cancel);
         try
         {
-            var (name, mechanism) = await ChooseAsync(session, wrapping, HashFunction.Named(call.Need(Hash)), call.Cancel).ConfigureAwait(false);
-            var reply = await session.WrapKeyAsync(mechanism, wrapping, key, call.Cancel).ConfigureAwait(false);
+            var (name, mechanism) = await ChooseAsync(session, wrapping, HashFunction.Named(call.Need(Hash)), call.Cancel);
+            var reply = await session.WrapKeyAsync(mechanism, wrapping, key, call.Cancel);
             DurableFile.WriteOutput(call.Need(Path), reply.Wrapped.Span); // The user may delete the key next, so the file must be safely on disk.
             return new JsonObject
             {
@@ -75,7 +75,7 @@ internal static class ExportKeyCommand
         {
             if (components is not null)
             {
-                await session.DestroyObjectAsync(wrapping, CancellationToken.None).ConfigureAwait(false);
+                await session.DestroyObjectAsync(wrapping, CancellationToken.None);
             }
         }
     }
@@ -87,7 +87,7 @@ internal static class ExportKeyCommand
         CancellationToken cancel
     )
     {
-        var read = await session.GetAttributesAsync(wrapping, [Cka.KeyType], cancel).ConfigureAwait(false);
+        var read = await session.GetAttributesAsync(wrapping, [Cka.KeyType], cancel);
         var type = AttributeValue.ReadNumber((read[0].Value ?? default).Span);
         return type == KeyKind.Rsa.Number ? ("rsa-aes", Mechanisms.RsaAes(hash.Mechanism, hash.Mgf))
             : type == KeyKind.Aes.Number ? ("aes-zero-pad", Mechanisms.Plain(Mechanisms.AesKeyWrapKwp))

@@ -49,16 +49,16 @@ internal static class GenerateFileCommand
             throw new CommandRefusedException($"{KspReference} is for Windows' key storage provider, which this program does not have");
         }
 
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        var session = await cluster.SessionAsync(call.Cancel).ConfigureAwait(false);
-        var key = await filter.FindOneAsync(session, call.Cancel).ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
+        var key = await filter.FindOneAsync(session, call.Cancel);
         var text = encoding switch
         {
-            Pem => PublicKeyPem(await PublicKeyAsync(session, key, call.Cancel).ConfigureAwait(false)),
-            Reference => await EngineReferenceAsync(session, key, call.Cancel).ConfigureAwait(false),
-            _ => await UriReferenceAsync(session, key, call.Cancel).ConfigureAwait(false),
+            Pem => PublicKeyPem(await PublicKeyAsync(session, key, call.Cancel)),
+            Reference => await EngineReferenceAsync(session, key, call.Cancel),
+            _ => await UriReferenceAsync(session, key, call.Cancel),
         };
-        await File.WriteAllTextAsync(call.Need(Path), text, call.Cancel).ConfigureAwait(false);
+        await File.WriteAllTextAsync(call.Need(Path), text, call.Cancel);
         return Call.Message("Successfully generated key file");
     }
 
@@ -66,14 +66,14 @@ internal static class GenerateFileCommand
 
     private static async Task<ReadOnlyMemory<byte>> PublicKeyAsync(HsmSession session, ulong key, CancellationToken cancel)
     {
-        var results = await session.GetAttributesAsync(key, [Cka.PublicKeyInfo], cancel).ConfigureAwait(false);
+        var results = await session.GetAttributesAsync(key, [Cka.PublicKeyInfo], cancel);
         return results is [{ Value: { Length: > 0 } info }] ? info : throw new CommandRefusedException($"The key {KeyReference.Text(key)} has no public part");
     }
 
     private static async Task<string> EngineReferenceAsync(HsmSession session, ulong key, CancellationToken cancel)
     {
-        CheckPrivate(key, await session.GetAttributesAsync(key, [Cka.Class], cancel).ConfigureAwait(false));
-        return ReferencePem.Write(key, await PublicKeyAsync(session, key, cancel).ConfigureAwait(false))
+        CheckPrivate(key, await session.GetAttributesAsync(key, [Cka.Class], cancel));
+        return ReferencePem.Write(key, await PublicKeyAsync(session, key, cancel))
             ?? throw new CommandRefusedException($"The key {KeyReference.Text(key)} is neither an RSA nor an EC key; {CloudHsmReference} is for other kinds");
     }
 
@@ -87,7 +87,7 @@ internal static class GenerateFileCommand
 
     private static async Task<string> UriReferenceAsync(HsmSession session, ulong key, CancellationToken cancel)
     {
-        var results = await session.GetAttributesAsync(key, [Cka.Class, Cka.Label, Cka.Id, Cka.PublicKeyInfo], cancel).ConfigureAwait(false);
+        var results = await session.GetAttributesAsync(key, [Cka.Class, Cka.Label, Cka.Id, Cka.PublicKeyInfo], cancel);
         ReadOnlyMemory<byte> Value(int index) => results[index].Value ?? default;
         CheckPrivate(key, results);
         if (Value(1).IsEmpty && Value(2).IsEmpty)
@@ -102,14 +102,14 @@ internal static class GenerateFileCommand
             .. Value(1).IsEmpty ? [] : new[] { AttributeValue.Bytes(Cka.Label, Value(1).ToArray()) },
             .. Value(2).IsEmpty ? [] : new[] { AttributeValue.Bytes(Cka.Id, Value(2).ToArray()) },
         ];
-        if (await session.FindAsync(named, cancel).ConfigureAwait(false) is { Count: > 1 } several)
+        if (await session.FindAsync(named, cancel) is { Count: > 1 } several)
         {
             throw new CommandRefusedException(
                 $"{several.Count} private keys have this label and id, and programs would take any of them for the key that the reference names. Give the key an id of its own: key set-attribute --filter key-reference={KeyReference.Text(key)} --name id --value 0x…"
             );
         }
 
-        var token = await session.GetTokenAsync(cancel).ConfigureAwait(false);
+        var token = await session.GetTokenAsync(cancel);
         string[] parts =
         [
             $"token={Escape(System.Text.Encoding.UTF8.GetBytes(token.Label.TrimEnd()))}",

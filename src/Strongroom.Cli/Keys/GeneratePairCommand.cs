@@ -81,15 +81,14 @@ internal static class GeneratePairCommand
             publicTemplate.Set(parameter);
         }
 
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        var session = await cluster.SessionAsync(call.Cancel).ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
         var pair = await session
-            .GenerateKeyPairAsync(mechanism, publicTemplate.ToArray(), privateTemplate.ToArray(), NewKey.Terms(call, ofPair: true), call.Cancel)
-            .ConfigureAwait(false);
+            .GenerateKeyPairAsync(mechanism, publicTemplate.ToArray(), privateTemplate.ToArray(), NewKey.Terms(call, ofPair: true), call.Cancel);
         return new JsonObject
         {
-            ["public_key"] = await KeyView.ReadAsync(session, pair.PublicHandle, call.Cancel).ConfigureAwait(false),
-            ["private_key"] = await KeyView.ReadAsync(session, pair.PrivateHandle, call.Cancel).ConfigureAwait(false),
+            ["public_key"] = await KeyView.ReadAsync(session, pair.PublicHandle, call.Cancel),
+            ["private_key"] = await KeyView.ReadAsync(session, pair.PrivateHandle, call.Cancel),
         };
     }
 

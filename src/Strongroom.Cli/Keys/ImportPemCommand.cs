@@ -32,9 +32,9 @@ internal static class ImportPemCommand
         var template = NewKey.Public(call.Need(Label), call.Get(NewKey.Session)).Set(Cka.Class, KeyClass.Public.Number);
         var wanted = call.Need(KeyTypeClass) == RsaPublic ? KeyKind.Rsa : KeyKind.Ec;
         template.Set(PublicKeyFile.Read(path, wanted.Numbers.Contains, call.Need(KeyTypeClass))).Set(call.Get(Attributes) ?? []);
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        var session = await cluster.SessionAsync(call.Cancel).ConfigureAwait(false);
-        var key = await session.CreateObjectAsync(template.ToArray(), call.Cancel).ConfigureAwait(false);
-        return new JsonObject { ["key"] = await KeyView.ReadAsync(session, key, call.Cancel).ConfigureAwait(false), ["message"] = "Successfully imported key" };
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
+        var key = await session.CreateObjectAsync(template.ToArray(), call.Cancel);
+        return new JsonObject { ["key"] = await KeyView.ReadAsync(session, key, call.Cancel), ["message"] = "Successfully imported key" };
     }
 }

@@ -61,7 +61,6 @@ internal sealed class KeyFilter
     /// <param name="skip">How many keys to skip.</param>
     /// <param name="count">The maximum number of keys to return.</param>
     /// <param name="types">The attributes to read from each key.</param>
-    /// <param name="cancel">Cancels the call.</param>
     /// <returns>How many keys match in total, and the requested keys.</returns>
     public async Task<(long Total, IReadOnlyList<WireFoundKey> Keys)> FindAsync(
         HsmSession session,
@@ -73,14 +72,14 @@ internal sealed class KeyFilter
     {
         if (_reference is { } reference)
         {
-            return await FindReferenceAsync(session, reference, skip, count, types, cancel).ConfigureAwait(false);
+            return await FindReferenceAsync(session, reference, skip, count, types, cancel);
         }
 
-        var page = await session.SearchAsync(_query, 0, (ulong)skip, Page(count), count: true, types, cancel).ConfigureAwait(false);
+        var page = await session.SearchAsync(_query, 0, (ulong)skip, Page(count), count: true, types, cancel);
         var (total, keys) = ((long)page.Total, page.Keys.ToList());
         while (page.More && keys.Count < count && page.Keys.Length > 0)
         {
-            page = await session.SearchAsync(_query, keys[^1].Handle, 0, Page(count - keys.Count), count: false, types, cancel).ConfigureAwait(false);
+            page = await session.SearchAsync(_query, keys[^1].Handle, 0, Page(count - keys.Count), count: false, types, cancel);
             keys.AddRange(page.Keys);
         }
 
@@ -91,7 +90,7 @@ internal sealed class KeyFilter
     /// <exception cref="CommandRefusedException">No key matches, or several keys match.</exception>
     public async Task<ulong> FindOneAsync(HsmSession session, CancellationToken cancel)
     {
-        var (total, keys) = await FindAsync(session, 0, 1, [], cancel).ConfigureAwait(false);
+        var (total, keys) = await FindAsync(session, 0, 1, [], cancel);
         return total == 1 && keys.Count == 1
             ? keys[0].Handle
             : throw new CommandRefusedException($"Key selection criteria matched {total} keys. Refine selection criteria to select a single key.");
@@ -107,7 +106,7 @@ internal sealed class KeyFilter
         CancellationToken cancel
     )
     {
-        var page = await session.SearchAsync([], reference == 0 ? 0 : reference - 1, 0, 1, count: false, types, cancel).ConfigureAwait(false);
+        var page = await session.SearchAsync([], reference == 0 ? 0 : reference - 1, 0, 1, count: false, types, cancel);
         WireFoundKey[] found = [.. page.Keys.Where(key => key.Handle == reference)];
         return (found.Length, [.. found.Skip(skip).Take(count)]);
     }

@@ -22,7 +22,7 @@ internal static class KeyView
     public static async Task<JsonObject> ReadAsync(HsmSession session, ulong handle, CancellationToken cancel)
     {
         var attributes = session.GetAttributesAsync(handle, Types, cancel);
-        return await WholeAsync(session, new WireFoundKey(handle, await attributes.ConfigureAwait(false)), cancel).ConfigureAwait(false);
+        return await WholeAsync(session, new WireFoundKey(handle, await attributes), cancel);
     }
 
     /// <summary>Returns all details of keys whose <see cref="Types"/> have already been read.</summary>
@@ -31,7 +31,7 @@ internal static class KeyView
         var whole = new List<JsonObject>(keys.Count);
         foreach (var batch in keys.Chunk(Batch))
         {
-            whole.AddRange(await Task.WhenAll(batch.Select(key => WholeAsync(session, key, cancel))).ConfigureAwait(false));
+            whole.AddRange(await Task.WhenAll(batch.Select(key => WholeAsync(session, key, cancel))));
         }
 
         return whole;
@@ -39,7 +39,7 @@ internal static class KeyView
 
     private static async Task<JsonObject> WholeAsync(HsmSession session, WireFoundKey key, CancellationToken cancel)
     {
-        var info = await session.Client.GetKeyInfoAsync(key.Handle, cancel).ConfigureAwait(false);
+        var info = await session.Client.GetKeyInfoAsync(key.Handle, cancel);
         var values = key.Attributes.Where(result => result.Value is not null || result.Nested is not null).ToDictionary(result => result.Type);
         return new JsonObject
         {

@@ -39,12 +39,12 @@ internal static class ListKeysCommand
             throw new CommandRefusedException("--max-items must be at least 1");
         }
 
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        var session = await cluster.SessionAsync(call.Cancel).ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
         var isWhole = call.Get(Verbose) && cluster.Login!.Role == Role.CryptoUser;
-        var (total, keys) = await filter.FindAsync(session, start, count, isWhole ? KeyView.Types : KeyView.BriefTypes, call.Cancel).ConfigureAwait(false);
+        var (total, keys) = await filter.FindAsync(session, start, count, isWhole ? KeyView.Types : KeyView.BriefTypes, call.Cancel);
         var shown = isWhole
-            ? await KeyView.WholeAsync(session, keys, call.Cancel).ConfigureAwait(false)
+            ? await KeyView.WholeAsync(session, keys, call.Cancel)
             : [.. keys.Select(key => KeyView.Brief(key.Handle, key.Attributes))];
         var answer = new JsonObject
         {

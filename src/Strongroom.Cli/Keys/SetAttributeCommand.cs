@@ -30,11 +30,11 @@ internal static class SetAttributeCommand
     {
         var filter = KeyFilter.Parse(call.Need(Filter));
         var attribute = AttributeValue.Parse(AttributeList.Named(call.Need(Name)), call.Need(Value));
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        var session = await cluster.SessionAsync(call.Cancel).ConfigureAwait(false);
-        var key = await filter.FindOneAsync(session, call.Cancel).ConfigureAwait(false);
-        await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
-        await session.SetAttributesAsync(key, [attribute], call.Cancel).ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
+        var key = await filter.FindOneAsync(session, call.Cancel);
+        await ApprovalFile.ShowAsync(call, cluster);
+        await session.SetAttributesAsync(key, [attribute], call.Cancel);
         return Call.Message("Attribute set successfully");
     }
 }

@@ -46,11 +46,11 @@ internal static class ShareKeyCommand
     private static async Task<JsonNode> RunAsync(Call call, string done, Func<HsmClient, ulong, string, Task> change)
     {
         var filter = KeyFilter.Parse(call.Need(Filter));
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        var session = await cluster.SessionAsync(call.Cancel).ConfigureAwait(false);
-        var key = await filter.FindOneAsync(session, call.Cancel).ConfigureAwait(false);
-        await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
-        await change(cluster.Client, key, call.Need(Username)).ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
+        var key = await filter.FindOneAsync(session, call.Cancel);
+        await ApprovalFile.ShowAsync(call, cluster);
+        await change(cluster.Client, key, call.Need(Username));
         return Call.Message($"Key {done} successfully");
     }
 }

@@ -61,21 +61,20 @@ internal static class UnwrapCommand
         var given = new AttributeList().Set(call.Get(Attributes) ?? []).ToArray();
         var defaults = keyClass == KeyClass.Private ? NewKey.Private(label, isSession) : NewKey.Secret(label, isSession);
         var (mechanism, wrapped) = (method.Mechanism(call), method.Join(call, Data.Read(call)));
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        var session = await cluster.SessionAsync(call.Cancel).ConfigureAwait(false);
-        var unwrapping = await filter.FindOneAsync(session, call.Cancel).ConfigureAwait(false);
-        foreach (var type in await PrescribedAsync(session, unwrapping, call.Cancel).ConfigureAwait(false))
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
+        var unwrapping = await filter.FindOneAsync(session, call.Cancel);
+        foreach (var type in await PrescribedAsync(session, unwrapping, call.Cancel))
         {
             defaults.Remove(type);
         }
 
         var template = defaults.Set(Cka.Class, keyClass.Number).Set(given);
-        await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
+        await ApprovalFile.ShowAsync(call, cluster);
         var key = await UnwrapAsync(kind.Numbers, number =>
                 session.UnwrapKeyAsync(mechanism, unwrapping, wrapped, template.Set(Cka.KeyType, number).ToArray(), NewKey.Terms(call), call.Cancel)
-            )
-            .ConfigureAwait(false);
-        return new JsonObject { ["key"] = await KeyView.ReadAsync(session, key, call.Cancel).ConfigureAwait(false) };
+            );
+        return new JsonObject { ["key"] = await KeyView.ReadAsync(session, key, call.Cancel) };
     }
 
     // If one name means several key types, try each of them. The HSM refuses the wrong ones.
@@ -85,18 +84,18 @@ internal static class UnwrapCommand
         {
             try
             {
-                return await unwrap(number).ConfigureAwait(false);
+                return await unwrap(number);
             }
             catch (HsmRefusedException e) when (e.Rv == Ckr.WrappedKeyInvalid) { }
         }
 
-        return await unwrap(numbers[^1]).ConfigureAwait(false);
+        return await unwrap(numbers[^1]);
     }
 
     // Returns the attributes that the unwrapping key's template sets. This program then leaves out its own defaults for them. So the HSM
     // refuses the key only if an attribute from the user contradicts the template.
     private static async Task<IEnumerable<ulong>> PrescribedAsync(HsmSession session, ulong unwrapping, CancellationToken cancel) =>
-        await session.GetAttributesAsync(unwrapping, [Cka.UnwrapTemplate], cancel).ConfigureAwait(false) is [{ Nested: { } members }]
+        await session.GetAttributesAsync(unwrapping, [Cka.UnwrapTemplate], cancel) is [{ Nested: { } members }]
             ? members.Select(member => member.Type)
             : [];
 }

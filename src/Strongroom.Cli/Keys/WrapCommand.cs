@@ -34,13 +34,13 @@ internal static class WrapCommand
     private static async Task<JsonNode> RunAsync(Call call, WrapMethod method)
     {
         var (payloadFilter, wrappingFilter, mechanism) = (KeyFilter.Parse(call.Need(Payload)), KeyFilter.Parse(call.Need(Wrapping)), method.Mechanism(call));
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        var session = await cluster.SessionAsync(call.Cancel).ConfigureAwait(false);
-        var payload = await payloadFilter.FindOneAsync(session, call.Cancel).ConfigureAwait(false);
-        var wrapping = await wrappingFilter.FindOneAsync(session, call.Cancel).ConfigureAwait(false);
-        await ApprovalFile.ShowAsync(call, cluster, WrappingApproval).ConfigureAwait(false);
-        await ApprovalFile.ShowAsync(call, cluster, PayloadApproval).ConfigureAwait(false);
-        var reply = await session.WrapKeyAsync(mechanism, wrapping, payload, call.Cancel).ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
+        var payload = await payloadFilter.FindOneAsync(session, call.Cancel);
+        var wrapping = await wrappingFilter.FindOneAsync(session, call.Cancel);
+        await ApprovalFile.ShowAsync(call, cluster, WrappingApproval);
+        await ApprovalFile.ShowAsync(call, cluster, PayloadApproval);
+        var reply = await session.WrapKeyAsync(mechanism, wrapping, payload, call.Cancel);
         var (iv, wrapped) = method.Part(reply.Wrapped.ToArray());
         string Name(string words) => words.Replace(' ', method.Separator);
         var answer = new JsonObject

@@ -32,7 +32,7 @@ internal static class LoginCommand
     private static async Task<JsonNode> RunAsync(Call call)
     {
         using var credentials = Read(call);
-        await call.Cluster().LogInAsync(credentials, call.Cancel).ConfigureAwait(false);
+        await call.Cluster().LogInAsync(credentials, call.Cancel);
         return credentials.Identity.ToJson();
     }
 
@@ -41,10 +41,10 @@ internal static class LoginCommand
         using var credentials = Read(call);
         var (cluster, path) = (call.Cluster(), call.Need(Token));
         var challenge = (
-            await cluster.Client.BeginMfaLoginAsync(credentials.Identity.UserType, credentials.Identity.Name, call.Cancel).ConfigureAwait(false)
+            await cluster.Client.BeginMfaLoginAsync(credentials.Identity.UserType, credentials.Identity.Name, call.Cancel)
         ).ToArray();
-        await QuorumTokenFile.WriteAsync(path, QuorumTokenFile.Unsigned(challenge), call.Cancel).ConfigureAwait(false);
-        await cluster.LogInAsync(credentials, challenge, ChallengeFiles.AskForSignature(call.Prompt, path), call.Cancel).ConfigureAwait(false);
+        await QuorumTokenFile.WriteAsync(path, QuorumTokenFile.Unsigned(challenge), call.Cancel);
+        await cluster.LogInAsync(credentials, challenge, ChallengeFiles.AskForSignature(call.Prompt, path), call.Cancel);
         return credentials.Identity.ToJson();
     }
 

@@ -11,7 +11,7 @@ internal static class LogoutCommand
 
     private static async Task<JsonNode> RunAsync(Call call)
     {
-        await call.Cluster().LogOutAsync(call.Cancel).ConfigureAwait(false);
+        await call.Cluster().LogOutAsync(call.Cancel);
         return JsonValue.Create("Logout successful");
     }
 }

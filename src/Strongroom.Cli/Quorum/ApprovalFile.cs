@@ -23,6 +23,6 @@ internal static class ApprovalFile
         }
 
         var (approvalData, approvals) = QuorumTokenFile.ReadApproved(path);
-        await cluster.Client.ApproveQuorumTokenAsync(approvalData, approvals, call.Cancel).ConfigureAwait(false);
+        await cluster.Client.ApproveQuorumTokenAsync(approvalData, approvals, call.Cancel);
     }
 }

@@ -32,22 +32,21 @@ internal static class GenerateTokenCommand
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var (name, path) = (call.Need(ServiceName), call.Need(Token));
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
         await QuorumTokenFile
             .WriteAsync(
                 path,
                 name == Service.Registration
-                    ? await RegistrationAsync(call, cluster).ConfigureAwait(false)
-                    : await TokenAsync(call, cluster, Service.Named(name)).ConfigureAwait(false),
+                    ? await RegistrationAsync(call, cluster)
+                    : await TokenAsync(call, cluster, Service.Named(name)),
                 call.Cancel
-            )
-            .ConfigureAwait(false);
+            );
         return new JsonObject { ["path"] = path };
     }
 
     private static async Task<JsonObject> RegistrationAsync(Call call, ClusterLink cluster)
     {
-        var challenge = (await cluster.Client.BeginQuorumRegistrationAsync(call.Cancel).ConfigureAwait(false)).ToArray();
+        var challenge = (await cluster.Client.BeginQuorumRegistrationAsync(call.Cancel)).ToArray();
         return QuorumTokenFile.Unsigned(ChallengeFiles.Hash(challenge), challenge);
     }
 
@@ -61,10 +60,10 @@ internal static class GenerateTokenCommand
                     ? terms
                     : throw new CommandRefusedException($"The service {service.Name} applies to one key. Name the key with --filter")
             );
-            key = await filter.FindOneAsync(await cluster.SessionAsync(call.Cancel).ConfigureAwait(false), call.Cancel).ConfigureAwait(false);
+            key = await filter.FindOneAsync(await cluster.SessionAsync(call.Cancel), call.Cancel);
         }
 
-        var data = await cluster.Client.GenerateQuorumTokenAsync(service.Number, key, call.Cancel).ConfigureAwait(false);
+        var data = await cluster.Client.GenerateQuorumTokenAsync(service.Number, key, call.Cancel);
         return QuorumTokenFile.New(service.InFile, data, key is { } handle ? KeyReference.Text(handle) : null);
     }
 }

@@ -25,15 +25,15 @@ internal static class QuorumTokenCommands
 
     private static async Task<JsonNode> ListAsync(Call call)
     {
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        var tokens = await cluster.Client.ListQuorumTokensAsync(call.Cancel).ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
+        var tokens = await cluster.Client.ListQuorumTokensAsync(call.Cancel);
         return new JsonObject { ["tokens"] = new JsonArray([.. tokens.Select(Describe)]) };
     }
 
     private static async Task<JsonNode> DeleteAsync(Call call)
     {
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        await cluster.Client.DeleteQuorumTokensAsync(call.Need(Scope) == All, call.Cancel).ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
+        await cluster.Client.DeleteQuorumTokensAsync(call.Need(Scope) == All, call.Cancel);
         return JsonValue.Create("Deletion of quorum token(s) successful");
     }
 

@@ -44,7 +44,7 @@ internal static class SettingsCommands
 
     private static async Task<JsonNode> ListValuesAsync(Call call)
     {
-        var settings = await call.Cluster().Client.GetQuorumSettingsAsync(call.Cancel).ConfigureAwait(false);
+        var settings = await call.Cluster().Client.GetQuorumSettingsAsync(call.Cancel);
         return new JsonObject
         {
             ["user"] = settings.User,
@@ -56,15 +56,15 @@ internal static class SettingsCommands
     private static async Task<JsonNode> SetValueAsync(Call call)
     {
         var (service, value) = (Service.Named(call.Need(ServiceName)), call.Need(Value));
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
-        await cluster.Client.SetQuorumValueAsync(service.Number, value, call.Cancel).ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
+        await ApprovalFile.ShowAsync(call, cluster);
+        await cluster.Client.SetQuorumValueAsync(service.Number, value, call.Cancel);
         return JsonValue.Create("Set Quorum Value successful");
     }
 
     private static async Task<JsonNode> ListTimeoutsAsync(Call call)
     {
-        var settings = await call.Cluster().Client.GetQuorumSettingsAsync(call.Cancel).ConfigureAwait(false);
+        var settings = await call.Cluster().Client.GetQuorumSettingsAsync(call.Cancel);
         return new JsonObject { ["generated"] = settings.GeneratedFor, ["approved"] = settings.ApprovedFor };
     }
 
@@ -76,8 +76,8 @@ internal static class SettingsCommands
             throw new CommandRefusedException($"Give {Generated.Name} or {Approved.Name}");
         }
 
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
-        await cluster.Client.SetQuorumTimeoutsAsync(generated, approved, call.Cancel).ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
+        await cluster.Client.SetQuorumTimeoutsAsync(generated, approved, call.Cancel);
         return JsonValue.Create("Set token timeout successful");
     }
 }

@@ -32,12 +32,11 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
 
     /// <summary>Returns the read-write session in which this program manages keys.</summary>
     public async Task<HsmSession> SessionAsync(CancellationToken cancel) =>
-        _session ??= await _client.OpenSessionAsync(readWrite: true, cancel).ConfigureAwait(false);
+        _session ??= await _client.OpenSessionAsync(readWrite: true, cancel);
 
     public async Task LogInAsync(Credentials credentials, CancellationToken cancel)
     {
-        await InOneFormAsync(credentials, password => _client.LoginAsync(credentials.Identity.UserType, credentials.Identity.Name, password, cancel))
-            .ConfigureAwait(false);
+        await InOneFormAsync(credentials, password => _client.LoginAsync(credentials.Identity.UserType, credentials.Identity.Name, password, cancel));
         Login = credentials.Identity;
     }
 
@@ -45,8 +44,7 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
     {
         await InOneFormAsync(credentials, password =>
                 _client.LoginWithMfaAsync(credentials.Identity.UserType, credentials.Identity.Name, password, challenge, signature, cancel)
-            )
-            .ConfigureAwait(false);
+            );
         Login = credentials.Identity;
     }
 
@@ -54,7 +52,7 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
     {
         Login = null;
         _session = null;
-        await _client.LogoutAsync(cancel).ConfigureAwait(false);
+        await _client.LogoutAsync(cancel);
     }
 
     // Closing the connection also ends the session and the login.
@@ -66,11 +64,11 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
         var composed = TypedText.Normalize(credentials.Password.Span);
         try
         {
-            await login(composed).ConfigureAwait(false);
+            await login(composed);
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.PinIncorrect && !credentials.Password.Span.SequenceEqual(composed))
         {
-            await login(credentials.Password).ConfigureAwait(false);
+            await login(credentials.Password);
         }
         finally
         {

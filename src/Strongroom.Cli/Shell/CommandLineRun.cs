@@ -15,11 +15,8 @@ internal static class CommandLineRun
 
     public static async Task<int> RunAsync(string[] args)
     {
-        var shell = new CommandShell(Prompt.OfThisProcess(), Console.Out, Environment.GetEnvironmentVariable);
-        await using (shell.ConfigureAwait(false))
-        {
-            return await RunAsync(CommandTree.Create(shell), shell, args).ConfigureAwait(false);
-        }
+        await using var shell = new CommandShell(Prompt.OfThisProcess(), Console.Out, Environment.GetEnvironmentVariable);
+        return await RunAsync(CommandTree.Create(shell), shell, args);
     }
 
     /// <summary>Runs one command line.</summary>
@@ -36,8 +33,7 @@ internal static class CommandLineRun
             }
 
             var status = await parsed
-                .InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false, Output = shell.Output })
-                .ConfigureAwait(false);
+                .InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false, Output = shell.Output });
             if (shell.Log is { } log)
             {
                 CommandLog.Write(log, parsed, status, shell.Refusal, Stopwatch.GetElapsedTime(begun));

@@ -74,7 +74,7 @@ internal sealed class CommandShell(Prompt prompt, TextWriter output, Func<string
                 throw new CommandRefusedException("Nobody is logged in. Log in first: login --username USERNAME --role ROLE");
             }
 
-            await link.LogInAsync(Credentials.FromEnvironment(this), cancel).ConfigureAwait(false);
+            await link.LogInAsync(Credentials.FromEnvironment(this), cancel);
         }
 
         return link;
@@ -85,7 +85,7 @@ internal sealed class CommandShell(Prompt prompt, TextWriter output, Func<string
     {
         foreach (var link in _links.Values)
         {
-            await link.DisposeAsync().ConfigureAwait(false);
+            await link.DisposeAsync();
         }
 
         _links.Clear();

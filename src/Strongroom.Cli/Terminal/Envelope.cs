@@ -22,7 +22,7 @@ internal static class Envelope
     {
         try
         {
-            var data = await command(call).ConfigureAwait(false);
+            var data = await command(call);
             return Print(call.Shell, call.Get(CommonOptions.Output) == CommonOptions.Table, Status(call), data);
         }
         catch (Exception e)
@@ -36,7 +36,7 @@ internal static class Envelope
     {
         try
         {
-            await command(call).ConfigureAwait(false);
+            await command(call);
             return Status(call);
         }
         catch (Exception e)

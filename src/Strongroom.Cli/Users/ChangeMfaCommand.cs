@@ -34,7 +34,7 @@ internal static class ChangeMfaCommand
             throw new CommandRefusedException("Give either --token or --deregister");
         }
 
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
         var password = call.Get(Password) is { } given ? Encoding.UTF8.GetBytes(given) : null;
         try
         {
@@ -46,11 +46,11 @@ internal static class ChangeMfaCommand
             );
             if (token is not null)
             {
-                change = await SignAsync(call, cluster, token, change).ConfigureAwait(false);
+                change = await SignAsync(call, cluster, token, change);
             }
 
-            await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
-            await cluster.Client.ChangeMfaAsync(change, call.Cancel).ConfigureAwait(false);
+            await ApprovalFile.ShowAsync(call, cluster);
+            await cluster.Client.ChangeMfaAsync(change, call.Cancel);
             return identity.ToJson();
         }
         finally
@@ -61,8 +61,8 @@ internal static class ChangeMfaCommand
 
     private static async Task<ChangeMfaRequest> SignAsync(Call call, ClusterLink cluster, string path, ChangeMfaRequest change)
     {
-        var challenge = (await cluster.Client.BeginMfaRegistrationAsync(change.Name, (Role)change.Role, call.Cancel).ConfigureAwait(false)).ToArray();
-        await QuorumTokenFile.WriteAsync(path, QuorumTokenFile.Unsigned(challenge), call.Cancel).ConfigureAwait(false);
+        var challenge = (await cluster.Client.BeginMfaRegistrationAsync(change.Name, (Role)change.Role, call.Cancel)).ToArray();
+        await QuorumTokenFile.WriteAsync(path, QuorumTokenFile.Unsigned(challenge), call.Cancel);
         var signature = ChallengeFiles.AskForSignature(call.Prompt, path);
         return change with { Key = ChallengeFiles.PublicKey(call.Prompt.Line("Enter public key PEM file path")), Challenge = challenge, Signature = signature };
     }

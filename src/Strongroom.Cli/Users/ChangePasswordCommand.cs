@@ -26,14 +26,13 @@ internal static class ChangePasswordCommand
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var identity = Identity.Of(call.Need(Username), call.Need(Role));
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
         var password = PasswordChoice.New(call.Prompt, call.Get(Password));
         try
         {
-            await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
+            await ApprovalFile.ShowAsync(call, cluster);
             await cluster
-                .Client.ChangePasswordAsync(identity.Name, identity.Role, password, call.Get(DeregisterQuorum), call.Get(DeregisterMfa), call.Cancel)
-                .ConfigureAwait(false);
+                .Client.ChangePasswordAsync(identity.Name, identity.Role, password, call.Get(DeregisterQuorum), call.Get(DeregisterMfa), call.Cancel);
             return identity.ToJson();
         }
         finally

@@ -31,10 +31,9 @@ internal static class ChangeQuorumCommand
     {
         var path = call.Need(SignedToken);
         var (key, token) = (ChallengeFiles.PublicKey(call.Need(PublicKey)), QuorumTokenFile.Only(QuorumTokenFile.Read(path), path));
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
         await cluster
-            .Client.RegisterQuorumKeyAsync(key, QuorumTokenFile.Bytes(token, "approval_data", path), QuorumTokenFile.Bytes(token, "signed", path), call.Cancel)
-            .ConfigureAwait(false);
+            .Client.RegisterQuorumKeyAsync(key, QuorumTokenFile.Bytes(token, "approval_data", path), QuorumTokenFile.Bytes(token, "signed", path), call.Cancel);
         return cluster.Login!.ToJson();
     }
 }

@@ -19,12 +19,12 @@ internal static class CreateUserCommand
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var identity = Identity.Of(call.Need(Username), call.Need(Role));
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
         var password = PasswordChoice.New(call.Prompt, call.Get(Password));
         try
         {
-            await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
-            await cluster.Client.CreateUserAsync(identity.Name, identity.Role, password, call.Cancel).ConfigureAwait(false);
+            await ApprovalFile.ShowAsync(call, cluster);
+            await cluster.Client.CreateUserAsync(identity.Name, identity.Role, password, call.Cancel);
             return identity.ToJson();
         }
         finally

@@ -27,23 +27,23 @@ internal static class DeleteUserCommand
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var identity = Identity.Of(call.Need(Username), call.Need(Role));
-        var cluster = await call.LoggedInAsync().ConfigureAwait(false);
+        var cluster = await call.LoggedInAsync();
         var newOwner = call.Get(NewOwner);
         if (newOwner is not null && identity.Role != Wire.Role.CryptoUser)
         {
             throw new CommandRefusedException("--new-owner: only crypto-users own keys");
         }
 
-        await ApprovalFile.ShowAsync(call, cluster).ConfigureAwait(false);
+        await ApprovalFile.ShowAsync(call, cluster);
         var answer = identity.ToJson();
         if (newOwner is null)
         {
-            await cluster.Client.DeleteUserAsync(identity.Name, identity.Role, call.Cancel).ConfigureAwait(false);
+            await cluster.Client.DeleteUserAsync(identity.Name, identity.Role, call.Cancel);
         }
         else
         {
             answer["new-owner"] = newOwner;
-            answer["objects-handed-over"] = await cluster.Client.DeleteUserAsync(identity.Name, newOwner, call.Cancel).ConfigureAwait(false);
+            answer["objects-handed-over"] = await cluster.Client.DeleteUserAsync(identity.Name, newOwner, call.Cancel);
         }
 
         return answer;

@@ -13,7 +13,7 @@ internal static class ListUsersCommand
 
     private static async Task<JsonNode> RunAsync(Call call)
     {
-        var users = await call.Cluster().Client.ListUsersAsync(call.Cancel).ConfigureAwait(false);
+        var users = await call.Cluster().Client.ListUsersAsync(call.Cancel);
         return new JsonObject { ["users"] = new JsonArray([.. users.Select(Describe)]) };
     }
 

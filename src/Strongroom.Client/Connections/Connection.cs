@@ -75,7 +75,6 @@ internal sealed class Connection : IAsyncDisposable
     /// it.</param>
     /// <param name="request">The request.</param>
     /// <param name="within">How long to wait for the reply.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     /// <exception cref="HsmRefusedException">The HSM refused the request.</exception>
     /// <exception cref="HsmBehindException">The HSM must first read newer changes of the cluster.</exception>
     /// <exception cref="HsmUnreachableException">No reply arrived in time, or the connection broke.</exception>

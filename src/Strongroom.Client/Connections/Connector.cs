@@ -41,7 +41,6 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
     /// <summary>Returns an attached connection and the HSM's id.</summary>
     /// <param name="hsm">The HSM.</param>
     /// <param name="within">Time limit for TCP and TLS together, and the same again for each of the two replies.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     public async Task<(Connection Connection, string Id)> OpenAsync(KnownHsm hsm, TimeSpan within, CancellationToken cancel)
     {
         var begun = Stopwatch.GetTimestamp();

@@ -15,7 +15,6 @@ internal static class SecureStream
     /// <param name="cluster">The cluster's id, for messages and the server's log. Null if it is not known yet.</param>
     /// <param name="trust">Checks the server's certificate.</param>
     /// <param name="client">The client's certificate, or null.</param>
-    /// <param name="cancel">The caller's cancellation.</param>
     /// <param name="deadline">Cancelled together with <paramref name="cancel"/>, or when the time is over.</param>
     /// <param name="asked">Called if the HSM asks for a client certificate.</param>
     /// <exception cref="HsmUnreachableException">The HSM does not answer.</exception>

@@ -20,7 +20,6 @@ public sealed class HsmAesGcm
     /// <param name="plaintext">Up to 1 MiB.</param>
     /// <param name="associatedData">Data that the ciphertext is bound to. The ciphertext does not contain it, and decryption needs the same
     /// value.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     /// <returns>Nonce (12 bytes), ciphertext and tag (16 bytes).</returns>
     /// <exception cref="CryptographicException">The HSM refuses, or no HSM answers.</exception>
     public Task<byte[]> EncryptAsync(ReadOnlyMemory<byte> plaintext, ReadOnlyMemory<byte> associatedData = default, CancellationToken cancel = default) =>

@@ -23,7 +23,6 @@ public sealed class HsmKeyStore : IAsyncDisposable
     /// <param name="options">How to reach the cluster. <see cref="HsmClientOptions.FromFile"/> reads this from a file.</param>
     /// <param name="user">Name of a crypto user.</param>
     /// <param name="password">The user's password.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     /// <exception cref="HsmRefusedException">The password is wrong, or the user is locked.</exception>
     /// <exception cref="HsmUnreachableException">No HSM answers.</exception>
     public static async Task<HsmKeyStore> OpenAsync(HsmClientOptions options, string user, string password, CancellationToken cancel = default)

@@ -40,7 +40,6 @@ public sealed class HsmRsa : RSA
     /// <param name="hash">The digest.</param>
     /// <param name="hashAlgorithm">The algorithm that computed the digest.</param>
     /// <param name="padding">PKCS#1 v1.5, or PSS with a salt as long as the digest.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     /// <exception cref="CryptographicException">The HSM refuses, or no HSM answers.</exception>
     public Task<byte[]> SignHashAsync(byte[] hash, HashAlgorithmName hashAlgorithm, RSASignaturePadding padding, CancellationToken cancel = default)
     {

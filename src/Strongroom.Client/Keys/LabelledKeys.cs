@@ -40,7 +40,6 @@ internal sealed class LabelledKeys(StandingLogin login)
     /// <param name="uses">The attributes that permit the key's uses.</param>
     /// <param name="create">Creates the key with the given attributes, which permit no use yet. Returns the key's handle. For a key pair,
     /// returns the private key's handle and then the public key's.</param>
-    /// <param name="cancel">Stops waiting for the reply.</param>
     /// <exception cref="CryptographicException">The user already has such a key.</exception>
     public async Task<ulong> CreateAsync(
         string label,

@@ -135,7 +135,7 @@ public sealed class CloudHsmApi : IAwsApi, IDisposable
     {
         _watch.FollowDeployment();
         _backupSteps.FollowFiles();
-        var answer = await _operations[call.Operation](call, cancel).ConfigureAwait(false);
+        var answer = await _operations[call.Operation](call, cancel);
         ActivationCodes.HideUnlessPermitted(call, answer, _records.Current);
         return answer;
     }

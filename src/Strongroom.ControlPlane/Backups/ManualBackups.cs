@@ -19,7 +19,7 @@ public sealed class ManualBackups(Layout layout)
     /// <summary>Writes a backup to a file. The parameters are those of <see cref="ClusterControl.BackupAsync"/>.</summary>
     public async Task<BackupDescription> WriteAsync(DeployedCluster cluster, string file, bool withKms, Action<string>? report, CancellationToken cancel)
     {
-        var made = await _clusters.BackupAsync(cluster, file, withKms, report, cancel).ConfigureAwait(false);
+        var made = await _clusters.BackupAsync(cluster, file, withKms, report, cancel);
         new BackupPosition(made.Epoch, made.Sequence).Record(layout, file);
         return made;
     }
@@ -35,7 +35,7 @@ public sealed class ManualBackups(Layout layout)
         // The servers take a file as soon as it is in the region's folder. By then, its position must be recorded.
         var file = RegionFiles.NewBackup(layout, region, _clusters.Hsms(cluster));
         var draft = file + ".made";
-        var made = await WriteAsync(cluster, draft, withKms, report, cancel).ConfigureAwait(false);
+        var made = await WriteAsync(cluster, draft, withKms, report, cancel);
         DurableFile.Rename(draft, file);
         if (new RegionFiles(layout).Read(region) is not { } store)
         {
@@ -43,7 +43,7 @@ public sealed class ManualBackups(Layout layout)
         }
 
         report?.Invoke($"moving the backup to {store.Store}");
-        return await AwaitArrivalAsync(file, cancel).ConfigureAwait(false) is { } cause
+        return await AwaitArrivalAsync(file, cancel) is { } cause
             ? throw new ControlPlaneException($"The backup has not reached {store.Store}, and is only in {file}: {cause}", Problem.BackupNotStored, region)
             : made with
             {
@@ -54,15 +54,15 @@ public sealed class ManualBackups(Layout layout)
     /// <summary>Whether a KMS server is enrolled in the cluster, on this machine or on another.</summary>
     public async Task<bool> HasKmsServerAsync(DeployedCluster cluster, CancellationToken cancel)
     {
-        await using var control = new ControlClient(_clusters.ControlSocket(await _clusters.ServingHsmAsync(cluster, null, cancel).ConfigureAwait(false)));
-        return (await control.DescribeAsync(cancel).ConfigureAwait(false)).Counters.Any(counter => counter is { Name: "strongroom_kms_servers", Value: > 0 });
+        await using var control = new ControlClient(_clusters.ControlSocket(await _clusters.ServingHsmAsync(cluster, null, cancel)));
+        return (await control.DescribeAsync(cancel)).Counters.Any(counter => counter is { Name: "strongroom_kms_servers", Value: > 0 });
     }
 
     // The servers delete the file when it has arrived. Returns why it has not; null if it has.
     private async Task<string?> AwaitArrivalAsync(string file, CancellationToken cancel)
     {
         var (id, found, stored) = (Path.GetFileNameWithoutExtension(file), new Patience(FoundWithin), new Patience(StoredWithin));
-        for (; File.Exists(file); await stored.PauseAsync(cancel).ConfigureAwait(false))
+        for (; File.Exists(file); await stored.PauseAsync(cancel))
         {
             var record = ApiFile.ReadFrom(layout);
             var cause =

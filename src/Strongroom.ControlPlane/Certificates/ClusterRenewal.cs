@@ -15,18 +15,18 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
     /// <summary>Returns the request for a new certificate of the cluster's present key, in PEM.</summary>
     public async Task<string> RequestAsync(CancellationToken cancel)
     {
-        var hsm = await _clusters.ServingHsmAsync(cluster, except: null, cancel).ConfigureAwait(false);
+        var hsm = await _clusters.ServingHsmAsync(cluster, except: null, cancel);
         var file = Path.Combine(layout.Hsm(HsmId.Parse(hsm.Hsm)), "cluster.csr");
         return File.Exists(file)
-            ? await File.ReadAllTextAsync(file, cancel).ConfigureAwait(false)
+            ? await File.ReadAllTextAsync(file, cancel)
             : throw new ControlPlaneException($"{hsm.Hsm} does not have the key of {cluster.Cluster} yet. `strongroom status` shows the next step.");
     }
 
     /// <summary>Installs the cluster's new certificate, and gives its CA to the clients of this machine.</summary>
     public async Task RenewCertificateAsync(string certificate, string trustAnchor, WireAdminWord[] words, CancellationToken cancel)
     {
-        await AskServingAsync(hsm => hsm.RenewCertificateAsync(certificate, trustAnchor, words, cancel), cancel).ConfigureAwait(false);
-        var installed = await _clusters.GetCertificatesAsync(cluster, cancel).ConfigureAwait(false);
+        await AskServingAsync(hsm => hsm.RenewCertificateAsync(certificate, trustAnchor, words, cancel), cancel);
+        var installed = await _clusters.GetCertificatesAsync(cluster, cancel);
         _clusters.KeepTrust(cluster, installed.TrustAnchor);
         ClientFiles.FollowAuthority(layout, cluster, installed.TrustAnchor);
     }
@@ -35,12 +35,10 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
     /// <param name="certificates">The CA in PEM.</param>
     /// <param name="replaces">The reference of the trust anchor that it replaces, or 0.</param>
     /// <param name="words">The admins' approvals.</param>
-    /// <param name="cancel">Stops waiting.</param>
     public async Task<ulong> RenewClientAuthorityAsync(string certificates, ulong replaces, WireAdminWord[] words, CancellationToken cancel)
     {
         var reference = 0UL;
-        await AskServingAsync(async hsm => reference = await hsm.RenewTrustAnchorAsync(certificates, replaces, words, cancel).ConfigureAwait(false), cancel)
-            .ConfigureAwait(false);
+        await AskServingAsync(async hsm => reference = await hsm.RenewTrustAnchorAsync(certificates, replaces, words, cancel), cancel);
         return reference;
     }
 
@@ -49,24 +47,22 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
     {
         await AskAsync(hsm, async control =>
             {
-                var issued = roots.Certify(await control.GetIdentityRequestAsync(cancel).ConfigureAwait(false), passphrase.Span, now);
+                var issued = roots.Certify(await control.GetIdentityRequestAsync(cancel), passphrase.Span, now);
                 await control
-                    .RenewIdentityAsync(issued.Owner, issued.Manufacturer, roots.Certificate(RootKind.Owner), roots.Certificate(RootKind.Manufacturer), cancel)
-                    .ConfigureAwait(false);
-            })
-            .ConfigureAwait(false);
+                    .RenewIdentityAsync(issued.Owner, issued.Manufacturer, roots.Certificate(RootKind.Owner), roots.Certificate(RootKind.Manufacturer), cancel);
+            });
         roots.CopyCertificatesTo(layout.Hsm(HsmId.Parse(hsm.Hsm)));
     }
 
     private async Task AskServingAsync(Func<ControlClient, Task> ask, CancellationToken cancel) =>
-        await AskAsync(await _clusters.ServingHsmAsync(cluster, except: null, cancel).ConfigureAwait(false), ask).ConfigureAwait(false);
+        await AskAsync(await _clusters.ServingHsmAsync(cluster, except: null, cancel), ask);
 
     private async Task AskAsync(HsmRecord hsm, Func<ControlClient, Task> ask)
     {
         await using var control = new ControlClient(_clusters.ControlSocket(hsm));
         try
         {
-            await ask(control).ConfigureAwait(false);
+            await ask(control);
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {

@@ -13,12 +13,12 @@ public sealed class BirthSteps(Layout layout, HsmCreation creation)
 
     /// <summary>Returns the cluster's HSM. Creates it if the cluster has none.</summary>
     public async Task<HsmRecord> HsmAsync(DeployedCluster cluster, NewHsm wanted, CancellationToken cancel) =>
-        _clusters.Hsms(cluster) is [var first, ..] ? first : await creation.RunAsync(cluster, wanted, cancel).ConfigureAwait(false);
+        _clusters.Hsms(cluster) is [var first, ..] ? first : await creation.RunAsync(cluster, wanted, cancel);
 
     /// <summary>Starts the HSM and waits until it answers.</summary>
     /// <returns>The HSM's status: blank if it is new, sealed if it waits for its passphrase, down or failed if it does not run.</returns>
     public async Task<HsmStatus> StartAsync(HsmRecord hsm, CancellationToken cancel) =>
-        (await new Readiness(layout).StartAsync(cancel).ConfigureAwait(false)).Hsms.Single(known => known.Hsm == hsm.Hsm);
+        (await new Readiness(layout).StartAsync(cancel)).Hsms.Single(known => known.Hsm == hsm.Hsm);
 
     /// <summary>Certifies the HSM's hardware identity, unless it is already certified.</summary>
     public Task<bool> CertifyAsync(HsmRecord hsm, string ceremony, ReadOnlyMemory<byte> passphrase, CancellationToken cancel) =>

@@ -53,7 +53,7 @@ public sealed class ClusterControl(Layout layout)
     {
         var hsm = FirstHsm(cluster);
         await using var control = Control(hsm);
-        return new ClusterBirth(cluster.Cluster, hsm.Hsm, await control.CreateClusterAsync(cluster.Cluster, cluster.Mode, cancel).ConfigureAwait(false));
+        return new ClusterBirth(cluster.Cluster, hsm.Hsm, await control.CreateClusterAsync(cluster.Cluster, cluster.Mode, cancel));
     }
 
     /// <summary>Returns a cluster that comes from a backup. It is new here, unless an interrupted restore has already added it.</summary>
@@ -65,17 +65,16 @@ public sealed class ClusterControl(Layout layout)
     /// <param name="file">The absolute path of the backup's file.</param>
     /// <param name="withKms">Whether to include the KMS whose keys the cluster makes, if the deployment has one.</param>
     /// <param name="report">Receives the progress regularly: how many records are copied, and how many keys the cluster has.</param>
-    /// <param name="cancel">Stops waiting.</param>
     public async Task<BackupDescription> BackupAsync(DeployedCluster cluster, string file, bool withKms, Action<string>? report, CancellationToken cancel)
     {
-        var hsm = await ServingHsmAsync(cluster, except: null, cancel).ConfigureAwait(false);
+        var hsm = await ServingHsmAsync(cluster, except: null, cancel);
         await using var control = Control(hsm);
         var backup = WriteBackupAsync(control, cluster, file, withKms, cancel);
-        while (report is not null && await Task.WhenAny(backup, Task.Delay(TimeSpan.FromMilliseconds(500), cancel)).ConfigureAwait(false) != backup)
+        while (report is not null && await Task.WhenAny(backup, Task.Delay(TimeSpan.FromMilliseconds(500), cancel)) != backup)
         {
             try
             {
-                var counters = (await DescribeHsmAsync(hsm, cancel).ConfigureAwait(false)).Counters.ToDictionary(
+                var counters = (await DescribeHsmAsync(hsm, cancel)).Counters.ToDictionary(
                     counter => counter.Name,
                     counter => counter.Value
                 );
@@ -89,33 +88,33 @@ public sealed class ClusterControl(Layout layout)
             }
         }
 
-        return await backup.ConfigureAwait(false);
+        return await backup;
     }
 
     /// <summary>Sends the admins' decision about a store to an HSM that does not serve this store.</summary>
     public async Task<AcceptStoreReply> AcceptStoreAsync(HsmRecord hsm, WireAdminWord[] words, CancellationToken cancel)
     {
         await using var control = Control(hsm);
-        return await control.AcceptStoreAsync(words, cancel).ConfigureAwait(false);
+        return await control.AcceptStoreAsync(words, cancel);
     }
 
     /// <summary>Sends the admins' approval of a repair of the cluster's KMS to any HSM that serves. Returns what proves the approval to the KMS.</summary>
     public async Task<ReadOnlyMemory<byte>> ApproveRepairAsync(DeployedCluster cluster, string statement, WireAdminWord[] words, CancellationToken cancel)
     {
-        await using var control = Control(await ServingHsmAsync(cluster, except: null, cancel).ConfigureAwait(false));
-        return await control.ApproveRepairAsync(statement, words, cancel).ConfigureAwait(false);
+        await using var control = Control(await ServingHsmAsync(cluster, except: null, cancel));
+        return await control.ApproveRepairAsync(statement, words, cancel);
     }
 
     public async Task<DescribeHsmReply> DescribeHsmAsync(HsmRecord hsm, CancellationToken cancel)
     {
         await using var control = Control(hsm);
-        return await control.DescribeAsync(cancel).ConfigureAwait(false);
+        return await control.DescribeAsync(cancel);
     }
 
     public async Task<GetCertificatesReply> GetCertificatesAsync(DeployedCluster cluster, CancellationToken cancel)
     {
-        await using var control = Control(await ServingHsmAsync(cluster, except: null, cancel).ConfigureAwait(false));
-        return await control.GetCertificatesAsync(cancel).ConfigureAwait(false);
+        await using var control = Control(await ServingHsmAsync(cluster, except: null, cancel));
+        return await control.GetCertificatesAsync(cancel);
     }
 
     /// <summary>
@@ -124,19 +123,18 @@ public sealed class ClusterControl(Layout layout)
     /// <param name="cluster">An UNINITIALIZED cluster.</param>
     /// <param name="signedCert">The cluster's certificate in PEM, signed by the customer's CA.</param>
     /// <param name="trustAnchor">The certificates of this CA in PEM, at most 4. The issuing CA is the first.</param>
-    /// <param name="cancel">Stops waiting.</param>
     public async Task InitializeAsync(DeployedCluster cluster, string signedCert, string trustAnchor, CancellationToken cancel)
     {
         await using var control = Control(FirstHsm(cluster));
-        await control.InitializeAsync(signedCert, trustAnchor, cancel).ConfigureAwait(false);
+        await control.InitializeAsync(signedCert, trustAnchor, cancel);
         KeepTrust(cluster, trustAnchor);
     }
 
     /// <summary>Sets the first admin's password with the activation code.</summary>
     public async Task ActivateAsync(DeployedCluster cluster, ReadOnlyMemory<byte> code, ReadOnlyMemory<byte> password, CancellationToken cancel)
     {
-        await using var client = await ConnectAsync(cluster, cancel).ConfigureAwait(false);
-        await client.ActivateAsync(code, password, cancel).ConfigureAwait(false);
+        await using var client = await ConnectAsync(cluster, cancel);
+        await client.ActivateAsync(code, password, cancel);
     }
 
     public async Task<ClusterDescription> DescribeAsync(DeployedCluster cluster, CancellationToken cancel)
@@ -145,7 +143,7 @@ public sealed class ClusterControl(Layout layout)
         var hsms = new List<HsmDescription>();
         foreach (var (hsm, asked) in Ask(Hsms(cluster), cancel))
         {
-            var (state, cause) = await asked.ConfigureAwait(false);
+            var (state, cause) = await asked;
             states.Add(state);
             var serves = state is HsmState.Uninitialized or HsmState.Initialized or HsmState.Active;
             hsms.Add(
@@ -164,9 +162,8 @@ public sealed class ClusterControl(Layout layout)
         if (states.Any(state => state is HsmState.Active) && new ClusterStore(layout, cluster).IsEtcd)
         {
             hsms.AddRange(
-                await new RemoteHsms(await ClientOptionsAsync(cluster, cancel).ConfigureAwait(false))
+                await new RemoteHsms(await ClientOptionsAsync(cluster, cancel))
                     .DescribeAsync(hsms.Select(hsm => hsm.Hsm).ToHashSet(), cancel)
-                    .ConfigureAwait(false)
             );
         }
 
@@ -175,7 +172,7 @@ public sealed class ClusterControl(Layout layout)
 
     /// <summary>Returns a client for the cluster that is not connected yet. It accepts no other server than the cluster itself.</summary>
     public async Task<HsmClient> ConnectAsync(DeployedCluster cluster, CancellationToken cancel) =>
-        new(await ClientOptionsAsync(cluster, cancel).ConfigureAwait(false));
+        new(await ClientOptionsAsync(cluster, cancel));
 
     /// <summary>The file with the customer's CA with which the cluster was initialized.</summary>
     public string TrustAnchorFile(DeployedCluster cluster) => Path.Combine(layout.Cluster(ClusterId.Parse(cluster.Cluster)), "customerCA.crt");
@@ -189,13 +186,12 @@ public sealed class ClusterControl(Layout layout)
     /// <summary>Returns an HSM of the cluster that serves applications. If none serves, returns the first HSM, whose own answer says why.</summary>
     /// <param name="cluster">The cluster.</param>
     /// <param name="except">The id of an HSM that must not be returned; null if there is none.</param>
-    /// <param name="cancel">Stops waiting.</param>
     public async Task<HsmRecord> ServingHsmAsync(DeployedCluster cluster, string? except, CancellationToken cancel)
     {
         HsmRecord[] hsms = [.. Hsms(cluster).Where(hsm => hsm.Hsm != except)];
         foreach (var (hsm, asked) in Ask(hsms.Length > 1 ? hsms : [], cancel))
         {
-            if ((await asked.ConfigureAwait(false)).State is HsmState.Active or HsmState.Initialized)
+            if ((await asked).State is HsmState.Active or HsmState.Initialized)
             {
                 return hsm;
             }
@@ -214,7 +210,7 @@ public sealed class ClusterControl(Layout layout)
         {
             return places.Length == 0
                 ? []
-                : await new RemoteHsms(await ClientOptionsAsync(cluster, cancel).ConfigureAwait(false)).DescribeAsync(places, cancel).ConfigureAwait(false);
+                : await new RemoteHsms(await ClientOptionsAsync(cluster, cancel)).DescribeAsync(places, cancel);
         }
         catch (Exception unknown) when (unknown is ControlPlaneException or HsmRefusedException or HsmUnreachableException)
         {
@@ -228,7 +224,7 @@ public sealed class ClusterControl(Layout layout)
     /// </summary>
     public async Task<HsmClientOptions> ClientOptionsAsync(DeployedCluster cluster, CancellationToken cancel)
     {
-        var (certificates, endPoints) = await FindAsync(cluster, cancel).ConfigureAwait(false);
+        var (certificates, endPoints) = await FindAsync(cluster, cancel);
         var isKept = File.Exists(TrustAnchorFile(cluster)); // not if the cluster's initialization was interrupted
         if (certificates.ClusterCertificate.Length == 0 || (certificates.TrustAnchor.Length == 0 && !isKept))
         {
@@ -241,7 +237,7 @@ public sealed class ClusterControl(Layout layout)
 
         if (
             certificates.TrustAnchor.Length > 0
-            && (!isKept || await File.ReadAllTextAsync(TrustAnchorFile(cluster), cancel).ConfigureAwait(false) != certificates.TrustAnchor)
+            && (!isKept || await File.ReadAllTextAsync(TrustAnchorFile(cluster), cancel) != certificates.TrustAnchor)
         )
         {
             KeepTrust(cluster, certificates.TrustAnchor);
@@ -263,7 +259,7 @@ public sealed class ClusterControl(Layout layout)
     /// Like <see cref="GetCertificatesAsync"/>, but if the cluster has HSMs on other machines, this also works while no HSM of this machine answers.
     /// </summary>
     public async Task<GetCertificatesReply> FindCertificatesAsync(DeployedCluster cluster, CancellationToken cancel) =>
-        (await FindAsync(cluster, cancel).ConfigureAwait(false)).Certificates;
+        (await FindAsync(cluster, cancel)).Certificates;
 
     private async Task<(GetCertificatesReply Certificates, IPEndPoint[] Hsms)> FindAsync(DeployedCluster cluster, CancellationToken cancel)
     {
@@ -271,7 +267,7 @@ public sealed class ClusterControl(Layout layout)
         try
         {
             return (
-                await GetCertificatesAsync(cluster, cancel).ConfigureAwait(false),
+                await GetCertificatesAsync(cluster, cancel),
                 [.. here.Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), HsmAddress.Port))]
             );
         }
@@ -285,7 +281,7 @@ public sealed class ClusterControl(Layout layout)
     {
         if (new KmsInBackups(layout).Find(cluster, withKms) is var (store, files))
         {
-            var both = await control.BackupAsync(file, store, files, cancel).ConfigureAwait(false);
+            var both = await control.BackupAsync(file, store, files, cancel);
             return new BackupDescription(
                 cluster.Cluster,
                 file,
@@ -297,7 +293,7 @@ public sealed class ClusterControl(Layout layout)
             );
         }
 
-        var made = await control.BackupAsync(file, cancel).ConfigureAwait(false);
+        var made = await control.BackupAsync(file, cancel);
         return new BackupDescription(cluster.Cluster, file, made.Bytes, made.Records, made.Epoch, made.Sequence);
     }
 
@@ -314,7 +310,7 @@ public sealed class ClusterControl(Layout layout)
     {
         try
         {
-            var described = await DescribeHsmAsync(hsm, cancel).ConfigureAwait(false);
+            var described = await DescribeHsmAsync(hsm, cancel);
             return ((HsmState)described.State, described.Cause);
         }
         catch (HsmUnreachableException unreachable)

@@ -20,7 +20,7 @@ public sealed class ClusterDeletion(Layout layout)
             .Hsms.Select(FolderOf)
             .ToArray();
         var supervisor = new SupervisorControl(layout);
-        await supervisor.DropAsync([.. hsms.Select(hsm => hsm.Hsm)], cancel).ConfigureAwait(false);
+        await supervisor.DropAsync([.. hsms.Select(hsm => hsm.Hsm)], cancel);
         if (cluster.Etcd is { } members)
         {
             DeploymentFile.Change(layout, deployment =>
@@ -29,14 +29,14 @@ public sealed class ClusterDeletion(Layout layout)
                     Clusters = [.. deployment.Clusters.Select(known => known.Cluster == cluster.Cluster ? known with { Etcd = null } : known)],
                 }
             );
-            await supervisor.DropAsync([.. members.Select(member => member.Name)], cancel).ConfigureAwait(false);
+            await supervisor.DropAsync([.. members.Select(member => member.Name)], cancel);
         }
 
         // After an interrupted deletion, strongroom.json no longer lists the HSMs. They are found by their settings, which still name the store.
         var left = Directory.GetDirectories(layout.Hsms).Except(others).Where(folder => ClusterStore.ClusterOf(folder) == cluster.Cluster);
         foreach (var folder in hsms.Select(FolderOf).Union(left).Append(layout.Cluster(ClusterId.Parse(cluster.Cluster))).Where(Directory.Exists))
         {
-            await RootsOfTrust.ReleaseTpmAsync(folder, cancel).ConfigureAwait(false);
+            await RootsOfTrust.ReleaseTpmAsync(folder, cancel);
             if (cluster.Etcd is null && ClusterStore.UsesEtcd(folder) && ResourceName.IsOf(Path.GetFileName(folder), "hsm-"))
             {
                 KeptAuditLogs.Keep(layout, HsmId.Parse(Path.GetFileName(folder))); // the cluster may continue on other machines

@@ -16,14 +16,13 @@ public sealed class ChangeTurn : IDisposable
 
     /// <summary>Waits until no other command changes the deployment's HSMs.</summary>
     /// <param name="layout">The deployment's paths.</param>
-    /// <param name="cancel">Stops waiting.</param>
     /// <param name="waits">Called once if another command has the turn.</param>
     /// <exception cref="ControlPlaneException">Another command has had the turn for ten minutes.</exception>
     public static async Task<ChangeTurn> TakeAsync(Layout layout, CancellationToken cancel, Action? waits = null)
     {
         ArgumentNullException.ThrowIfNull(layout);
         Directory.CreateDirectory(layout.Root);
-        for (var patience = new Patience(LongestWait); ; await patience.PauseAsync(cancel).ConfigureAwait(false))
+        for (var patience = new Patience(LongestWait); ; await patience.PauseAsync(cancel))
         {
             if (TryTake(layout) is { } turn)
             {

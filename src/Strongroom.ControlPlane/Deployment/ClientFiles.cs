@@ -16,13 +16,12 @@ public static class ClientFiles
     /// <param name="layout">The deployment's paths.</param>
     /// <param name="cluster">An initialized cluster.</param>
     /// <param name="pin"><c>user:password</c> for DIR/env. If null, the user of the file must set it.</param>
-    /// <param name="cancel">Stops waiting.</param>
     public static async Task WriteAsync(Layout layout, DeployedCluster cluster, string? pin, CancellationToken cancel)
     {
         var clusters = new ClusterControl(layout);
-        using var certificate = X509Certificate2.CreateFromPem((await clusters.GetCertificatesAsync(cluster, cancel).ConfigureAwait(false)).ClusterCertificate);
+        using var certificate = X509Certificate2.CreateFromPem((await clusters.GetCertificatesAsync(cluster, cancel)).ClusterCertificate);
         var trust = AuthorityFile(layout);
-        PrivateFile.Write(trust, await File.ReadAllTextAsync(clusters.TrustAnchorFile(cluster), cancel).ConfigureAwait(false), PrivateFile.Everyone);
+        PrivateFile.Write(trust, await File.ReadAllTextAsync(clusters.TrustAnchorFile(cluster), cancel), PrivateFile.Everyone);
         var hsms = clusters.Hsms(cluster).Select(hsm => new ClientConfiguration.Hsm(hsm.Address, HsmAddress.Port)).ToArray();
         new ClientConfiguration(
             [new ClientConfiguration.Cluster(cluster.Cluster, TokenLabel, trust, ClusterTrust.KeySha256(certificate), hsms)],
@@ -37,7 +36,7 @@ public static class ClientFiles
     {
         if (!File.Exists(ClientConfiguration.PathIn(layout)))
         {
-            await WriteAsync(layout, cluster, pin: null, cancel).ConfigureAwait(false);
+            await WriteAsync(layout, cluster, pin: null, cancel);
         }
 
         return IsOf(layout, cluster);

@@ -18,8 +18,8 @@ internal static class DurableCopy
                 UnixCreateMode = PrivateFile.OwnerOnly,
             }
         );
-        await from.CopyToAsync(to, cancel).ConfigureAwait(false);
-        await to.FlushAsync(cancel).ConfigureAwait(false);
+        await from.CopyToAsync(to, cancel);
+        await to.FlushAsync(cancel);
         DiskSync.File(to.SafeFileHandle, copy);
     }
 }

@@ -54,7 +54,7 @@ public sealed class EndpointService(
 
     public async Task<IReadOnlyList<ChildReport>> ReportAsync(CancellationToken cancel)
     {
-        var reports = await others(cancel).ConfigureAwait(false);
+        var reports = await others(cancel);
         return _report is { } own ? [own, .. reports] : [.. reports];
     }
 
@@ -75,13 +75,13 @@ public sealed class EndpointService(
                 _clusters = null;
                 if (_files.Read() is { } endpoint)
                 {
-                    await ServeAsync(endpoint, starts, stop).ConfigureAwait(false);
+                    await ServeAsync(endpoint, starts, stop);
                     starts++;
                 }
                 else
                 {
                     using var clusters = CloudHsmApi.OpenUnserved(layout, time, loggers.CreateLogger("cloudhsm"));
-                    await WorkAsync(clusters, () => WaitForChangeAsync(() => _files.Exist, stop), stop).ConfigureAwait(false);
+                    await WorkAsync(clusters, () => WaitForChangeAsync(() => _files.Exist, stop), stop);
                 }
             }
             catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -134,19 +134,17 @@ public sealed class EndpointService(
                                     || identities.Read().Record.Accounts[0] != owner
                                 ),
                             stop
-                        )
-                        .ConfigureAwait(false);
+                        );
                 },
                 stop
-            )
-            .ConfigureAwait(false);
+            );
     }
 
     private async Task WaitForChangeAsync(Func<bool> hasChanged, CancellationToken stop)
     {
         while (!hasChanged())
         {
-            await _reloaded.WaitAsync(Interval, stop).ConfigureAwait(false);
+            await _reloaded.WaitAsync(Interval, stop);
         }
     }
 
@@ -185,12 +183,12 @@ public sealed class EndpointService(
         var working = clusters.RunAsync(leaving.Token);
         try
         {
-            await action().ConfigureAwait(false);
+            await action();
         }
         finally
         {
-            await leaving.CancelAsync().ConfigureAwait(false);
-            await working.ConfigureAwait(false);
+            await leaving.CancelAsync();
+            await working;
         }
     }
 }

@@ -85,10 +85,10 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
         CreateCertificates();
         foreach (var member in members)
         {
-            await new SupervisorControl(layout).RestartAsync(member.Name, cancel).ConfigureAwait(false);
+            await new SupervisorControl(layout).RestartAsync(member.Name, cancel);
         }
 
-        await WaitAsync(cancel).ConfigureAwait(false);
+        await WaitAsync(cancel);
     }
 
     private void CreateCertificates() =>
@@ -125,7 +125,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     {
         for (
             var patience = new Patience(ReadyWithin);
-            !(await Task.WhenAll(members.Select(member => IsHealthyAsync(member, cancel))).ConfigureAwait(false)).Any(healthy => healthy);
+            !(await Task.WhenAll(members.Select(member => IsHealthyAsync(member, cancel)))).Any(healthy => healthy);
 
         )
         {
@@ -136,7 +136,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
                 );
             }
 
-            await patience.PauseAsync(cancel).ConfigureAwait(false);
+            await patience.PauseAsync(cancel);
         }
     }
 
@@ -146,7 +146,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
         try
         {
             using var http = new HttpClient(Handler()) { Timeout = AnswerWithin };
-            return (await http.GetStringAsync(new Uri($"https://{member.Address}:{ClientPort}/health"), cancel).ConfigureAwait(false)).Contains(
+            return (await http.GetStringAsync(new Uri($"https://{member.Address}:{ClientPort}/health"), cancel)).Contains(
                 "\"true\"",
                 StringComparison.Ordinal
             );

@@ -83,7 +83,7 @@ public sealed class HsmAddresses(Layout layout)
             var hsm in DeploymentFile.Read(layout).Hsms.Where(hsm => HsmSettings.ReadAddress(layout, HsmId.Parse(hsm.Hsm)) is { } set && set != hsm.Address)
         )
         {
-            if (await AskAsync(hsm, stop).ConfigureAwait(false) is { } address)
+            if (await AskAsync(hsm, stop) is { } address)
             {
                 serving[hsm.Hsm] = address;
             }
@@ -104,7 +104,7 @@ public sealed class HsmAddresses(Layout layout)
         deadline.CancelAfter(AnswerWithin);
         try
         {
-            return Parse((await new ClusterControl(layout).DescribeHsmAsync(hsm, deadline.Token).ConfigureAwait(false)).Address);
+            return Parse((await new ClusterControl(layout).DescribeHsmAsync(hsm, deadline.Token)).Address);
         }
         catch (Exception silent) when (silent is HsmUnreachableException || (silent is OperationCanceledException && !cancel.IsCancellationRequested))
         {

@@ -57,7 +57,7 @@ public sealed class HsmCreation(Layout layout, Func<IReadOnlyList<string>, bool,
                 .. cluster.Mode == DeployedCluster.UnknownMode ? ["--store-exists"] : Array.Empty<string>(),
             ];
             var checksShares = record.RootOfTrust == RootsOfTrust.Tpm && wanted.Options.Contains("--share-set");
-            await run(arguments, RootsOfTrust.HasPassphrase(record.RootOfTrust) || checksShares, cancel).ConfigureAwait(false);
+            await run(arguments, RootsOfTrust.HasPassphrase(record.RootOfTrust) || checksShares, cancel);
             draft.Place();
             Directory.CreateDirectory(layout.Cluster(id), PrivateFile.OwnerOnlyDirectory);
             DeploymentFile.Change(layout, deployment =>

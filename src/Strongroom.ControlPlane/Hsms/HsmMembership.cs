@@ -19,19 +19,17 @@ public sealed class HsmMembership(Layout layout)
     /// <param name="hsm">The new HSM.</param>
     /// <param name="ceremony">The folder of the roots that certified both HSMs.</param>
     /// <param name="words">The admins' approvals. None is needed if the cluster's setting auto-join is on.</param>
-    /// <param name="cancel">Stops waiting.</param>
     public async Task JoinAsync(DeployedCluster cluster, HsmRecord hsm, string ceremony, WireAdminWord[] words, CancellationToken cancel)
     {
-        var member = await _clusters.ServingHsmAsync(cluster, except: hsm.Hsm, cancel).ConfigureAwait(false);
+        var member = await _clusters.ServingHsmAsync(cluster, except: hsm.Hsm, cancel);
         await using var joining = new ControlClient(_clusters.ControlSocket(hsm));
         await using var admitting = new ControlClient(_clusters.ControlSocket(member));
         InheritedSettings.Of(layout, cluster, except: hsm.Hsm).GiveTo(layout, HsmId.Parse(hsm.Hsm));
-        var application = await joining.RequestMembershipAsync(cluster.Cluster, cancel).ConfigureAwait(false);
+        var application = await joining.RequestMembershipAsync(cluster.Cluster, cancel);
         var roots = new CeremonyRoots(ceremony);
         var admission = await admitting
-            .AdmitHsmAsync(application, roots.Certificate(RootKind.Owner), roots.Certificate(RootKind.Manufacturer), words, cancel)
-            .ConfigureAwait(false);
-        await joining.JoinAsync(admission, cancel).ConfigureAwait(false);
+            .AdmitHsmAsync(application, roots.Certificate(RootKind.Owner), roots.Certificate(RootKind.Manufacturer), words, cancel);
+        await joining.JoinAsync(admission, cancel);
         ClientFiles.FollowHsms(layout, cluster);
     }
 
@@ -42,7 +40,6 @@ public sealed class HsmMembership(Layout layout)
     /// <param name="cluster">The HSM's cluster.</param>
     /// <param name="hsm">The HSM.</param>
     /// <param name="words">The admins' approvals. None is needed if the setting auto-join is on.</param>
-    /// <param name="cancel">Stops waiting.</param>
     /// <exception cref="HsmRefusedException">An HSM refused. The HSM was not removed.</exception>
     public async Task<Removal> RemoveAsync(DeployedCluster cluster, HsmRecord hsm, WireAdminWord[] words, CancellationToken cancel)
     {
@@ -51,17 +48,17 @@ public sealed class HsmMembership(Layout layout)
             throw new ControlPlaneException($"{hsm.Hsm} is the only HSM that {cluster.Cluster} has on this machine.", Problem.LastHsm, cluster.Cluster);
         }
 
-        await using var remaining = await RemainingAsync(cluster, hsm.Hsm, cancel).ConfigureAwait(false);
-        if (!await ReleaseAsync(remaining, cluster, hsm.Hsm, words, cancel).ConfigureAwait(false))
+        await using var remaining = await RemainingAsync(cluster, hsm.Hsm, cancel);
+        if (!await ReleaseAsync(remaining, cluster, hsm.Hsm, words, cancel))
         {
-            await ForgetAsync(cluster, hsm.Hsm, cancel).ConfigureAwait(false);
+            await ForgetAsync(cluster, hsm.Hsm, cancel);
             return Removal.NeverJoined;
         }
 
         new RootKeyCopies(layout).KeepUsed([hsm]);
-        var receipt = await EraseAsync(hsm, cancel).ConfigureAwait(false);
-        await remaining.WithdrawHsmAsync(hsm.Hsm, receipt, words, cancel).ConfigureAwait(false);
-        await ForgetAsync(cluster, hsm.Hsm, cancel).ConfigureAwait(false);
+        var receipt = await EraseAsync(hsm, cancel);
+        await remaining.WithdrawHsmAsync(hsm.Hsm, receipt, words, cancel);
+        await ForgetAsync(cluster, hsm.Hsm, cancel);
         return receipt is null ? Removal.Lost : Removal.Erased;
     }
 
@@ -71,7 +68,6 @@ public sealed class HsmMembership(Layout layout)
     /// <param name="erase">Makes the HSM destroy its keys, as <see cref="LeaveAsync"/> does on that machine, and returns its receipt. If null, nobody can prove
     /// that the keys are destroyed.</param>
     /// <param name="words">The admins' approvals.</param>
-    /// <param name="cancel">Stops waiting.</param>
     public async Task RemoveRemoteAsync(
         DeployedCluster cluster,
         string hsm,
@@ -80,14 +76,13 @@ public sealed class HsmMembership(Layout layout)
         CancellationToken cancel
     )
     {
-        await using var remaining = await RemainingAsync(cluster, hsm, cancel).ConfigureAwait(false);
+        await using var remaining = await RemainingAsync(cluster, hsm, cancel);
         // If the HSM was on this machine and its removal was interrupted, its folder is still here.
         var isLeftHere = Directory.Exists(layout.Hsm(HsmId.Parse(hsm)));
-        if (await ReleaseAsync(remaining, cluster, hsm, words, cancel).ConfigureAwait(false))
+        if (await ReleaseAsync(remaining, cluster, hsm, words, cancel))
         {
             await remaining
-                .WithdrawHsmAsync(hsm, erase is null ? (ReadOnlyMemory<byte>?)null : await erase().ConfigureAwait(false), words, cancel)
-                .ConfigureAwait(false);
+                .WithdrawHsmAsync(hsm, erase is null ? (ReadOnlyMemory<byte>?)null : await erase(), words, cancel);
         }
         else if (!isLeftHere)
         {
@@ -96,7 +91,7 @@ public sealed class HsmMembership(Layout layout)
 
         if (isLeftHere)
         {
-            await ForgetAsync(cluster, hsm, cancel).ConfigureAwait(false);
+            await ForgetAsync(cluster, hsm, cancel);
         }
     }
 
@@ -107,7 +102,7 @@ public sealed class HsmMembership(Layout layout)
     public async Task<ReadOnlyMemory<byte>> LeaveAsync(HsmRecord hsm, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(hsm);
-        return await EraseAsync(hsm, cancel).ConfigureAwait(false)
+        return await EraseAsync(hsm, cancel)
             ?? throw new ControlPlaneException($"{hsm.Hsm} does not serve, so nobody can prove that its keys are destroyed.");
     }
 
@@ -115,11 +110,11 @@ public sealed class HsmMembership(Layout layout)
     public async Task ForgetAsync(DeployedCluster cluster, string hsm, CancellationToken cancel)
     {
         DeploymentFile.Change(layout, deployment => deployment with { Hsms = [.. deployment.Hsms.Where(known => known.Hsm != hsm)] });
-        await new SupervisorControl(layout).DropAsync([hsm], cancel).ConfigureAwait(false);
+        await new SupervisorControl(layout).DropAsync([hsm], cancel);
         if (Directory.Exists(layout.Hsm(HsmId.Parse(hsm))))
         {
             KeptAuditLogs.Keep(layout, HsmId.Parse(hsm));
-            await RootsOfTrust.ReleaseTpmAsync(layout.Hsm(HsmId.Parse(hsm)), cancel).ConfigureAwait(false);
+            await RootsOfTrust.ReleaseTpmAsync(layout.Hsm(HsmId.Parse(hsm)), cancel);
             Directory.Delete(layout.Hsm(HsmId.Parse(hsm)), recursive: true);
             Files.DiskSync.Directory(layout.Hsms);
         }
@@ -130,8 +125,8 @@ public sealed class HsmMembership(Layout layout)
     // Connects to a member that stays in the cluster.
     private async Task<ControlClient> RemainingAsync(DeployedCluster cluster, string leaving, CancellationToken cancel)
     {
-        var member = await _clusters.ServingHsmAsync(cluster, except: leaving, cancel).ConfigureAwait(false);
-        var state = (HsmState)(await _clusters.DescribeHsmAsync(member, cancel).ConfigureAwait(false)).State;
+        var member = await _clusters.ServingHsmAsync(cluster, except: leaving, cancel);
+        var state = (HsmState)(await _clusters.DescribeHsmAsync(member, cancel)).State;
         return state is HsmState.Active or HsmState.Initialized
             ? new ControlClient(_clusters.ControlSocket(member))
             : throw new ControlPlaneException(
@@ -146,14 +141,14 @@ public sealed class HsmMembership(Layout layout)
     {
         try
         {
-            await remaining.ReleaseHsmAsync(hsm, words, cancel).ConfigureAwait(false);
+            await remaining.ReleaseHsmAsync(hsm, words, cancel);
             return true;
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.ArgumentsBad)
         {
             // The return value can also have other causes. An HSM that the cluster does not know is deleted, so ask the cluster for its members first.
-            await using var client = await _clusters.ConnectAsync(cluster, cancel).ConfigureAwait(false);
-            var members = (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel).ConfigureAwait(false)).Hsms;
+            await using var client = await _clusters.ConnectAsync(cluster, cancel);
+            var members = (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms;
             if (members.Any(member => member.Hsm == hsm))
             {
                 throw;
@@ -178,12 +173,12 @@ public sealed class HsmMembership(Layout layout)
         try
         {
             await using var leaving = new ControlClient(_clusters.ControlSocket(hsm));
-            if (!File.Exists(kept) && (HsmState)(await leaving.DescribeAsync(cancel).ConfigureAwait(false)).State is HsmState.Active or HsmState.Initialized)
+            if (!File.Exists(kept) && (HsmState)(await leaving.DescribeAsync(cancel)).State is HsmState.Active or HsmState.Initialized)
             {
-                var receipt = await leaving.EraseAsync(hsm.Hsm, cancel).ConfigureAwait(false);
+                var receipt = await leaving.EraseAsync(hsm.Hsm, cancel);
                 if (!File.Exists(kept))
                 {
-                    await File.WriteAllBytesAsync(kept, receipt.ToArray(), cancel).ConfigureAwait(false); // HSMs of earlier releases don't store it
+                    await File.WriteAllBytesAsync(kept, receipt.ToArray(), cancel); // HSMs of earlier releases don't store it
                 }
             }
         }
@@ -193,6 +188,6 @@ public sealed class HsmMembership(Layout layout)
         }
 
         // Without the cast, null would become an empty receipt.
-        return File.Exists(kept) ? await File.ReadAllBytesAsync(kept, cancel).ConfigureAwait(false) : (ReadOnlyMemory<byte>?)null;
+        return File.Exists(kept) ? await File.ReadAllBytesAsync(kept, cancel) : (ReadOnlyMemory<byte>?)null;
     }
 }

@@ -15,18 +15,16 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     private const int LongestMetrics = 1 << 20;
 
     /// <param name="local">The ids of this machine's HSMs, which are not included.</param>
-    /// <param name="cancel">Stops waiting.</param>
     /// <exception cref="ControlPlaneException">No HSM of the cluster reports which other HSMs exist.</exception>
     public async Task<HsmDescription[]> DescribeAsync(IReadOnlySet<string> local, CancellationToken cancel)
     {
         WireHsmPlace[] places = [];
         var trouble = await AskAsync(
                 cluster,
-                async (client, within) => places = (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), within).ConfigureAwait(false)).Hsms,
+                async (client, within) => places = (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), within)).Hsms,
                 ListWithin,
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         if (trouble.Length > 0)
         {
             throw new ControlPlaneException($"{cluster.ClusterId} does not say which HSMs it has on other machines: {trouble}. Repeat the command.");
@@ -35,8 +33,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
         return await DescribeAsync(
                 [.. places.Where(place => !local.Contains(place.Hsm)).Select(place => new HsmPlace(place.Hsm, place.Address, (int)place.Port, place.Zone))],
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
     }
 
     /// <summary>Asks each HSM for its state.</summary>
@@ -46,13 +43,13 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     private async Task<HsmDescription> DescribeAsync(HsmPlace place, CancellationToken cancel)
     {
         var only = cluster with { Hsms = [new IPEndPoint(IPAddress.Parse(place.Address), place.Port)], FollowCluster = false };
-        var trouble = await AskAsync(only, (client, within) => client.GetClusterInfoAsync(within), AnswerWithin, cancel).ConfigureAwait(false);
+        var trouble = await AskAsync(only, (client, within) => client.GetClusterInfoAsync(within), AnswerWithin, cancel);
         return trouble.Length == 0
             ? new HsmDescription(place.Hsm, HsmDescription.Active, "", place.Address, place.Zone)
             : new HsmDescription(
                 place.Hsm,
                 "DEGRADED",
-                await IsSealedAsync(place, cancel).ConfigureAwait(false) ? HsmDescription.Sealed : trouble,
+                await IsSealedAsync(place, cancel) ? HsmDescription.Sealed : trouble,
                 place.Address,
                 place.Zone
             );
@@ -66,7 +63,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
         try
         {
             var metrics = new UriBuilder(Uri.UriSchemeHttp, place.Address, HsmAddress.MetricsPort, "metrics").Uri;
-            return (await http.GetStringAsync(metrics, cancel).ConfigureAwait(false)).Contains("\nstrongroom_sealed 1\n", StringComparison.Ordinal);
+            return (await http.GetStringAsync(metrics, cancel)).Contains("\nstrongroom_sealed 1\n", StringComparison.Ordinal);
         }
         catch (Exception silent) when (silent is HttpRequestException || (silent is OperationCanceledException && !cancel.IsCancellationRequested))
         {
@@ -84,22 +81,19 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(within);
-        var client = new HsmClient(options with { ReachWithin = within });
-        await using (client.ConfigureAwait(false))
+        await using var client = new HsmClient(options with { ReachWithin = within });
+        try
         {
-            try
-            {
-                await ask(client, deadline.Token).ConfigureAwait(false);
-                return "";
-            }
-            catch (Exception failed) when (failed is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
-            {
-                return failed.Message;
-            }
-            catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
-            {
-                return $"no answer within {within.TotalSeconds:0} s";
-            }
+            await ask(client, deadline.Token);
+            return "";
+        }
+        catch (Exception failed) when (failed is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
+        {
+            return failed.Message;
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            return $"no answer within {within.TotalSeconds:0} s";
         }
     }
 }

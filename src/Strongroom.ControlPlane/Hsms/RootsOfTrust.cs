@@ -101,7 +101,7 @@ public static class RootsOfTrust
     internal static async Task ReleaseTpmAsync(string stateDirectory, CancellationToken cancel)
     {
         using var process = StartRelease(stateDirectory);
-        await (process?.WaitForExitAsync(cancel) ?? Task.CompletedTask).ConfigureAwait(false);
+        await (process?.WaitForExitAsync(cancel) ?? Task.CompletedTask);
     }
 
     /// <inheritdoc cref="ReleaseTpmAsync"/>

@@ -22,13 +22,12 @@ public sealed class RemoteJoining(Layout layout)
     /// <param name="hsm">The HSM.</param>
     /// <param name="isRootChosen">Whether a person chose its root of trust. It may then be weaker than that of the cluster's other HSMs.</param>
     /// <param name="file">The file to write.</param>
-    /// <param name="cancel">Stops waiting.</param>
     /// <returns>The SHA-256 of the file.</returns>
     public async Task<string> ApplyAsync(HsmRecord hsm, bool isRootChosen, string file, CancellationToken cancel)
     {
         await using var control = new ControlClient(_clusters.ControlSocket(hsm));
-        var application = await control.RequestMembershipAsync(hsm.Cluster, cancel).ConfigureAwait(false);
-        var request = await control.GetIdentityRequestAsync(cancel).ConfigureAwait(false);
+        var application = await control.RequestMembershipAsync(hsm.Cluster, cancel);
+        var request = await control.GetIdentityRequestAsync(cancel);
         return SentFile.Write(
             file,
             new SentApplication(hsm.Cluster, hsm.Hsm, hsm.Address, request, application.ToArray())
@@ -49,7 +48,6 @@ public sealed class RemoteJoining(Layout layout)
     /// <param name="passphrase">The passphrase of the roots' keys; empty if they are not encrypted.</param>
     /// <param name="words">The admins' approvals. None is needed if the cluster's setting auto-join is on.</param>
     /// <param name="file">The file for the admission.</param>
-    /// <param name="cancel">Stops waiting.</param>
     /// <returns>The SHA-256 of the file.</returns>
     public async Task<string> AdmitAsync(
         SentApplication application,
@@ -65,7 +63,7 @@ public sealed class RemoteJoining(Layout layout)
         var (roots, settings) = (new CeremonyRoots(ceremony), InheritedSettings.Of(layout, cluster, except: application.Hsm));
         var issued = roots.Certify(application.IdentityRequest, passphrase.Span, TimeProvider.System.GetUtcNow());
         await using var member = new ControlClient(
-            _clusters.ControlSocket(await _clusters.ServingHsmAsync(cluster, except: null, cancel).ConfigureAwait(false))
+            _clusters.ControlSocket(await _clusters.ServingHsmAsync(cluster, except: null, cancel))
         );
         var admission = await member
             .AdmitRemoteHsmAsync(
@@ -76,8 +74,7 @@ public sealed class RemoteJoining(Layout layout)
                 roots.Certificate(RootKind.Manufacturer),
                 words,
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return SentFile.Write(
             file,
             new SentAdmission(cluster.Cluster, cluster.Mode, cluster.Created, application.Hsm, issued.Owner, issued.Manufacturer, admission.ToArray())
@@ -102,7 +99,6 @@ public sealed class RemoteJoining(Layout layout)
     /// <summary>On the new machine: the HSM receives its certificates and the cluster's keys, opens the cluster's store and serves.</summary>
     /// <param name="file">The file with the admission.</param>
     /// <param name="sha256">The SHA-256 of the file, as the machine that wrote the file has shown it.</param>
-    /// <param name="cancel">Stops waiting.</param>
     /// <returns>The cluster, and the HSM that has joined it.</returns>
     public async Task<(DeployedCluster Cluster, HsmRecord Hsm)> JoinAsync(string file, string sha256, CancellationToken cancel)
     {
@@ -110,15 +106,15 @@ public sealed class RemoteJoining(Layout layout)
         var hsm = DeploymentFile.Read(layout).Hsms.FirstOrDefault(known => known.Hsm == admission.Hsm)
             ?? throw new ControlPlaneException($"{file} is for {admission.Hsm}, which is not in {layout.Root}. Name the folder of its deployment with --dir.");
         await using var control = new ControlClient(_clusters.ControlSocket(hsm));
-        if ((HsmState)(await control.DescribeAsync(cancel).ConfigureAwait(false)).State == HsmState.Blank)
+        if ((HsmState)(await control.DescribeAsync(cancel)).State == HsmState.Blank)
         {
-            if ((await control.GetCertificatesAsync(cancel).ConfigureAwait(false)).OwnerHardwareCertificate.Length == 0)
+            if ((await control.GetCertificatesAsync(cancel)).OwnerHardwareCertificate.Length == 0)
             {
-                await control.InstallIdentityAsync(admission.OwnerCertificate, admission.ManufacturerCertificate, cancel).ConfigureAwait(false);
+                await control.InstallIdentityAsync(admission.OwnerCertificate, admission.ManufacturerCertificate, cancel);
             }
 
             admission.Settings?.GiveTo(layout, HsmId.Parse(hsm.Hsm));
-            await control.JoinAsync(admission.Admission, cancel).ConfigureAwait(false);
+            await control.JoinAsync(admission.Admission, cancel);
         }
 
         var cluster = new DeployedCluster(admission.Cluster, admission.Mode, admission.Created);
@@ -128,7 +124,7 @@ public sealed class RemoteJoining(Layout layout)
                 Clusters = [.. deployment.Clusters.Select(known => known.Cluster == cluster.Cluster ? cluster with { Etcd = known.Etcd } : known)],
             }
         );
-        _clusters.KeepTrust(cluster, (await control.GetCertificatesAsync(cancel).ConfigureAwait(false)).TrustAnchor);
+        _clusters.KeepTrust(cluster, (await control.GetCertificatesAsync(cancel)).TrustAnchor);
         ClientFiles.FollowHsms(layout, cluster);
         return (cluster, hsm);
     }

@@ -31,21 +31,20 @@ public static class ClusterKeyList
     /// <summary>Returns the keys of all users. <see cref="KeyFacts.MaterialSince"/> is null: the audit logs have the time, also for copies of keys.</summary>
     /// <param name="admin">A client that is logged in as an admin.</param>
     /// <param name="cluster">The cluster's id.</param>
-    /// <param name="cancel">Stops waiting.</param>
     public static async Task<IReadOnlyList<KeyFacts>> ReadAsync(HsmClient admin, string cluster, CancellationToken cancel)
     {
         // PKCS#11 gives an admin no read-only session.
-        await using var session = await admin.OpenSessionAsync(readWrite: true, cancel).ConfigureAwait(false);
-        var all = await SearchAsync(session, [], [Cka.Class, Cka.KeyType, Cka.Label], cancel).ConfigureAwait(false);
+        await using var session = await admin.OpenSessionAsync(readWrite: true, cancel);
+        var all = await SearchAsync(session, [], [Cka.Class, Cka.KeyType, Cka.Label], cancel);
 
         // Admins can search by CKA_EXTRACTABLE, but they can't read it.
         WireQueryTerm[] query = [new((ulong)QueryOperator.Equal, Cka.Extractable, new byte[] { 1 })];
-        var extractable = (await SearchAsync(session, query, [], cancel).ConfigureAwait(false)).Select(key => key.Handle).ToHashSet();
+        var extractable = (await SearchAsync(session, query, [], cancel)).Select(key => key.Handle).ToHashSet();
 
         var keys = new List<KeyFacts>();
         foreach (var batch in all.Where(key => Number(key.Attributes[0]) is Cko.PrivateKey or Cko.SecretKey).Chunk(ConcurrentRequests))
         {
-            keys.AddRange((await Task.WhenAll(batch.Select(DescribeAsync)).ConfigureAwait(false)).OfType<KeyFacts>());
+            keys.AddRange((await Task.WhenAll(batch.Select(DescribeAsync))).OfType<KeyFacts>());
         }
 
         return keys;
@@ -54,7 +53,7 @@ public static class ClusterKeyList
         {
             try
             {
-                var info = await admin.GetKeyInfoAsync(key.Handle, cancel).ConfigureAwait(false);
+                var info = await admin.GetKeyInfoAsync(key.Handle, cancel);
                 var type = Number(key.Attributes[1]);
                 return new KeyFacts(cluster, Reference(key.Handle), Encoding.UTF8.GetString(key.Attributes[2].Value.GetValueOrDefault().Span))
                 {
@@ -79,7 +78,7 @@ public static class ClusterKeyList
         SearchKeysReply page;
         do
         {
-            page = await session.SearchAsync(query, found.Count == 0 ? 0 : found[^1].Handle, 0, Page, count: false, types, cancel).ConfigureAwait(false);
+            page = await session.SearchAsync(query, found.Count == 0 ? 0 : found[^1].Handle, 0, Page, count: false, types, cancel);
             found.AddRange(page.Keys);
         } while (page.More);
         return found;

@@ -11,17 +11,17 @@ public static class KmsKeyList
     public static async Task<IReadOnlyList<KeyFacts>> ReadAsync(KmsConnection kms, CancellationToken cancel)
     {
         var keys = new List<KeyFacts>();
-        foreach (var listed in await ListAsync(kms, "ListKeys", "Keys", [], cancel).ConfigureAwait(false))
+        foreach (var listed in await ListAsync(kms, "ListKeys", "Keys", [], cancel))
         {
             var arn = (string)listed["KeyArn"]!;
             var key = new KeyFacts(arn.Split(':')[4], (string)listed["KeyId"]!, arn);
             try
             {
-                var metadata = (await CallAsync(kms, "DescribeKey", new() { ["KeyId"] = arn }, cancel).ConfigureAwait(false))["KeyMetadata"]!;
+                var metadata = (await CallAsync(kms, "DescribeKey", new() { ["KeyId"] = arn }, cancel))["KeyMetadata"]!;
                 var (spec, origin) = ((string?)metadata["KeySpec"], (string?)metadata["Origin"]);
                 var rotations =
                     spec == "SYMMETRIC_DEFAULT" && origin is "AWS_KMS" or "EXTERNAL"
-                        ? await ListAsync(kms, "ListKeyRotations", "Rotations", new() { ["KeyId"] = arn }, cancel).ConfigureAwait(false)
+                        ? await ListAsync(kms, "ListKeyRotations", "Rotations", new() { ["KeyId"] = arn }, cancel)
                         : [];
                 keys.Add(FactsOf(metadata, rotations.Select(rotation => (double?)rotation["RotationDate"]).Max()));
             }
@@ -51,7 +51,7 @@ public static class KmsKeyList
         var items = new List<JsonNode>();
         while (true)
         {
-            var page = await CallAsync(kms, operation, input, cancel).ConfigureAwait(false);
+            var page = await CallAsync(kms, operation, input, cancel);
             items.AddRange((page[list]?.AsArray() ?? []).OfType<JsonNode>());
             if ((string?)page["NextMarker"] is not { } marker)
             {
@@ -63,5 +63,5 @@ public static class KmsKeyList
     }
 
     private static async Task<JsonNode> CallAsync(KmsConnection kms, string operation, JsonObject input, CancellationToken cancel) =>
-        JsonNode.Parse(await kms.CallAsync(operation, input, cancel).ConfigureAwait(false))!;
+        JsonNode.Parse(await kms.CallAsync(operation, input, cancel))!;
 }

@@ -70,7 +70,6 @@ public sealed class KmsFiles(Layout layout)
     /// <summary>Creates the deployment's KMS, or returns the existing one. Continues an interrupted run.</summary>
     /// <param name="cluster">The cluster that makes and uses the KMS's keys.</param>
     /// <param name="admin">A client that is logged in as an admin of this cluster.</param>
-    /// <param name="cancel">Stops waiting.</param>
     public async Task<KmsRecord> CreateAsync(DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
     {
         if (Read() is { } made)
@@ -79,9 +78,9 @@ public sealed class KmsFiles(Layout layout)
         }
 
         var publicKey = MakeIdentity(IdentityFile);
-        var name = await ServerNameAsync(cluster, admin, cancel).ConfigureAwait(false);
+        var name = await ServerNameAsync(cluster, admin, cancel);
         var record = new KmsRecord(KmsRecord.CurrentFormat, cluster.Cluster, name) { IsShared = new ClusterStore(layout, cluster).IsEtcd };
-        await admin.EnrolKmsServerAsync(record.Server, publicKey, cancel).ConfigureAwait(false);
+        await admin.EnrolKmsServerAsync(record.Server, publicKey, cancel);
         Write(record);
         return record;
     }
@@ -103,14 +102,13 @@ public sealed class KmsFiles(Layout layout)
     /// <summary>Enrols a withdrawn server with a new identity. Its records and settings stay. Continues an interrupted run.</summary>
     /// <param name="cluster">The cluster that makes and uses the KMS's keys.</param>
     /// <param name="admin">A client that is logged in as an admin of this cluster.</param>
-    /// <param name="cancel">Stops waiting.</param>
     public async Task ReplaceIdentityAsync(DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
     {
-        var name = await ServerNameAsync(cluster, admin, cancel).ConfigureAwait(false);
-        await admin.EnrolKmsServerAsync(name, MakeIdentity(NextIdentityFile), cancel).ConfigureAwait(false);
+        var name = await ServerNameAsync(cluster, admin, cancel);
+        await admin.EnrolKmsServerAsync(name, MakeIdentity(NextIdentityFile), cancel);
         if (!File.Exists(FirstIdentityFile))
         {
-            DurableFile.Replace(FirstIdentityFile, await File.ReadAllBytesAsync(IdentityFile, cancel).ConfigureAwait(false), PrivateFile.OwnerOnly);
+            DurableFile.Replace(FirstIdentityFile, await File.ReadAllBytesAsync(IdentityFile, cancel), PrivateFile.OwnerOnly);
         }
 
         Write(Read()! with { Server = name });
@@ -125,7 +123,7 @@ public sealed class KmsFiles(Layout layout)
     public async Task<string> ServerNameAsync(DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
     {
         var publicKey = MakeIdentity(Read() is null ? IdentityFile : NextIdentityFile);
-        var enrolled = await admin.ListKmsServersAsync(cancel).ConfigureAwait(false); // an interrupted run may have done this
+        var enrolled = await admin.ListKmsServersAsync(cancel); // an interrupted run may have done this
         if (enrolled.FirstOrDefault(server => server.PublicKey.Span.SequenceEqual(publicKey)) is { Name: { } known })
         {
             return known;

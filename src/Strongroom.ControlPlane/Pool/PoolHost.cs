@@ -20,7 +20,6 @@ public sealed record PoolHost(string Address, string Zone, string[] Reach, strin
     /// <summary>Runs a shell command on the machine.</summary>
     /// <param name="line">The command. Its standard output is returned. Messages must go to standard error.</param>
     /// <param name="input">The text for its standard input.</param>
-    /// <param name="cancel">Stops waiting.</param>
     /// <exception cref="ControlPlaneException">The command failed, or the machine can't be reached.</exception>
     public async Task<string> RunAsync(string line, string input, CancellationToken cancel)
     {
@@ -48,14 +47,14 @@ public sealed record PoolHost(string Address, string Zone, string[] Reach, strin
             {
                 var output = process.StandardOutput.ReadToEndAsync(deadline.Token);
                 var errors = process.StandardError.ReadToEndAsync(deadline.Token);
-                await SendAsync(process, input, deadline.Token).ConfigureAwait(false);
-                await process.WaitForExitAsync(deadline.Token).ConfigureAwait(false);
+                await SendAsync(process, input, deadline.Token);
+                await process.WaitForExitAsync(deadline.Token);
                 if (process.ExitCode == 0)
                 {
-                    return await output.ConfigureAwait(false);
+                    return await output;
                 }
 
-                var errorText = (await errors.ConfigureAwait(false)).Trim();
+                var errorText = (await errors).Trim();
                 var cause = errorText.Length > 0 ? errorText : $"{Reach[0]} failed with exit code {process.ExitCode} and said nothing.";
                 throw new ControlPlaneException($"{Address}: {cause}");
             }
@@ -75,7 +74,7 @@ public sealed record PoolHost(string Address, string Zone, string[] Reach, strin
     {
         try
         {
-            await process.StandardInput.WriteAsync(input.AsMemory(), cancel).ConfigureAwait(false);
+            await process.StandardInput.WriteAsync(input.AsMemory(), cancel);
             process.StandardInput.Close();
         }
         catch (IOException)

@@ -43,7 +43,7 @@ public sealed class PoolHosts(Layout layout)
     {
         ArgumentNullException.ThrowIfNull(host);
         RequireUnattended(host);
-        await host.RunAsync("strongroom --version", "", cancel).ConfigureAwait(false);
+        await host.RunAsync("strongroom --version", "", cancel);
         Change(record => record with { Hosts = [.. record.Hosts.Where(known => known.Address != host.Address), host] });
     }
 
@@ -117,23 +117,20 @@ public sealed class PoolHosts(Layout layout)
                 $"f=$(mktemp -d) && {Line(enroll)} --out \"$f/application\" >&2 && cat \"$f/application\"; s=$?; rm -rf \"$f\"; exit $s",
                 "",
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         var folder = Directory.CreateTempSubdirectory("sr-pool-").FullName;
         try
         {
             var (sent, admission) = (Path.Combine(folder, "application"), Path.Combine(folder, "admission"));
             var joining = new RemoteJoining(layout);
             await joining
-                .AdmitAsync(RemoteJoining.Read(sent, SentFile.Keep(sent, application)), ceremony, default, [], admission, cancel)
-                .ConfigureAwait(false);
-            var text = await File.ReadAllTextAsync(admission, cancel).ConfigureAwait(false);
+                .AdmitAsync(RemoteJoining.Read(sent, SentFile.Keep(sent, application)), ceremony, default, [], admission, cancel);
+            var text = await File.ReadAllTextAsync(admission, cancel);
             await host.RunAsync(
                     $"f=$(mktemp) && cat >\"$f\" && {Line("strongroom", "host", "join", "--dir", host.Directory, "--admission")} \"$f\" --sha256 $(sha256sum <\"$f\" | cut -c 1-64) >&2; s=$?; rm -f \"$f\"; exit $s",
                     text,
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
         }
         finally
         {
@@ -150,7 +147,6 @@ public sealed class PoolHosts(Layout layout)
                     "",
                     cancel
                 )
-                .ConfigureAwait(false)
         );
 
     /// <summary>Deletes the remaining files of an HSM that is no longer in the cluster.</summary>
@@ -160,8 +156,7 @@ public sealed class PoolHosts(Layout layout)
                 $"if grep -qs {Line(hsm)} {Line(host.Directory + "/strongroom.json")}; then {Line("strongroom", "cluster", "delete", "--dir", host.Directory, "--cluster", cluster, "--yes")} >&2; fi",
                 "",
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         Change(record => record with { Hsms = [.. record.Hsms.Where(made => made.Hsm != hsm)] });
     }
 

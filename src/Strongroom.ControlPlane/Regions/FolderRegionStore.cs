@@ -16,7 +16,7 @@ internal sealed class FolderRegionStore(string folder) : IRegionStore
     public async Task PutAsync(string name, string file, CancellationToken cancel)
     {
         var target = Path.Combine(folder, name);
-        await DurableCopy.WriteAsync(file, target + Draft, cancel).ConfigureAwait(false);
+        await DurableCopy.WriteAsync(file, target + Draft, cancel);
         DurableFile.Rename(target + Draft, target);
     }
 

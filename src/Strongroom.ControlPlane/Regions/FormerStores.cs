@@ -31,7 +31,7 @@ internal sealed class FormerStores(Layout layout, string region)
             var former = RegionFiles.ReadFile(file)!;
             try
             {
-                await MoveAsync(former, present, cancel).ConfigureAwait(false);
+                await MoveAsync(former, present, cancel);
                 File.Delete(file);
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -63,16 +63,16 @@ internal sealed class FormerStores(Layout layout, string region)
         }
 
         using var to = RegionFiles.Open(present);
-        var arrived = (await to.ListAsync(cancel).ConfigureAwait(false)).ToHashSet();
+        var arrived = (await to.ListAsync(cancel)).ToHashSet();
         if (former.Bucket is null && !Directory.Exists(former.Store) && own.All(backup => RegionUpload.IsListed(arrived, backup)))
         {
             return; // The folder was renamed, or is mounted elsewhere now.
         }
 
         using var from = RegionFiles.Open(former);
-        var left = (await from.ListAsync(cancel).ConfigureAwait(false)).ToHashSet();
+        var left = (await from.ListAsync(cancel)).ToHashSet();
         own = [.. own.Where(backup => left.Contains(backup.Backup + RegionUpload.Ending))];
-        if (own.Length == 0 || await AreOnePlaceAsync(from, to, cancel).ConfigureAwait(false))
+        if (own.Length == 0 || await AreOnePlaceAsync(from, to, cancel))
         {
             return;
         }
@@ -82,15 +82,15 @@ internal sealed class FormerStores(Layout layout, string region)
             var copy = $"{FileOf(backup)}.{Environment.ProcessId}.moving";
             try
             {
-                await from.GetAsync(backup.Backup + RegionUpload.Ending, copy, cancel).ConfigureAwait(false);
-                await RegionUpload.PutAsync(layout, to, backup, copy, cancel).ConfigureAwait(false);
+                await from.GetAsync(backup.Backup + RegionUpload.Ending, copy, cancel);
+                await RegionUpload.PutAsync(layout, to, backup, copy, cancel);
             }
             finally
             {
                 File.Delete(copy);
             }
 
-            await RegionUpload.DeleteAsync(from, backup, cancel).ConfigureAwait(false);
+            await RegionUpload.DeleteAsync(from, backup, cancel);
         }
     }
 
@@ -102,9 +102,9 @@ internal sealed class FormerStores(Layout layout, string region)
         PrivateFile.Write(file, "");
         try
         {
-            await to.PutAsync(name, file, cancel).ConfigureAwait(false);
-            var isSeen = (await from.ListAsync(cancel).ConfigureAwait(false)).Contains(name);
-            await to.DeleteAsync(name, cancel).ConfigureAwait(false);
+            await to.PutAsync(name, file, cancel);
+            var isSeen = (await from.ListAsync(cancel)).Contains(name);
+            await to.DeleteAsync(name, cancel);
             return isSeen;
         }
         finally

@@ -66,13 +66,13 @@ public sealed class RegionFiles(Layout layout)
     public async Task WriteAsync(string region, RegionRecord record, string keyFile, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(record);
-        await TryAsync(record, cancel).ConfigureAwait(false);
+        await TryAsync(record, cancel);
         if (!File.Exists(keyFile))
         {
             PrivateFile.Write(keyFile, Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(KeyBytes)) + "\n");
         }
 
-        var key = (await SavedText.ReadFileAsync(keyFile, cancel).ConfigureAwait(false)).Trim();
+        var key = (await SavedText.ReadFileAsync(keyFile, cancel)).Trim();
         if (key.Length != 2 * KeyBytes || key.Any(digit => !char.IsAsciiHexDigit(digit)))
         {
             throw new ControlPlaneException($"{keyFile} is not a region key: it must have {2 * KeyBytes} hexadecimal digits.");
@@ -87,7 +87,7 @@ public sealed class RegionFiles(Layout layout)
 
         PrivateFile.Write(KeyFile(region), key + "\n");
         PrivateFile.Write(RecordFile(region), JsonSerializer.Serialize(record, DeploymentJson.Default.RegionRecord) + "\n");
-        await formerStores.MoveToAsync(record, cancel).ConfigureAwait(false);
+        await formerStores.MoveToAsync(record, cancel);
 
         // Makes the servers list the store again now, because it has changed since they saw the new record.
         File.SetLastWriteTimeUtc(RecordFile(region), DateTime.UtcNow);
@@ -147,7 +147,7 @@ public sealed class RegionFiles(Layout layout)
         try
         {
             using var store = Open(record);
-            await store.ListAsync(cancel).ConfigureAwait(false);
+            await store.ListAsync(cancel);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -14,19 +14,19 @@ internal static class RegionUpload
 
     public static async Task PutAsync(Layout layout, IRegionStore store, BackupEntry backup, string file, CancellationToken cancel)
     {
-        await store.PutAsync(backup.Backup + Ending, file, cancel).ConfigureAwait(false);
+        await store.PutAsync(backup.Backup + Ending, file, cancel);
         var copy = new RootKeyCopies(layout).FileOf(backup.Hsm!);
-        var rootKey = File.Exists(copy) ? await File.ReadAllBytesAsync(copy, cancel).ConfigureAwait(false) : null;
+        var rootKey = File.Exists(copy) ? await File.ReadAllBytesAsync(copy, cancel) : null;
         var card = file + ".card";
         DurableFile.Replace(card, StoredBackupCard.Write(backup, rootKey, new RegionFiles(layout).ReadKey(backup.Region)), PrivateFile.OwnerOnly);
-        await store.PutAsync(backup.Backup + StoredBackupCard.Ending, card, cancel).ConfigureAwait(false);
+        await store.PutAsync(backup.Backup + StoredBackupCard.Ending, card, cancel);
         File.Delete(card);
     }
 
     public static async Task DeleteAsync(IRegionStore store, BackupEntry backup, CancellationToken cancel)
     {
-        await store.DeleteAsync(backup.Backup + StoredBackupCard.Ending, cancel).ConfigureAwait(false);
-        await store.DeleteAsync(backup.Backup + Ending, cancel).ConfigureAwait(false);
+        await store.DeleteAsync(backup.Backup + StoredBackupCard.Ending, cancel);
+        await store.DeleteAsync(backup.Backup + Ending, cancel);
     }
 
     /// <summary>Whether the names of a store's files include a backup and its card.</summary>

@@ -51,7 +51,7 @@ internal sealed class S3RegionStore : IRegionStore
             ListObjectsV2Response page;
             do
             {
-                page = await _client.ListObjectsV2Async(request, cancel).ConfigureAwait(false);
+                page = await _client.ListObjectsV2Async(request, cancel);
                 names.AddRange((page.S3Objects ?? []).Select(found => found.Key[_prefix.Length..]));
                 request.ContinuationToken = page.NextContinuationToken;
             } while (page.IsTruncated == true);
@@ -63,15 +63,15 @@ internal sealed class S3RegionStore : IRegionStore
         AskAsync(async () =>
         {
             using var transfer = new TransferUtility(_client);
-            await transfer.UploadAsync(file, _bucket, _prefix + name, cancel).ConfigureAwait(false);
+            await transfer.UploadAsync(file, _bucket, _prefix + name, cancel);
             return true;
         });
 
     public Task GetAsync(string name, string file, CancellationToken cancel) =>
         AskAsync(async () =>
         {
-            using var found = await _client.GetObjectAsync(_bucket, _prefix + name, cancel).ConfigureAwait(false);
-            await found.WriteResponseStreamToFileAsync(file, append: false, cancel).ConfigureAwait(false);
+            using var found = await _client.GetObjectAsync(_bucket, _prefix + name, cancel);
+            await found.WriteResponseStreamToFileAsync(file, append: false, cancel);
             return true;
         });
 
@@ -79,10 +79,10 @@ internal sealed class S3RegionStore : IRegionStore
     public Task DeleteAsync(string name, CancellationToken cancel) =>
         AskAsync(async () =>
         {
-            var deleted = await _client.DeleteObjectAsync(_bucket, _prefix + name, cancel).ConfigureAwait(false);
+            var deleted = await _client.DeleteObjectAsync(_bucket, _prefix + name, cancel);
             if (string.Equals(deleted.DeleteMarker, "true", StringComparison.OrdinalIgnoreCase))
             {
-                await DeleteVersionsAsync(_prefix + name, cancel).ConfigureAwait(false);
+                await DeleteVersionsAsync(_prefix + name, cancel);
             }
 
             return true;
@@ -99,7 +99,7 @@ internal sealed class S3RegionStore : IRegionStore
             ListVersionsResponse page;
             do
             {
-                page = await _client.ListVersionsAsync(request, cancel).ConfigureAwait(false);
+                page = await _client.ListVersionsAsync(request, cancel);
                 versions.AddRange((page.Versions ?? []).Where(version => version.Key == key));
                 (request.KeyMarker, request.VersionIdMarker) = (page.NextKeyMarker, page.NextVersionIdMarker);
             } while (page.IsTruncated == true);
@@ -107,7 +107,7 @@ internal sealed class S3RegionStore : IRegionStore
             // The markers go last. Otherwise an interruption would make an old version visible again.
             foreach (var version in versions.OrderBy(version => version.IsDeleteMarker == true))
             {
-                await _client.DeleteObjectAsync(_bucket, key, version.VersionId, cancel).ConfigureAwait(false);
+                await _client.DeleteObjectAsync(_bucket, key, version.VersionId, cancel);
             }
         }
         catch (AmazonS3Exception refusal) when (refusal.StatusCode == HttpStatusCode.Forbidden)
@@ -123,7 +123,7 @@ internal sealed class S3RegionStore : IRegionStore
     {
         try
         {
-            return await ask().ConfigureAwait(false);
+            return await ask();
         }
         catch (Exception refusal) when (refusal is AmazonServiceException or AmazonClientException or HttpRequestException)
         {

@@ -20,8 +20,8 @@ public sealed class StatusReader(Layout layout)
     {
         // All three run at the same time, because each takes several seconds if an HSM does not answer.
         var (hsms, servers, elsewhere) = (ReadHsmsAsync(cancel), ServersAsync(cancel), ReadElsewhereAsync(cancel));
-        var here = await AddEtcdAsync(AddServers(await hsms.ConfigureAwait(false), await servers.ConfigureAwait(false)), cancel).ConfigureAwait(false);
-        return here with { Elsewhere = await elsewhere.ConfigureAwait(false) };
+        var here = await AddEtcdAsync(AddServers(await hsms, await servers), cancel);
+        return here with { Elsewhere = await elsewhere };
     }
 
     /// <summary>Reads only the state of the HSMs. This does not read the configuration files of the servers, so it works even if they are invalid.</summary>
@@ -29,9 +29,9 @@ public sealed class StatusReader(Layout layout)
     {
         var deployment = DeploymentFile.Read(layout);
         var supervisor = PidFile.Holder(layout);
-        var children = await ChildrenAsync(supervisor, cancel).ConfigureAwait(false);
+        var children = await ChildrenAsync(supervisor, cancel);
         var clusters = deployment.Clusters.ToDictionary(cluster => cluster.Cluster);
-        var rows = await Task.WhenAll(deployment.Hsms.Select(hsm => ReadAsync(hsm, children.GetValueOrDefault(hsm.Hsm), cancel))).ConfigureAwait(false);
+        var rows = await Task.WhenAll(deployment.Hsms.Select(hsm => ReadAsync(hsm, children.GetValueOrDefault(hsm.Hsm), cancel)));
         return new DeploymentStatus(
             layout.Root,
             supervisor ?? 0,
@@ -51,7 +51,7 @@ public sealed class StatusReader(Layout layout)
     public async Task<DeploymentStatus> AddServersAsync(DeploymentStatus status, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(status);
-        return AddServers(status, await ServersAsync(cancel).ConfigureAwait(false));
+        return AddServers(status, await ServersAsync(cancel));
     }
 
     private DeploymentStatus AddServers(DeploymentStatus status, (Dictionary<string, ChildReport> Reports, string? Trouble) servers)
@@ -84,15 +84,14 @@ public sealed class StatusReader(Layout layout)
             return status with { Etcd = [.. Foreign(status.Hsms)] };
         }
 
-        var children = await ChildrenAsync(PidFile.Holder(layout), cancel).ConfigureAwait(false);
+        var children = await ChildrenAsync(PidFile.Holder(layout), cancel);
         return status with
         {
             Etcd =
             [
                 .. await Task.WhenAll(
                         etcd.SelectMany(own => own.Members.Select(member => ReadAsync(own, member, children.GetValueOrDefault(member.Name), cancel)))
-                    )
-                    .ConfigureAwait(false),
+                    ),
                 .. Foreign(status.Hsms.Where(hsm => deployment.Clusters.Any(cluster => cluster.Cluster == hsm.Cluster && cluster.Etcd is null))),
             ],
         };
@@ -102,7 +101,7 @@ public sealed class StatusReader(Layout layout)
     {
         var clusters = new ClusterControl(layout);
         var found = DeploymentFile.Read(layout).Clusters.Select(cluster => clusters.DescribeElsewhereAsync(cluster, cancel));
-        return [.. (await Task.WhenAll(found).ConfigureAwait(false)).SelectMany(hsms => hsms)];
+        return [.. (await Task.WhenAll(found)).SelectMany(hsms => hsms)];
     }
 
     // The members of an etcd that `up` does not run, as the HSMs see them. If one HSM gets an answer from a member, that member runs.
@@ -125,7 +124,7 @@ public sealed class StatusReader(Layout layout)
         hsm.State == Blank && Array.Exists(all, other => other.Cluster == hsm.Cluster && other.State != Blank);
 
     private async Task<Dictionary<string, ChildReport>> ChildrenAsync(int? supervisor, CancellationToken cancel) =>
-        (supervisor is null ? [] : await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel).ConfigureAwait(false) ?? []).ToDictionary(child =>
+        (supervisor is null ? [] : await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) ?? []).ToDictionary(child =>
             child.Name
         );
 
@@ -133,7 +132,7 @@ public sealed class StatusReader(Layout layout)
     {
         var state =
             child is not { State: ChildState.Running } ? "down"
-            : await own.IsHealthyAsync(member, cancel).ConfigureAwait(false) ? EtcdStatus.Healthy
+            : await own.IsHealthyAsync(member, cancel) ? EtcdStatus.Healthy
             : "cut off";
         return new EtcdStatus(member.Name, state, member.Address, child?.Pid ?? 0, child?.Starts ?? 0, child?.Cause ?? "") { IsOwn = true };
     }
@@ -141,19 +140,19 @@ public sealed class StatusReader(Layout layout)
     /// <summary>Reads only the state of the endpoint, without asking the HSMs.</summary>
     public async Task<EndpointStatus?> ReadEndpointAsync(CancellationToken cancel)
     {
-        var (reports, trouble) = await ServersAsync(cancel).ConfigureAwait(false);
+        var (reports, trouble) = await ServersAsync(cancel);
         return ReadEndpoint(reports, trouble);
     }
 
     // The servers' own reports. If their process does not answer, Trouble says why. An empty text means that the process is starting.
     private async Task<(Dictionary<string, ChildReport> Reports, string? Trouble)> ServersAsync(CancellationToken cancel)
     {
-        if (await SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Report, cancel).ConfigureAwait(false) is { } reports)
+        if (await SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Report, cancel) is { } reports)
         {
             return (reports.ToDictionary(report => report.Name), null);
         }
 
-        if (await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel).ConfigureAwait(false) is not { } children)
+        if (await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is not { } children)
         {
             return ([], "it is not started");
         }
@@ -203,7 +202,7 @@ public sealed class StatusReader(Layout layout)
         deadline.CancelAfter(AnswerWithin);
         try
         {
-            var described = await new ClusterControl(layout).DescribeHsmAsync(hsm, deadline.Token).ConfigureAwait(false);
+            var described = await new ClusterControl(layout).DescribeHsmAsync(hsm, deadline.Token);
             var state = Name((HsmState)described.State, RootsOfTrust.IsStarting(described.RootOfTrust, described.Cause));
 
             // strongroom.json may still contain the address that the HSM had before it started.

@@ -18,15 +18,14 @@ internal sealed class LeftProcesses(Layout layout)
                     .OfType<ChildProgram>()
                     .Concat([ServersProgram.Program(layout), ConsoleProgram.Program(layout)])
                     .Where(program => isMeant(program.Name))
-            )
-            .ConfigureAwait(false);
+            );
 
         // HSMs and servers write until they end, so their etcd must end after them.
-        return await StopAsync(OwnEtcd.ProgramsIn(layout).Where(program => isMeant(program.Name))).ConfigureAwait(false) || stopped;
+        return await StopAsync(OwnEtcd.ProgramsIn(layout).Where(program => isMeant(program.Name))) || stopped;
     }
 
     private static async Task<bool> StopAsync(IEnumerable<ChildProgram> programs) =>
-        (await Task.WhenAll(programs.Select(StopAsync)).ConfigureAwait(false)).Any(stopped => stopped);
+        (await Task.WhenAll(programs.Select(StopAsync))).Any(stopped => stopped);
 
     private static async Task<bool> StopAsync(ChildProgram program)
     {
@@ -36,7 +35,7 @@ internal sealed class LeftProcesses(Layout layout)
             return false;
         }
 
-        await SupervisedProcess.EndAsync(program, process, TimeProvider.System, NullLogger.Instance).ConfigureAwait(false);
+        await SupervisedProcess.EndAsync(program, process, TimeProvider.System, NullLogger.Instance);
         return true;
     }
 

@@ -46,7 +46,7 @@ public static class LogTail
                 position = stream.Length < position ? 0 : position;
                 stream.Seek(position, SeekOrigin.Begin);
                 var buffer = new byte[64 * 1024];
-                read = await stream.ReadAsync(buffer, CancellationToken.None).ConfigureAwait(false);
+                read = await stream.ReadAsync(buffer, CancellationToken.None);
                 position += read;
                 var text = new char[decoder.GetCharCount(buffer, 0, read)];
                 var pieces = (rest + new string(text, 0, decoder.GetChars(buffer, 0, read, text, 0))).Split('\n');

@@ -24,16 +24,16 @@ public sealed class Readiness(Layout layout)
         InstalledPrograms.Link(layout);
         ShellEnvironment.FollowMove(layout);
         WriteEnvironment();
-        await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
+        await new SupervisorControl(layout).StartAsync(cancel);
         var reader = new StatusReader(layout);
-        var status = await WaitForHsmsAsync(reader, cancel).ConfigureAwait(false);
+        var status = await WaitForHsmsAsync(reader, cancel);
         new HsmAddresses(layout).Follow(status.Hsms.ToDictionary(hsm => hsm.Hsm, hsm => hsm.Address));
-        for (var patience = new Patience(ServersWithin); ; await patience.PauseAsync(cancel).ConfigureAwait(false))
+        for (var patience = new Patience(ServersWithin); ; await patience.PauseAsync(cancel))
         {
-            status = await reader.AddServersAsync(status, cancel).ConfigureAwait(false);
+            status = await reader.AddServersAsync(status, cancel);
             if (status.ServersServe || !status.IsServing || patience.IsOver)
             {
-                return await reader.AddEtcdAsync(status, cancel).ConfigureAwait(false);
+                return await reader.AddEtcdAsync(status, cancel);
             }
         }
     }
@@ -41,9 +41,9 @@ public sealed class Readiness(Layout layout)
     private static async Task<DeploymentStatus> WaitForHsmsAsync(StatusReader reader, CancellationToken cancel)
     {
         var startsBefore = new Dictionary<string, int>();
-        for (var patience = new Patience(Within); ; await patience.PauseAsync(cancel).ConfigureAwait(false))
+        for (var patience = new Patience(Within); ; await patience.PauseAsync(cancel))
         {
-            var status = await reader.ReadHsmsAsync(cancel).ConfigureAwait(false);
+            var status = await reader.ReadHsmsAsync(cancel);
             foreach (var hsm in status.Hsms)
             {
                 startsBefore.TryAdd(hsm.Hsm, hsm.Starts);

@@ -23,7 +23,7 @@ public sealed class ServersProcess(Layout layout, ISupervisedService service, IL
         // Open the socket before the service reads any file. So if a command has changed a file and no process listens here yet, the service will still read
         // the changed file.
         using var socket = new SupervisorSocket(layout.ServersSocket, AnswerAsync, log);
-        await Task.WhenAll(socket.ServeAsync(stop.Token), service.RunAsync(stop.Token)).ConfigureAwait(false);
+        await Task.WhenAll(socket.ServeAsync(stop.Token), service.RunAsync(stop.Token));
     }
 
     private async Task<ChildReport[]> AnswerAsync(SupervisorVerb verb, CancellationToken cancel)
@@ -33,6 +33,6 @@ public sealed class ServersProcess(Layout layout, ISupervisedService service, IL
             service.Reload();
         }
 
-        return [.. await service.ReportAsync(cancel).ConfigureAwait(false)];
+        return [.. await service.ReportAsync(cancel)];
     }
 }

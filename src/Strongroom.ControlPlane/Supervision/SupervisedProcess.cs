@@ -41,7 +41,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         while (!stop.IsCancellationRequested)
         {
             var began = time.GetTimestamp();
-            var cause = await RunOnceAsync(stop).ConfigureAwait(false);
+            var cause = await RunOnceAsync(stop);
             if (stop.IsCancellationRequested)
             {
                 break;
@@ -64,7 +64,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         {
             process.AskToEnd();
             using var deadline = new CancellationTokenSource(StopWithin, time);
-            if (await process.WaitAsync(time, deadline.Token).ConfigureAwait(false))
+            if (await process.WaitAsync(time, deadline.Token))
             {
                 return;
             }
@@ -73,7 +73,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         }
 
         process.End();
-        await process.WaitAsync(time, CancellationToken.None).ConfigureAwait(false);
+        await process.WaitAsync(time, CancellationToken.None);
     }
 
     // Returns how the program ended.
@@ -82,20 +82,20 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         using var found = program.Find();
         if (found is null)
         {
-            return await StartAsync(stop).ConfigureAwait(false);
+            return await StartAsync(stop);
         }
 
         if (program.IsReplaceable)
         {
-            await EndAsync(program, found, time, log).ConfigureAwait(false);
-            return await StartAsync(stop).ConfigureAwait(false);
+            await EndAsync(program, found, time, log);
+            return await StartAsync(stop);
         }
 
         _report = _report with { State = ChildState.Running, Pid = found.Id };
         log.TakenOver(program.Name, found.Id);
-        if (!await found.WaitAsync(time, stop).ConfigureAwait(false))
+        if (!await found.WaitAsync(time, stop))
         {
-            await EndAsync(program, found, time, log).ConfigureAwait(false);
+            await EndAsync(program, found, time, log);
         }
 
         return Describe("ended");
@@ -118,7 +118,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         log.Started(program.Name, process.Id);
         try
         {
-            await process.WaitForExitAsync(stop).ConfigureAwait(false);
+            await process.WaitForExitAsync(stop);
         }
         catch (OperationCanceledException)
         {
@@ -126,10 +126,10 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
             using var handle = ProcessHandle.Open(process.Id);
             if (handle is not null)
             {
-                await EndAsync(program, handle, time, log).ConfigureAwait(false);
+                await EndAsync(program, handle, time, log);
             }
 
-            await process.WaitForExitAsync(CancellationToken.None).ConfigureAwait(false);
+            await process.WaitForExitAsync(CancellationToken.None);
         }
 
         return Describe(process.ExitCode > 128 ? $"ended by signal {process.ExitCode - 128}" : $"ended with exit code {process.ExitCode}");

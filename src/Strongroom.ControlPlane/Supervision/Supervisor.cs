@@ -62,13 +62,13 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         var serving = socket.ServeAsync(stop.Token);
         var other = beside is null ? Task.CompletedTask : Task.Run(() => beside(stop.Token), CancellationToken.None);
         var looking = new StillWriters(layout, time, log).RunAsync(() => _shared, () => [.. Children().Select(child => child.Process.Report.Pid)], stop.Token);
-        await Background.RepeatAfterPauseAsync(Interval, time, MaintainAsync, stop.Token).ConfigureAwait(false);
+        await Background.RepeatAfterPauseAsync(Interval, time, MaintainAsync, stop.Token);
         log.SupervisorStops(cause);
-        await Task.WhenAll([serving, looking, other, .. Children().Where(child => !child.IsEtcd).Select(child => child.Run)]).ConfigureAwait(false);
+        await Task.WhenAll([serving, looking, other, .. Children().Where(child => !child.IsEtcd).Select(child => child.Run)]);
 
         // HSMs write until they end, so their etcd must end after them.
-        await stopEtcd.CancelAsync().ConfigureAwait(false);
-        await Task.WhenAll(Children().Select(child => child.Run)).ConfigureAwait(false);
+        await stopEtcd.CancelAsync();
+        await Task.WhenAll(Children().Select(child => child.Run));
         return true;
 
         async Task MaintainAsync(CancellationToken cancel)
@@ -76,7 +76,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
             if (!pidFile.IsInPlace())
             {
                 cause = $"{layout.Root} was removed";
-                await stop.CancelAsync().ConfigureAwait(false);
+                await stop.CancelAsync();
                 return;
             }
 

@@ -26,9 +26,9 @@ public sealed class SupervisorControl(Layout layout)
         Process? started = null;
         try
         {
-            for (var patience = new Patience(StartWithin); !patience.IsOver; await patience.PauseAsync(cancel).ConfigureAwait(false))
+            for (var patience = new Patience(StartWithin); !patience.IsOver; await patience.PauseAsync(cancel))
             {
-                if (await AskToReloadAsync(cancel).ConfigureAwait(false) is { } report)
+                if (await AskToReloadAsync(cancel) is { } report)
                 {
                     return report;
                 }
@@ -67,7 +67,7 @@ public sealed class SupervisorControl(Layout layout)
         if (
             supervisor is null or { Id: 1 }
             || new FileInfo($"/proc/{supervisor.Id}/exe").LinkTarget?.EndsWith(" (deleted)", StringComparison.Ordinal) != true
-            || !await LeavesItsHsmsAsync(cancel).ConfigureAwait(false)
+            || !await LeavesItsHsmsAsync(cancel)
         )
         {
             return;
@@ -75,12 +75,12 @@ public sealed class SupervisorControl(Layout layout)
 
         var isService = ServiceUnit.Of(supervisor.Id) is not null;
         supervisor.End();
-        await supervisor.WaitAsync(TimeProvider.System, cancel).ConfigureAwait(false);
+        await supervisor.WaitAsync(TimeProvider.System, cancel);
 
         // systemd starts its service again itself. Wait for that. A supervisor that is started by a command would take the service's place.
-        for (var patience = new Patience(StartWithin); isService && !patience.IsOver; await patience.PauseAsync(cancel).ConfigureAwait(false))
+        for (var patience = new Patience(StartWithin); isService && !patience.IsOver; await patience.PauseAsync(cancel))
         {
-            isService = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel).ConfigureAwait(false) is null;
+            isService = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is null;
         }
     }
 
@@ -89,21 +89,21 @@ public sealed class SupervisorControl(Layout layout)
     public async Task<bool> YieldToServiceAsync(CancellationToken cancel)
     {
         using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
-        if (supervisor is null || ServiceUnit.Of(supervisor.Id) is not null || !await LeavesItsHsmsAsync(cancel).ConfigureAwait(false))
+        if (supervisor is null || ServiceUnit.Of(supervisor.Id) is not null || !await LeavesItsHsmsAsync(cancel))
         {
             return false;
         }
 
         supervisor.End();
-        return await supervisor.WaitAsync(TimeProvider.System, cancel).ConfigureAwait(false);
+        return await supervisor.WaitAsync(TimeProvider.System, cancel);
     }
 
     /// <summary>Whether a supervisor answers now or within <paramref name="within"/>. systemd needs a moment to start one again.</summary>
     public async Task<bool> AnswersAsync(TimeSpan within, CancellationToken cancel)
     {
-        for (var patience = new Patience(within); ; await patience.PauseAsync(cancel).ConfigureAwait(false))
+        for (var patience = new Patience(within); ; await patience.PauseAsync(cancel))
         {
-            var answers = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel).ConfigureAwait(false) is not null;
+            var answers = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is not null;
             if (answers || patience.IsOver)
             {
                 return answers;
@@ -117,13 +117,13 @@ public sealed class SupervisorControl(Layout layout)
     /// </summary>
     /// <exception cref="ControlPlaneException">No supervisor answers.</exception>
     public async Task ReloadAsync(CancellationToken cancel) =>
-        _ = await AskToReloadAsync(cancel).ConfigureAwait(false) ?? throw new ControlPlaneException($"The supervisor of {layout.Root} does not answer.");
+        _ = await AskToReloadAsync(cancel) ?? throw new ControlPlaneException($"The supervisor of {layout.Root} does not answer.");
 
     /// <summary>Stops the supervisor and everything that it runs, and processes that a killed supervisor has left. Returns false if nothing ran.</summary>
     public async Task<bool> StopAsync(CancellationToken cancel)
     {
         var ran = false;
-        if (await FindAsync(cancel).ConfigureAwait(false) is { } supervisor)
+        if (await FindAsync(cancel) is { } supervisor)
         {
             using (supervisor)
             {
@@ -131,16 +131,16 @@ public sealed class SupervisorControl(Layout layout)
                 supervisor.AskToEnd();
                 using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
                 deadline.CancelAfter(StopWithin);
-                if (!await supervisor.WaitAsync(TimeProvider.System, deadline.Token).ConfigureAwait(false))
+                if (!await supervisor.WaitAsync(TimeProvider.System, deadline.Token))
                 {
                     cancel.ThrowIfCancellationRequested();
                     supervisor.End();
-                    await supervisor.WaitAsync(TimeProvider.System, cancel).ConfigureAwait(false);
+                    await supervisor.WaitAsync(TimeProvider.System, cancel);
                 }
             }
         }
 
-        return await new LeftProcesses(layout).StopAsync(_ => true).ConfigureAwait(false) || ran;
+        return await new LeftProcesses(layout).StopAsync(_ => true) || ran;
     }
 
     /// <summary>
@@ -148,9 +148,9 @@ public sealed class SupervisorControl(Layout layout)
     /// </summary>
     public async Task RestartAsync(string hsm, CancellationToken cancel)
     {
-        var before = Find(await StartAsync(cancel).ConfigureAwait(false));
+        var before = Find(await StartAsync(cancel));
         using var process = ProcessHandle.Open(before.Pid);
-        if (process is null || Find(await ReportAsync().ConfigureAwait(false)) != before)
+        if (process is null || Find(await ReportAsync()) != before)
         {
             return; // the supervisor is about to start it, or has just done so
         }
@@ -158,8 +158,8 @@ public sealed class SupervisorControl(Layout layout)
         process.AskToEnd();
         for (
             var patience = new Patience(StopWithin);
-            Find(await ReportAsync().ConfigureAwait(false)).Starts == before.Starts;
-            await patience.PauseAsync(cancel).ConfigureAwait(false)
+            Find(await ReportAsync()).Starts == before.Starts;
+            await patience.PauseAsync(cancel)
         )
         {
             if (patience.IsOver)
@@ -173,22 +173,22 @@ public sealed class SupervisorControl(Layout layout)
             Array.Find(children, child => child.Name == hsm) ?? throw new ControlPlaneException($"The supervisor of {layout.Root} does not run {hsm}.");
 
         async Task<ChildReport[]> ReportAsync() =>
-            await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel).ConfigureAwait(false) ?? await StartAsync(cancel).ConfigureAwait(false);
+            await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) ?? await StartAsync(cancel);
     }
 
     /// <summary>Waits until HSMs or members of etcd that strongroom.json no longer lists have stopped.</summary>
     public async Task DropAsync(IReadOnlyCollection<string> hsms, CancellationToken cancel)
     {
         ChildReport[]? children = null;
-        for (var patience = new Patience(StopWithin); !patience.IsOver; await patience.PauseAsync(cancel).ConfigureAwait(false))
+        for (var patience = new Patience(StopWithin); !patience.IsOver; await patience.PauseAsync(cancel))
         {
             if (PidFile.Holder(layout) is null)
             {
-                await new LeftProcesses(layout).StopAsync(hsms.Contains).ConfigureAwait(false);
+                await new LeftProcesses(layout).StopAsync(hsms.Contains);
                 return;
             }
 
-            children = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Reload, cancel).ConfigureAwait(false) ?? children;
+            children = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Reload, cancel) ?? children;
             if (children is not null && !children.Any(child => hsms.Contains(child.Name)))
             {
                 return;
@@ -201,23 +201,23 @@ public sealed class SupervisorControl(Layout layout)
         }
 
         // A supervisor of an older release can only add HSMs. So stop everything and start the remaining HSMs again.
-        await StopAsync(cancel).ConfigureAwait(false);
-        await StartAsync(cancel).ConfigureAwait(false);
+        await StopAsync(cancel);
+        await StartAsync(cancel);
     }
 
     // Whether the HSMs continue when the supervisor is ended. In earlier releases, the supervisor has no separate process for its servers, and its HSMs would
     // end with it.
     private async Task<bool> LeavesItsHsmsAsync(CancellationToken cancel) =>
-        await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel).ConfigureAwait(false) is { } children
+        await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is { } children
         && children.Any(child => child.Name == ServersProgram.Name);
 
     // The servers must read changed files again too. If they do not answer because they are just starting, they have not read any files yet.
     private async Task<ChildReport[]?> AskToReloadAsync(CancellationToken cancel)
     {
-        var report = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Reload, cancel).ConfigureAwait(false);
+        var report = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Reload, cancel);
         if (report is not null)
         {
-            await SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Reload, cancel).ConfigureAwait(false);
+            await SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Reload, cancel);
         }
 
         return report;
@@ -227,7 +227,7 @@ public sealed class SupervisorControl(Layout layout)
     // has no socket yet, so it is found by its command line.
     private async Task<ProcessHandle?> FindAsync(CancellationToken cancel)
     {
-        for (var patience = new Patience(StartWithin); ; await patience.PauseAsync(cancel).ConfigureAwait(false))
+        for (var patience = new Patience(StartWithin); ; await patience.PauseAsync(cancel))
         {
             if (
                 (

@@ -33,16 +33,15 @@ internal sealed class SupervisorSocket : IDisposable
         {
             try
             {
-                using var connection = await _listener.AcceptAsync(stop).ConfigureAwait(false);
+                using var connection = await _listener.AcceptAsync(stop);
                 using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
                 deadline.CancelAfter(AnswerWithin);
                 var verb = new byte[1];
-                if (await connection.ReceiveAsync(verb, deadline.Token).ConfigureAwait(false) == 1)
+                if (await connection.ReceiveAsync(verb, deadline.Token) == 1)
                 {
-                    var answer = await _answer((SupervisorVerb)verb[0], deadline.Token).ConfigureAwait(false);
+                    var answer = await _answer((SupervisorVerb)verb[0], deadline.Token);
                     await connection
-                        .SendAsync(JsonSerializer.SerializeToUtf8Bytes(answer, DeploymentJson.Default.ChildReportArray), deadline.Token)
-                        .ConfigureAwait(false);
+                        .SendAsync(JsonSerializer.SerializeToUtf8Bytes(answer, DeploymentJson.Default.ChildReportArray), deadline.Token);
                 }
             }
             catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -73,10 +72,10 @@ internal sealed class SupervisorSocket : IDisposable
         deadline.CancelAfter(AnswerWithin);
         try
         {
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), deadline.Token).ConfigureAwait(false);
-            await socket.SendAsync(new[] { (byte)verb }, deadline.Token).ConfigureAwait(false);
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), deadline.Token);
+            await socket.SendAsync(new[] { (byte)verb }, deadline.Token);
             using var stream = new NetworkStream(socket);
-            return await JsonSerializer.DeserializeAsync(stream, DeploymentJson.Default.ChildReportArray, deadline.Token).ConfigureAwait(false);
+            return await JsonSerializer.DeserializeAsync(stream, DeploymentJson.Default.ChildReportArray, deadline.Token);
         }
         catch (Exception error)
             when (error is SocketException or IOException or JsonException || (error is OperationCanceledException && !cancel.IsCancellationRequested))

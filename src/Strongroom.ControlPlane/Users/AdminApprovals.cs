@@ -12,21 +12,19 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
     /// <summary>How many admins must approve the operation. 0 and 1 mean that no approvals are needed.</summary>
     public async Task<int> CountAsync(CancellationToken cancel)
     {
-        var settings = await client.GetQuorumSettingsAsync(cancel).ConfigureAwait(false);
+        var settings = await client.GetQuorumSettingsAsync(cancel);
         return (int)(service == QuorumService.User ? settings.User : settings.Cluster);
     }
 
     /// <summary>Writes the token file that the admins sign.</summary>
     /// <param name="file">The file to write. An existing file is replaced.</param>
     /// <param name="change">The only change that the admins approve with this file.</param>
-    /// <param name="cancel">Stops waiting.</param>
     public async Task RequestAsync(string file, ApprovedChange change, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(change);
-        var approvalData = await GenerateAsync(change, cancel).ConfigureAwait(false);
+        var approvalData = await GenerateAsync(change, cancel);
         await QuorumTokenFile
-            .WriteAsync(file, QuorumTokenFile.New(service == QuorumService.User ? "user-management" : "cluster-management", approvalData), cancel)
-            .ConfigureAwait(false);
+            .WriteAsync(file, QuorumTokenFile.New(service == QuorumService.User ? "user-management" : "cluster-management", approvalData), cancel);
     }
 
     /// <summary>Sends the signed file to the HSM. One such operation is then allowed in this login.</summary>
@@ -41,12 +39,12 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
     {
         try
         {
-            return await client.GenerateQuorumTokenAsync(change.Operation, change.Target, change.Role, cancel).ConfigureAwait(false);
+            return await client.GenerateQuorumTokenAsync(change.Operation, change.Target, change.Role, cancel);
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {
             // During an upgrade of the cluster, an HSM may still have an earlier release. The tokens of such an HSM name only the service.
-            return await client.GenerateQuorumTokenAsync(service, key: null, cancel).ConfigureAwait(false);
+            return await client.GenerateQuorumTokenAsync(service, key: null, cancel);
         }
     }
 }

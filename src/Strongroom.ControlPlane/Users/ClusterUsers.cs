@@ -11,14 +11,14 @@ public sealed class ClusterUsers(HsmClient client) : IAsyncDisposable
 {
     /// <summary>Works without a login. Then only <see cref="ListAsync"/> is possible.</summary>
     public static async Task<ClusterUsers> AnonymousAsync(ClusterControl clusters, DeployedCluster cluster, CancellationToken cancel) =>
-        new(await clusters.ConnectAsync(cluster, cancel).ConfigureAwait(false));
+        new(await clusters.ConnectAsync(cluster, cancel));
 
     /// <summary>The approvals of other admins for one change of users.</summary>
     public AdminApprovals Approvals => new(client, QuorumService.User);
 
     public async Task<UserDescription[]> ListAsync(CancellationToken cancel) =>
         [
-            .. (await client.ListUsersAsync(cancel).ConfigureAwait(false)).Select(user => new UserDescription(
+            .. (await client.ListUsersAsync(cancel)).Select(user => new UserDescription(
                 user.Name,
                 RoleName.Of((Role)user.Role),
                 user.Locked

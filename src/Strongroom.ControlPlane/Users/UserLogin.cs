@@ -15,7 +15,6 @@ public static class UserLogin
     /// <param name="name">The user's name.</param>
     /// <param name="passwords">The passwords to try, one after the other. If the last one is refused, its error is thrown.</param>
     /// <param name="sign">Signs a challenge. Called if the user has a second factor.</param>
-    /// <param name="cancel">Cancels the login.</param>
     public static async Task<HsmClient> LoginAsync(
         ClusterControl clusters,
         DeployedCluster cluster,
@@ -26,11 +25,11 @@ public static class UserLogin
         CancellationToken cancel
     )
     {
-        var client = await clusters.ConnectAsync(cluster, cancel).ConfigureAwait(false);
+        var client = await clusters.ConnectAsync(cluster, cancel);
         var type = role == Role.Admin ? UserType.So : UserType.User;
         try
         {
-            var hasSecondFactor = (await client.ListUsersAsync(cancel).ConfigureAwait(false)).Any(user =>
+            var hasSecondFactor = (await client.ListUsersAsync(cancel)).Any(user =>
                 user.MultiFactor && user.Role == (ulong)role && string.Equals(user.Name, name, StringComparison.OrdinalIgnoreCase)
             );
             for (var i = 0; ; i++)
@@ -39,14 +38,13 @@ public static class UserLogin
                 {
                     if (hasSecondFactor)
                     {
-                        var challenge = await client.BeginMfaLoginAsync(type, name, cancel).ConfigureAwait(false);
+                        var challenge = await client.BeginMfaLoginAsync(type, name, cancel);
                         await client
-                            .LoginWithMfaAsync(type, name, passwords[i], challenge, await sign(challenge).ConfigureAwait(false), cancel)
-                            .ConfigureAwait(false);
+                            .LoginWithMfaAsync(type, name, passwords[i], challenge, await sign(challenge), cancel);
                     }
                     else
                     {
-                        await client.LoginAsync(type, name, passwords[i], cancel).ConfigureAwait(false);
+                        await client.LoginAsync(type, name, passwords[i], cancel);
                     }
 
                     return client;
@@ -56,7 +54,7 @@ public static class UserLogin
         }
         catch
         {
-            await client.DisposeAsync().ConfigureAwait(false);
+            await client.DisposeAsync();
             throw;
         }
     }

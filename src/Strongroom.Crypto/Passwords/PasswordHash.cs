@@ -19,7 +19,6 @@ public static class PasswordHash
     /// <summary>Hashes a new password with a new salt.</summary>
     /// <param name="password">UTF-8. The caller must clear it.</param>
     /// <param name="fips">Whether the cluster is in FIPS mode.</param>
-    /// <param name="cancel">Stops waiting for the limit.</param>
     /// <returns>The record to store.</returns>
     public static ValueTask<byte[]> CreateAsync(ReadOnlyMemory<byte> password, bool fips, CancellationToken cancel = default) =>
         CreateAsync(password, PasswordCost.Login, fips, cancel);
@@ -28,7 +27,6 @@ public static class PasswordHash
     /// <param name="password">UTF-8. The caller must clear it.</param>
     /// <param name="cost">How expensive each guess is.</param>
     /// <param name="fips">Whether the cluster is in FIPS mode.</param>
-    /// <param name="cancel">Stops waiting for the limit.</param>
     /// <returns>The record to store.</returns>
     public static async ValueTask<byte[]> CreateAsync(ReadOnlyMemory<byte> password, PasswordCost cost, bool fips, CancellationToken cancel = default)
     {
@@ -40,7 +38,6 @@ public static class PasswordHash
     /// <summary>Checks a password against a record. The comparison takes constant time.</summary>
     /// <param name="password">UTF-8. The caller must clear it.</param>
     /// <param name="record">From <see cref="CreateAsync"/>.</param>
-    /// <param name="cancel">Stops waiting for the limit.</param>
     /// <exception cref="CryptoException">The record is malformed.</exception>
     public static async ValueTask<bool> VerifyAsync(ReadOnlyMemory<byte> password, ReadOnlyMemory<byte> record, CancellationToken cancel = default)
     {
@@ -58,7 +55,6 @@ public static class PasswordHash
     /// <param name="password">UTF-8. The caller must clear it.</param>
     /// <param name="parameters">Generated once for each passphrase, and stored beside the data that the key encrypts.</param>
     /// <param name="length">Length of the key, in bytes.</param>
-    /// <param name="cancel">Stops waiting for the limit.</param>
     public static async ValueTask<SecretBuffer> DeriveKeyAsync(
         ReadOnlyMemory<byte> password,
         PasswordParameters parameters,

@@ -71,8 +71,7 @@ public sealed class AuditLog : IAsyncDisposable
                         Subject = AuditSubject.Hsm,
                         Detail = options.Version.Length > 0 ? $"version {options.Version}" : null,
                     }
-                )
-                .ConfigureAwait(false);
+                );
             return log;
         }
         catch
@@ -182,8 +181,8 @@ public sealed class AuditLog : IAsyncDisposable
     /// <param name="after">0, or the last number of the previous page.</param>
     public async Task<AuditListing> ListAsync(uint after, CancellationToken cancel)
     {
-        var newest = await SignHeadAsync(cancel).ConfigureAwait(false) ?? throw new AuditFailedException("the log has no head");
-        return await _reader.ListAsync(newest, after, cancel).ConfigureAwait(false);
+        var newest = await SignHeadAsync(cancel) ?? throw new AuditFailedException("the log has no head");
+        return await _reader.ListAsync(newest, after, cancel);
     }
 
     /// <summary>Reads a part of a segment. For the open segment, it returns what is already in the kernel.</summary>
@@ -201,18 +200,17 @@ public sealed class AuditLog : IAsyncDisposable
             return;
         }
 
-        await _stop.CancelAsync().ConfigureAwait(false);
-        await _keeping.ConfigureAwait(false);
+        await _stop.CancelAsync();
+        await _keeping;
         try
         {
             _writer.Append(new AuditEvent { Operation = AuditOperation.Stop, Subject = AuditSubject.Hsm });
-            await SignHeadAsync(CancellationToken.None).ConfigureAwait(false);
+            await SignHeadAsync(CancellationToken.None);
             await _sync
                 .WaitAsync(
                     _writer.Append(new ClosingRecord(Stopped: true, _options.Clock.GetUtcNow()), (to, at, _, r) => RecordWriter.Closing(to.AsSpan(at), r))
-                )
-                .ConfigureAwait(false);
-            await _heads.KeepAsync(CancellationToken.None).ConfigureAwait(false);
+                );
+            await _heads.KeepAsync(CancellationToken.None);
         }
         catch (AuditFailedException e)
         {
@@ -272,8 +270,8 @@ public sealed class AuditLog : IAsyncDisposable
         {
             try
             {
-                await _wake.WaitAsync(_options.HeadInterval, _stop.Token).ConfigureAwait(false);
-                await TickAsync().ConfigureAwait(false);
+                await _wake.WaitAsync(_options.HeadInterval, _stop.Token);
+                await TickAsync();
             }
             catch (OperationCanceledException) when (_stop.IsCancellationRequested)
             {
@@ -298,17 +296,17 @@ public sealed class AuditLog : IAsyncDisposable
         _writer.Flush(); // also writes what an earlier attempt could not write
         _directory.Look();
         _writer.PrepareNext();
-        await MakeRoomAsync().ConfigureAwait(false);
-        await SignHeadAsync(_stop.Token).ConfigureAwait(false);
+        await MakeRoomAsync();
+        await SignHeadAsync(_stop.Token);
         if (_storing.IsCompleted)
         {
             _storing = _heads.KeepAsync(_stop.Token);
         }
 
-        await _sync.WaitAsync(_writer.Appended).ConfigureAwait(false);
+        await _sync.WaitAsync(_writer.Appended);
         _alarms.Raise();
         _alarms.LogRefusals(Interlocked.Read(ref _refused));
-        await CutExpiredAsync().ConfigureAwait(false);
+        await CutExpiredAsync();
         while (_options.Compress && !_stop.IsCancellationRequested && _directory.CompressOne()) { }
     }
 
@@ -316,7 +314,7 @@ public sealed class AuditLog : IAsyncDisposable
     {
         if (_options.Keep is { } keep && _directory.Expired(newest => _passed.IsOver(newest + keep, keep), _options.Clock.GetUtcNow()) is { } cut)
         {
-            await CutAsync(cut).ConfigureAwait(false);
+            await CutAsync(cut);
         }
     }
 
@@ -331,13 +329,13 @@ public sealed class AuditLog : IAsyncDisposable
         var tooMuch = _writer.ReadUsage().Used - (long)(_options.Capacity * MostTaken);
         if (tooMuch > 0 && _directory.Oldest(tooMuch, _options.Forwarded(), _options.Clock.GetUtcNow()) is { } read)
         {
-            await CutAsync(read).ConfigureAwait(false);
+            await CutAsync(read);
             _writer.PrepareNext();
         }
 
         while (_writer.LacksNext && _directory.Oldest(1, ulong.MaxValue, _options.Clock.GetUtcNow()) is { } oldest)
         {
-            await CutAsync(oldest).ConfigureAwait(false);
+            await CutAsync(oldest);
             _writer.PrepareNext();
         }
     }
@@ -354,8 +352,8 @@ public sealed class AuditLog : IAsyncDisposable
                 Detail = string.Create(CultureInfo.InvariantCulture, $"up to {cut.Through}: {cut.Reason}"),
             }
         );
-        await SignHeadAsync(_stop.Token).ConfigureAwait(false);
-        await _sync.WaitAsync(_writer.Appended).ConfigureAwait(false);
+        await SignHeadAsync(_stop.Token);
+        await _sync.WaitAsync(_writer.Appended);
         _directory.Remove(cut.Segment);
     }
 }

@@ -13,7 +13,7 @@ internal sealed class ClusterHeadKeeper(ClusterView state, Committer committer, 
     public async Task KeepAsync(AuditHead head, CancellationToken cancel)
     {
         Change change = Change.Put(AuditHeadRecord.PathOf(hsm), AuditHeadRecord.Write(head));
-        CommitResult<bool> kept = await committer.CommitAsync(_ => Proposal.Write(true, change), cancel).ConfigureAwait(false);
+        CommitResult<bool> kept = await committer.CommitAsync(_ => Proposal.Write(true, change), cancel);
         if (kept.Status != ChangeStatus.Committed)
         {
             throw new StoreException("the store did not confirm that it has stored the head");

@@ -20,7 +20,7 @@ internal sealed class LogHeads(AuditOptions options, IAuditSigner signer, IAudit
     /// <returns>The newest head. This is the previous head if no event was logged since.</returns>
     public async Task<AuditHead?> SignAsync(CancellationToken cancel)
     {
-        await _signing.WaitAsync(cancel).ConfigureAwait(false);
+        await _signing.WaitAsync(cancel);
         try
         {
             return _newest?.Sequence == writer.LastSequence ? _newest : _newest = Sign();
@@ -41,7 +41,7 @@ internal sealed class LogHeads(AuditOptions options, IAuditSigner signer, IAudit
 
         try
         {
-            await keeper.KeepAsync(head, cancel).ConfigureAwait(false);
+            await keeper.KeepAsync(head, cancel);
             _kept = head;
         }
         catch (Exception e) when (e is not OutOfMemoryException)

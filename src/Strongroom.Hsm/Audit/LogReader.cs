@@ -21,7 +21,7 @@ internal sealed class LogReader(string directory, LogWriter writer)
         var certificates = Path.Combine(directory, LogFiles.Certificates);
         return new AuditListing(
             newest,
-            File.Exists(certificates) ? await File.ReadAllTextAsync(certificates, cancel).ConfigureAwait(false) : "",
+            File.Exists(certificates) ? await File.ReadAllTextAsync(certificates, cancel) : "",
             [.. numbers.Take(SegmentsPerPage).Select(n => Describe(n, n == current ? written : null)).OfType<AuditSegment>()],
             numbers.Count > SegmentsPerPage
         );

@@ -20,8 +20,7 @@ internal sealed partial class Accounts
                     : user.MultiFactor && !user.TokenKey.Span.SequenceEqual(key.Span) ? Refuse(Refusals.TokenKeyDiffers)
                     : Write(user with { TokenKey = key, Approves = true }),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return registered.WithoutValue();
     }
 
@@ -33,7 +32,6 @@ internal sealed partial class Accounts
     /// <param name="changeQuorum">Whether the key is also used for approvals.</param>
     /// <param name="password">A new password, if it is to change too; else null.</param>
     /// <param name="keeps">A login of this user that must not end; null: all end.</param>
-    /// <param name="cancel">Cancels the change.</param>
     /// <returns>The user with the new credentials.</returns>
     public async ValueTask<Outcome<UserRecord>> ChangeMfaAsync(
         Mandate mandate,
@@ -56,7 +54,7 @@ internal sealed partial class Accounts
             return bad.Cause;
         }
 
-        byte[]? hash = password is { } fresh ? await HashAsync(fresh, cancel).ConfigureAwait(false) : null;
+        byte[]? hash = password is { } fresh ? await HashAsync(fresh, cancel) : null;
         ulong generation = Draw();
         keeps?.GoOnWith(generation);
         return await committer
@@ -83,8 +81,7 @@ internal sealed partial class Accounts
                         }
                     ),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
     }
 
     /// <summary>Returns the admin or crypto-user with this name, or null.</summary>

@@ -50,8 +50,7 @@ internal sealed partial class Accounts
                     : NeededForQuorum(view, current) is { } needed ? Refuse(needed)
                     : Write(current with { Generation = Draw() }),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         if (!closed.IsOk)
         {
             return closed.Cause;
@@ -62,8 +61,7 @@ internal sealed partial class Accounts
         {
             ObjectHandle[] handles = [.. _objects.HandlesOf(user.Id)];
             Outcome<(int Given, bool IsDeleted)> step = await committer
-                .TryAsync(mandate, view => ProposeNewOwner(view, user, heir, handles), cancel)
-                .ConfigureAwait(false);
+                .TryAsync(mandate, view => ProposeNewOwner(view, user, heir, handles), cancel);
             if (!step.IsOk)
             {
                 return step.Cause;

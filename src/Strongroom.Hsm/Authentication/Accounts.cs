@@ -46,7 +46,6 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
     /// <param name="password">The given password.</param>
     /// <param name="factor">The given second factor, if any.</param>
     /// <param name="attempt">The tag of the attempt (<see cref="LoginAttempts"/>); 0 if it has none.</param>
-    /// <param name="cancel">Cancels the check.</param>
     public async ValueTask<Outcome<UserRecord>> AuthenticateAsync(
         Role role,
         string name,
@@ -58,7 +57,7 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
     {
         if (_users.Find(role, name) is not { } user)
         {
-            await PasswordHash.VerifyAsync(password, await _nobody.Value.ConfigureAwait(false), cancel).ConfigureAwait(false);
+            await PasswordHash.VerifyAsync(password, await _nobody.Value, cancel);
             return Refusals.PinWrong;
         }
 
@@ -73,9 +72,9 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
             return otherWay;
         }
 
-        bool right = factor.Holds(user) & await PasswordHash.VerifyAsync(password, user.PasswordHash, cancel).ConfigureAwait(false);
+        bool right = factor.Holds(user) & await PasswordHash.VerifyAsync(password, user.PasswordHash, cancel);
         // Wrong passwords that other HSMs have counted meanwhile must be included.
-        if (right && !state.Membership.IsAlone && await committer.TryLookAsync(cancel).ConfigureAwait(false) is { IsOk: false } away)
+        if (right && !state.Membership.IsAlone && await committer.TryLookAsync(cancel) is { IsOk: false } away)
         {
             return away.Cause;
         }
@@ -88,8 +87,7 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
         Outcome<UserRecord> counted = await CommitAsync(
                 view => Unchanged(user) is { } current ? _lockout.Count(view, current, right, attempt) : Refuse(Refusals.PinWrong),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         if (counted.Cause == Refusals.StoreFull || counted.Cause == Refusals.StoreBusy || counted.Cause == Refusals.CommitUnknown)
         {
             _uncounted[user.Id] = true;
@@ -121,7 +119,7 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
             return bad;
         }
 
-        byte[] hash = await HashAsync(password, cancel).ConfigureAwait(false);
+        byte[] hash = await HashAsync(password, cancel);
         var user = new UserRecord(DrawId(), normal.Value, role, hash, Draw());
         Outcome<UserRecord> created = await committer
             .TryAsync(
@@ -131,8 +129,7 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
                     : _users.Count >= MaxUsers ? Refuse(Refusals.TooManyUsers)
                     : Write(user),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return created.WithoutValue();
     }
 
@@ -160,8 +157,7 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
                     : NeededForQuorum(view, current) is { } needed ? Refuse(needed)
                     : Write(current with { Generation = Draw() }),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         if (!closed.IsOk)
         {
             return closed.Cause;
@@ -176,8 +172,7 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
                     : NeededForQuorum(view, current) is { } needed ? Refuse(needed)
                     : Proposal.Write<Outcome<UserRecord>>(current, Change.Delete(path)),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return deleted.WithoutValue();
     }
 
@@ -188,7 +183,6 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
     /// <param name="password">The new password.</param>
     /// <param name="withdrawn">The functions for which the user's public key can no longer be used.</param>
     /// <param name="keeps">A login of this user that must not end; null: all end.</param>
-    /// <param name="cancel">Cancels the change.</param>
     /// <returns>The user with the new credentials.</returns>
     public async ValueTask<Outcome<UserRecord>> ChangePasswordAsync(
         Mandate mandate,
@@ -211,7 +205,7 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
             return bad.Cause;
         }
 
-        byte[] hash = await HashAsync(password, cancel).ConfigureAwait(false);
+        byte[] hash = await HashAsync(password, cancel);
         ulong generation = Draw();
         keeps?.GoOnWith(generation);
         return await committer
@@ -232,8 +226,7 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
                         }
                     ),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
     }
 
     /// <summary>
@@ -247,7 +240,7 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
             return Refusals.AlreadyActive;
         }
 
-        if (!await PasswordHash.VerifyAsync(code, unactivated.PasswordHash, cancel).ConfigureAwait(false))
+        if (!await PasswordHash.VerifyAsync(code, unactivated.PasswordHash, cancel))
         {
             return Refusals.CodeWrong;
         }
@@ -257,7 +250,7 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
             return bad;
         }
 
-        byte[] hash = await HashAsync(password, cancel).ConfigureAwait(false);
+        byte[] hash = await HashAsync(password, cancel);
         var admin = new UserRecord(DrawId(), unactivated.Name, Role.Admin, hash, Draw());
         Outcome<UserRecord> activated = await CommitAsync(
                 _ =>
@@ -265,8 +258,7 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
                         ? Refuse(Refusals.AlreadyActive)
                         : Proposal.Write<Outcome<UserRecord>>(admin, Change.Delete(unactivated.Path), Change.Put(admin.Path, admin.Write())),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return activated.WithoutValue();
     }
 

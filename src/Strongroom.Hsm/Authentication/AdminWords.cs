@@ -19,7 +19,6 @@ internal sealed class AdminWords(Accounts accounts, ClusterView state)
     /// <summary>Returns a permission if enough different admins approve a statement: as many as changes of the cluster need.</summary>
     /// <param name="words">The admins' credentials.</param>
     /// <param name="statement">The statement in one line. A second factor signs its SHA-256.</param>
-    /// <param name="cancel">Cancels the check.</param>
     public async ValueTask<Outcome<Mandate>> ProveAsync(IReadOnlyList<AdminWord> words, string statement, CancellationToken cancel)
     {
         byte[] said = new byte[SignerKey.ValueSize];
@@ -35,8 +34,7 @@ internal sealed class AdminWords(Accounts accounts, ClusterView state)
 
             SecondFactor factor = word.Signature.IsEmpty ? SecondFactor.NotShown : SecondFactor.Of(said, word.Signature);
             Outcome<UserRecord> proven = await accounts
-                .AuthenticateAsync(Role.Admin, name.Value, word.Password, factor, attempt: 0, cancel)
-                .ConfigureAwait(false);
+                .AuthenticateAsync(Role.Admin, name.Value, word.Password, factor, attempt: 0, cancel);
             if (!proven.IsOk)
             {
                 return proven.Cause == Refusals.MfaNeeded

@@ -47,11 +47,11 @@ internal sealed partial class LoginService
             return split.Cause;
         }
 
-        await caller.LoginGate.WaitAsync(cancel).ConfigureAwait(false);
+        await caller.LoginGate.WaitAsync(cancel);
         try
         {
             bool isLive = caller.Challenges.Take(ChallengePurpose.MfaLogin, UserRecord.PathOf(role, split.Value.Name), challenge.Span, clock.Now.SinceBoot);
-            return await FreshAsync(caller, role, pin, SecondFactor.Of(isLive ? challenge : default, signature), request: 0, cancel).ConfigureAwait(false);
+            return await FreshAsync(caller, role, pin, SecondFactor.Of(isLive ? challenge : default, signature), request: 0, cancel);
         }
         finally
         {
@@ -100,8 +100,7 @@ internal sealed partial class LoginService
         Login? keeps = login!.User == user.Id ? login : null;
         Outcome<UserRecord> changed = await gate.RunAsync(caller, permission, mandate =>
                 accounts.ChangeMfaAsync(mandate, name, role, change.Key, change.ChangeQuorum, change.Password, keeps, cancel)
-            )
-            .ConfigureAwait(false);
+            );
 
         // If the caller has logged out meanwhile, it stays logged out.
         _ =

@@ -40,13 +40,12 @@ internal sealed partial class LoginService(
             return Refusals.NotActive;
         }
 
-        await caller.LoginGate.WaitAsync(cancel).ConfigureAwait(false);
+        await caller.LoginGate.WaitAsync(cancel);
         try
         {
             return type == LoginType.ContextSpecific
-                ? await AgainAsync(caller, pin, request, cancel).ConfigureAwait(false)
-                : await FreshAsync(caller, type == LoginType.User ? Role.CryptoUser : Role.Admin, pin, SecondFactor.NotShown, request, cancel)
-                    .ConfigureAwait(false);
+                ? await AgainAsync(caller, pin, request, cancel)
+                : await FreshAsync(caller, type == LoginType.User ? Role.CryptoUser : Role.Admin, pin, SecondFactor.NotShown, request, cancel);
         }
         finally
         {
@@ -91,10 +90,10 @@ internal sealed partial class LoginService(
     /// </summary>
     public async ValueTask<Outcome> SetPinAsync(CallingInstance caller, ReadOnlyMemory<byte> oldPin, ReadOnlyMemory<byte> newPin, CancellationToken cancel)
     {
-        await caller.LoginGate.WaitAsync(cancel).ConfigureAwait(false);
+        await caller.LoginGate.WaitAsync(cancel);
         try
         {
-            return await SetOwnPinAsync(caller, oldPin, newPin, cancel).ConfigureAwait(false);
+            return await SetOwnPinAsync(caller, oldPin, newPin, cancel);
         }
         finally
         {
@@ -106,7 +105,7 @@ internal sealed partial class LoginService(
     {
         if (logins.Current(caller) is not { } login)
         {
-            return await SetPinOfAsync(caller, oldPin, newPin, cancel).ConfigureAwait(false);
+            return await SetPinOfAsync(caller, oldPin, newPin, cancel);
         }
 
         Outcome<ReadOnlyMemory<byte>> oldPassword = PasswordOf(oldPin, login);
@@ -116,8 +115,7 @@ internal sealed partial class LoginService(
             return (oldPassword.Cause ?? newPassword.Cause)!;
         }
 
-        Outcome<UserRecord> proven = await AuthenticateAsync(caller, login.Role, login.Name, oldPassword.Value, SecondFactor.NotAsked, request: 0, cancel)
-            .ConfigureAwait(false);
+        Outcome<UserRecord> proven = await AuthenticateAsync(caller, login.Role, login.Name, oldPassword.Value, SecondFactor.NotAsked, request: 0, cancel);
         if (!proven.IsOk)
         {
             return proven.WithoutValue();
@@ -127,8 +125,7 @@ internal sealed partial class LoginService(
                 caller,
                 login.Role == Role.Admin ? Permission.ChangePasswords : Permission.ChangeOwnPassword,
                 mandate => accounts.ChangePasswordAsync(mandate, login.Name, login.Role, newPassword.Value, KeyServices.None, keeps: login, cancel)
-            )
-            .ConfigureAwait(false);
+            );
 
         // If the caller has logged out meanwhile, it stays logged out.
         _ = changed.IsOk && Logins.Begin(caller, new Login(login.User, login.Name, login.Role, changed.Value.Generation, clock.Now), before: login);
@@ -156,8 +153,7 @@ internal sealed partial class LoginService(
                 SecondFactor.NotShown,
                 request: 0,
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         if (!proven.IsOk)
         {
             return proven.WithoutValue();
@@ -171,7 +167,6 @@ internal sealed partial class LoginService(
             : (
                 await accounts
                     .ChangePasswordAsync(gate.Admit(user), user.Name, user.Role, newPassword.Value, KeyServices.None, keeps: null, cancel)
-                    .ConfigureAwait(false)
             ).WithoutValue();
     }
 
@@ -227,7 +222,7 @@ internal sealed partial class LoginService(
             return Refusals.ReadOnlySessionsOpen;
         }
 
-        Outcome<UserRecord> user = await AuthenticateAsync(caller, role, split.Value.Name, split.Value.Password, factor, request, cancel).ConfigureAwait(false);
+        Outcome<UserRecord> user = await AuthenticateAsync(caller, role, split.Value.Name, split.Value.Password, factor, request, cancel);
         if (!user.IsOk)
         {
             return user.Cause;
@@ -249,10 +244,10 @@ internal sealed partial class LoginService(
         CancellationToken cancel
     )
     {
-        await caller.LoginGate.WaitAsync(cancel).ConfigureAwait(false);
+        await caller.LoginGate.WaitAsync(cancel);
         try
         {
-            Outcome<Login> proven = await ProveAgainAsync(caller, pin, request, cancel).ConfigureAwait(false);
+            Outcome<Login> proven = await ProveAgainAsync(caller, pin, request, cancel);
             if (proven.IsOk && use is { } begun)
             {
                 session.ContextLogins.Grant(begun, key);
@@ -273,7 +268,7 @@ internal sealed partial class LoginService(
     // Like ConfirmAsync, for programs of earlier releases, which do not say which operation they confirm.
     private async ValueTask<Outcome<Ticket>> AgainAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, ulong request, CancellationToken cancel)
     {
-        Outcome<Login> proven = await ProveAgainAsync(caller, pin, request, cancel).ConfigureAwait(false);
+        Outcome<Login> proven = await ProveAgainAsync(caller, pin, request, cancel);
         if (!proven.IsOk)
         {
             return proven.Cause;
@@ -296,8 +291,7 @@ internal sealed partial class LoginService(
             return password.Cause;
         }
 
-        Outcome<UserRecord> user = await AuthenticateAsync(caller, login.Role, login.Name, password.Value, SecondFactor.NotAsked, request, cancel)
-            .ConfigureAwait(false);
+        Outcome<UserRecord> user = await AuthenticateAsync(caller, login.Role, login.Name, password.Value, SecondFactor.NotAsked, request, cancel);
         return user.IsOk ? login : user.Cause;
     }
 }

@@ -68,7 +68,7 @@ internal sealed class Freshness(SealedStore store, ClusterView state, BootClock 
         {
             try
             {
-                await ReadAsync().WaitAsync(CatchUpLimit, cancel).ConfigureAwait(false);
+                await ReadAsync().WaitAsync(CatchUpLimit, cancel);
             }
             catch (TimeoutException)
             {
@@ -86,7 +86,7 @@ internal sealed class Freshness(SealedStore store, ClusterView state, BootClock 
     private async Task ReadAsync()
     {
         long began = clock.Now.Ticks;
-        await store.LookAsync().ConfigureAwait(false);
+        await store.LookAsync();
         for (long known = Volatile.Read(ref _readAt); known < began; )
         {
             long found = Interlocked.CompareExchange(ref _readAt, began, known);
@@ -104,7 +104,7 @@ internal sealed class Freshness(SealedStore store, ClusterView state, BootClock 
     {
         try
         {
-            await ReadAsync().ConfigureAwait(false);
+            await ReadAsync();
         }
         catch (StoreException) { }
         finally

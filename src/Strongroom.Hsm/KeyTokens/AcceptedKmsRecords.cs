@@ -34,8 +34,7 @@ internal static class AcceptedKmsRecords
                             : null
                     )
                 ),
-            ])
-            .ConfigureAwait(false);
+            ]);
 
         byte[] Write(KeyEnd word) => state.Membership.WrittenForm >= KmsRecords.FormOfOrderedEnds ? KmsRecords.Write(word) : KmsRecords.WriteUnordered(word);
 
@@ -45,7 +44,6 @@ internal static class AcceptedKmsRecords
                     view =>
                         view.Version(path) is not null && content() is { } changed ? Proposal.Write(true, Change.Put(path, changed)) : Proposal.Refuse(false),
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
     }
 }

@@ -87,8 +87,8 @@ internal sealed class TokenEpochs : IDisposable
     {
         while (true)
         {
-            await FollowAsync(cancel).ConfigureAwait(false);
-            await _wake.WaitAsync(Interval, cancel).ConfigureAwait(false);
+            await FollowAsync(cancel);
+            await _wake.WaitAsync(Interval, cancel);
         }
     }
 
@@ -101,15 +101,15 @@ internal sealed class TokenEpochs : IDisposable
             return;
         }
 
-        await _stepping.WaitAsync(cancel).ConfigureAwait(false);
+        await _stepping.WaitAsync(cancel);
         try
         {
-            if (!_state.Membership.IsAlone && !(await _committer.TryLookAsync(cancel).ConfigureAwait(false)).IsOk)
+            if (!_state.Membership.IsAlone && !(await _committer.TryLookAsync(cancel)).IsOk)
             {
                 return;
             }
 
-            while (_state.Membership.WrittenForm >= KmsRecords.FormOfKeptEpochs && _secrets.Follow() && await StepAsync(cancel).ConfigureAwait(false)) { }
+            while (_state.Membership.WrittenForm >= KmsRecords.FormOfKeptEpochs && _secrets.Follow() && await StepAsync(cancel)) { }
         }
         catch (IOException failed)
         {
@@ -163,19 +163,19 @@ internal sealed class TokenEpochs : IDisposable
     // those steps could give their numbers to other keys.
     private async ValueTask<bool> StepAsync(CancellationToken cancel) =>
         _held.HasUnlisted
-            ? await ListKeysAsync(cancel).ConfigureAwait(false)
-            : await AdoptAsync(cancel).ConfigureAwait(false)
+            ? await ListKeysAsync(cancel)
+            : await AdoptAsync(cancel)
                 || _held.DestroyEnded()
-                || await _exchange.FollowAsync(cancel).ConfigureAwait(false)
-                || await _exchange.AnswerAsync(cancel).ConfigureAwait(false)
-                || await UseNewestAsync(cancel).ConfigureAwait(false)
-                || await BeginAsync(cancel).ConfigureAwait(false)
-                || await NoteUsesAsync(cancel).ConfigureAwait(false)
-                || await EndAsync(cancel).ConfigureAwait(false)
-                || await ForgetEndsAsync(cancel).ConfigureAwait(false);
+                || await _exchange.FollowAsync(cancel)
+                || await _exchange.AnswerAsync(cancel)
+                || await UseNewestAsync(cancel)
+                || await BeginAsync(cancel)
+                || await NoteUsesAsync(cancel)
+                || await EndAsync(cancel)
+                || await ForgetEndsAsync(cancel);
 
     private async ValueTask<bool> ListKeysAsync(CancellationToken cancel) =>
-        (await _committer.TryAsync(view => _held.ListUnlisted(view, _clock.Wall), cancel).ConfigureAwait(false)).IsOk;
+        (await _committer.TryAsync(view => _held.ListUnlisted(view, _clock.Wall), cancel)).IsOk;
 
     // Deletes epoch keys from the store as soon as every HSM has them. They were in the store until the cluster's HSMs were upgraded.
     private async ValueTask<bool> AdoptAsync(CancellationToken cancel)
@@ -203,8 +203,7 @@ internal sealed class TokenEpochs : IDisposable
                 [.. stored.Select(secret => KmsRecords.PathOfEpoch(secret.Epoch))],
                 changes,
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
     }
 
     private async ValueTask<bool> UseNewestAsync(CancellationToken cancel)
@@ -218,8 +217,7 @@ internal sealed class TokenEpochs : IDisposable
                     [Put(waiting with { Begun = _clock.Wall, Used = _clock.Wall })],
                     cancel
                 )
-                .ConfigureAwait(false)
-            && await NoteAsync(AuditOperation.BeginTokenEpoch, waiting.Number).ConfigureAwait(false);
+            && await NoteAsync(AuditOperation.BeginTokenEpoch, waiting.Number);
     }
 
     private async ValueTask<bool> BeginAsync(CancellationToken cancel)
@@ -240,8 +238,7 @@ internal sealed class TokenEpochs : IDisposable
                 [KmsRecords.PathOfEpoch(number), KmsRecords.PathOfEpoch((newest?.Number ?? 0) + 1)],
                 [Put(next)],
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
 
         // If another HSM was faster, this key was never used.
         return isWritten || (_view.Epochs.GetValueOrDefault(number) is { } other && !_held.Has(other) && _secrets.Epochs.Destroy(epoch => epoch == number));
@@ -272,8 +269,7 @@ internal sealed class TokenEpochs : IDisposable
                     [.. used.Select(epoch => KmsRecords.PathOfEpoch(epoch.Number))],
                     [.. used.Select(epoch => Put(epoch with { Used = _clock.Wall }))],
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
     }
 
     private async ValueTask<bool> EndAsync(CancellationToken cancel)
@@ -291,8 +287,7 @@ internal sealed class TokenEpochs : IDisposable
                     [KmsRecords.PathOfEpoch(lost.Number)],
                     [Change.Delete(KmsRecords.PathOfEpoch(lost.Number))],
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
         }
 
         return oldest is not null
@@ -303,8 +298,7 @@ internal sealed class TokenEpochs : IDisposable
                     [Change.Delete(KmsRecords.PathOfEpoch(oldest.Number))],
                     cancel
                 )
-                .ConfigureAwait(false)
-            && await NoteAsync(AuditOperation.EndTokenEpoch, oldest.Number).ConfigureAwait(false);
+            && await NoteAsync(AuditOperation.EndTokenEpoch, oldest.Number);
     }
 
     private bool IsOver(TokenEpoch epoch) => DueOf(epoch) is { } due && _passed.IsOver(due, _state.Settings.KmsRetention) && _held.IsUnused(epoch.Number);
@@ -330,14 +324,14 @@ internal sealed class TokenEpochs : IDisposable
                 .Take(Committer.ChangesPerProposal - gone.Length)
                 .Select(word => KmsRecords.PathOfEnd(word.Key)),
         ];
-        return gone.Length > 0 && await WriteAsync(() => true, [], [.. gone.Select(Change.Delete)], cancel).ConfigureAwait(false);
+        return gone.Length > 0 && await WriteAsync(() => true, [], [.. gone.Select(Change.Delete)], cancel);
     }
 
     private static Change Put(TokenEpoch epoch) => Change.Put(KmsRecords.PathOfEpoch(epoch.Number), KmsRecords.Write(epoch));
 
     private async ValueTask<bool> NoteAsync(AuditOperation operation, ulong epoch)
     {
-        await _journal.RecordAsync(operation, $"epoch {epoch} of key tokens").ConfigureAwait(false);
+        await _journal.RecordAsync(operation, $"epoch {epoch} of key tokens");
         return true;
     }
 
@@ -357,8 +351,7 @@ internal sealed class TokenEpochs : IDisposable
                     return written ? Proposal.Write(Outcome.Ok, [.. changes]) : Proposal.Refuse(Outcome.Ok);
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return done.IsOk && written;
     }
 }

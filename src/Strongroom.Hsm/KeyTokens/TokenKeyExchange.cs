@@ -43,7 +43,7 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
             wanted = new KeyHolder(hsm, _held.Newest, _question.ReadPoint(), default);
         }
 
-        return !IsSame(own, wanted) && await WriteAsync(wanted, _ => true, cancel).ConfigureAwait(false);
+        return !IsSame(own, wanted) && await WriteAsync(wanted, _ => true, cancel);
     }
 
     /// <summary>Sends the keys to an HSM that requests them.</summary>
@@ -70,8 +70,7 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
                     },
                     now => now is { Answer.IsEmpty: true } && now.Asks.Span.SequenceEqual(asking.Asks.Span),
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
     }
 
     public void Dispose() => Forget();
@@ -120,8 +119,7 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
                     return written ? Proposal.Write(Outcome.Ok, Change.Put(path, KmsRecords.Write(holder))) : Proposal.Refuse(Outcome.Ok);
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return done.IsOk && written;
     }
 }

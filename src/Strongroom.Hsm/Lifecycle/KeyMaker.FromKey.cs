@@ -86,8 +86,7 @@ internal sealed partial class KeyMaker
                 () => MakeWith(Use.Encapsulate, publicKey, caller, call, Encapsulate),
                 KeyTerms.None,
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         if (!made.IsOk)
         {
             return made.Cause;

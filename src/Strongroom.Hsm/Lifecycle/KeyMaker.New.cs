@@ -42,8 +42,7 @@ internal sealed partial class KeyMaker
         CancellationToken cancel
     )
     {
-        Outcome<RecentCreations.Result> made = await MakeAsync(caller, session, creation, () => GeneratePair(call, rawPublic, rawPrivate), terms, cancel)
-            .ConfigureAwait(false);
+        Outcome<RecentCreations.Result> made = await MakeAsync(caller, session, creation, () => GeneratePair(call, rawPublic, rawPrivate), terms, cancel);
         return made.IsOk ? new KeyPairHandles(made.Value.First, made.Value.Second) : made.Cause;
     }
 

@@ -25,8 +25,7 @@ internal sealed partial class KeyMaker(KeyRing ring, ObjectKeeper keeper, KeySha
         CancellationToken cancel
     )
     {
-        Outcome<RecentCreations.Result> made = await MakeAsync(caller, session, creation, () => make().Then<NewObject[]>(one => new[] { one }), terms, cancel)
-            .ConfigureAwait(false);
+        Outcome<RecentCreations.Result> made = await MakeAsync(caller, session, creation, () => make().Then<NewObject[]>(one => new[] { one }), terms, cancel);
         return made.IsOk ? made.Value.First : made.Cause;
     }
 
@@ -77,7 +76,7 @@ internal sealed partial class KeyMaker(KeyRing ring, ObjectKeeper keeper, KeySha
             Outcome<RecentCreations.Result> kept =
                 shares.Value.Length > 0 && parts.Any(part => !part.Token)
                     ? Refusals.SessionKeyNotShared
-                    : await keeper.AddAsync(caller, session, creation, parts, shares.Value, cancel).ConfigureAwait(false);
+                    : await keeper.AddAsync(caller, session, creation, parts, shares.Value, cancel);
             Array.ForEach(made.Value, one => one.End(kept.Cause));
             return kept;
         }

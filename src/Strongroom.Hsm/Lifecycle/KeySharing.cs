@@ -96,8 +96,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
                         : Proposal.Refuse(changed.WithoutValue());
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         permitted.Value.End(done.Cause);
         return done;
     }

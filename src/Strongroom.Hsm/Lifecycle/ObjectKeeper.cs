@@ -88,7 +88,7 @@ internal sealed class ObjectKeeper(
 
         if (stored.Count > 0)
         {
-            Outcome<RecentCreations.Result> committed = await StoreAsync(creationId, stored, result, login, shares, cancel).ConfigureAwait(false);
+            Outcome<RecentCreations.Result> committed = await StoreAsync(creationId, stored, result, login, shares, cancel);
             if (!committed.IsOk || committed.Value != result)
             {
                 return committed;
@@ -147,8 +147,7 @@ internal sealed class ObjectKeeper(
                     return Proposal.Write(Outcome.Ok, Change.Delete(ObjectRecord.PathOf(handle)), Remember(creationId, handle));
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
     }
 
     /// <summary>Changes an object. When the change is committed, the rules are checked again for the object's current version.</summary>
@@ -214,8 +213,7 @@ internal sealed class ObjectKeeper(
                     return creationId is { } done ? Proposal.Write(Outcome.Ok, put, Remember(done, handle)) : Proposal.Write(Outcome.Ok, put);
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         permitted.Value.End(done.Cause);
         return done;
     }
@@ -319,8 +317,7 @@ internal sealed class ObjectKeeper(
                         : Proposal.Refuse<Outcome<RecentCreations.Result>>(Refusals.LoginEnded);
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
     }
 
     // Makes a change depend on the user's record, so that the user can't be deleted, or the login ended, at the same time.

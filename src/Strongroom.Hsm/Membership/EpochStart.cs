@@ -15,7 +15,6 @@ internal static class EpochStart
     /// <param name="key">The new epoch's key. This HSM already encrypts under it.</param>
     /// <param name="members">The cluster's HSMs from now on.</param>
     /// <param name="deleted">Records to delete, such as damaged ones that the admins agreed to give up.</param>
-    /// <param name="cancel">Cancels the commit.</param>
     /// <exception cref="StoreException">The store did not report whether the commit succeeded, or another HSM has begun the epoch.</exception>
     public static async Task CommitAsync(
         Committer committer,
@@ -41,8 +40,7 @@ internal static class EpochStart
                         ]
                     ),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         if (begun.Status == ChangeStatus.Unknown)
         {
             throw new StoreAwayException("The store did not confirm that the new epoch has started");

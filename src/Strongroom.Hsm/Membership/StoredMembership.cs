@@ -17,14 +17,14 @@ public sealed record StoredMembership(IReadOnlyList<Member> Members, IReadOnlyLi
     public static async Task<StoredMembership> ReadAsync(IStore store, ClusterKeys keys, CancellationToken cancel)
     {
         // Read this first, because it shows whether this program can read the other records.
-        foreach (RecordChange form in await SealedStore.PeekAsync(store, keys, FormRecord.Path, cancel).ConfigureAwait(false))
+        foreach (RecordChange form in await SealedStore.PeekAsync(store, keys, FormRecord.Path, cancel))
         {
             _ = FormRecord.Read(form.Content!.Value);
         }
 
-        IReadOnlyList<RecordChange> members = await SealedStore.PeekAsync(store, keys, MemberRecord.Prefix, cancel).ConfigureAwait(false);
-        IReadOnlyList<RecordChange> epochs = await SealedStore.PeekAsync(store, keys, EpochRecord.Prefix, cancel).ConfigureAwait(false);
-        IReadOnlyList<RecordChange> certificate = await SealedStore.PeekAsync(store, keys, CertificateRecord.Path, cancel).ConfigureAwait(false);
+        IReadOnlyList<RecordChange> members = await SealedStore.PeekAsync(store, keys, MemberRecord.Prefix, cancel);
+        IReadOnlyList<RecordChange> epochs = await SealedStore.PeekAsync(store, keys, EpochRecord.Prefix, cancel);
+        IReadOnlyList<RecordChange> certificate = await SealedStore.PeekAsync(store, keys, CertificateRecord.Path, cancel);
         return new StoredMembership(
             [.. members.Select(record => MemberRecord.Read(record.Path, record.Content!.Value))],
             [.. epochs.Select(record => EpochRecord.Read(record.Path, record.Content!.Value))],

@@ -79,7 +79,6 @@ internal sealed class MtlsKeeper(ClusterView state, Committer committer)
     /// <param name="mandate">Permission for this change.</param>
     /// <param name="isEnforced">Whether clients need a certificate.</param>
     /// <param name="shown">The trust anchor of the caller's own certificate. It must still be registered.</param>
-    /// <param name="cancel">Cancels the change.</param>
     public ValueTask<Outcome> EnforceAsync(Mandate mandate, bool isEnforced, ClientTrustAnchor shown, CancellationToken cancel) =>
         committer.TryAsync(
             mandate,

@@ -13,7 +13,7 @@ internal static class Commits
     {
         try
         {
-            CommitResult<Outcome> result = await committer.CommitAsync(change, cancel).ConfigureAwait(false);
+            CommitResult<Outcome> result = await committer.CommitAsync(change, cancel);
             return result.Status == ChangeStatus.Unknown ? Refusals.CommitUnknown : result.Value;
         }
         catch (StoreException refused) when (!refused.Fatal)
@@ -26,7 +26,7 @@ internal static class Commits
     {
         try
         {
-            CommitResult<Outcome<T>> result = await committer.CommitAsync(change, cancel).ConfigureAwait(false);
+            CommitResult<Outcome<T>> result = await committer.CommitAsync(change, cancel);
             return result.Status == ChangeStatus.Unknown ? Refusals.CommitUnknown : result.Value;
         }
         catch (StoreException refused) when (!refused.Fatal)
@@ -55,7 +55,7 @@ internal static class Commits
     {
         try
         {
-            await committer.LookAsync().WaitAsync(cancel).ConfigureAwait(false);
+            await committer.LookAsync().WaitAsync(cancel);
             return Outcome.Ok;
         }
         catch (StoreException refused) when (!refused.Fatal)

@@ -65,7 +65,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             return permitted.Cause;
         }
 
-        Outcome done = await change(permitted.Value).ConfigureAwait(false);
+        Outcome done = await change(permitted.Value);
         permitted.Value.End(done.Cause);
         return done;
     }
@@ -83,7 +83,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             return permitted.Cause;
         }
 
-        Outcome<T> done = await change(permitted.Value).ConfigureAwait(false);
+        Outcome<T> done = await change(permitted.Value);
         permitted.Value.End(done.Cause);
         return done;
     }

@@ -65,7 +65,7 @@ public sealed class AuditRequests
                 Result = permitted.Rv,
             }
         );
-        return permitted.IsOk ? await _log!.ListAsync(after, cancel).ConfigureAwait(false) : permitted.Cause;
+        return permitted.IsOk ? await _log!.ListAsync(after, cancel) : permitted.Cause;
     }
 
     /// <summary>Reads a part of an audit log segment. For admins.</summary>
@@ -102,7 +102,7 @@ public sealed class AuditRequests
 
         try
         {
-            IReadOnlyDictionary<ulong, DateTimeOffset> keys = await _log.FindEarlierGcmKeysAsync().WaitAsync(LongestSearch, cancel).ConfigureAwait(false);
+            IReadOnlyDictionary<ulong, DateTimeOffset> keys = await _log.FindEarlierGcmKeysAsync().WaitAsync(LongestSearch, cancel);
             DateTimeOffset[] present = [.. keys.Where(key => _objects.TryGet(new ObjectHandle(key.Key), out _)).Select(key => key.Value)];
             return new EarlierGcmUse(true, present.Length, present.DefaultIfEmpty().Max());
         }

@@ -23,7 +23,7 @@ internal sealed class AuditedCreations(SessionTable sessions, Journal journal)
     )
     {
         AuditSubject who = caller.Subject;
-        Outcome<ObjectHandle> made = await RunAsync(caller, session, work).ConfigureAwait(false);
+        Outcome<ObjectHandle> made = await RunAsync(caller, session, work);
         Note(from);
         if (other is { } beside)
         {
@@ -54,6 +54,6 @@ internal sealed class AuditedCreations(SessionTable sessions, Journal journal)
         Outcome<Session> known = sessions.Require(caller, session);
         return !known.IsOk ? known.Cause
             : journal.Refusal() is { } full ? full
-            : await work().ConfigureAwait(false);
+            : await work();
     }
 }

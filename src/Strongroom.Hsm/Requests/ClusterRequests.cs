@@ -76,9 +76,7 @@ public sealed class ClusterRequests
                             _ => Proposal.Write(Outcome.Ok, Change.Put(ClusterSettings.Path, Changed(_state.Settings, changes).Value.Write())),
                             cancel
                         )
-                        .ConfigureAwait(false)
-            )
-            .ConfigureAwait(false);
+            );
 
         // Log only known names and values, not other text that the user has typed.
         string? detail = wanted.IsOk
@@ -112,9 +110,8 @@ public sealed class ClusterRequests
                         ? Proposal.Refuse<Outcome>(Refusals.AdminsDecide)
                         : Proposal.Write(Outcome.Ok, Change.Put(ClusterSettings.Path, (_state.Settings with { AutoJoin = true }).Write())),
                 cancel
-            )
-            .ConfigureAwait(false);
-        await _journal.RecordAsync(AuditOperation.ChangeSetting, "auto-join=on", done.Rv).ConfigureAwait(false);
+            );
+        await _journal.RecordAsync(AuditOperation.ChangeSetting, "auto-join=on", done.Rv);
         return done;
     }
 
@@ -143,7 +140,7 @@ public sealed class ClusterRequests
     )
     {
         AuditSubject who = caller.Subject;
-        Outcome done = await _gate.RunAsync(caller, permission, change).ConfigureAwait(false);
+        Outcome done = await _gate.RunAsync(caller, permission, change);
         _journal.Management(
             caller,
             new AuditEvent

@@ -31,10 +31,9 @@ internal sealed partial class Enrolments(QuorumGate gate, Journal journal)
         Outcome done = await gate.RunAsync(
                 caller,
                 Permission.ManageKmsServers,
-                async mandate => IsName(name) ? await change(mandate).ConfigureAwait(false) : badName,
+                async mandate => IsName(name) ? await change(mandate) : badName,
                 new NamedOperation(Approved(operation), name, Role.None)
-            )
-            .ConfigureAwait(false);
+            );
         journal.Management(
             caller,
             new AuditEvent

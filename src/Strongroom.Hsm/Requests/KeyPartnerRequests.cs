@@ -81,7 +81,7 @@ public sealed class KeyPartnerRequests
                 partner.Key.IsEmpty ? Refusals.KeyAddressWrong
                 : !_secrets.Follow() ? Refusals.KmsNone
                 : partner.Key.Span.SequenceEqual(_post.PublicKey) ? Refusals.KeyPartnerSelf
-                : await WriteAsync(mandate, partner, cancel).ConfigureAwait(false)
+                : await WriteAsync(mandate, partner, cancel)
         );
     }
 

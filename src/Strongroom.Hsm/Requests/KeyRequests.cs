@@ -98,8 +98,7 @@ public sealed class KeyRequests
     {
         AuditSubject who = caller.Subject;
         Outcome<KeyPairHandles> made = await _creations
-            .RunAsync(caller, session, () => _maker.GeneratePairAsync(caller, session, creation, mechanism, publicTemplate, privateTemplate, terms, cancel))
-            .ConfigureAwait(false);
+            .RunAsync(caller, session, () => _maker.GeneratePairAsync(caller, session, creation, mechanism, publicTemplate, privateTemplate, terms, cancel));
         KeyPairHandles pair = made.IsOk ? made.Value : default;
         _journal.Management(
             caller,
@@ -185,8 +184,7 @@ public sealed class KeyRequests
     {
         AuditSubject who = caller.Subject;
         Outcome<Encapsulation> made = await _creations
-            .RunAsync(caller, session, () => _maker.EncapsulateAsync(caller, session, creation, mechanism, publicKey, template, cancel))
-            .ConfigureAwait(false);
+            .RunAsync(caller, session, () => _maker.EncapsulateAsync(caller, session, creation, mechanism, publicKey, template, cancel));
         ObjectHandle key = made.IsOk ? made.Value.Key : default;
         _journal.Management(
             caller,
@@ -222,14 +220,14 @@ public sealed class KeyRequests
     public async ValueTask<Outcome> ShareAsync(CallingInstance caller, ObjectHandle key, string user, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        return NoteShare(caller, who, AuditOperation.ShareKey, key, user, await _sharing.ShareAsync(caller, key, user, cancel).ConfigureAwait(false));
+        return NoteShare(caller, who, AuditOperation.ShareKey, key, user, await _sharing.ShareAsync(caller, key, user, cancel));
     }
 
     /// <summary>Ends a crypto-user's right to use a key. For the key's owner. The user's next request is refused, even in an open session.</summary>
     public async ValueTask<Outcome> UnshareAsync(CallingInstance caller, ObjectHandle key, string user, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        return NoteShare(caller, who, AuditOperation.UnshareKey, key, user, await _sharing.UnshareAsync(caller, key, user, cancel).ConfigureAwait(false));
+        return NoteShare(caller, who, AuditOperation.UnshareKey, key, user, await _sharing.UnshareAsync(caller, key, user, cancel));
     }
 
     /// <summary>Returns who owns and who may use a key. For every user who can see the key.</summary>

@@ -23,13 +23,12 @@ public sealed partial class KeyTokenRequests
     /// <param name="call">The key and the request.</param>
     /// <param name="days">The waiting period in days; 0 cancels the deletion.</param>
     /// <param name="version">Version of the message; null for a server of an earlier release, whose messages have no version.</param>
-    /// <param name="cancel">Cancels the request.</param>
     public async ValueTask<Outcome> SetEndAsync(CallingInstance caller, KmsCall call, int days, ulong? version, CancellationToken cancel)
     {
         Outcome done = days is not 0 and (< ShortestWait or > LongestWait) ? Refusals.KmsWait : _ring.Admit(caller);
         if (done.IsOk)
         {
-            done = await _committer.TryAsync(view => Judge(view, call.Key, days, version), cancel).ConfigureAwait(false);
+            done = await _committer.TryAsync(view => Judge(view, call.Key, days, version), cancel);
         }
 
         NoteManagement(caller, days == 0 ? AuditOperation.CancelKeyEnd : AuditOperation.ScheduleKeyEnd, call, done.Rv);
@@ -40,7 +39,7 @@ public sealed partial class KeyTokenRequests
     /// <returns>When the key is deleted.</returns>
     public async ValueTask<Outcome<DateTimeOffset>> ScheduleEndAsync(CallingInstance caller, KmsCall call, int days, CancellationToken cancel)
     {
-        Outcome done = await SetEndAsync(caller, call, days == 0 ? -1 : days, null, cancel).ConfigureAwait(false);
+        Outcome done = await SetEndAsync(caller, call, days == 0 ? -1 : days, null, cancel);
         return done.IsOk ? _ring.EndOf(call.Key) ?? _clock.Wall : done.Cause;
     }
 

@@ -272,8 +272,7 @@ public sealed partial class KeyTokenRequests
                                         Change.Put(KmsRecords.PathOfRenewal(server.Name), KmsRecords.Write(new Renewal(server.Name, oldest)))
                                     ),
                             cancel
-                        )
-                        .ConfigureAwait(false);
+                        );
         }
 
         return done.IsOk ? _state.Kms.SealingEpoch : done.Cause;

@@ -80,12 +80,11 @@ public sealed class KmsServerRequests
         Outcome done = await _enrolments
             .ChangeAsync(caller, AuditOperation.EnrolKmsServer, server.Name, Refusals.KmsServerName, server.Name, mandate =>
                 WriteAsync(mandate, server, cancel)
-            )
-            .ConfigureAwait(false);
+            );
         if (done.IsOk)
         {
             // Starts the first epoch now, so that the first server can use it at once.
-            await _epochs.FollowAsync(cancel).ConfigureAwait(false);
+            await _epochs.FollowAsync(cancel);
         }
 
         return done;
@@ -125,17 +124,17 @@ public sealed class KmsServerRequests
             return Refusals.KmsNone;
         }
 
-        Outcome<Mandate> permitted = await _words.ProveAsync(words, statement, cancel).ConfigureAwait(false);
+        Outcome<Mandate> permitted = await _words.ProveAsync(words, statement, cancel);
 
         // Nothing is written, but the permission must be valid in the newest state.
         Outcome done = permitted.IsOk
-            ? await _committer.TryAsync(permitted.Value, _ => Proposal.Refuse(Outcome.Ok), cancel).ConfigureAwait(false)
+            ? await _committer.TryAsync(permitted.Value, _ => Proposal.Refuse(Outcome.Ok), cancel)
             : permitted.Cause;
         string admins = string.Join(", ", words.Select(word => _state.Users.NameForAudit(word.Name, Role.Admin) ?? "?").Distinct());
         foreach (string part in $"{statement}, by {admins}".Chunk(RecordLayout.LongestText).Select(part => new string(part)))
         {
             // A long statement is split into several events, because the text of an event has a maximum length.
-            await _journal.RecordAsync(AuditOperation.ApproveRepair, part, done.Rv).ConfigureAwait(false);
+            await _journal.RecordAsync(AuditOperation.ApproveRepair, part, done.Rv);
         }
 
         return done.IsOk ? (ReadOnlyMemory<byte>)RepairApproval.Make(keys, statement) : done.Cause;

@@ -98,7 +98,7 @@ public sealed class LoginRequests
         CancellationToken cancel
     )
     {
-        Outcome<Ticket> done = await _loginService.LoginAsync(caller, type, pin, request, cancel).ConfigureAwait(false);
+        Outcome<Ticket> done = await _loginService.LoginAsync(caller, type, pin, request, cancel);
         NoteLogin(caller, type, pin, done.Rv);
         return done;
     }
@@ -119,7 +119,7 @@ public sealed class LoginRequests
     {
         Outcome<Session> known = use is { } named && UseRules.Of(named) is null ? Refusals.UseUnknown : _sessions.Require(caller, session);
         Outcome done = known.IsOk
-            ? await _loginService.ConfirmAsync(caller, known.Value, use, key, pin, request, cancel).ConfigureAwait(false)
+            ? await _loginService.ConfirmAsync(caller, known.Value, use, key, pin, request, cancel)
             : known.WithoutValue();
         NoteLogin(caller, LoginType.ContextSpecific, pin, done.Rv);
         return done;
@@ -140,7 +140,7 @@ public sealed class LoginRequests
         CancellationToken cancel
     )
     {
-        Outcome<Ticket> done = await _loginService.LoginWithMfaAsync(caller, type, pin, challenge, signature, cancel).ConfigureAwait(false);
+        Outcome<Ticket> done = await _loginService.LoginWithMfaAsync(caller, type, pin, challenge, signature, cancel);
         NoteLogin(caller, type, pin, done.Rv);
         return done;
     }
@@ -179,7 +179,7 @@ public sealed class LoginRequests
     )
     {
         AuditSubject who = caller.Subject;
-        Outcome done = session.IsReadWrite ? await _loginService.SetPinAsync(caller, oldPin, newPin, cancel).ConfigureAwait(false) : Refusals.SessionReadOnly;
+        Outcome done = session.IsReadWrite ? await _loginService.SetPinAsync(caller, oldPin, newPin, cancel) : Refusals.SessionReadOnly;
         (string target, Role role) =
             who.User.Length == 0 && UserNames.SplitPin(oldPin) is { IsOk: true } named && _users.NameForAudit(named.Value.Name, Role.CryptoUser) is { } known
                 ? (known, Role.CryptoUser)

@@ -25,8 +25,7 @@ public sealed partial class MembershipRequests
                         ? Proposal.Write(Outcome.Ok, Change.Put(NextKeyRecord.Path, new NextKeyRecord(drawn).Write()))
                         : Proposal.Refuse(Outcome.Ok),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         if (!done.IsOk)
         {
             return done.Cause;
@@ -40,7 +39,6 @@ public sealed partial class MembershipRequests
     /// <param name="certificate">PEM.</param>
     /// <param name="customerCa">PEM of the CA that signed it.</param>
     /// <param name="nextKey">The cluster's next key, if the certificate is for that key. It then replaces the present key.</param>
-    /// <param name="cancel">Cancels the change.</param>
     public async ValueTask<Outcome> ReplaceCertificateAsync(
         Mandate? mandate,
         string certificate,
@@ -73,8 +71,7 @@ public sealed partial class MembershipRequests
                         : Proposal.Refuse<Outcome>(Refusals.HsmsChanged);
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
 
     // Deletes the next TLS key, because an HSM that left without being erased also knows it.
     private Change[] DropNextKey() => _membership.NextKey is null ? [] : [Change.Delete(NextKeyRecord.Path)];

@@ -18,7 +18,6 @@ public sealed partial class MembershipRequests
     /// </summary>
     /// <param name="hsm">Id of the HSM to remove.</param>
     /// <param name="words">The admins' credentials.</param>
-    /// <param name="cancel">Cancels the request.</param>
     public async ValueTask<Outcome> ReleaseAsync(string hsm, IReadOnlyList<AdminWord> words, CancellationToken cancel)
     {
         if (IsGone(hsm))
@@ -26,7 +25,7 @@ public sealed partial class MembershipRequests
             return Outcome.Ok;
         }
 
-        Outcome<Mandate> allowed = await PermitAsync(words, isSilent: true, Withdrawal(hsm), cancel).ConfigureAwait(false);
+        Outcome<Mandate> allowed = await PermitAsync(words, isSilent: true, Withdrawal(hsm), cancel);
         Outcome done = !allowed.IsOk
             ? allowed.Cause
             : await DecideAsync(
@@ -34,9 +33,8 @@ public sealed partial class MembershipRequests
                     view =>
                         JudgeLeaving(view, hsm) is { } refusal ? Proposal.Refuse<Outcome>(refusal) : Proposal.Write(Outcome.Ok, [Leaving(hsm), .. Stay(view)]),
                     cancel
-                )
-                .ConfigureAwait(false);
-        await RecordAsync(AuditOperation.WithdrawHsm, $"{hsm} may leave", words, done).ConfigureAwait(false);
+                );
+        await RecordAsync(AuditOperation.WithdrawHsm, $"{hsm} may leave", words, done);
         return done;
     }
 
@@ -58,15 +56,13 @@ public sealed partial class MembershipRequests
                     return Proposal.Write(Outcome.Ok, Leaving(_options.Hsm));
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return done.IsOk ? staying : done.Cause;
     }
 
     /// <summary>States that this HSM has destroyed nothing after <see cref="LeaveAsync"/>. Other HSMs can rely on it again.</summary>
     public async ValueTask<Outcome> StayAsync(CancellationToken cancel) =>
-        await DecideAsync(Nobody, view => Stay(view) is { Length: > 0 } changes ? Proposal.Write(Outcome.Ok, changes) : Proposal.Refuse(Outcome.Ok), cancel)
-            .ConfigureAwait(false);
+        await DecideAsync(Nobody, view => Stay(view) is { Length: > 0 } changes ? Proposal.Write(Outcome.Ok, changes) : Proposal.Refuse(Outcome.Ok), cancel);
 
     /// <summary>
     /// Removes an HSM from the cluster, and begins a new epoch. So no copy of the removed HSM's disk or backups can decrypt later records.
@@ -78,7 +74,6 @@ public sealed partial class MembershipRequests
     /// <param name="isErased">Whether the HSM has proved that it was erased.</param>
     /// <param name="words">The admins' credentials.</param>
     /// <param name="nextEpoch">Returns the key of the next epoch for the members that stay. It is called again if the store changes meanwhile.</param>
-    /// <param name="cancel">Cancels the request.</param>
     public async ValueTask<Outcome> WithdrawAsync(
         string hsm,
         bool isErased,
@@ -94,7 +89,7 @@ public sealed partial class MembershipRequests
 
         Outcome<Mandate> allowed = !_membership.Members.TryGetValue(hsm, out Member? member)
             ? Refusals.HsmUnknown
-            : await PermitAsync(words, isSilent: isErased, Withdrawal(hsm), cancel).ConfigureAwait(false);
+            : await PermitAsync(words, isSilent: isErased, Withdrawal(hsm), cancel);
         Outcome done = allowed.WithoutValue();
         if (allowed.IsOk)
         {
@@ -117,14 +112,13 @@ public sealed partial class MembershipRequests
                                 ]
                             ),
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
         }
 
-        await RecordAsync(AuditOperation.WithdrawHsm, hsm, words, done).ConfigureAwait(false);
+        await RecordAsync(AuditOperation.WithdrawHsm, hsm, words, done);
         if (done.IsOk)
         {
-            await SealUnderNewEpochAsync().ConfigureAwait(false);
+            await SealUnderNewEpochAsync();
         }
 
         return done;
@@ -134,10 +128,9 @@ public sealed partial class MembershipRequests
     private async ValueTask SealUnderNewEpochAsync()
     {
         CommitResult<bool> begun = await _committer
-            .CommitAsync(_ => Proposal.Write(true, Change.Put(BirthRecord.Path, _state.Cluster!.Write())))
-            .ConfigureAwait(false);
+            .CommitAsync(_ => Proposal.Write(true, Change.Put(BirthRecord.Path, _state.Cluster!.Write())));
         Require(begun);
-        await _journal.RecordAsync(AuditOperation.AdvanceEpoch, $"epoch {begun.Position.Epoch}").ConfigureAwait(false);
+        await _journal.RecordAsync(AuditOperation.AdvanceEpoch, $"epoch {begun.Position.Epoch}");
     }
 
     // Whether an HSM is already removed. Then an interrupted removal only has to delete its files.

@@ -75,7 +75,6 @@ public sealed partial class MembershipRequests
                         )
                         : Proposal.Refuse(true)
                 )
-                .ConfigureAwait(false)
         );
 
     /// <summary>Writes the present address of a member, and the newest record format that its program can read.</summary>
@@ -93,7 +92,6 @@ public sealed partial class MembershipRequests
                     Change[] changes = [.. known == now ? [] : (Change[])[Put(now)], .. RaiseForm([now, .. Others(hsm)])];
                     return changes.Length > 0 ? Proposal.Write(true, changes) : Proposal.Refuse(true);
                 })
-                .ConfigureAwait(false)
         );
 
     /// <summary>
@@ -102,12 +100,10 @@ public sealed partial class MembershipRequests
     /// </summary>
     /// <param name="wanted">The HSM. Its identity must be verified.</param>
     /// <param name="words">The admins' credentials.</param>
-    /// <param name="cancel">Cancels the request.</param>
     public async ValueTask<Outcome> AdmitAsync(Member wanted, IReadOnlyList<AdminWord> words, CancellationToken cancel)
     {
         string identity = Convert.ToHexStringLower(SHA256.HashData(wanted.IdentityKey.Span));
-        Outcome<Mandate> allowed = await PermitAsync(words, isSilent: true, $"admit {wanted.Hsm} with the identity {identity} to {_options.Cluster}", cancel)
-            .ConfigureAwait(false);
+        Outcome<Mandate> allowed = await PermitAsync(words, isSilent: true, $"admit {wanted.Hsm} with the identity {identity} to {_options.Cluster}", cancel);
         Outcome done = !allowed.IsOk
             ? allowed.Cause
             : await DecideAsync(
@@ -117,9 +113,8 @@ public sealed partial class MembershipRequests
                         : _membership.Members.ContainsKey(wanted.Hsm) ? Proposal.Refuse(Outcome.Ok)
                         : Proposal.Write(Outcome.Ok, Put(wanted)),
                     cancel
-                )
-                .ConfigureAwait(false);
-        await RecordAsync(AuditOperation.AdmitHsm, wanted.Hsm, words, done).ConfigureAwait(false);
+                );
+        await RecordAsync(AuditOperation.AdmitHsm, wanted.Hsm, words, done);
         return done;
     }
 
@@ -146,9 +141,9 @@ public sealed partial class MembershipRequests
     // Reads the latest state before the decision. A refusal writes nothing, so the store would not notice that it is based on outdated
     // data.
     private async ValueTask<Outcome> DecideAsync(Mandate mandate, Func<ISealedView, Proposal<Outcome>> change, CancellationToken cancel) =>
-        await _committer.TryLookAsync(cancel).ConfigureAwait(false) is { IsOk: false } away
+        await _committer.TryLookAsync(cancel) is { IsOk: false } away
             ? away
-            : await _committer.TryAsync(mandate, change, cancel).ConfigureAwait(false);
+            : await _committer.TryAsync(mandate, change, cancel);
 
     // Checks the admins' approvals. Needs none if they are optional and the setting auto-join is on.
     private async ValueTask<Outcome<Mandate>> PermitAsync(IReadOnlyList<AdminWord> words, bool isSilent, string statement, CancellationToken cancel) =>
@@ -158,12 +153,12 @@ public sealed partial class MembershipRequests
                 view.Version(ClusterSettings.Path);
                 return _state.Settings.AutoJoin ? null : Refusals.AdminsDecide;
             })
-            : await _words.ProveAsync(words, statement, cancel).ConfigureAwait(false);
+            : await _words.ProveAsync(words, statement, cancel);
 
     private async ValueTask RecordAsync(AuditOperation operation, string hsm, IReadOnlyList<AdminWord> words, Outcome done)
     {
         string by = words.Count == 0 ? "auto-join" : _words.NamesForAudit(words);
-        await _journal.RecordAsync(operation, $"{hsm}, by {by}", done.Rv).ConfigureAwait(false);
+        await _journal.RecordAsync(operation, $"{hsm}, by {by}", done.Rv);
     }
 
     private IEnumerable<Member> Others(string hsm) => _membership.Members.Values.Where(member => member.Hsm != hsm);

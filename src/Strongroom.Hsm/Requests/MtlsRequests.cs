@@ -63,7 +63,7 @@ public sealed class MtlsRequests
     public async ValueTask<Outcome<ClientTrustAnchor>> RegisterAnchorAsync(CallingInstance caller, Func<Outcome<string>> read, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        Outcome<ClientTrustAnchor> done = await _gate.RunAsync(caller, Permission.ChangeTrustAnchors, RegisterAsync).ConfigureAwait(false);
+        Outcome<ClientTrustAnchor> done = await _gate.RunAsync(caller, Permission.ChangeTrustAnchors, RegisterAsync);
         _journal.Management(
             caller,
             new AuditEvent
@@ -79,7 +79,7 @@ public sealed class MtlsRequests
         async ValueTask<Outcome<ClientTrustAnchor>> RegisterAsync(Mandate mandate)
         {
             Outcome<string> certificates = read();
-            return certificates.IsOk ? await _mtls.RegisterAsync(mandate, certificates.Value, cancel).ConfigureAwait(false) : certificates.Cause;
+            return certificates.IsOk ? await _mtls.RegisterAsync(mandate, certificates.Value, cancel) : certificates.Cause;
         }
     }
 
@@ -88,8 +88,7 @@ public sealed class MtlsRequests
     {
         AuditSubject who = caller.Subject;
         Outcome done = await _gate
-            .RunAsync(caller, Permission.ChangeTrustAnchors, mandate => _mtls.DeregisterAsync(mandate, reference, cancel))
-            .ConfigureAwait(false);
+            .RunAsync(caller, Permission.ChangeTrustAnchors, mandate => _mtls.DeregisterAsync(mandate, reference, cancel));
         _journal.Management(
             caller,
             new AuditEvent
@@ -112,7 +111,7 @@ public sealed class MtlsRequests
     public async ValueTask<Outcome> SetEnforcementAsync(CallingInstance caller, bool isEnforced, ClientTrustAnchor? shown, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        Outcome done = await SetAsync().ConfigureAwait(false);
+        Outcome done = await SetAsync();
         _journal.Management(
             caller,
             new AuditEvent
@@ -140,7 +139,6 @@ public sealed class MtlsRequests
             return permitted.IsOk
                 ? await _gate
                     .RunAsync(caller, Permission.SetMtlsEnforcement, mandate => _mtls.EnforceAsync(mandate, isEnforced, shown!, cancel))
-                    .ConfigureAwait(false)
                 : permitted;
         }
     }

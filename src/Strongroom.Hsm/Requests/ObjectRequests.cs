@@ -79,7 +79,7 @@ public sealed class ObjectRequests
     {
         AuditSubject who = caller.Subject;
         Outcome<Session> known = _sessions.Require(caller, session);
-        Outcome done = known.IsOk ? await _keeper.DestroyAsync(caller, session, creation, handle, cancel).ConfigureAwait(false) : known.WithoutValue();
+        Outcome done = known.IsOk ? await _keeper.DestroyAsync(caller, session, creation, handle, cancel) : known.WithoutValue();
         AuditOperation operation = handle.IsSession ? AuditOperation.DestroySessionObject : AuditOperation.DestroyObject;
         _journal.Management(
             caller,
@@ -127,7 +127,6 @@ public sealed class ObjectRequests
         Outcome done = decoded.IsOk
             ? await _keeper
                 .ChangeAsync(caller, session, request == 0 ? null : CreationNumber.OfChange(request), handle, decoded.Value, cancel)
-                .ConfigureAwait(false)
             : decoded.WithoutValue();
         _journal.Management(
             caller,

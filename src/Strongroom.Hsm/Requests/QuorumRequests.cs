@@ -190,8 +190,7 @@ public sealed class QuorumRequests
     {
         AuditSubject who = caller.Subject;
         Outcome done = await _gate
-            .RunAsync(caller, Permission.SetQuorumValues, mandate => _quorum.SetValueAsync(mandate, service, value, cancel))
-            .ConfigureAwait(false);
+            .RunAsync(caller, Permission.SetQuorumValues, mandate => _quorum.SetValueAsync(mandate, service, value, cancel));
         _journal.Management(
             caller,
             new AuditEvent
@@ -210,8 +209,7 @@ public sealed class QuorumRequests
     {
         AuditSubject who = caller.Subject;
         Outcome done = await _gate
-            .RunAsync(caller, Permission.SetQuorumTimeouts, mandate => _quorum.SetTimeoutsAsync(mandate, generated, approved, cancel))
-            .ConfigureAwait(false);
+            .RunAsync(caller, Permission.SetQuorumTimeouts, mandate => _quorum.SetTimeoutsAsync(mandate, generated, approved, cancel));
         string? detail = done.IsOk ? $"token timeouts {_state.Quorum.GeneratedFor.TotalSeconds} s, {_state.Quorum.ApprovedFor.TotalSeconds} s" : null;
         _journal.Management(
             caller,
@@ -250,7 +248,7 @@ public sealed class QuorumRequests
     )
     {
         AuditSubject who = caller.Subject;
-        Outcome done = await RegisterAsync().ConfigureAwait(false);
+        Outcome done = await RegisterAsync();
         _journal.Management(
             caller,
             new AuditEvent
@@ -286,7 +284,7 @@ public sealed class QuorumRequests
                 _options.BootClock.Now
             );
             return isLive && SignerKey.Verify(key, value, signature.Span)
-                ? await _accounts.RegisterQuorumKeyAsync(login, key, cancel).ConfigureAwait(false)
+                ? await _accounts.RegisterQuorumKeyAsync(login, key, cancel)
                 : Refusals.ChallengeWrong;
         }
     }

@@ -27,7 +27,6 @@ public sealed class RenewalRequests
     /// <param name="certificates">The new certificate and its CA in PEM. The admins approve this text.</param>
     /// <param name="words">The admins' credentials.</param>
     /// <param name="renew">Checks the certificates and writes the change with the permission.</param>
-    /// <param name="cancel">Cancels the request.</param>
     public async ValueTask<Outcome> RenewCertificateAsync(
         string certificates,
         IReadOnlyList<AdminWord> words,
@@ -36,10 +35,9 @@ public sealed class RenewalRequests
     )
     {
         Outcome<Mandate> allowed = await _words
-            .ProveAsync(words, $"install the certificate {Sha256(certificates)} in {_cluster}", cancel)
-            .ConfigureAwait(false);
-        Outcome done = allowed.IsOk ? await renew(allowed.Value).ConfigureAwait(false) : allowed.Cause;
-        await _journal.RecordAsync(AuditOperation.RenewCertificate, $"by {_words.NamesForAudit(words)}", done.Rv).ConfigureAwait(false);
+            .ProveAsync(words, $"install the certificate {Sha256(certificates)} in {_cluster}", cancel);
+        Outcome done = allowed.IsOk ? await renew(allowed.Value) : allowed.Cause;
+        await _journal.RecordAsync(AuditOperation.RenewCertificate, $"by {_words.NamesForAudit(words)}", done.Rv);
         return done;
     }
 
@@ -47,7 +45,6 @@ public sealed class RenewalRequests
     /// <param name="certificates">The CA in PEM. The caller must have checked it.</param>
     /// <param name="replaced">The reference of the trust anchor that it replaces. Null: none.</param>
     /// <param name="words">The admins' credentials.</param>
-    /// <param name="cancel">Cancels the request.</param>
     public async ValueTask<Outcome<ClientTrustAnchor>> RenewTrustAnchorAsync(
         string certificates,
         int? replaced,
@@ -56,13 +53,13 @@ public sealed class RenewalRequests
     )
     {
         string statement = $"register the trust anchor {Sha256(certificates)} in {_cluster}{(replaced is null ? "" : $" in place of anchor {replaced}")}";
-        Outcome<Mandate> allowed = await _words.ProveAsync(words, statement, cancel).ConfigureAwait(false);
+        Outcome<Mandate> allowed = await _words.ProveAsync(words, statement, cancel);
         Outcome<ClientTrustAnchor> done =
             !allowed.IsOk ? allowed.Cause
-            : replaced is { } reference ? await _mtls.ReplaceAsync(allowed.Value, new ClientTrustAnchor(reference, certificates), cancel).ConfigureAwait(false)
-            : await _mtls.RegisterAsync(allowed.Value, certificates, cancel).ConfigureAwait(false);
+            : replaced is { } reference ? await _mtls.ReplaceAsync(allowed.Value, new ClientTrustAnchor(reference, certificates), cancel)
+            : await _mtls.RegisterAsync(allowed.Value, certificates, cancel);
         string anchor = done.IsOk ? $"anchor {done.Value.Reference}{(replaced is null ? "" : " replaced")}, " : "";
-        await _journal.RecordAsync(AuditOperation.RegisterTrustAnchor, $"{anchor}by {_words.NamesForAudit(words)}", done.Rv).ConfigureAwait(false);
+        await _journal.RecordAsync(AuditOperation.RegisterTrustAnchor, $"{anchor}by {_words.NamesForAudit(words)}", done.Rv);
         return done;
     }
 

@@ -69,7 +69,7 @@ public sealed class ReplicaRequests
     public async ValueTask<Outcome<ObjectHandle>> ReceiveAsync(CallingInstance caller, Replica sent, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        Outcome<ObjectHandle> done = await _gate.RunAsync(caller, Permission.Replicate, mandate => TakeAsync(mandate, sent, cancel)).ConfigureAwait(false);
+        Outcome<ObjectHandle> done = await _gate.RunAsync(caller, Permission.Replicate, mandate => TakeAsync(mandate, sent, cancel));
         _journal.Management(
             caller,
             new AuditEvent
@@ -131,8 +131,7 @@ public sealed class ReplicaRequests
                         : null,
                     Refusals.UserExists,
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
         }
 
         HsmObject item = ObjectRecord.Read(sent.Path, 0, content.Span.ToArray());
@@ -151,8 +150,7 @@ public sealed class ReplicaRequests
                 () => item.SharedWith.Append(item.Owner).Any(user => _state.Users.Find(user) is null) ? Refusals.ReplicaUserMissing : null,
                 Refusals.ReplicaThere,
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
     }
 
     private ValueTask<Outcome<ObjectHandle>> PutAsync(

@@ -46,7 +46,7 @@ public sealed class UserRequests
 
     /// <summary>Sets the first admin's password. This needs the one-time code that was shown when the cluster was created.</summary>
     public async ValueTask<Outcome> ActivateAsync(CallingInstance caller, ReadOnlyMemory<byte> code, ReadOnlyMemory<byte> password, CancellationToken cancel) =>
-        NoteUser(caller, caller.Subject, AuditOperation.Activate, null, Role.None, await _accounts.ActivateAsync(code, password, cancel).ConfigureAwait(false));
+        NoteUser(caller, caller.Subject, AuditOperation.Activate, null, Role.None, await _accounts.ActivateAsync(code, password, cancel));
 
     public async ValueTask<Outcome> CreateAsync(CallingInstance caller, string name, Role role, ReadOnlyMemory<byte> password, CancellationToken cancel)
     {
@@ -57,8 +57,7 @@ public sealed class UserRequests
                 Permission.CreateUsers,
                 mandate => _accounts.CreateAsync(mandate, name, role, password, cancel),
                 NamedOperation.OnUser(ApprovedOperation.CreateUser, name, role)
-            )
-            .ConfigureAwait(false);
+            );
         return NoteUser(caller, who, AuditOperation.CreateUser, _users.NameForAudit(name, role), role, done);
     }
 
@@ -72,8 +71,7 @@ public sealed class UserRequests
                 Permission.DeleteUsers,
                 mandate => _accounts.DeleteAsync(mandate, name, role, cancel),
                 NamedOperation.OnUser(ApprovedOperation.DeleteUser, name, role)
-            )
-            .ConfigureAwait(false);
+            );
         return NoteUser(caller, who, AuditOperation.DeleteUser, known, role, done);
     }
 
@@ -92,8 +90,7 @@ public sealed class UserRequests
                 Permission.DeleteUsers,
                 mandate => _accounts.DeleteAsync(mandate, name, newOwner, cancel),
                 NamedOperation.OnKeyOwner(name, newOwner)
-            )
-            .ConfigureAwait(false);
+            );
         string detail = string.Create(CultureInfo.InvariantCulture, $"{(done.IsOk ? done.Value : 0)} objects to {heir}");
         NoteUser(caller, who, AuditOperation.DeleteUser, known, Role.CryptoUser, done.WithoutValue(), done.IsOk ? detail : null);
         return done;
@@ -124,7 +121,6 @@ public sealed class UserRequests
                     mandate => _accounts.ChangePasswordAsync(mandate, name, role, password, withdrawn, keeps: null, cancel),
                     NamedOperation.OnUser(ApprovedOperation.ChangePassword, name, role)
                 )
-                .ConfigureAwait(false)
         ).WithoutValue();
         return NoteUser(caller, who, AuditOperation.ChangePassword, known, role, done);
     }
@@ -165,7 +161,7 @@ public sealed class UserRequests
             AuditOperation.ChangeMfa,
             known,
             role,
-            await _loginService.ChangeMfaAsync(caller, name, role, change, cancel).ConfigureAwait(false)
+            await _loginService.ChangeMfaAsync(caller, name, role, change, cancel)
         );
     }
 

@@ -29,9 +29,8 @@ public sealed class ZeroizationRequests
         AuditSubject who = caller.Subject;
         Outcome<T> done = await _gate
             .RunAsync<T>(caller, Permission.ZeroizeHsm, async mandate =>
-                hsm == _options.Hsm ? await zeroize(mandate).ConfigureAwait(false) : Refusals.AnotherHsm
-            )
-            .ConfigureAwait(false);
+                hsm == _options.Hsm ? await zeroize(mandate) : Refusals.AnotherHsm
+            );
         if (!done.IsOk)
         {
             Record(caller, who, done.WithoutValue());
@@ -55,16 +54,16 @@ public sealed class ZeroizationRequests
 
         // The admin or an approver may have been deleted while the other HSMs were asked. So one transaction checks everything again.
         AuditSubject who = caller.Subject;
-        Outcome done = await _committer.TryLookAsync(CancellationToken.None).ConfigureAwait(false);
-        done = done.IsOk ? await _committer.TryAsync(mandate, RefuseIfLast, CancellationToken.None).ConfigureAwait(false) : done;
+        Outcome done = await _committer.TryLookAsync(CancellationToken.None);
+        done = done.IsOk ? await _committer.TryAsync(mandate, RefuseIfLast, CancellationToken.None) : done;
         if (!done.IsOk)
         {
-            _ = await _membership.StayAsync(CancellationToken.None).ConfigureAwait(false);
+            _ = await _membership.StayAsync(CancellationToken.None);
             return done;
         }
 
         Record(caller, who, done);
-        await _journal.SettleAsync(caller).ConfigureAwait(false);
+        await _journal.SettleAsync(caller);
         return done;
     }
 

@@ -20,7 +20,7 @@ internal sealed class Sweeper(Instances instances, ClusterView state, Committer 
         Outcome removed = Outcome.Ok;
         while (removed.IsOk && state.ExpiredRequests(Committer.ChangesPerProposal) is { Count: > 0 } expired)
         {
-            removed = await committer.TryAsync(_ => Proposal.Write(Outcome.Ok, [.. expired.Select(Change.Delete)]), cancel).ConfigureAwait(false);
+            removed = await committer.TryAsync(_ => Proposal.Write(Outcome.Ok, [.. expired.Select(Change.Delete)]), cancel);
         }
     }
 }

@@ -19,28 +19,27 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
     /// <param name="address">The address of the client. Empty if there is none; then the attempt is not delayed.</param>
     /// <param name="user">The user whose password is checked.</param>
     /// <param name="attempt">Checks the password.</param>
-    /// <param name="cancel">Stops waiting.</param>
     public async ValueTask<Outcome<UserRecord>> TryAsync(string address, string user, Func<ValueTask<Outcome<UserRecord>>> attempt, CancellationToken cancel)
     {
         if (address.Length == 0)
         {
-            return await attempt().ConfigureAwait(false);
+            return await attempt();
         }
 
         Turn turn = Enter(address, user);
         try
         {
-            await turn.Gate.WaitAsync(cancel).ConfigureAwait(false);
+            await turn.Gate.WaitAsync(cancel);
             try
             {
-                Outcome<UserRecord> outcome = await attempt().ConfigureAwait(false);
+                Outcome<UserRecord> outcome = await attempt();
                 if (outcome.IsOk)
                 {
                     Forgive(address, user);
                 }
                 else if (outcome.Cause == Refusals.PinWrong)
                 {
-                    await Task.Delay(Count(address, user), clock, cancel).ConfigureAwait(false);
+                    await Task.Delay(Count(address, user), clock, cancel);
                 }
 
                 return outcome;

@@ -71,8 +71,7 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
                             }
                             : throw KmsErrors.State(key.Arn, "changed by somebody else: its policy is not the one that the admins wanted to replace"),
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
         }
 
         return new JsonObject

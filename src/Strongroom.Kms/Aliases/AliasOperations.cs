@@ -33,8 +33,7 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
                         : new AliasRecord(key.Account, key.Region, name, key.Id, now, now),
                 key,
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
     }
 
     public async Task<JsonObject> UpdateAsync(AwsCall call, CancellationToken cancel)
@@ -59,8 +58,7 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
                 set => (set.Alias(key.Region, key.Account, name) ?? throw NotFound(arn)) with { Key = key.Id, Updated = time.GetUtcNow() },
                 key,
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
     }
 
     public async Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
@@ -81,8 +79,7 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
                     return true;
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return [];
     }
 
@@ -154,8 +151,7 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
                     return true;
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return [];
     }
 

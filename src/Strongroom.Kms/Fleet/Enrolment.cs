@@ -29,7 +29,7 @@ internal sealed class Enrolment(KeyFleet fleet, bool isShared)
         deadline.CancelAfter(isShared ? Timeout.InfiniteTimeSpan : MaxWaitAlone);
         try
         {
-            await AskAsync(deadline.Token).ConfigureAwait(false);
+            await AskAsync(deadline.Token);
         }
         catch (Exception silent) when (!isShared && !cancel.IsCancellationRequested && silent is AwsException or OperationCanceledException) { }
 
@@ -44,7 +44,7 @@ internal sealed class Enrolment(KeyFleet fleet, bool isShared)
 
     private async Task AskAsync(CancellationToken cancel)
     {
-        if (!Withdrawn.IsCompleted && !await fleet.IsEnrolledAsync(cancel).ConfigureAwait(false))
+        if (!Withdrawn.IsCompleted && !await fleet.IsEnrolledAsync(cancel))
         {
             _withdrawn.TrySetResult();
         }

@@ -16,12 +16,11 @@ internal sealed partial class KeyFleet
     /// <param name="days">The waiting period in days; 0 if the key will not be deleted.</param>
     /// <param name="version">The value of <see cref="KeyRecord.Decisions"/>. The HSMs ignore a message if they know one with the same or
     /// a higher value.</param>
-    /// <param name="cancel">Cancels the request.</param>
     public async Task SetEndAsync(string request, string key, int days, int version, CancellationToken cancel)
     {
         try
         {
-            await hsms.CallAsync<SetKeyEndRequest, SetKeyEndReply>(new(request, key, (ulong)days, (ulong)version), cancel).ConfigureAwait(false);
+            await hsms.CallAsync<SetKeyEndRequest, SetKeyEndReply>(new(request, key, (ulong)days, (ulong)version), cancel);
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {
@@ -30,7 +29,7 @@ internal sealed partial class KeyFleet
                 days == 0
                     ? (Task)AskAsync<CancelKeyEndRequest, CancelKeyEndReply>(new(request, key), cancel)
                     : AskAsync<ScheduleKeyEndRequest, ScheduleKeyEndReply>(new(request, key, (ulong)days), cancel)
-            ).ConfigureAwait(false);
+            );
         }
         catch (Exception failed) when (ErrorOf(failed) is { } error)
         {
@@ -44,7 +43,7 @@ internal sealed partial class KeyFleet
         try
         {
             // The list is ordered, and begins after the given text.
-            var page = await hsms.CallAsync<ListKeyEndsRequest, ListKeyEndsReply>(new(key[..^1]), cancel).ConfigureAwait(false);
+            var page = await hsms.CallAsync<ListKeyEndsRequest, ListKeyEndsReply>(new(key[..^1]), cancel);
             return Array.Exists(page.Ends, end => end.Key == key);
         }
         catch (Exception failed) when (ErrorOf(failed) is { } error)
@@ -61,7 +60,7 @@ internal sealed partial class KeyFleet
         {
             for (
                 var last = "";
-                (await hsms.CallAsync<ListKeyEndsRequest, ListKeyEndsReply>(new(last), cancel).ConfigureAwait(false)).Ends is { Length: > 0 } page;
+                (await hsms.CallAsync<ListKeyEndsRequest, ListKeyEndsReply>(new(last), cancel)).Ends is { Length: > 0 } page;
                 last = page[^1].Key
             )
             {
@@ -87,13 +86,12 @@ internal sealed partial class KeyFleet
     /// Tells the HSMs that the KMS no longer has tokens from before an epoch. A token is a key that the HSMs have sealed with the key of an epoch.
     /// </summary>
     /// <param name="epoch">The epoch. 0 changes nothing and only returns the newest epoch.</param>
-    /// <param name="cancel">Cancels the request.</param>
     /// <returns>The newest epoch; 0 if the HSMs are of a release without epochs.</returns>
     public async Task<ulong> KeepFromAsync(ulong epoch, CancellationToken cancel)
     {
         try
         {
-            return (await hsms.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(epoch), cancel).ConfigureAwait(false)).Epoch;
+            return (await hsms.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(epoch), cancel)).Epoch;
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {
@@ -107,5 +105,5 @@ internal sealed partial class KeyFleet
 
     /// <summary>Has the HSMs seal keys again, with the newest epoch key.</summary>
     public async Task<IReadOnlyList<WireRenewedToken>> RenewAsync(WireKeyToken[] tokens, CancellationToken cancel) =>
-        (await AskAsync<RenewKeyTokensRequest, RenewKeyTokensReply>(new(tokens), cancel).ConfigureAwait(false)).Tokens;
+        (await AskAsync<RenewKeyTokensRequest, RenewKeyTokensReply>(new(tokens), cancel)).Tokens;
 }

@@ -16,7 +16,7 @@ internal sealed partial class KeyFleet
     {
         try
         {
-            return await hsms.CallAsync<TRequest, TReply>(request, cancel).ConfigureAwait(false);
+            return await hsms.CallAsync<TRequest, TReply>(request, cancel);
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.ArgumentsBad or Ckr.ActionProhibited or Ckr.PinExpired or Ckr.WrappedKeyInvalid)
         {
@@ -34,7 +34,7 @@ internal sealed partial class KeyFleet
     {
         try
         {
-            return await hsms.CallAsync<TRequest, TReply>(request, cancel).ConfigureAwait(false);
+            return await hsms.CallAsync<TRequest, TReply>(request, cancel);
         }
         catch (Exception failed) when (ErrorOf(failed) is { } error)
         {
@@ -78,7 +78,7 @@ internal sealed partial class KeyFleet
     {
         try
         {
-            if (await find().ConfigureAwait(false))
+            if (await find())
             {
                 _unknown.TrySetResult();
             }

@@ -39,10 +39,10 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     {
         try
         {
-            await KeepFromAsync(0, cancel).ConfigureAwait(false);
+            await KeepFromAsync(0, cancel);
             if (_hadNoRoom)
             {
-                var health = await hsms.CallAsync<GetHealthRequest, GetHealthReply>(new(), cancel).ConfigureAwait(false);
+                var health = await hsms.CallAsync<GetHealthRequest, GetHealthReply>(new(), cancel);
                 _hadNoRoom = health.AuditFull || health.AuditFailing;
             }
 
@@ -65,7 +65,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     {
         try
         {
-            await hsms.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(0), cancel).ConfigureAwait(false);
+            await hsms.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(0), cancel);
             return true;
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.UserNotLoggedIn or Ckr.FunctionNotSupported)
@@ -84,7 +84,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     {
         try
         {
-            var reply = await hsms.CallAsync<GetMetadataKeyRequest, GetMetadataKeyReply>(new(), cancel).ConfigureAwait(false);
+            var reply = await hsms.CallAsync<GetMetadataKeyRequest, GetMetadataKeyReply>(new(), cancel);
             return SecretBuffer.CopyOf(reply.Key.Span);
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserNotLoggedIn)
@@ -95,7 +95,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
 
     public async Task<Material> MakeAsync(string request, string key, string spec, string usage, CancellationToken cancel)
     {
-        var made = await AskAsync<MakeKeyTokenRequest, MakeKeyTokenReply>(new(request, key, spec, usage), cancel).ConfigureAwait(false);
+        var made = await AskAsync<MakeKeyTokenRequest, MakeKeyTokenReply>(new(request, key, spec, usage), cancel);
         return new Material(Convert.ToHexStringLower(made.MaterialId.Span), made.Token.ToArray(), made.PublicKey.ToArray());
     }
 
@@ -106,7 +106,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         try
         {
             var request = new SealDataRequest(key.Call.RequestId, key.Key.Id, key.Material.Token, context, data, 0, false);
-            return (await hsms.CallAsync<SealDataRequest, SealDataReply>(request, cancel).ConfigureAwait(false)).Ciphertext;
+            return (await hsms.CallAsync<SealDataRequest, SealDataReply>(request, cancel)).Ciphertext;
         }
         catch (Exception failed) when (ErrorOf(failed) is { } error)
         {
@@ -126,8 +126,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         var made = await AskAsync<SealDataRequest, SealDataReply>(
                 new(key.Call.RequestId, key.Key.Id, key.Material.Token, context, null, (ulong)length, reveal),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return (made.Ciphertext, made.Plaintext);
     }
 
@@ -138,7 +137,6 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     public async Task<ReadOnlyMemory<byte>> DecryptAsync(Sealed key, byte[] context, ReadOnlyMemory<byte> ciphertext, CancellationToken cancel) =>
         (
             await AskAsync<OpenDataRequest, OpenDataReply>(new(key.Call.RequestId, key.Key.Id, key.Material.Token, context, ciphertext), cancel)
-                .ConfigureAwait(false)
         ).Plaintext;
 
     /// <summary>Decrypts data and encrypts it again with another key. The plaintext does not leave the HSM.</summary>
@@ -155,7 +153,6 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
                     new(from.Call.RequestId, from.Key.Id, from.Material.Token, context, ciphertext, to.Key.Id, to.Material.Token, toContext),
                     cancel
                 )
-                .ConfigureAwait(false)
         ).Ciphertext;
 
     /// <summary>Uses an asymmetric key or an HMAC key.</summary>
@@ -172,7 +169,6 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
                     new(key.Call.RequestId, key.Key.Id, key.Material.Token, (ulong)use, algorithm, isDigest, data, Array.Empty<byte>()),
                     cancel
                 )
-                .ConfigureAwait(false)
         ).Data;
 
     /// <summary>Whether a signature or MAC is valid.</summary>
@@ -190,8 +186,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
             await hsms.CallAsync<UseKeyTokenRequest, UseKeyTokenReply>(
                     new(key.Call.RequestId, key.Key.Id, key.Material.Token, (ulong)Wire.Use.Verify, algorithm, isDigest, data, signature),
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
             return true;
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.SignatureInvalid or Ckr.SignatureLenRange)
@@ -221,8 +216,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
             var made = await hsms.CallAsync<FinishKeyImportRequest, FinishKeyImportReply>(
                     new(request, key.Id, importToken, algorithm, wrapped, key.Spec, key.Usage),
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
             return new Material(Convert.ToHexStringLower(made.MaterialId.Span), made.Token.ToArray(), made.PublicKey.ToArray());
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.SavedStateInvalid or Ckr.PinExpired or Ckr.WrappedKeyInvalid or Ckr.WrappedKeyLenRange)
@@ -247,7 +241,6 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
                     new(request, key.Id, [.. key.Materials.Select(material => new WireSealedToken(material.Token))], details, address),
                     cancel
                 )
-                .ConfigureAwait(false)
         ).Parcel;
 
     /// <summary>Imports a multi-Region key that another cluster has sealed for this one.</summary>
@@ -255,7 +248,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         ExchangeAsync<ReceiveKeyTokensRequest, ReceiveKeyTokensReply>(new(request, parcel), cancel);
 
     public async Task<ReadOnlyMemory<byte>> DrawRandomAsync(int length, CancellationToken cancel) =>
-        (await AskAsync<GenerateRandomRequest, GenerateRandomReply>(new((ulong)length), cancel).ConfigureAwait(false)).Data;
+        (await AskAsync<GenerateRandomRequest, GenerateRandomReply>(new((ulong)length), cancel)).Data;
 
     public ValueTask DisposeAsync() => hsms.DisposeAsync();
 }

@@ -44,8 +44,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
                     return wanted;
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return new JsonObject { ["GrantToken"] = GrantTokens.Of(grant), ["GrantId"] = grant.Id };
     }
 
@@ -116,7 +115,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         }
 
         UseRequest.EndDryRun(call);
-        return await DeleteAsync(grant, cancel).ConfigureAwait(false);
+        return await DeleteAsync(grant, cancel);
     }
 
     public async Task<JsonObject> RevokeAsync(AwsCall call, CancellationToken cancel)
@@ -124,7 +123,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         var key = access.Require(call).Record;
         var grant = state.GrantsOf(key.Name).ById.GetValueOrDefault(call.Input.Text("GrantId")) ?? throw NoGrant(call.Input.Text("GrantId"));
         UseRequest.EndDryRun(call);
-        return await DeleteAsync(grant, cancel).ConfigureAwait(false);
+        return await DeleteAsync(grant, cancel);
     }
 
     private async Task<JsonObject> DeleteAsync(GrantRecord grant, CancellationToken cancel)
@@ -137,8 +136,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
                     return true;
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return [];
     }
 

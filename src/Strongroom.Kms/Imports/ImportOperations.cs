@@ -37,7 +37,7 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
             );
         }
 
-        var begun = await fleet.BeginImportAsync(call.RequestId, key.Id, spec, cancel).ConfigureAwait(false);
+        var begun = await fleet.BeginImportAsync(call.RequestId, key.Id, spec, cancel);
         return new JsonObject
         {
             ["KeyId"] = key.Arn,
@@ -53,8 +53,7 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
         var validTo = ReadEnd(call);
         var (algorithm, sealedKey) = ImportToken.Read(call.Input.Blob("ImportToken")!);
         var material = await fleet
-            .FinishImportAsync(call.RequestId, key, sealedKey, algorithm, call.Input.Blob("EncryptedKeyMaterial")!, cancel)
-            .ConfigureAwait(false) with
+            .FinishImportAsync(call.RequestId, key, sealedKey, algorithm, call.Input.Blob("EncryptedKeyMaterial")!, cancel) with
         {
             ValidTo = validTo,
             Description = call.Input.OptionalText("KeyMaterialDescription"),
@@ -65,7 +64,7 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
         }
 
         var isNew = call.Input.OptionalText("ImportType") == "NEW_KEY_MATERIAL";
-        await changes.ChangeAsync(key.Name, KeyNeed.NotEnding, old => With(old, material, isNew), cancel).ConfigureAwait(false);
+        await changes.ChangeAsync(key.Name, KeyNeed.NotEnding, old => With(old, material, isNew), cancel);
         return new JsonObject { ["KeyId"] = key.Arn, ["KeyMaterialId"] = material.Id };
     }
 
@@ -78,7 +77,7 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
             throw KmsErrors.NotFound($"Key material {id} of key {key.Arn} does not exist.");
         }
 
-        await changes.ChangeAsync(key.Name, KeyNeed.None, old => old.Without(id), cancel).ConfigureAwait(false);
+        await changes.ChangeAsync(key.Name, KeyNeed.None, old => old.Without(id), cancel);
         return Members.Compact(new JsonObject { ["KeyId"] = key.Arn, ["KeyMaterialId"] = id });
     }
 

@@ -13,8 +13,7 @@ internal sealed class KeyChange(RecordStore records, KeyAccess access)
     public async Task<JsonObject> ChangeAsync(AwsCall call, Func<KeyRecord, KeyRecord> change, CancellationToken cancel)
     {
         var key = access.Require(call).Record;
-        await ChangeAsync(key.Service is null ? key.Name : throw KmsErrors.Managed(key.Arn), OperationRule.Of(call.Operation).Need, change, cancel)
-            .ConfigureAwait(false);
+        await ChangeAsync(key.Service is null ? key.Name : throw KmsErrors.Managed(key.Arn), OperationRule.Of(call.Operation).Need, change, cancel);
         return [];
     }
 
@@ -22,7 +21,6 @@ internal sealed class KeyChange(RecordStore records, KeyAccess access)
     /// <param name="name">The name of the key.</param>
     /// <param name="need">The state that the key must still have.</param>
     /// <param name="change">Returns the key with the changes.</param>
-    /// <param name="cancel">Cancels the change.</param>
     public Task<KeyRecord> ChangeAsync(KeyName name, KeyNeed need, Func<KeyRecord, KeyRecord> change, CancellationToken cancel) =>
         records.ChangeAsync(
             set =>

@@ -30,12 +30,12 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
         if (call.Input.OptionalText("NewKeyId") is { } id)
         {
             call.Rights.Require("kms:CreateKeyWithId", "*");
-            key = await WithIdAsync(key, id, cancel).ConfigureAwait(false);
+            key = await WithIdAsync(key, id, cancel);
         }
 
         // This comes after the permission checks, so that callers who can't create keys learn nothing about the key stores.
         key = KeyPolicies.Apply(call, inStores.Check(call, key));
-        return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(await MakeAsync(call, key, cancel).ConfigureAwait(false), state) };
+        return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(await MakeAsync(call, key, cancel), state) };
     }
 
     /// <summary>Returns the key of alias/aws/SERVICE in the caller's account. The key is created if it does not exist.</summary>
@@ -53,7 +53,7 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
                 RotationDays = 365,
                 NextRotation = now.AddDays(365),
             };
-            key = key with { Materials = [await fleet.MakeAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel).ConfigureAwait(false)] };
+            key = key with { Materials = [await fleet.MakeAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel)] };
             await records
                 .ChangeAsync(
                     set =>
@@ -69,8 +69,7 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
                         return true;
                     },
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
         }
 
         return state.Key(new KeyName(call.Region, state.Alias(call.Region, call.Caller.AccountId, alias)!.Key))!;
@@ -83,7 +82,7 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
         !KmsKeyReference.IsId(id, key.IsMultiRegion)
             ? throw KmsErrors.Invalid("NewKeyId must be a UUID in lower case, or mrk- and 32 hexadecimal digits for a multi-Region key.")
         : key.Origin is not (KeyRecord.FromKms or KeyRecord.Imported) ? throw KmsErrors.Unsupported("A key in a custom key store can't have a chosen id.")
-        : state.AnyKey(id) is not null || await fleet.KnowsEndAsync(id, cancel).ConfigureAwait(false) ? throw Taken(id)
+        : state.AnyKey(id) is not null || await fleet.KnowsEndAsync(id, cancel) ? throw Taken(id)
         : key with { Id = id };
 
     private async Task<KeyRecord> MakeAsync(AwsCall call, KeyRecord key, CancellationToken cancel)
@@ -95,16 +94,16 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
 
         if (key.Origin == KeyRecord.FromKms)
         {
-            key = key with { Materials = [await fleet.MakeAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel).ConfigureAwait(false)] };
+            key = key with { Materials = [await fleet.MakeAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel)] };
         }
 
         if (key.Store is not null)
         {
-            return await inStores.MakeAsync(call, key, cancel).ConfigureAwait(false);
+            return await inStores.MakeAsync(call, key, cancel);
         }
 
         var isChosen = call.Input.ContainsKey("NewKeyId");
-        return await (isChosen ? records.ChangeInTurnAsync(key.Id, Put, cancel) : records.ChangeAsync(Put, cancel)).ConfigureAwait(false);
+        return await (isChosen ? records.ChangeInTurnAsync(key.Id, Put, cancel) : records.ChangeAsync(Put, cancel));
 
         KeyRecord Put(ChangeSet set)
         {

@@ -49,11 +49,10 @@ internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange
                         Deletion = old is { IsPrimary: true, ReplicaRegions.Length: > 0 } ? null : time.GetUtcNow().AddDays(days),
                     },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         if (IsLast(key, kmsState))
         {
-            await fleet.SetEndAsync(call.RequestId, key.Id, days, key.Decisions, cancel).ConfigureAwait(false);
+            await fleet.SetEndAsync(call.RequestId, key.Id, days, key.Decisions, cancel);
         }
 
         return Members.Compact(
@@ -83,7 +82,7 @@ internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange
 
         if (IsLast(key, kmsState))
         {
-            await fleet.SetEndAsync(call.RequestId, key.Id, 0, key.Decisions + 1, cancel).ConfigureAwait(false);
+            await fleet.SetEndAsync(call.RequestId, key.Id, 0, key.Decisions + 1, cancel);
         }
 
         await changes
@@ -92,8 +91,7 @@ internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange
                 KeyNeed.None,
                 old => old.DeletionWait is null ? old : old with { Decisions = old.Decisions + 1, DeletionWait = null, Deletion = null, IsDisabled = true },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return new JsonObject { ["KeyId"] = key.Arn };
     }
 

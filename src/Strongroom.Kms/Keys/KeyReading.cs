@@ -17,7 +17,7 @@ internal sealed class KeyReading(KmsState state, KeyAccess access, LastUses uses
         )
         {
             call.Rights.Require("kms:DescribeKey", AliasRecord.ArnOf(call.Region, call.Caller.AccountId, ManagedKeys.AliasOf(service)));
-            await creation.ManagedAsync(call, service, cancel).ConfigureAwait(false);
+            await creation.ManagedAsync(call, service, cancel);
         }
 
         return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(access.Require(call).Record, state) };

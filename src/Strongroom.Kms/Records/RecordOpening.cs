@@ -28,24 +28,24 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
     /// <exception cref="StoreException">The records are damaged, belong to another cluster, or were replaced by an older copy.</exception>
     public async Task<SealedStore> OpenAsync(KmsState state, CancellationToken cancel)
     {
-        await (shared is null ? CreateOwnAsync(cancel) : CreateSharedAsync(shared, cancel)).ConfigureAwait(false);
+        await (shared is null ? CreateOwnAsync(cancel) : CreateSharedAsync(shared, cancel));
         var accepted = _older.Accepted(keys);
-        var opened = await VerifyAsync(state, accepted, cancel).ConfigureAwait(false);
+        var opened = await VerifyAsync(state, accepted, cancel);
         try
         {
             if (accepted is { IsOfBackup: false } && opened.Newest == (accepted.Head, accepted.HeadHash))
             {
                 opened.SkipPast(accepted.Anchor);
-                await CommitAsync(opened, state, set => GoOn(set, opened.Damaged), cancel).ConfigureAwait(false);
+                await CommitAsync(opened, state, set => GoOn(set, opened.Damaged), cancel);
             }
             else if (opened.Damaged.Count > 0)
             {
-                await CommitAsync(opened, state, set => Delete(set, opened.Damaged), cancel).ConfigureAwait(false);
+                await CommitAsync(opened, state, set => Delete(set, opened.Damaged), cancel);
             }
 
             var wentBack = accepted is not null || _older.WentBack;
             KeyName[] ending = [.. state.Keys.Select(key => key.Record).Where(key => wentBack && key.Deletion is not null).Select(key => key.Name)];
-            await Task.WhenAll(ending.Select(key => CommitAsync(opened, state, set => WaitAgain(set, key), cancel))).ConfigureAwait(false);
+            await Task.WhenAll(ending.Select(key => CommitAsync(opened, state, set => WaitAgain(set, key), cancel)));
             _damaged.End(opened.Damaged);
             _older.End();
             NoteRecords();
@@ -53,7 +53,7 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
         }
         catch
         {
-            await opened.DisposeAsync().ConfigureAwait(false);
+            await opened.DisposeAsync();
             throw;
         }
     }
@@ -73,8 +73,7 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
                     return Proposal.Write(true, set.Changes);
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         if (result.Status == ChangeStatus.Unknown)
         {
             throw new StoreAwayException("The store did not confirm the repair of the KMS's records");
@@ -146,8 +145,8 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
         try
         {
             store = shared is null
-                ? await SqliteStore.OpenAsync(DatabaseIn(folder), new SqliteStoreOptions(), cancel).ConfigureAwait(false)
-                : await shared.Kind.OpenAsync(shared.Location, cancel).ConfigureAwait(false);
+                ? await SqliteStore.OpenAsync(DatabaseIn(folder), new SqliteStoreOptions(), cancel)
+                : await shared.Kind.OpenAsync(shared.Location, cancel);
         }
         catch
         {
@@ -158,7 +157,7 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
         try
         {
             var accepted = older is null ? damage : older with { Damaged = damage?.Damaged ?? "" };
-            return await SealedStore.OpenAsync(store, keys, anchor, state, cancel, accepted).ConfigureAwait(false);
+            return await SealedStore.OpenAsync(store, keys, anchor, state, cancel, accepted);
         }
         catch (DamagedRecordsException found)
         {
@@ -198,14 +197,14 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
 
     private async Task CreateSharedAsync(SharedRecords place, CancellationToken cancel)
     {
-        if (!await place.Kind.ExistsAsync(place.Location, cancel).ConfigureAwait(false))
+        if (!await place.Kind.ExistsAsync(place.Location, cancel))
         {
             RequireNew("the cluster's store");
-            await place.Kind.CreateAsync(place.Location, cancel).ConfigureAwait(false);
-            await using var empty = await place.Kind.OpenAsync(place.Location, cancel).ConfigureAwait(false);
+            await place.Kind.CreateAsync(place.Location, cancel);
+            await using var empty = await place.Kind.OpenAsync(place.Location, cancel);
             try
             {
-                await SealedStore.CreateAsync(empty, keys, cancel).ConfigureAwait(false);
+                await SealedStore.CreateAsync(empty, keys, cancel);
             }
             catch (StoreException) when (!cancel.IsCancellationRequested)
             {
@@ -241,9 +240,9 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
 
         Directory.CreateDirectory(draft, OwnerOnly);
         SqliteStore.Create(DatabaseIn(draft));
-        await using (var store = await SqliteStore.OpenAsync(DatabaseIn(draft), new SqliteStoreOptions(), cancel).ConfigureAwait(false))
+        await using (var store = await SqliteStore.OpenAsync(DatabaseIn(draft), new SqliteStoreOptions(), cancel))
         {
-            await SealedStore.CreateAsync(store, keys, cancel).ConfigureAwait(false);
+            await SealedStore.CreateAsync(store, keys, cancel);
         }
 
         Anchor.Create(AnchorIn(draft), anchorKey, keys.Cluster, Server).Dispose();

@@ -58,7 +58,6 @@ internal sealed class RecordStore : IAsyncDisposable
     /// <param name="metadataKey">The key that seals the records. This method becomes its owner.</param>
     /// <param name="anchorKey">The key of the anchor, which only this server has. It is copied.</param>
     /// <param name="time">The wall clock.</param>
-    /// <param name="cancel">Cancels the opening.</param>
     /// <exception cref="StoreException">The records are damaged, belong to another cluster, or were replaced by an older copy.</exception>
     public static async Task<RecordStore> OpenAsync(
         string folder,
@@ -75,7 +74,7 @@ internal sealed class RecordStore : IAsyncDisposable
         try
         {
             var state = new KmsState(time);
-            var opened = await new RecordOpening(folder, shared, keys, anchorKey, time).OpenAsync(state, cancel).ConfigureAwait(false);
+            var opened = await new RecordOpening(folder, shared, keys, anchorKey, time).OpenAsync(state, cancel);
             return new RecordStore(keys, opened, state, isShared: shared is not null);
         }
         catch
@@ -112,7 +111,7 @@ internal sealed class RecordStore : IAsyncDisposable
             return;
         }
 
-        await LookAsync().ConfigureAwait(false);
+        await LookAsync();
     }
 
     /// <summary>Applies everything that any server has written before this call.</summary>
@@ -122,7 +121,7 @@ internal sealed class RecordStore : IAsyncDisposable
         try
         {
             var began = Environment.TickCount64;
-            await _store.LookAsync().ConfigureAwait(false);
+            await _store.LookAsync();
             Volatile.Write(ref _readAt, Math.Max(began, Volatile.Read(ref _readAt)));
         }
         catch (StoreException away)
@@ -138,10 +137,10 @@ internal sealed class RecordStore : IAsyncDisposable
     /// <exception cref="AwsException">The change was refused, or it could not be written.</exception>
     public async Task<T> ChangeAsync<T>(Func<ChangeSet, T> change, CancellationToken cancel)
     {
-        await RequirePermission(cancel).ConfigureAwait(false);
+        await RequirePermission(cancel);
         try
         {
-            var result = await _store.Committer.CommitAsync(view => Propose(change, new ChangeSet(State, view, OldestEpoch)), cancel).ConfigureAwait(false);
+            var result = await _store.Committer.CommitAsync(view => Propose(change, new ChangeSet(State, view, OldestEpoch)), cancel);
             return result switch
             {
                 { Value.Refusal: { } refusal } => throw refusal,
@@ -167,10 +166,10 @@ internal sealed class RecordStore : IAsyncDisposable
     public async Task<T> ChangeInTurnAsync<T>(string subject, Func<ChangeSet, T> change, CancellationToken cancel)
     {
         var turn = _turns[(uint)subject.GetHashCode(StringComparison.Ordinal) % _turns.Length];
-        await turn.WaitAsync(cancel).ConfigureAwait(false);
+        await turn.WaitAsync(cancel);
         try
         {
-            return await ChangeAsync(change, cancel).ConfigureAwait(false);
+            return await ChangeAsync(change, cancel);
         }
         finally
         {
@@ -180,7 +179,7 @@ internal sealed class RecordStore : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _store.DisposeAsync().ConfigureAwait(false);
+        await _store.DisposeAsync();
         _keys.Dispose();
     }
 
@@ -203,7 +202,7 @@ internal sealed class RecordStore : IAsyncDisposable
     {
         try
         {
-            await LookAsync().ConfigureAwait(false);
+            await LookAsync();
         }
         catch (AwsException) { }
         finally

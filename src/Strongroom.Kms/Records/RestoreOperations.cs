@@ -40,10 +40,10 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet)
         foreach (var (path, content) in given)
         {
             var record = Read(path, content);
-            records.Add(record is KeyRecord key ? await RenewAsync(key, cancel).ConfigureAwait(false) : record);
+            records.Add(record is KeyRecord key ? await RenewAsync(key, cancel) : record);
         }
 
-        await kmsStore.ChangeAsync(set => Put(set, given, records), cancel).ConfigureAwait(false);
+        await kmsStore.ChangeAsync(set => Put(set, given, records), cancel);
         return answer;
     }
 
@@ -68,7 +68,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet)
         }
 
         Material[] there = [.. key.Materials.Where(material => material.IsThere)];
-        var renewed = await fleet.RenewAsync([.. there.Select(material => new WireKeyToken(key.Id, material.Token))], cancel).ConfigureAwait(false);
+        var renewed = await fleet.RenewAsync([.. there.Select(material => new WireKeyToken(key.Id, material.Token))], cancel);
         for (var i = 0; i < there.Length; i++)
         {
             if (renewed[i].Token.IsEmpty)

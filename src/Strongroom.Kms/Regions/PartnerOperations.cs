@@ -40,14 +40,13 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
             Materials = Array.ConvertAll(key.Materials, material => material with { Token = [] }),
         };
         var parcel = await fleet
-            .SendAsync(call.RequestId, key, JsonSerializer.SerializeToUtf8Bytes(told, RecordJson.Default.KeyRecord), call.Input.Blob("Address")!, cancel)
-            .ConfigureAwait(false);
+            .SendAsync(call.RequestId, key, JsonSerializer.SerializeToUtf8Bytes(told, RecordJson.Default.KeyRecord), call.Input.Blob("Address")!, cancel);
         return new JsonObject { ["KeyId"] = key.Arn, ["Parcel"] = Convert.ToBase64String(parcel.Span) };
     }
 
     public async Task<JsonObject> ReceiveAsync(AwsCall call, CancellationToken cancel)
     {
-        var key = Read(call, await fleet.ReceiveAsync(call.RequestId, call.Input.Blob("Parcel")!, cancel).ConfigureAwait(false));
+        var key = Read(call, await fleet.ReceiveAsync(call.RequestId, call.Input.Blob("Parcel")!, cancel));
         if (key.IsPrimary)
         {
             throw KmsErrors.Unsupported($"{key.Arn} has its primary in this region, {call.Region}: receive it in another one (AWS_REGION).");
@@ -71,7 +70,7 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
             key = KeyPolicies.Apply(call, key);
         }
 
-        key = await records.ChangeInTurnAsync(key.Id, set => Take(set, key), cancel).ConfigureAwait(false);
+        key = await records.ChangeInTurnAsync(key.Id, set => Take(set, key), cancel);
         return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(key, state) };
     }
 

@@ -74,8 +74,7 @@ internal sealed class RegionOperations(RecordStore records, KmsState state, KeyA
                     return made;
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return new JsonObject
         {
             ["ReplicaKeyMetadata"] = KeyDocument.Of(replica, state),
@@ -117,8 +116,7 @@ internal sealed class RegionOperations(RecordStore records, KmsState state, KeyA
                         }
                     : throw KmsErrors.NotFound($"Key '{old.ArnIn(region)}' does not exist"),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return [];
     }
 }

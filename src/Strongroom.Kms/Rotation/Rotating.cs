@@ -16,7 +16,7 @@ internal sealed class Rotating(KeyChange changes, KeyFleet fleet, OwnEvents even
     {
         try
         {
-            await events.RunAsync("RotateKey", key, () => ReplaceAsync(key, request, isOnDemand, cancel)).ConfigureAwait(false);
+            await events.RunAsync("RotateKey", key, () => ReplaceAsync(key, request, isOnDemand, cancel));
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
@@ -28,7 +28,7 @@ internal sealed class Rotating(KeyChange changes, KeyFleet fleet, OwnEvents even
     private async Task<JsonObject?> ReplaceAsync(KeyRecord key, string request, bool isOnDemand, CancellationToken cancel)
     {
         JsonObject? details = null;
-        var made = key.Origin == KeyRecord.FromKms ? await fleet.MakeAsync(request, key.Id, key.Spec, key.Usage, cancel).ConfigureAwait(false) : null;
+        var made = key.Origin == KeyRecord.FromKms ? await fleet.MakeAsync(request, key.Id, key.Spec, key.Usage, cancel) : null;
         var now = time.GetUtcNow();
         await changes
             .ChangeAsync(
@@ -64,8 +64,7 @@ internal sealed class Rotating(KeyChange changes, KeyFleet fleet, OwnEvents even
                     };
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return details;
     }
 }

@@ -77,7 +77,7 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
             throw new AwsException("ConflictException", $"An automatic rotation of {key.Arn} begins within {BeforeSchedule.TotalMinutes:0} minutes.");
         }
 
-        await rotating.RotateAsync(key, call.RequestId, isOnDemand: true, cancel).ConfigureAwait(false);
+        await rotating.RotateAsync(key, call.RequestId, isOnDemand: true, cancel);
         return new JsonObject { ["KeyId"] = key.Arn };
     }
 
@@ -103,7 +103,7 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
     // rotate automatically, so the error is about its origin and not about the missing material.
     private async Task<JsonObject> ChangeAsync(AwsCall call, Func<KeyRecord, KeyRecord> change, CancellationToken cancel)
     {
-        await changes.ChangeAsync(Require(call, imported: false).Name, KeyNeed.Usable, change, cancel).ConfigureAwait(false);
+        await changes.ChangeAsync(Require(call, imported: false).Name, KeyNeed.Usable, change, cancel);
         return [];
     }
 

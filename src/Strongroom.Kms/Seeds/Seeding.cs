@@ -24,9 +24,9 @@ internal sealed class Seeding(RecordStore records, KmsState state, KeyFleet flee
         // A file that was seeded before this start is not seeded again, because its aliases and keys may have been changed since.
         var result = SeedPlan.ResultOf(plan.File);
         var writtenAtStart = File.GetLastWriteTimeUtc(plan.File); // read first, because the file may be replaced while the result is read
-        var isDone = File.Exists(result) && await File.ReadAllTextAsync(result, stop).ConfigureAwait(false) == SeedPlan.Done;
+        var isDone = File.Exists(result) && await File.ReadAllTextAsync(result, stop) == SeedPlan.Done;
         var (done, again) = (isDone ? writtenAtStart : DateTime.MinValue, long.MaxValue);
-        await Background.RepeatAsync(Interval, TimeProvider.System, SeedIfDueAsync, stop).ConfigureAwait(false);
+        await Background.RepeatAsync(Interval, TimeProvider.System, SeedIfDueAsync, stop);
 
         async Task SeedIfDueAsync(CancellationToken cancel)
         {
@@ -34,7 +34,7 @@ internal sealed class Seeding(RecordStore records, KmsState state, KeyFleet flee
             if ((written != done || Environment.TickCount64 >= again) && File.Exists(plan.File))
             {
                 done = written;
-                again = await SeedAsync(cancel).ConfigureAwait(false) ? long.MaxValue : Environment.TickCount64 + (long)TryAgainAfter.TotalMilliseconds;
+                again = await SeedAsync(cancel) ? long.MaxValue : Environment.TickCount64 + (long)TryAgainAfter.TotalMilliseconds;
             }
         }
     }
@@ -44,9 +44,9 @@ internal sealed class Seeding(RecordStore records, KmsState state, KeyFleet flee
         var result = SeedPlan.Done;
         try
         {
-            foreach (var key in SeedFile.Parse(await File.ReadAllTextAsync(plan.File, cancel).ConfigureAwait(false)).Keys)
+            foreach (var key in SeedFile.Parse(await File.ReadAllTextAsync(plan.File, cancel)).Keys)
             {
-                await SeedAsync(key, cancel).ConfigureAwait(false);
+                await SeedAsync(key, cancel);
             }
         }
         catch (Exception failed) when (failed is AwsException or FormatException or IOException or CryptographicException)
@@ -77,7 +77,7 @@ internal sealed class Seeding(RecordStore records, KmsState state, KeyFleet flee
                 Description = seed.Description,
                 Policy = KeyPolicies.Default(account),
             };
-            key = key with { Materials = [await ImportAsync(key, seed, cancel).ConfigureAwait(false)] };
+            key = key with { Materials = [await ImportAsync(key, seed, cancel)] };
             await records
                 .ChangeAsync(
                     set =>
@@ -86,8 +86,7 @@ internal sealed class Seeding(RecordStore records, KmsState state, KeyFleet flee
                         return true;
                     },
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
         }
 
         foreach (var alias in (seed.Aliases ?? []).Where(alias => state.Alias(region, account, alias)?.Key != seed.Id))
@@ -100,15 +99,14 @@ internal sealed class Seeding(RecordStore records, KmsState state, KeyFleet flee
                         return true;
                     },
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
         }
     }
 
     private async Task<Material> ImportAsync(KeyRecord key, SeedKey seed, CancellationToken cancel)
     {
         var request = Guid.NewGuid().ToString();
-        var begun = await fleet.BeginImportAsync(request, key.Id, "RSA_2048", cancel).ConfigureAwait(false);
+        var begun = await fleet.BeginImportAsync(request, key.Id, "RSA_2048", cancel);
         using var wrapping = RSA.Create();
         wrapping.ImportSubjectPublicKeyInfo(begun.PublicKey.Span, out _);
         var material = seed.Read();
@@ -117,7 +115,6 @@ internal sealed class Seeding(RecordStore records, KmsState state, KeyFleet flee
             return KeyKinds.IsAsymmetric(key.Spec)
                 ? await fleet
                     .FinishImportAsync(request, key, begun.ImportToken, "RSA_AES_KEY_WRAP_SHA_256", WrapTwice(wrapping, material), cancel)
-                    .ConfigureAwait(false)
                 : await fleet
                     .FinishImportAsync(
                         request,
@@ -126,8 +123,7 @@ internal sealed class Seeding(RecordStore records, KmsState state, KeyFleet flee
                         "RSAES_OAEP_SHA_256",
                         wrapping.Encrypt(material, RSAEncryptionPadding.OaepSHA256),
                         cancel
-                    )
-                    .ConfigureAwait(false);
+                    );
         }
         finally
         {

@@ -59,15 +59,14 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
             Flag(Cka.Verify, false),
             Flag(Cka.Derive, false),
         ];
-        await AskAsync(key.Arn, hsms.AskAsync(session => session.GenerateKeyAsync(new WireMechanism(Ckm.AesKeyGen, 0), template, cancel), cancel))
-            .ConfigureAwait(false);
+        await AskAsync(key.Arn, hsms.AskAsync(session => session.GenerateKeyAsync(new WireMechanism(Ckm.AesKeyGen, 0), template, cancel), cancel));
         return material;
     }
 
     public async Task<ReadOnlyMemory<byte>> EncryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> data, CancellationToken cancel)
     {
         var header = CiphertextName.Write(CiphertextName.InCluster, key.Key.Id, key.Material.Id);
-        var encrypted = await UseAsync(key, Wire.Use.Encrypt, [.. header, .. context], data, cancel).ConfigureAwait(false);
+        var encrypted = await UseAsync(key, Wire.Use.Encrypt, [.. header, .. context], data, cancel);
         return (byte[])[.. header, .. encrypted.Span];
     }
 
@@ -78,9 +77,9 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
 
     public async Task EndKeyAsync(KeyRecord key, CancellationToken cancel)
     {
-        foreach (var handle in await AskAsync(key.Arn, hsms.FindOwnAsync(LabelOf(key.Current!), cancel)).ConfigureAwait(false))
+        foreach (var handle in await AskAsync(key.Arn, hsms.FindOwnAsync(LabelOf(key.Current!), cancel)))
         {
-            await AskAsync(key.Arn, hsms.AskAsync(session => EndAsync(session, handle, cancel), cancel)).ConfigureAwait(false);
+            await AskAsync(key.Arn, hsms.AskAsync(session => EndAsync(session, handle, cancel), cancel));
         }
     }
 
@@ -89,7 +88,7 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
     {
         try
         {
-            await AskAsync("The key store", hsms.GetSettingsAsync(cancel)).ConfigureAwait(false);
+            await AskAsync("The key store", hsms.GetSettingsAsync(cancel));
         }
         catch (AwsException refused)
         {
@@ -104,7 +103,7 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
 
     private static async Task<bool> EndAsync(HsmSession session, ulong handle, CancellationToken cancel)
     {
-        await session.DestroyObjectAsync(handle, cancel).ConfigureAwait(false);
+        await session.DestroyObjectAsync(handle, cancel);
         return true;
     }
 
@@ -114,8 +113,7 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
         var done = await AskAsync(
                 arn,
                 hsms.PerformAsync(request, use, new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Aad: bound, Bits: TagBits), label, data, cancel)
-            )
-            .ConfigureAwait(false);
+            );
         return done?.Data
             ?? throw new AwsException(
                 "KMSInvalidStateException",
@@ -127,19 +125,19 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
     {
         try
         {
-            return await answer.ConfigureAwait(false);
+            return await answer;
         }
         catch (HsmRefusedException refusal)
         {
             if (refusal.Rv == Ckr.PinIncorrect && noteRefusal is not null)
             {
-                await noteRefusal().ConfigureAwait(false);
+                await noteRefusal();
             }
 
             throw refusal.Rv switch
             {
                 Ckr.EncryptedDataInvalid or Ckr.EncryptedDataLenRange => KmsErrors.InvalidCiphertext,
-                Ckr.PinIncorrect or Ckr.PinLocked when await isOutdated().ConfigureAwait(false) => KmsErrors.Unavailable(
+                Ckr.PinIncorrect or Ckr.PinLocked when await isOutdated() => KmsErrors.Unavailable(
                     "its key store was reconnected a moment ago"
                 ),
                 Ckr.PinIncorrect or Ckr.PinLocked => LoginRefused(refusal.Cause),

@@ -13,7 +13,6 @@ internal interface IKeyStore : IAsyncDisposable
     /// <param name="request">The id of the request.</param>
     /// <param name="caller">The ARN of the calling user or role, for the store's own log.</param>
     /// <param name="key">The new KMS key. For a cluster, it already has the material that it will use. For a proxy, it has none yet.</param>
-    /// <param name="cancel">Cancels the request.</param>
     Task<Material> BeginKeyAsync(string request, string caller, KeyRecord key, CancellationToken cancel);
 
     /// <summary>Encrypts data and returns the complete ciphertext for clients.</summary>

@@ -37,7 +37,6 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
 
     /// <param name="store">The name of the store.</param>
     /// <param name="subject">The object that can't be used without the store, for the error message.</param>
-    /// <param name="cancel">Cancels the wait.</param>
     public async Task<IKeyStore> OfAsync(KeyName store, string subject, CancellationToken cancel)
     {
         while (true)
@@ -48,7 +47,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
             var connection = _connections.GetOrAdd(store, _ => new Connection(record, new Lazy<Task<IKeyStore>>(() => OpenAsync(record))));
             if (connection.IsGoodFor(record))
             {
-                return await connection.Store.Value.WaitAsync(cancel).ConfigureAwait(false);
+                return await connection.Store.Value.WaitAsync(cancel);
             }
 
             Close(store, connection);
@@ -78,10 +77,10 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
         var place = new KeyName(key.Region, key.Store!);
         if (records.State.Store(place)?.Cluster is { } cluster)
         {
-            RequireZones(cluster.Id, await FindAsync(cluster.Id, cancel).ConfigureAwait(false));
+            RequireZones(cluster.Id, await FindAsync(cluster.Id, cancel));
         }
 
-        return await OfAsync(place, place.Id, cancel).ConfigureAwait(false);
+        return await OfAsync(place, place.Id, cancel);
     }
 
     /// <summary>Returns a client for a proxy. The settings need not be stored yet.</summary>
@@ -101,7 +100,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
 
     public async ValueTask DisposeAsync()
     {
-        await _ending.CancelAsync().ConfigureAwait(false);
+        await _ending.CancelAsync();
         foreach (var (store, connection) in _connections)
         {
             Close(store, connection);
@@ -131,7 +130,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
         await ((Task)opened).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (opened.IsCompletedSuccessfully)
         {
-            await (await opened.ConfigureAwait(false)).DisposeAsync().ConfigureAwait(false);
+            await (await opened).DisposeAsync();
         }
     }
 
@@ -139,7 +138,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
     {
         try
         {
-            return await clusters.FindAsync(cluster, cancel).ConfigureAwait(false);
+            return await clusters.FindAsync(cluster, cancel);
         }
         catch (Exception failed) when (failed is not OperationCanceledException)
         {
@@ -161,7 +160,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
             throw ClusterKeyStore.LoginRefused("the cluster has refused its password");
         }
 
-        var cluster = await FindAsync(settings.Id, _ending.Token).ConfigureAwait(false)
+        var cluster = await FindAsync(settings.Id, _ending.Token)
             ?? throw new AwsException(
                 "KMSInvalidStateException",
                 $"{record.Id} can't be used: CloudHSM cluster {settings.Id} is not found. Restore it from a backup, disconnect the key store, give it the id of the new cluster, and connect it again."
@@ -172,7 +171,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
 
         async Task<bool> IsOutdatedAsync()
         {
-            await records.LookAsync().ConfigureAwait(false);
+            await records.LookAsync();
             return records.State.Store(record.Place)?.Cluster is not { } now || (now with { IsRefused = null }) != settings;
         }
 

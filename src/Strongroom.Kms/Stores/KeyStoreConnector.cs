@@ -54,7 +54,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
             await ((Task)_wake.WaitAsync(Interval, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        await Task.WhenAll(connecting.Values.Concat(checking.Values).Select(one => one.Work)).ConfigureAwait(false);
+        await Task.WhenAll(connecting.Values.Concat(checking.Values).Select(one => one.Work));
     }
 
     public void Dispose() => _wake.Dispose();
@@ -96,16 +96,16 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
         try
         {
             // The store of another server may be in a cluster of which this machine has no HSM.
-            if (!isOurs && store.Cluster is { } foreign && await clusters.FindAsync(foreign.Id, cancel).ConfigureAwait(false) is null)
+            if (!isOurs && store.Cluster is { } foreign && await clusters.FindAsync(foreign.Id, cancel) is null)
             {
                 return;
             }
 
-            await records.RequirePermission(cancel).ConfigureAwait(false);
+            await records.RequirePermission(cancel);
             var failure =
                 _unwritten.TryGetValue(store.Place, out var earlier) && earlier.Settings == store.Cluster
                     ? earlier.Failure
-                    : await TryConnectAsync(store, cancel).ConfigureAwait(false);
+                    : await TryConnectAsync(store, cancel);
             if (failure is not null)
             {
                 _unwritten[store.Place] = (store.Cluster, failure);
@@ -114,8 +114,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
                         store,
                         old => old with { State = KeyStoreRecord.Failed, Error = (failure as KeyStoreFailure)?.Code ?? KeyStoreFailure.Internal },
                         cancel
-                    )
-                    .ConfigureAwait(false);
+                    );
                 _unwritten.TryRemove(store.Place, out _);
             }
         }
@@ -138,14 +137,13 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
             var cluster = store.Cluster is { } settings
                 ? await KmsUserLogin
                     .TakeOverAsync(clusters, settings, next => ChangeAsync(store, old => old with { Cluster = next }, cancel), cancel)
-                    .ConfigureAwait(false)
                 : null;
             if (store.Proxy is { } proxy)
             {
-                await ReachAsync(proxy, store.Region, cancel).ConfigureAwait(false);
+                await ReachAsync(proxy, store.Region, cancel);
             }
 
-            await ChangeAsync(store, old => old with { State = KeyStoreRecord.Connected, Cluster = cluster }, cancel).ConfigureAwait(false);
+            await ChangeAsync(store, old => old with { State = KeyStoreRecord.Connected, Cluster = cluster }, cancel);
             return null;
         }
         catch (Exception failure) when (failure is not (AwsException or OperationCanceledException))
@@ -159,7 +157,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
         using var proxy = stores.Proxy(settings, region);
         try
         {
-            await proxy.CheckHealthAsync(Guid.NewGuid().ToString(), "ConnectCustomKeyStore", cancel).ConfigureAwait(false);
+            await proxy.CheckHealthAsync(Guid.NewGuid().ToString(), "ConnectCustomKeyStore", cancel);
         }
         catch (ProxyRefusal refusal)
         {
@@ -171,8 +169,8 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
     {
         try
         {
-            var connected = await stores.OfAsync(store.Place, store.Id, cancel).ConfigureAwait(false);
-            await connected.CheckHealthAsync(cancel).ConfigureAwait(false);
+            var connected = await stores.OfAsync(store.Place, store.Id, cancel);
+            await connected.CheckHealthAsync(cancel);
         }
         catch (Exception failure) when (failure is not (AwsException or OperationCanceledException))
         {
@@ -202,6 +200,5 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
                     return true;
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
 }

@@ -55,17 +55,16 @@ internal sealed class KeyStoreKeyCreation(RecordStore records, KmsState kmsState
     /// <summary>Creates a key that <see cref="Check"/> has accepted.</summary>
     public async Task<KeyRecord> MakeAsync(AwsCall call, KeyRecord key, CancellationToken cancel)
     {
-        var store = await connections.OfNewKeyAsync(key, cancel).ConfigureAwait(false);
+        var store = await connections.OfNewKeyAsync(key, cancel);
         return key.Origin == KeyRecord.InCluster
-            ? await MakeInClusterAsync(call, store, key, cancel).ConfigureAwait(false)
+            ? await MakeInClusterAsync(call, store, key, cancel)
             : await AddAsync(
                     key with
                     {
-                        Materials = [await store.BeginKeyAsync(call.RequestId, call.Caller.PrincipalArn, key, cancel).ConfigureAwait(false)],
+                        Materials = [await store.BeginKeyAsync(call.RequestId, call.Caller.PrincipalArn, key, cancel)],
                     },
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
     }
 
     // Without a record, nobody would know about the key in the customer's cluster. So the record is written first, with a deletion date.
@@ -73,20 +72,19 @@ internal sealed class KeyStoreKeyCreation(RecordStore records, KmsState kmsState
     // If that does not happen, the background work deletes both the record and the key.
     private async Task<KeyRecord> MakeInClusterAsync(AwsCall call, IKeyStore store, KeyRecord key, CancellationToken cancel)
     {
-        key = await AddAsync(key with { Materials = [ClusterKeyStore.NewMaterial(key)], DeletionWait = 0, Deletion = time.GetUtcNow() + MadeWithin }, cancel)
-            .ConfigureAwait(false);
+        key = await AddAsync(key with { Materials = [ClusterKeyStore.NewMaterial(key)], DeletionWait = 0, Deletion = time.GetUtcNow() + MadeWithin }, cancel);
         try
         {
-            await store.BeginKeyAsync(call.RequestId, call.Caller.PrincipalArn, key, cancel).ConfigureAwait(false);
+            await store.BeginKeyAsync(call.RequestId, call.Caller.PrincipalArn, key, cancel);
         }
         catch (AwsException refusal) when (refusal.Code != KmsErrors.UnavailableCode)
         {
             // The cluster has answered, so it will not create the key later.
-            await changes.ChangeAsync(key.Name, KeyNeed.None, unmade => unmade with { Deletion = time.GetUtcNow() }, cancel).ConfigureAwait(false);
+            await changes.ChangeAsync(key.Name, KeyNeed.None, unmade => unmade with { Deletion = time.GetUtcNow() }, cancel);
             throw;
         }
 
-        return await changes.ChangeAsync(key.Name, KeyNeed.None, made => made with { DeletionWait = null, Deletion = null }, cancel).ConfigureAwait(false);
+        return await changes.ChangeAsync(key.Name, KeyNeed.None, made => made with { DeletionWait = null, Deletion = null }, cancel);
     }
 
     private Task<KeyRecord> AddAsync(KeyRecord key, CancellationToken cancel) =>

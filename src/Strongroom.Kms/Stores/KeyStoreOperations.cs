@@ -55,8 +55,7 @@ internal sealed class KeyStoreOperations(
                         _ => old,
                     },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         if (isAsked)
         {
             connector.Connect(store.Place);
@@ -79,8 +78,7 @@ internal sealed class KeyStoreOperations(
                         }
                         : throw State(old, "is disconnected already"),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         connections.CloseDisconnected();
         return [];
     }
@@ -112,8 +110,7 @@ internal sealed class KeyStoreOperations(
                     return true;
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return [];
     }
 

@@ -38,12 +38,11 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
                             call.Input.Text("TrustAnchorCertificate"),
                             call.Input.Text("KeyStorePassword"),
                             cancel
-                        )
-                        .ConfigureAwait(false),
+                        ),
                 }
                 : store with
                 {
-                    Proxy = await CheckedAsync(call, ReadProxy(call, null), KeyStoreRecord.Disconnected, cancel).ConfigureAwait(false),
+                    Proxy = await CheckedAsync(call, ReadProxy(call, null), KeyStoreRecord.Disconnected, cancel),
                 };
         var id = await records
             .ChangeInTurnAsync(
@@ -69,8 +68,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
                     return store.Id;
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return new JsonObject { ["CustomKeyStoreId"] = id };
     }
 
@@ -83,7 +81,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
         RequireState(store, needsDisconnection);
         if (store.Cluster is { } cluster && needsDisconnection)
         {
-            var found = await FindAsync(call.Input.OptionalText("CloudHsmClusterId") ?? cluster.Id, cancel).ConfigureAwait(false);
+            var found = await FindAsync(call.Input.OptionalText("CloudHsmClusterId") ?? cluster.Id, cancel);
             changed = changed with
             {
                 Cluster =
@@ -109,7 +107,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
                 || read.VpcService != proxy.VpcService
                 || read.VpcOwner != proxy.VpcOwner;
             RequireState(store, needsDisconnection);
-            changed = changed with { Proxy = await CheckedAsync(call, read, store.State, cancel).ConfigureAwait(false) };
+            changed = changed with { Proxy = await CheckedAsync(call, read, store.State, cancel) };
         }
 
         await records
@@ -132,8 +130,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
                     return true;
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return [];
     }
 
@@ -161,7 +158,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
 
     private async Task<ClusterStoreSettings> ReadClusterAsync(string id, string trustAnchor, string password, CancellationToken cancel)
     {
-        var (found, cluster) = await FindAsync(id, cancel).ConfigureAwait(false);
+        var (found, cluster) = await FindAsync(id, cancel);
         return Plain(cluster.TrustAnchor) == Plain(trustAnchor)
             ? new ClusterStoreSettings(found, cluster.Lineage, trustAnchor, password)
             : throw new AwsException(
@@ -172,7 +169,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
 
     private async Task<(string Id, CustomerCluster Cluster)> FindAsync(string id, CancellationToken cancel)
     {
-        var cluster = await connections.Clusters.FindAsync(id, cancel).ConfigureAwait(false)
+        var cluster = await connections.Clusters.FindAsync(id, cancel)
             ?? throw new AwsException("CloudHsmClusterNotFoundException", $"CloudHSM cluster {id} is not found.");
         if (!cluster.IsActive)
         {
@@ -223,7 +220,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
         using var proxy = connections.Proxy(settings, call.Region);
         try
         {
-            await proxy.CheckHealthAsync(call.RequestId, call.Operation, cancel).ConfigureAwait(false);
+            await proxy.CheckHealthAsync(call.RequestId, call.Operation, cancel);
             return settings;
         }
         catch (ProxyRefusal refusal)

@@ -23,7 +23,6 @@ internal static class KmsUserLogin
     /// <param name="clusters">Finds clusters.</param>
     /// <param name="settings">The settings of the store.</param>
     /// <param name="keep">Stores the new password before kmsuser gets it. The password is durable when this completes.</param>
-    /// <param name="cancel">Cancels the change.</param>
     /// <returns>The settings with the current password of kmsuser.</returns>
     /// <exception cref="KeyStoreFailure">The store can't be connected.</exception>
     public static async Task<ClusterStoreSettings> TakeOverAsync(
@@ -33,7 +32,7 @@ internal static class KmsUserLogin
         CancellationToken cancel
     )
     {
-        var cluster = await clusters.FindAsync(settings.Id, cancel).ConfigureAwait(false)
+        var cluster = await clusters.FindAsync(settings.Id, cancel)
             ?? throw new KeyStoreFailure("CLUSTER_NOT_FOUND", $"there is no cluster {settings.Id}");
         if (cluster is not { IsActive: true, Zones.Length: > 0, Hsms: { } hsms })
         {
@@ -44,20 +43,20 @@ internal static class KmsUserLogin
         {
             await using var client = Client(hsms);
             var next = settings.NextPassword;
-            if (next is null || !await LogInAsync(client, next, cancel).ConfigureAwait(false))
+            if (next is null || !await LogInAsync(client, next, cancel))
             {
-                if (!await LogInAsync(client, settings.Password, cancel).ConfigureAwait(false))
+                if (!await LogInAsync(client, settings.Password, cancel))
                 {
-                    throw await ExplainAsync(client, settings.Id, cancel).ConfigureAwait(false);
+                    throw await ExplainAsync(client, settings.Id, cancel);
                 }
 
                 if (next is null)
                 {
                     next = RandomNumberGenerator.GetString("abcdefghijkmnpqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789", PasswordLength);
-                    await keep(settings with { NextPassword = next }).ConfigureAwait(false);
+                    await keep(settings with { NextPassword = next });
                 }
 
-                await client.ChangePasswordAsync(ClusterKeyStore.User, Role.CryptoUser, Encoding.UTF8.GetBytes(next), cancel).ConfigureAwait(false);
+                await client.ChangePasswordAsync(ClusterKeyStore.User, Role.CryptoUser, Encoding.UTF8.GetBytes(next), cancel);
             }
 
             return settings with
@@ -100,7 +99,7 @@ internal static class KmsUserLogin
     {
         try
         {
-            await client.LoginAsync(UserType.User, ClusterKeyStore.User, Encoding.UTF8.GetBytes(password), cancel).ConfigureAwait(false);
+            await client.LoginAsync(UserType.User, ClusterKeyStore.User, Encoding.UTF8.GetBytes(password), cancel);
             return true;
         }
         catch (HsmRefusedException)
@@ -111,7 +110,7 @@ internal static class KmsUserLogin
 
     private static async Task<KeyStoreFailure> ExplainAsync(HsmClient client, string cluster, CancellationToken cancel)
     {
-        var users = await client.ListUsersAsync(cancel).ConfigureAwait(false);
+        var users = await client.ListUsersAsync(cancel);
         return Array.Find([.. users], user => user.Name == ClusterKeyStore.User && user.Role == (ulong)Role.CryptoUser) switch
         {
             { Name: null } => new KeyStoreFailure("USER_NOT_FOUND", $"{cluster} has no crypto user {ClusterKeyStore.User}"),

@@ -32,8 +32,7 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
         try
         {
             known = await proxy
-                .AskAsync(key.ExternalKey!, "metadata", new JsonObject { ["requestMetadata"] = Metadata(request, caller, "CreateKey", null) }, cancel)
-                .ConfigureAwait(false);
+                .AskAsync(key.ExternalKey!, "metadata", new JsonObject { ["requestMetadata"] = Metadata(request, caller, "CreateKey", null) }, cancel);
             if (known["keySpec"] is null || known["keyUsage"] is not JsonArray || known["keyStatus"] is null)
             {
                 throw new ProxyRefusal(ProxyRefusal.Malformed, "the key's metadata lack members");
@@ -47,7 +46,7 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
         string[] usages = [.. known["keyUsage"]!.AsArray().Select(usage => usage?.ToString() ?? "")];
         return
             known["keySpec"]?.ToString() == "AES_256" && usages.Contains("ENCRYPT") && usages.Contains("DECRYPT") && known["keyStatus"]?.ToString() == "ENABLED"
-            ? await fleet.MakeAsync(request, key.Id, key.Spec, key.Usage, cancel).ConfigureAwait(false)
+            ? await fleet.MakeAsync(request, key.Id, key.Spec, key.Usage, cancel)
             : throw new AwsException(
                 "XksKeyInvalidConfigurationException",
                 $"The external key {key.ExternalKey} must be an enabled AES_256 key for encryption and decryption."
@@ -56,15 +55,14 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
 
     public async Task<ReadOnlyMemory<byte>> EncryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> data, CancellationToken cancel)
     {
-        var inner = await fleet.EncryptAsync(key, context, data, cancel).ConfigureAwait(false);
+        var inner = await fleet.EncryptAsync(key, context, data, cancel);
         var answer = await AskAsync(
                 key,
                 "encrypt",
                 context,
                 new JsonObject { ["plaintext"] = Convert.ToBase64String(inner.Span), ["ciphertextDataIntegrityValueAlgorithm"] = "SHA_256" },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         var (ciphertext, iv, tag, metadata) = (
             Bytes(key, answer, "ciphertext"),
             Bytes(key, answer, "initializationVector"),
@@ -110,9 +108,9 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
             request["ciphertextMetadata"] = Convert.ToBase64String(metadata.Span);
         }
 
-        var inner = Bytes(key, await AskAsync(key, "decrypt", context, request, cancel).ConfigureAwait(false), "plaintext");
+        var inner = Bytes(key, await AskAsync(key, "decrypt", context, request, cancel), "plaintext");
         return inner.Length == rest.Length
-            ? await fleet.DecryptAsync(key, context, inner, cancel).ConfigureAwait(false)
+            ? await fleet.DecryptAsync(key, context, inner, cancel)
             : throw Refusal(key, new ProxyRefusal(ProxyRefusal.Malformed, "the plaintext does not have the length of the ciphertext"));
     }
 
@@ -127,7 +125,7 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
     {
         try
         {
-            await proxy.CheckHealthAsync(Guid.NewGuid().ToString(), "KmsHealthCheck", cancel).ConfigureAwait(false);
+            await proxy.CheckHealthAsync(Guid.NewGuid().ToString(), "KmsHealthCheck", cancel);
         }
         catch (ProxyRefusal)
         {
@@ -153,7 +151,7 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
 
         try
         {
-            return await proxy.AskAsync(key.Key.ExternalKey!, operation, request, cancel).ConfigureAwait(false);
+            return await proxy.AskAsync(key.Key.ExternalKey!, operation, request, cancel);
         }
         catch (ProxyRefusal refusal)
         {

@@ -56,7 +56,7 @@ public sealed record ProxyNetwork(IReadOnlyDictionary<string, IPEndPoint> Addres
         try
         {
             EndPoint target = Addresses.TryGetValue(context.DnsEndPoint.Host, out var known) ? known : context.DnsEndPoint;
-            await socket.ConnectAsync(target, cancel).ConfigureAwait(false);
+            await socket.ConnectAsync(target, cancel);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch

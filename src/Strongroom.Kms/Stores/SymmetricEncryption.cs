@@ -8,13 +8,13 @@ internal sealed class SymmetricEncryption(KeyFleet fleet, KeyStoreConnections st
 {
     public async Task<ReadOnlyMemory<byte>> EncryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> data, CancellationToken cancel) =>
         key.Key.Store is null
-            ? await fleet.EncryptAsync(key, context, data, cancel).ConfigureAwait(false)
-            : await (await stores.OfAsync(key.Key, cancel).ConfigureAwait(false)).EncryptAsync(key, context, data, cancel).ConfigureAwait(false);
+            ? await fleet.EncryptAsync(key, context, data, cancel)
+            : await (await stores.OfAsync(key.Key, cancel)).EncryptAsync(key, context, data, cancel);
 
     public async Task<ReadOnlyMemory<byte>> DecryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> ciphertext, CancellationToken cancel) =>
         key.Key.Store is null
-            ? await fleet.DecryptAsync(key, context, ciphertext, cancel).ConfigureAwait(false)
-            : await (await stores.OfAsync(key.Key, cancel).ConfigureAwait(false)).DecryptAsync(key, context, ciphertext, cancel).ConfigureAwait(false);
+            ? await fleet.DecryptAsync(key, context, ciphertext, cancel)
+            : await (await stores.OfAsync(key.Key, cancel)).DecryptAsync(key, context, ciphertext, cancel);
 
     /// <summary>Generates a data key and encrypts it.</summary>
     public async Task<(ReadOnlyMemory<byte> Ciphertext, ReadOnlyMemory<byte> Plaintext)> DrawAsync(
@@ -27,14 +27,14 @@ internal sealed class SymmetricEncryption(KeyFleet fleet, KeyStoreConnections st
     {
         if (key.Key.Store is null)
         {
-            return await fleet.DrawAsync(key, context, length, reveal, cancel).ConfigureAwait(false);
+            return await fleet.DrawAsync(key, context, length, reveal, cancel);
         }
 
-        var store = await stores.OfAsync(key.Key, cancel).ConfigureAwait(false);
+        var store = await stores.OfAsync(key.Key, cancel);
         var drawn = await (key.Key.Origin == KeyRecord.InCluster ? store.DrawAsync(length, cancel) : fleet.DrawRandomAsync(length, cancel)).ConfigureAwait(
             false
         );
-        return (await store.EncryptAsync(key, context, drawn, cancel).ConfigureAwait(false), drawn);
+        return (await store.EncryptAsync(key, context, drawn, cancel), drawn);
     }
 
     /// <summary>Decrypts data and encrypts it again with another key. If both keys belong to the KMS's own HSMs, this happens inside an HSM.</summary>
@@ -47,6 +47,6 @@ internal sealed class SymmetricEncryption(KeyFleet fleet, KeyStoreConnections st
         CancellationToken cancel
     ) =>
         from.Key.Store is null && to.Key.Store is null
-            ? await fleet.ReEncryptAsync(from, context, ciphertext, to, toContext, cancel).ConfigureAwait(false)
-            : await EncryptAsync(to, toContext, await DecryptAsync(from, context, ciphertext, cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
+            ? await fleet.ReEncryptAsync(from, context, ciphertext, to, toContext, cancel)
+            : await EncryptAsync(to, toContext, await DecryptAsync(from, context, ciphertext, cancel), cancel);
 }

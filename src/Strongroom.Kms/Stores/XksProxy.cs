@@ -34,8 +34,7 @@ internal sealed class XksProxy : IDisposable
                     ["requestMetadata"] = new JsonObject { ["kmsRequestId"] = request, ["kmsOperation"] = operation },
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         if (answer["ekmFleetDetails"] is not JsonArray { Count: > 0 } fleet || answer["xksProxyFleetSize"] is null)
         {
             throw new ProxyRefusal(ProxyRefusal.Malformed, "the health status lacks members");
@@ -51,7 +50,6 @@ internal sealed class XksProxy : IDisposable
     /// <param name="key">The id of the external key.</param>
     /// <param name="operation">The operation: metadata, encrypt or decrypt.</param>
     /// <param name="body">The content of the request.</param>
-    /// <param name="cancel">Cancels the request.</param>
     /// <exception cref="ProxyRefusal">The proxy refuses, or does not give a valid answer.</exception>
     public Task<JsonObject> AskAsync(string key, string operation, JsonObject body, CancellationToken cancel) =>
         AskAsync($"keys/{key}/{operation}", body, cancel);
@@ -74,10 +72,10 @@ internal sealed class XksProxy : IDisposable
         );
         try
         {
-            using var response = await _http.SendAsync(request, cancel).ConfigureAwait(false);
+            using var response = await _http.SendAsync(request, cancel);
             var answer =
                 JsonNode.Parse(
-                    await response.Content.ReadAsByteArrayAsync(cancel).ConfigureAwait(false),
+                    await response.Content.ReadAsByteArrayAsync(cancel),
                     documentOptions: new JsonDocumentOptions { MaxDepth = 8 }
                 ) as JsonObject;
             return response.StatusCode == HttpStatusCode.OK && answer is not null

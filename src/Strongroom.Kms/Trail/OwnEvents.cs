@@ -22,7 +22,7 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
     public async Task RunAsync(string name, KeyRecord key, Func<Task<JsonObject?>> change)
     {
         using var place = log.Promise(LongestEvent);
-        if (await change().ConfigureAwait(false) is not { } details)
+        if (await change() is not { } details)
         {
             return;
         }

@@ -21,7 +21,7 @@ public sealed class SeparateTrail(string folder, TimeProvider time) : IDisposabl
     public async Task<T> RunAsync<T>(JsonObject logged, Func<Task<T>> call)
     {
         using var place = Open().Promise(JsonText.Bytes(logged).Length + LongestOutcome);
-        var result = await call().ConfigureAwait(false);
+        var result = await call();
         place.Append(JsonText.Bytes(logged));
         return result;
     }

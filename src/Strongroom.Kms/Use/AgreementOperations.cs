@@ -20,7 +20,7 @@ internal sealed class AgreementOperations(KeyAccess access, KeyFleet fleet, Last
         var key = access.Require(call);
         var algorithm = UseRequest.AlgorithmOf(call, key, "KeyAgreementAlgorithm");
         var point = PointOf(call.Input.Blob("PublicKey")!, key.Record.Spec);
-        var secret = await fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Derive, algorithm, isDigest: false, point, cancel).ConfigureAwait(false);
+        var secret = await fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Derive, algorithm, isDigest: false, point, cancel);
         UseRequest.EndDryRun(call);
         uses.Note(call, key);
         return new JsonObject
@@ -38,8 +38,7 @@ internal sealed class AgreementOperations(KeyAccess access, KeyFleet fleet, Last
         var algorithm = UseRequest.AlgorithmOf(call, key, "EncapsulationAlgorithm");
         UseRequest.EndDryRun(call);
         var made = await fleet
-            .UseAsync(UseRequest.Current(call, key), Wire.Use.Encapsulate, algorithm, isDigest: false, Array.Empty<byte>(), cancel)
-            .ConfigureAwait(false);
+            .UseAsync(UseRequest.Current(call, key), Wire.Use.Encapsulate, algorithm, isDigest: false, Array.Empty<byte>(), cancel);
         uses.Note(call, key);
         return new JsonObject
         {
@@ -55,8 +54,7 @@ internal sealed class AgreementOperations(KeyAccess access, KeyFleet fleet, Last
         var key = access.Require(call);
         var algorithm = UseRequest.AlgorithmOf(call, key, "EncapsulationAlgorithm");
         var secret = await fleet
-            .UseAsync(UseRequest.Current(call, key), Wire.Use.Decapsulate, algorithm, isDigest: false, call.Input.Blob("SharedSecretCiphertextBlob"), cancel)
-            .ConfigureAwait(false);
+            .UseAsync(UseRequest.Current(call, key), Wire.Use.Decapsulate, algorithm, isDigest: false, call.Input.Blob("SharedSecretCiphertextBlob"), cancel);
         UseRequest.EndDryRun(call);
         uses.Note(call, key);
         return new JsonObject

@@ -35,12 +35,12 @@ internal sealed class DataKeyOperations(
         var drawn = call.Input.OptionalText("CustomKeyStoreId") is { } id
             ? DrawInAsync(KeyStoreOperations.Find(state, call, id), length, cancel)
             : fleet.DrawRandomAsync(length, cancel);
-        return new JsonObject { ["Plaintext"] = Convert.ToBase64String((await drawn.ConfigureAwait(false)).Span) };
+        return new JsonObject { ["Plaintext"] = Convert.ToBase64String((await drawn).Span) };
     }
 
     private async Task<ReadOnlyMemory<byte>> DrawInAsync(KeyStoreRecord store, int length, CancellationToken cancel) =>
         store.State == KeyStoreRecord.Connected
-            ? await (await connections.OfAsync(store.Place, store.Id, cancel).ConfigureAwait(false)).DrawAsync(length, cancel).ConfigureAwait(false)
+            ? await (await connections.OfAsync(store.Place, store.Id, cancel)).DrawAsync(length, cancel)
             : throw KeyStoreOperations.State(store, "must be connected");
 
     private async Task<JsonObject> GenerateAsync(AwsCall call, bool reveal, CancellationToken cancel)
@@ -54,7 +54,7 @@ internal sealed class DataKeyOperations(
             _ => throw KmsErrors.Invalid("Please specify either number of bytes or key spec."),
         };
         UseRequest.EndDryRun(call);
-        var (ciphertext, plaintext) = await symmetric.DrawAsync(UseRequest.Current(call, key), context.Canonical, length, reveal, cancel).ConfigureAwait(false);
+        var (ciphertext, plaintext) = await symmetric.DrawAsync(UseRequest.Current(call, key), context.Canonical, length, reveal, cancel);
         uses.Note(call, key);
         return Members.Compact(
             new JsonObject
@@ -82,7 +82,7 @@ internal sealed class DataKeyOperations(
         }
 
         UseRequest.EndDryRun(call);
-        var made = await fleet.DrawPairAsync(UseRequest.Current(call, key), context.Canonical, spec, reveal, cancel).ConfigureAwait(false);
+        var made = await fleet.DrawPairAsync(UseRequest.Current(call, key), context.Canonical, spec, reveal, cancel);
         uses.Note(call, key);
         return Members.Compact(
             new JsonObject

@@ -20,7 +20,7 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
         var plaintext = call.Input.Blob("Plaintext")!;
         CheckLength(key, algorithm, plaintext.Length, context);
         UseRequest.EndDryRun(call);
-        var ciphertext = await EncryptAsync(call, key, algorithm, context, plaintext, cancel).ConfigureAwait(false);
+        var ciphertext = await EncryptAsync(call, key, algorithm, context, plaintext, cancel);
         uses.Note(call, key);
         return new JsonObject
         {
@@ -34,7 +34,7 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
     {
         var from = Decryption.Begin(access, state, call, call.Operation, "");
         EndQuestion(from);
-        var plaintext = await DecryptAsync(call, from, cancel).ConfigureAwait(false);
+        var plaintext = await DecryptAsync(call, from, cancel);
         UseRequest.EndDryRun(call);
         uses.Note(call, from.Key);
         return Members.Compact(
@@ -58,7 +58,7 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
         var key = access.Require(call, "ReEncryptTo", call.Input.Text("DestinationKeyId"), context);
         var algorithm = UseRequest.AlgorithmOf(call, key, "DestinationEncryptionAlgorithm");
         EndQuestion(source);
-        var ciphertext = await ReEncryptAsync(call, source, key, algorithm, context, cancel).ConfigureAwait(false);
+        var ciphertext = await ReEncryptAsync(call, source, key, algorithm, context, cancel);
         UseRequest.EndDryRun(call);
         uses.Note(call, source.Key);
         uses.Note(call, key);
@@ -96,13 +96,12 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
         if (source.Algorithm == KeyKinds.Symmetric && algorithm == KeyKinds.Symmetric)
         {
             return await symmetric
-                .ReEncryptAsync(source.Sealed(call), source.Context.Canonical, source.Ciphertext, UseRequest.Current(call, key), context.Canonical, cancel)
-                .ConfigureAwait(false);
+                .ReEncryptAsync(source.Sealed(call), source.Context.Canonical, source.Ciphertext, UseRequest.Current(call, key), context.Canonical, cancel);
         }
 
-        var plaintext = await DecryptAsync(call, source, cancel).ConfigureAwait(false);
+        var plaintext = await DecryptAsync(call, source, cancel);
         CheckLength(key, algorithm, plaintext.Length, context);
-        return await EncryptAsync(call, key, algorithm, context, plaintext, cancel).ConfigureAwait(false);
+        return await EncryptAsync(call, key, algorithm, context, plaintext, cancel);
     }
 
     private Task<ReadOnlyMemory<byte>> EncryptAsync(

@@ -14,7 +14,7 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
     {
         var (key, algorithm, isDigest, message) = Read(call);
         UseRequest.EndDryRun(call);
-        var signature = await fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Sign, algorithm, isDigest, message, cancel).ConfigureAwait(false);
+        var signature = await fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Sign, algorithm, isDigest, message, cancel);
         uses.Note(call, key);
         return new JsonObject
         {
@@ -27,7 +27,7 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
     public async Task<JsonObject> VerifyAsync(AwsCall call, CancellationToken cancel)
     {
         var (key, algorithm, isDigest, message) = Read(call);
-        if (!await fleet.VerifyAsync(UseRequest.Current(call, key), algorithm, isDigest, message, call.Input.Blob("Signature"), cancel).ConfigureAwait(false))
+        if (!await fleet.VerifyAsync(UseRequest.Current(call, key), algorithm, isDigest, message, call.Input.Blob("Signature"), cancel))
         {
             throw new AwsException("KMSInvalidSignatureException", "");
         }
@@ -48,8 +48,7 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
         var algorithm = UseRequest.AlgorithmOf(call, key, "MacAlgorithm");
         UseRequest.EndDryRun(call);
         var mac = await fleet
-            .UseAsync(UseRequest.Current(call, key), Wire.Use.Sign, algorithm, isDigest: false, call.Input.Blob("Message"), cancel)
-            .ConfigureAwait(false);
+            .UseAsync(UseRequest.Current(call, key), Wire.Use.Sign, algorithm, isDigest: false, call.Input.Blob("Message"), cancel);
         uses.Note(call, key);
         return new JsonObject
         {
@@ -66,7 +65,6 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
         if (
             !await fleet
                 .VerifyAsync(UseRequest.Current(call, key), algorithm, isDigest: false, call.Input.Blob("Message"), call.Input.Blob("Mac"), cancel)
-                .ConfigureAwait(false)
         )
         {
             throw new AwsException("KMSInvalidMacException", "");

@@ -23,19 +23,18 @@ internal sealed class KeyEnds(KmsState state, KeyChange changes, KeyFleet fleet,
     {
         if (IsEnding(key) && !(_told.TryGetValue(key.Name, out var told) && told == key.Decisions))
         {
-            await fleet.SetEndAsync(Guid.NewGuid().ToString(), key.Id, key.DeletionWait!.Value, key.Decisions, cancel).ConfigureAwait(false);
+            await fleet.SetEndAsync(Guid.NewGuid().ToString(), key.Id, key.DeletionWait!.Value, key.Decisions, cancel);
             _told[key.Name] = key.Decisions;
         }
     }
 
     /// <summary>Compares the HSMs' knowledge with the records once an hour, and corrects it.</summary>
     /// <param name="isAsked">Whether to compare now, even if the hour is not over.</param>
-    /// <param name="cancel">Cancels the work.</param>
     public async Task CompareAsync(bool isAsked, CancellationToken cancel)
     {
         if (
             (!isAsked && _compared is { } last && time.GetElapsedTime(last) < CompareEvery)
-            || await fleet.ListEndsAsync(cancel).ConfigureAwait(false) is not { } known
+            || await fleet.ListEndsAsync(cancel) is not { } known
         )
         {
             return;
@@ -57,15 +56,13 @@ internal sealed class KeyEnds(KmsState state, KeyChange changes, KeyFleet fleet,
                     KeyNeed.None,
                     old => old.Decisions == key.Decisions ? old with { Decisions = Math.Max(old.Decisions, (int)end.Version) + 1 } : old,
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
             try
             {
                 if (IsEnding(told) == IsEnding(key))
                 {
                     await fleet
-                        .SetEndAsync(Guid.NewGuid().ToString(), key.Id, IsEnding(told) ? told.DeletionWait!.Value : 0, told.Decisions, cancel)
-                        .ConfigureAwait(false);
+                        .SetEndAsync(Guid.NewGuid().ToString(), key.Id, IsEnding(told) ? told.DeletionWait!.Value : 0, told.Decisions, cancel);
                 }
             }
             catch (AwsException ended) when (ended.Code == "KMSInvalidStateException")

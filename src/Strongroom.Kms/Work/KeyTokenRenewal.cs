@@ -41,10 +41,9 @@ internal sealed class KeyTokenRenewal(
     public string? Trouble => Unusable().Length is > 0 and var count ? $"the HSMs can't use {count} of its keys, which {check.ResultFile} lists" : null;
 
     /// <param name="isAsked">Whether a command waits for a check of all keys.</param>
-    /// <param name="cancel">Cancels the work.</param>
     public async Task RunAsync(bool isAsked, CancellationToken cancel)
     {
-        var epoch = await fleet.KeepFromAsync(0, cancel).ConfigureAwait(false);
+        var epoch = await fleet.KeepFromAsync(0, cancel);
         if (epoch == 0)
         {
             check.Answer([], isAsked);
@@ -53,18 +52,18 @@ internal sealed class KeyTokenRenewal(
 
         // From now on, no older material is written. After this reading, the state includes all material that was written before.
         records.OldestEpoch = epoch;
-        await records.LookAsync().ConfigureAwait(false);
-        var oldest = await ReportAsync(epoch, cancel).ConfigureAwait(false);
+        await records.LookAsync();
+        var oldest = await ReportAsync(epoch, cancel);
         if (isAsked || epoch != _tried.Epoch || ((oldest < epoch || _refused.Length > 0) && time.GetElapsedTime(_tried.When) >= TryAgain))
         {
             var refused = new List<Refused>();
             foreach (var keys in Portions(state.Keys.Select(known => known.Record).Where(HasTokens)))
             {
-                await RenewAsync(keys, refused, cancel).ConfigureAwait(false);
+                await RenewAsync(keys, refused, cancel);
             }
 
             (_tried, _refused) = ((epoch, time.GetTimestamp()), [.. refused]);
-            await ReportAsync(epoch, cancel).ConfigureAwait(false);
+            await ReportAsync(epoch, cancel);
             check.Answer(Unusable(), isAsked);
         }
     }
@@ -83,7 +82,7 @@ internal sealed class KeyTokenRenewal(
         // A key that was set aside may be restored, and its epoch is unknown. Without a new report, the HSMs keep what the last one needed.
         if (!damaged.HasSetKeyAside)
         {
-            await fleet.KeepFromAsync(oldest, cancel).ConfigureAwait(false);
+            await fleet.KeepFromAsync(oldest, cancel);
         }
 
         return oldest;
@@ -135,7 +134,7 @@ internal sealed class KeyTokenRenewal(
         var renewed = new Dictionary<(KeyName, string), byte[]>();
         foreach (var some in old.Chunk(TokensTogether))
         {
-            var tokens = await fleet.RenewAsync([.. some.Select(one => new WireKeyToken(one.Key.Id, one.Material.Token))], cancel).ConfigureAwait(false);
+            var tokens = await fleet.RenewAsync([.. some.Select(one => new WireKeyToken(one.Key.Id, one.Material.Token))], cancel);
             foreach (var ((key, material), token) in some.Zip(tokens))
             {
                 if (!token.Token.IsEmpty)
@@ -169,8 +168,7 @@ internal sealed class KeyTokenRenewal(
                     return true;
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
 
         // Material that was replaced meanwhile is already sealed in the newest epoch.
         Material Renewed(KeyRecord key, Material material) =>

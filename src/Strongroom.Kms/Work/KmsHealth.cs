@@ -18,7 +18,7 @@ internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fl
     {
         try
         {
-            await records.LookAsync().WaitAsync(cancel).ConfigureAwait(false);
+            await records.LookAsync().WaitAsync(cancel);
         }
         catch (AwsException away)
         {
@@ -27,16 +27,15 @@ internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fl
 
         return FindTroubleOfTrail() is { } cause
             ? new Trouble("the log of calls can't be written", cause)
-            : await fleet.FindTroubleAsync(cancel).ConfigureAwait(false);
+            : await fleet.FindTroubleAsync(cancel);
     }
 
     /// <summary>Returns the custom key stores whose keys can't be used, and the causes. Stores that somebody has disconnected are not included.</summary>
     public async Task<IReadOnlyList<(KeyStoreRecord Store, string Cause)>> FindStoreTroublesAsync(CancellationToken cancel)
     {
         var found = await Task.WhenAll(
-                state.Stores.ToArray().Select(async store => (Store: store, Cause: await FindTroubleAsync(store, cancel).ConfigureAwait(false)))
-            )
-            .ConfigureAwait(false);
+                state.Stores.ToArray().Select(async store => (Store: store, Cause: await FindTroubleAsync(store, cancel)))
+            );
         return [.. found.Where(one => one.Cause is not null).Select(one => (one.Store, one.Cause!))];
     }
 
@@ -51,8 +50,8 @@ internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fl
         {
             try
             {
-                var connected = await connections.OfAsync(store.Place, store.Id, cancel).ConfigureAwait(false);
-                await connected.CheckHealthAsync(cancel).ConfigureAwait(false);
+                var connected = await connections.OfAsync(store.Place, store.Id, cancel);
+                await connected.CheckHealthAsync(cancel);
                 return null;
             }
             catch (OperationCanceledException)

@@ -54,10 +54,9 @@ internal sealed class KmsWork(
         await Task.WhenAll(
                 Background.RepeatAsync(Every, time, DoDueAsync, stop),
                 Background.RepeatAfterPauseAsync(LookForRequest, TimeProvider.System, AnswerRequestAsync, stop)
-            )
-            .ConfigureAwait(false);
+            );
         using var deadline = new CancellationTokenSource(records.IsShared ? MaxLastWrite : Timeout.InfiniteTimeSpan);
-        await TryAsync("last uses", () => uses.WriteAsync(records, deadline.Token)).ConfigureAwait(false);
+        await TryAsync("last uses", () => uses.WriteAsync(records, deadline.Token));
     }
 
     /// <summary>Runs after all earlier calls have ended. Two runs at once would compress the same file of the log of calls.</summary>
@@ -74,7 +73,7 @@ internal sealed class KmsWork(
     {
         if (check.IsAsked)
         {
-            await DoDueAsync(cancel).ConfigureAwait(false);
+            await DoDueAsync(cancel);
             await Task.Delay(check.IsAsked ? RetryRequest : TimeSpan.Zero, TimeProvider.System, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -84,27 +83,27 @@ internal sealed class KmsWork(
         await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         passed.Look();
         var isAsked = check.IsAsked;
-        await TryAsync("deletions that the HSMs know of", () => ends.CompareAsync(isAsked, cancel)).ConfigureAwait(false);
+        await TryAsync("deletions that the HSMs know of", () => ends.CompareAsync(isAsked, cancel));
         var now = time.GetUtcNow();
         foreach (var key in state.Keys.Select(known => known.Record))
         {
             if (key.DeletionWait is not null)
             {
-                await TryAsync(key.Arn, () => EndAsync(key, cancel)).ConfigureAwait(false);
+                await TryAsync(key.Arn, () => EndAsync(key, cancel));
             }
             else if (key.Materials.FirstOrDefault(material => material.ValidTo is { } end && passed.IsOver(end, ImportOperations.LongestLife)) is { } expired)
             {
-                await TryAsync(key.Arn, () => events.RunAsync("DeleteExpiredKeyMaterial", key, () => ExpireAsync(key, expired, cancel))).ConfigureAwait(false);
+                await TryAsync(key.Arn, () => events.RunAsync("DeleteExpiredKeyMaterial", key, () => ExpireAsync(key, expired, cancel)));
             }
             else if (key.NextRotation <= now && KeyStates.Of(key) == KeyState.Enabled && (key.IsPrimary || !key.IsMultiRegion))
             {
-                await TryAsync(key.Arn, () => rotating.RotateAsync(key, Guid.NewGuid().ToString(), isOnDemand: false, cancel)).ConfigureAwait(false);
+                await TryAsync(key.Arn, () => rotating.RotateAsync(key, Guid.NewGuid().ToString(), isOnDemand: false, cancel));
             }
         }
 
-        await TryAsync("new epoch of the HSMs", () => renewal.RunAsync(isAsked, cancel)).ConfigureAwait(false);
-        await TryAsync("last uses", () => uses.WriteAsync(records, cancel)).ConfigureAwait(false);
-        await TryAsync("log of calls", () => Task.Run(trail.Run, cancel)).ConfigureAwait(false);
+        await TryAsync("new epoch of the HSMs", () => renewal.RunAsync(isAsked, cancel));
+        await TryAsync("last uses", () => uses.WriteAsync(records, cancel));
+        await TryAsync("log of calls", () => Task.Run(trail.Run, cancel));
     }
 
     // Returns the details for the log. Returns null if the material was deleted or imported again meanwhile.
@@ -121,20 +120,19 @@ internal sealed class KmsWork(
                     return isThere ? old.Without(expired.Id) : old;
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return isThere ? new JsonObject { ["keyMaterialId"] = expired.Id } : null;
     }
 
     private async Task EndAsync(KeyRecord key, CancellationToken cancel)
     {
-        await ends.TellAsync(key, cancel).ConfigureAwait(false);
+        await ends.TellAsync(key, cancel);
         if (KeyDeletion.IsOver(key, passed))
         {
             if (key.Store is not null && state.IsAvailable(key))
             {
-                await records.RequirePermission(cancel).ConfigureAwait(false);
-                await (await connections.OfAsync(key, cancel).ConfigureAwait(false)).EndKeyAsync(key, cancel).ConfigureAwait(false);
+                await records.RequirePermission(cancel);
+                await (await connections.OfAsync(key, cancel)).EndKeyAsync(key, cancel);
             }
             else if (key.IsUnmade && state.Store(new KeyName(key.Region, key.Store!)) is not null)
             {
@@ -142,7 +140,7 @@ internal sealed class KmsWork(
                 return;
             }
 
-            await events.RunAsync("DeleteKey", key, async () => await DeleteAsync(key, cancel).ConfigureAwait(false) ? [] : null).ConfigureAwait(false);
+            await events.RunAsync("DeleteKey", key, async () => await DeleteAsync(key, cancel) ? [] : null);
             log.KeyDeleted(key.Arn);
         }
     }
@@ -165,8 +163,7 @@ internal sealed class KmsWork(
                         return true;
                     },
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
         }
 
         return await records
@@ -201,8 +198,7 @@ internal sealed class KmsWork(
                     return true;
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
     }
 
     // If a primary has waited for the deletion of its last replica, its own waiting period begins now.
@@ -220,7 +216,7 @@ internal sealed class KmsWork(
     {
         try
         {
-            await work().ConfigureAwait(false);
+            await work();
         }
         catch (Exception failed) when (failed is AwsException or IOException or UnauthorizedAccessException)
         {

@@ -34,8 +34,7 @@ internal sealed class LastUses(TimeProvider time)
                         return true;
                     },
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
             foreach (var use in some)
             {
                 _unwritten.TryRemove(use);

@@ -91,7 +91,6 @@ internal sealed class BackupReader : IDisposable
     /// <param name="seal">The key of this backup.</param>
     /// <param name="kind"><see cref="BackupSeal.Page"/> for the cluster's records, <see cref="BackupSeal.KmsPage"/> for the KMS's
     /// records.</param>
-    /// <param name="cancel">Cancels the call.</param>
     /// <exception cref="StateException">A page was changed, moved or removed, or the file is incomplete.</exception>
     public async IAsyncEnumerable<IReadOnlyList<StoredRecord>> ReadAsync(BackupSeal seal, byte kind, [EnumeratorCancellation] CancellationToken cancel)
     {
@@ -101,7 +100,7 @@ internal sealed class BackupReader : IDisposable
             yield return Records(page);
         }
 
-        await Task.CompletedTask.ConfigureAwait(false);
+        await Task.CompletedTask;
     }
 
     /// <summary>Returns the files in parts. The parts of a file follow each other.</summary>

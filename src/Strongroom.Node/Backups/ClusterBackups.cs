@@ -31,7 +31,6 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
     /// <param name="cluster">The cluster, which keeps serving.</param>
     /// <param name="path">The path of the backup.</param>
     /// <param name="kms">The KMS to include in the backup. Null: none.</param>
-    /// <param name="cancel">Cancels the call.</param>
     /// <returns>The state of the copied store, and the number of the KMS's records.</returns>
     public async Task<(BackedUpStore Cluster, ulong KmsRecords)> WriteAsync(
         RootKey root,
@@ -45,7 +44,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         {
             try
             {
-                var made = await TryWriteAsync(root, cluster, path, kms, cancel).ConfigureAwait(false);
+                var made = await TryWriteAsync(root, cluster, path, kms, cancel);
                 NoteTime();
                 return made;
             }
@@ -63,7 +62,6 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
     /// <param name="kms">Where to restore the KMS. Null: do not restore it.</param>
     /// <param name="root">The root key of this HSM.</param>
     /// <param name="identity">The identity of this HSM.</param>
-    /// <param name="cancel">Cancels the call.</param>
     /// <returns>The restored store. Null if the passphrase or key file is wrong.</returns>
     public async Task<BackedUpStore?> RestoreAsync(
         string path,
@@ -77,8 +75,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
     {
         using var reader = BackupReader.Open(path);
         using var theirs = await RootOfTrust
-            .OpenElsewhereAsync(reader.Header.RootOfTrust, reader.Opener, reader.Header.Hsm, passphrase, rootKeyFile, cancel)
-            .ConfigureAwait(false);
+            .OpenElsewhereAsync(reader.Header.RootOfTrust, reader.Opener, reader.Header.Hsm, passphrase, rootKeyFile, cancel);
         using var seal = theirs is null ? null : reader.TryOpen(theirs);
         if (seal is null)
         {
@@ -87,7 +84,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
 
         if (kms is not null)
         {
-            await kms.PrepareAsync(cancel).ConfigureAwait(false);
+            await kms.PrepareAsync(cancel);
         }
 
         ClusterIdentity.Discard(state);
@@ -103,11 +100,11 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
             }
         }
 
-        var whole = await StoreCopy.VerifyAsync(reader.ReadAsync(seal, BackupSeal.Page, cancel), taken.Keys, cancel).ConfigureAwait(false);
-        await OpenCluster.FillAsync(state, root, cluster, reader.ReadAsync(seal, BackupSeal.Page, cancel), whole.Position.Epoch, cancel).ConfigureAwait(false);
+        var whole = await StoreCopy.VerifyAsync(reader.ReadAsync(seal, BackupSeal.Page, cancel), taken.Keys, cancel);
+        await OpenCluster.FillAsync(state, root, cluster, reader.ReadAsync(seal, BackupSeal.Page, cancel), whole.Position.Epoch, cancel);
         if (kms is not null)
         {
-            await kms.TakeAsync(reader, seal, cancel).ConfigureAwait(false);
+            await kms.TakeAsync(reader, seal, cancel);
         }
 
         state.WriteText(ClusterIdentity.RestoredItem, $"backup by {reader.Header.Hsm} of {reader.Header.Made:u}, {whole.Records} records at {whole.Position}");
@@ -155,7 +152,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         // Copy the KMS before the cluster, so that the cluster's copy contains every token epoch that the KMS's records need.
         if (kms is not null)
         {
-            await kms.WriteAsync(writer, cancel).ConfigureAwait(false);
+            await kms.WriteAsync(writer, cancel);
         }
 
         await cluster
@@ -167,8 +164,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
                     return Task.CompletedTask;
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         using var tokenKeysNow = tokenKeyItem.Read();
         if (tokenKeysNow is not null && (tokenKeys is null || !tokenKeysNow.Span.SequenceEqual(tokenKeys.Span)))
         {
@@ -181,8 +177,8 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         using var reader = BackupReader.Open(draft);
         using var again = reader.TryOpen(root) ?? throw new StateException($"{draft} can't be read back after it was written");
         using var keys = EpochKeyItem.Read(reader.Item(again, BackupReader.ClusterKey), cluster.Identity.Cluster, draft);
-        var made = await StoreCopy.VerifyAsync(reader.ReadAsync(again, BackupSeal.Page, cancel), keys, cancel).ConfigureAwait(false);
-        var kmsRecords = kms is not { HasKms: true } ? 0 : await KmsSource.VerifyAsync(reader, again, cluster.Module, cancel).ConfigureAwait(false);
+        var made = await StoreCopy.VerifyAsync(reader.ReadAsync(again, BackupSeal.Page, cancel), keys, cancel);
+        var kmsRecords = kms is not { HasKms: true } ? 0 : await KmsSource.VerifyAsync(reader, again, cluster.Module, cancel);
         writer.Keep();
         return (made, kmsRecords);
     }

@@ -25,7 +25,7 @@ internal sealed record KmsSource(string Location, WireBackupFile[] Files)
         // than the records would cause them to be refused.
         foreach (var file in Files)
         {
-            var content = await File.ReadAllBytesAsync(file.Path, cancel).ConfigureAwait(false);
+            var content = await File.ReadAllBytesAsync(file.Path, cancel);
             writer.WriteFile(file.Name, content);
             CryptographicOperations.ZeroMemory(content);
         }
@@ -38,7 +38,7 @@ internal sealed record KmsSource(string Location, WireBackupFile[] Files)
         try
         {
             var place = new StoreLocation(Location);
-            if (!await place.ExistsAsync(cancel).ConfigureAwait(false))
+            if (!await place.ExistsAsync(cancel))
             {
                 // A KMS without these files has not started to serve yet.
                 if (Files.Any(file => Path.GetFileName(file.Name) is "anchor" or "had-records.json"))
@@ -49,8 +49,8 @@ internal sealed record KmsSource(string Location, WireBackupFile[] Files)
                 return;
             }
 
-            await using var store = await place.OpenAsync(cancel).ConfigureAwait(false);
-            await StoreCopy.ReadAsync(store, page => Task.Run(() => writer.WriteRecords(page, BackupSeal.KmsPage), cancel), cancel).ConfigureAwait(false);
+            await using var store = await place.OpenAsync(cancel);
+            await StoreCopy.ReadAsync(store, page => Task.Run(() => writer.WriteRecords(page, BackupSeal.KmsPage), cancel), cancel);
         }
         catch (StoreException failed)
         {
@@ -64,14 +64,14 @@ internal sealed record KmsSource(string Location, WireBackupFile[] Files)
     public static async Task<ulong> VerifyAsync(BackupReader reader, BackupSeal seal, Module module, CancellationToken cancel)
     {
         using var keys = module.KeyTokens.OwnRecordKeys();
-        if (keys is null || !await reader.ReadAsync(seal, BackupSeal.KmsPage, cancel).AnyAsync(cancel).ConfigureAwait(false))
+        if (keys is null || !await reader.ReadAsync(seal, BackupSeal.KmsPage, cancel).AnyAsync(cancel))
         {
             return 0;
         }
 
         try
         {
-            return (await StoreCopy.VerifyAsync(reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), keys, cancel).ConfigureAwait(false)).Records;
+            return (await StoreCopy.VerifyAsync(reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), keys, cancel)).Records;
         }
         catch (StoreException damaged)
         {

@@ -36,7 +36,7 @@ internal sealed record KmsTarget(string Location, string Folder)
         }
 
         var place = new StoreLocation(Location);
-        if (await place.ExistsAsync(cancel).ConfigureAwait(false))
+        if (await place.ExistsAsync(cancel))
         {
             throw new StateException(
                 $"a KMS has its records at {place.Name} already. If a restore was interrupted, remove them ({place.Removal}) and try again"
@@ -49,10 +49,10 @@ internal sealed record KmsTarget(string Location, string Folder)
     public async Task TakeAsync(BackupReader reader, BackupSeal seal, CancellationToken cancel)
     {
         Directory.CreateDirectory(Folder, OwnerOnly | UnixFileMode.UserExecute);
-        if (TakesKms && await reader.ReadAsync(seal, BackupSeal.KmsPage, cancel).AnyAsync(cancel).ConfigureAwait(false))
+        if (TakesKms && await reader.ReadAsync(seal, BackupSeal.KmsPage, cancel).AnyAsync(cancel))
         {
-            await using var store = await new StoreLocation(Location).CreateAsync(cancel).ConfigureAwait(false);
-            await StoreCopy.WriteAsync(store, reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), cancel).ConfigureAwait(false);
+            await using var store = await new StoreLocation(Location).CreateAsync(cancel);
+            await StoreCopy.WriteAsync(store, reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), cancel);
         }
 
         try

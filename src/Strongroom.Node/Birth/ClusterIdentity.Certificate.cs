@@ -60,7 +60,7 @@ internal sealed partial class ClusterIdentity
             PrepareRenewal(taken, identity, now)?.Dispose();
         }
 
-        var published = await publish(taken.Certificate, taken.CustomerCa, isForNextKey ? nextKey : null).ConfigureAwait(false);
+        var published = await publish(taken.Certificate, taken.CustomerCa, isForNextKey ? nextKey : null);
         if (!published.IsOk)
         {
             lock (_changing)

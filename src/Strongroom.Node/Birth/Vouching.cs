@@ -29,7 +29,6 @@ internal sealed class Vouching(HardwareIdentity identity, ClusterIdentity cluste
 
     /// <summary>Returns the request for a certificate of the cluster's next key. The first call generates this key.</summary>
     /// <param name="mandate">The permission to renew the certificate.</param>
-    /// <param name="cancel">Cancels the call.</param>
     /// <returns>The request in PEM, and the key's SHA-256 for the clients' configurations.</returns>
     public async ValueTask<Outcome<(string Request, string KeySha256)>> RequestForNextKeyAsync(Mandate mandate, CancellationToken cancel)
     {
@@ -38,7 +37,7 @@ internal sealed class Vouching(HardwareIdentity identity, ClusterIdentity cluste
             return cluster.RequestFor(known);
         }
 
-        var kept = await module.Membership.KeepNextKeyAsync(mandate, cluster.SealNextTlsKey(), cancel).ConfigureAwait(false);
+        var kept = await module.Membership.KeepNextKeyAsync(mandate, cluster.SealNextTlsKey(), cancel);
         return kept.IsOk ? cluster.RequestFor(kept.Value) : kept.Cause;
     }
 
@@ -49,8 +48,7 @@ internal sealed class Vouching(HardwareIdentity identity, ClusterIdentity cluste
         var renewed = await cluster
             .InstallAsync(certificatePem, trustAnchorPem, module.Membership.NextKey, identity, clock.GetUtcNow(), (certificate, anchor, nextKey) =>
                 module.Membership.ReplaceCertificateAsync(mandate, certificate, anchor, nextKey, cancel)
-            )
-            .ConfigureAwait(false);
+            );
         if (renewed.IsOk)
         {
             present();

@@ -38,7 +38,7 @@ internal static class CreateCommand
         };
 
         // Check this for a new cluster too, so that nothing is created if etcd can't be reached.
-        if (!await new StoreLocation(hsm.Store).ExistsAsync(CancellationToken.None).ConfigureAwait(false) && arguments.Has("--store-exists"))
+        if (!await new StoreLocation(hsm.Store).ExistsAsync(CancellationToken.None) && arguments.Has("--store-exists"))
         {
             throw new StoreException($"There is no cluster at {new StoreLocation(hsm.Store).Name}. Check the cluster's id and the addresses of etcd.");
         }
@@ -53,16 +53,16 @@ internal static class CreateCommand
             }
 
             using var state = StateDirectory.Create(path, hsm);
-            using var root = await RootOfTrust.CreateAsync(choice, path, hsm.Hsm, passphrase, CancellationToken.None).ConfigureAwait(false);
+            using var root = await RootOfTrust.CreateAsync(choice, path, hsm.Hsm, passphrase, CancellationToken.None);
             using var identity = CreateIdentity(state, root);
             if (choice.Set is not null)
             {
-                await Console.Error.WriteLineAsync($"the root of trust of {hsm.Hsm} is {choice}").ConfigureAwait(false);
+                await Console.Error.WriteLineAsync($"the root of trust of {hsm.Hsm} is {choice}");
             }
 
             if (RootOfTrust.Of(choice.Kind, path, hsm.Hsm).Banner is { } banner)
             {
-                await Console.Error.WriteLineAsync(banner).ConfigureAwait(false);
+                await Console.Error.WriteLineAsync(banner);
             }
 
             return 0;

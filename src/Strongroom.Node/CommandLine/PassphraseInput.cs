@@ -59,10 +59,10 @@ internal static class PassphraseInput
     {
         try
         {
-            var refused = await send(passphrases[0]).ConfigureAwait(false);
+            var refused = await send(passphrases[0]);
             foreach (var earlier in passphrases[1..])
             {
-                refused = refused is null || await send(earlier).ConfigureAwait(false) is null ? null : refused;
+                refused = refused is null || await send(earlier) is null ? null : refused;
             }
 
             return refused;

@@ -45,10 +45,9 @@ internal static class RestoreHsmCommand
             "shares" => [ShareInput.ReadEnough(ShareSlot.Decode(reader.Opener).Set, fromPipe, "to open the backup")],
             _ => [default],
         };
-        var refused = await PassphraseInput.SendEachAsync(secrets, SendAsync).ConfigureAwait(false);
+        var refused = await PassphraseInput.SendEachAsync(secrets, SendAsync);
         await Console
-            .Error.WriteLineAsync(refused is null ? "restored; it serves once an admin has accepted it: strongroom store accept" : $"strongroom-hsm: {refused}")
-            .ConfigureAwait(false);
+            .Error.WriteLineAsync(refused is null ? "restored; it serves once an admin has accepted it: strongroom store accept" : $"strongroom-hsm: {refused}");
         return refused is null ? 0 : 1;
     }
 }

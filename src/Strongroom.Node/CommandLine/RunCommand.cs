@@ -44,39 +44,36 @@ internal static class RunCommand
         }
 
         var life = new HsmLife(state, loggers, TimeProvider.System);
-        await using (life.ConfigureAwait(false))
+        await using (life)
         {
-            var control = ControlListener.Start(state.ControlSocket, life, loggers.CreateLogger("Strongroom.Control"));
-            await using (control.ConfigureAwait(false))
+            await using var control = ControlListener.Start(state.ControlSocket, life, loggers.CreateLogger("Strongroom.Control"));
+            try
             {
-                try
-                {
-                    await life.StartAsync(starting.Token).ConfigureAwait(false);
-                }
-                catch (NotNowException)
-                {
-                    // The HSM has failed. HsmLife has logged the cause and can still report it.
-                }
-                catch (OperationCanceledException) when (starting.IsCancellationRequested)
-                {
-                    // The process was told to stop while it waited for the store.
-                }
-
-                if (await Task.WhenAny(stopCause.Task, life.Failed).ConfigureAwait(false) == life.Failed)
-                {
-                    await Task.WhenAny(stopCause.Task, Task.Delay(FailedLingers), life.Zeroized).ConfigureAwait(false);
-                    if (life.IsZeroizing)
-                    {
-                        await life.Zeroized.ConfigureAwait(false);
-                        await Task.Delay(AnswerLeavesWithin).ConfigureAwait(false);
-                        _ = ExitAfterAsync(CleanStopWithin);
-                    }
-
-                    return FailedExitCode;
-                }
-
-                Log.Stopping(logger, await stopCause.Task.ConfigureAwait(false));
+                await life.StartAsync(starting.Token);
             }
+            catch (NotNowException)
+            {
+                // The HSM has failed. HsmLife has logged the cause and can still report it.
+            }
+            catch (OperationCanceledException) when (starting.IsCancellationRequested)
+            {
+                // The process was told to stop while it waited for the store.
+            }
+
+            if (await Task.WhenAny(stopCause.Task, life.Failed) == life.Failed)
+            {
+                await Task.WhenAny(stopCause.Task, Task.Delay(FailedLingers), life.Zeroized);
+                if (life.IsZeroizing)
+                {
+                    await life.Zeroized;
+                    await Task.Delay(AnswerLeavesWithin);
+                    _ = ExitAfterAsync(CleanStopWithin);
+                }
+
+                return FailedExitCode;
+            }
+
+            Log.Stopping(logger, await stopCause.Task);
         }
 
         return 0;
@@ -96,7 +93,7 @@ internal static class RunCommand
 
     private static async Task ExitAfterAsync(TimeSpan delay)
     {
-        await Task.Delay(delay).ConfigureAwait(false);
+        await Task.Delay(delay);
         Environment.Exit(FailedExitCode);
     }
 

@@ -47,10 +47,10 @@ internal static class SetHsmRootCommand
             newShares = choice.NeedsProofOfShares(present.Described, usesShares)
                 ? ShareInput.ReadEnough(choice.Set!, fromPipe, "to check the new set")
                 : default;
-            var refused = await PassphraseInput.SendEachAsync(passphrases, SendAsync).ConfigureAwait(false);
+            var refused = await PassphraseInput.SendEachAsync(passphrases, SendAsync);
             if (refused is not null)
             {
-                await Console.Error.WriteLineAsync($"strongroom-hsm: {refused}").ConfigureAwait(false);
+                await Console.Error.WriteLineAsync($"strongroom-hsm: {refused}");
             }
 
             return refused is null ? 0 : 1;
@@ -72,13 +72,13 @@ internal static class SetHsmRootCommand
                 keepsPassphrase ? passphrase : newPassphrase,
                 newShares
             );
-            var (reply, refused) = await OwnRequests.CallAsync<SetRootOfTrustRequest, SetRootOfTrustReply>(state, request).ConfigureAwait(false);
+            var (reply, refused) = await OwnRequests.CallAsync<SetRootOfTrustRequest, SetRootOfTrustReply>(state, request);
             if (refused is null)
             {
-                await Console.Error.WriteLineAsync($"the root of trust is now {reply.Description}").ConfigureAwait(false);
+                await Console.Error.WriteLineAsync($"the root of trust is now {reply.Description}");
                 foreach (var warning in new[] { reply.Warning, RootOfTrust.Of(choice.Kind, state, hsm.Hsm).Banner }.Where(text => text is { Length: > 0 }))
                 {
-                    await Console.Error.WriteLineAsync($"warning: {warning}").ConfigureAwait(false);
+                    await Console.Error.WriteLineAsync($"warning: {warning}");
                 }
             }
 

@@ -20,13 +20,13 @@ internal static class UnsealHsmCommand
         var (state, fromPipe) = (Path.TrimEndingDirectorySeparator(Path.GetFullPath(arguments["--state"])), arguments.Has("--passphrase-stdin"));
         if (RootFile.Find(state) is { Shares.Set: var set } file && (arguments.Has("--shares") || !file.Kind.HasPassphrase()))
         {
-            return await GiveSharesAsync([state, .. arguments.Has("--siblings") ? Siblings(state, set) : []], set, fromPipe).ConfigureAwait(false);
+            return await GiveSharesAsync([state, .. arguments.Has("--siblings") ? Siblings(state, set) : []], set, fromPipe);
         }
 
         var refused = arguments.Has("--shares")
             ? "this HSM has no shares. Leave out --shares"
-            : await GivePassphraseAsync(state, fromPipe, arguments.Has("--unattended")).ConfigureAwait(false);
-        await Console.Error.WriteLineAsync(refused is null ? "unsealed" : $"strongroom-hsm: {refused}").ConfigureAwait(false);
+            : await GivePassphraseAsync(state, fromPipe, arguments.Has("--unattended"));
+        await Console.Error.WriteLineAsync(refused is null ? "unsealed" : $"strongroom-hsm: {refused}");
         return refused is null ? 0 : 1;
     }
 
@@ -39,9 +39,9 @@ internal static class UnsealHsmCommand
         {
             var publicText = PublicText.Describe(forms[0].Span);
             var isGuess = !isUnattended && publicText is null;
-            var right = isGuess && forms.Length == 1 ? null : await FindRightFormAsync(state, forms, isGuess).ConfigureAwait(false);
+            var right = isGuess && forms.Length == 1 ? null : await FindRightFormAsync(state, forms, isGuess);
             return right is not null || isGuess
-                    ? await OwnRequests.SendAsync<UnsealRequest, UnsealReply>(state, new UnsealRequest(right ?? forms[0])).ConfigureAwait(false)
+                    ? await OwnRequests.SendAsync<UnsealRequest, UnsealReply>(state, new UnsealRequest(right ?? forms[0]))
                 : publicText is null ? "the stored passphrase is wrong, and was not sent to the HSM. Store the HSM's present passphrase"
                 : $"this HSM needs its passphrase, but the input is {publicText}. To use recovery shares, add --shares";
         }
@@ -66,7 +66,7 @@ internal static class UnsealHsmCommand
         // A guess is sent in its first form if no other form is right.
         foreach (var form in isGuess ? forms[1..] : forms)
         {
-            if (await trust.IsPassphraseAsync(form, CancellationToken.None).ConfigureAwait(false))
+            if (await trust.IsPassphraseAsync(form, CancellationToken.None))
             {
                 return form;
             }
@@ -81,7 +81,7 @@ internal static class UnsealHsmCommand
         var waiting = new List<string>();
         foreach (var state in states)
         {
-            if (state == states[0] || await IsSealedAsync(state).ConfigureAwait(false))
+            if (state == states[0] || await IsSealedAsync(state))
             {
                 waiting.Add(state);
             }
@@ -100,11 +100,11 @@ internal static class UnsealHsmCommand
             isLastRefused = false;
             foreach (var state in waiting.ToArray())
             {
-                var (reply, refused) = await OwnRequests.CallAsync<GiveShareRequest, GiveShareReply>(state, new(share)).ConfigureAwait(false);
+                var (reply, refused) = await OwnRequests.CallAsync<GiveShareRequest, GiveShareReply>(state, new(share));
                 (isAnyAccepted, isLastRefused) = (isAnyAccepted || refused is null, isLastRefused || refused is not null);
                 var isUnsealed = refused is null && reply.Given >= reply.Needed && waiting.Remove(state);
                 var result = refused ?? $"took the share of {reply.Holder}, {reply.Given} of {reply.Needed}{(isUnsealed ? "; unsealed" : "")}";
-                await Console.Error.WriteLineAsync($"{Path.GetFileName(state)}: {result}").ConfigureAwait(false);
+                await Console.Error.WriteLineAsync($"{Path.GetFileName(state)}: {result}");
             }
 
             CryptographicOperations.ZeroMemory(share.Span);
@@ -112,7 +112,7 @@ internal static class UnsealHsmCommand
 
         if (!isAnyAccepted && !isLastRefused)
         {
-            await Console.Error.WriteLineAsync("strongroom-hsm: no share was given").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync("strongroom-hsm: no share was given");
         }
 
         return isAnyAccepted && !isLastRefused ? 0 : 1;
@@ -137,7 +137,7 @@ internal static class UnsealHsmCommand
     {
         try
         {
-            return (await OwnRequests.CallAsync<DescribeHsmRequest, DescribeHsmReply>(state, new()).ConfigureAwait(false)).Reply.State
+            return (await OwnRequests.CallAsync<DescribeHsmRequest, DescribeHsmReply>(state, new())).Reply.State
                 == (ulong)HsmState.Sealed;
         }
         catch (StateException)

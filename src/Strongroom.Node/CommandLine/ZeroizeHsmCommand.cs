@@ -38,18 +38,17 @@ internal static class ZeroizeHsmCommand
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            await Task.WhenAny(told, Task.Delay(AnswerWithin)).ConfigureAwait(false);
+            await Task.WhenAny(told, Task.Delay(AnswerWithin));
             throw new StateException($"{hsm} was not completely zeroized: {failed.Message}", failed);
         }
 
-        if (await Task.WhenAny(told, Task.Delay(AnswerWithin)).ConfigureAwait(false) != told || await told.ConfigureAwait(false) is not null)
+        if (await Task.WhenAny(told, Task.Delay(AnswerWithin)) != told || await told is not null)
         {
             trouble = $"its process did not confirm it and may still have keys in memory. Kill that process{(trouble is null ? "" : $". Also, {trouble}")}";
         }
 
         await Console
-            .Error.WriteLineAsync(trouble is null ? $"{hsm} is zeroized" : $"strongroom-hsm: the files of {hsm} are zeroized, but {trouble}")
-            .ConfigureAwait(false);
+            .Error.WriteLineAsync(trouble is null ? $"{hsm} is zeroized" : $"strongroom-hsm: the files of {hsm} are zeroized, but {trouble}");
         return trouble is null ? 0 : 1;
     }
 
@@ -57,7 +56,7 @@ internal static class ZeroizeHsmCommand
     {
         try
         {
-            return await OwnRequests.SendAsync<ZeroizeRequest, ZeroizeReply>(state, request).ConfigureAwait(false);
+            return await OwnRequests.SendAsync<ZeroizeRequest, ZeroizeReply>(state, request);
         }
         catch (StateException)
         {

@@ -32,8 +32,8 @@ internal sealed class AcceptLoop : IAsyncDisposable
     /// <summary>Accepts no more connections, and waits until the open ones have ended.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _stopping.CancelAsync().ConfigureAwait(false);
-        await _running.ConfigureAwait(false);
+        await _stopping.CancelAsync();
+        await _running;
         _stopping.Dispose();
         _places.Dispose();
     }
@@ -45,14 +45,14 @@ internal sealed class AcceptLoop : IAsyncDisposable
         {
             try
             {
-                await _places.WaitAsync(_stopping.Token).ConfigureAwait(false);
+                await _places.WaitAsync(_stopping.Token);
                 open.RemoveAll(task => task.IsCompleted);
-                open.Add(ServeAsync(await NextAsync().ConfigureAwait(false)));
+                open.Add(ServeAsync(await NextAsync()));
             }
             catch (OperationCanceledException) when (_stopping.IsCancellationRequested) { }
         }
 
-        await Task.WhenAll(open).ConfigureAwait(false);
+        await Task.WhenAll(open);
     }
 
     // Accepting can fail because the client has already disconnected, or because the system temporarily lacks resources for another
@@ -63,13 +63,13 @@ internal sealed class AcceptLoop : IAsyncDisposable
         {
             try
             {
-                return await _accept(_stopping.Token).ConfigureAwait(false);
+                return await _accept(_stopping.Token);
             }
 #pragma warning disable CA1031 // Every exception must be caught here. If this loop ended, nobody could administer the HSM any more or see why.
             catch (Exception e) when (!_stopping.IsCancellationRequested)
             {
                 Log.ControlClosed(_logger, e.Message);
-                await Task.Delay(AgainAfter, _stopping.Token).ConfigureAwait(false);
+                await Task.Delay(AgainAfter, _stopping.Token);
             }
 #pragma warning restore CA1031
         }
@@ -81,7 +81,7 @@ internal sealed class AcceptLoop : IAsyncDisposable
         {
             using (connection)
             {
-                await _serve(connection, _stopping.Token).ConfigureAwait(false);
+                await _serve(connection, _stopping.Token);
             }
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)

@@ -36,7 +36,7 @@ internal abstract class ControlFunction
             CancellationToken cancel
         )
         {
-            var outcome = await handler(life, reader.Fields<TRequest>(), cancel).ConfigureAwait(false);
+            var outcome = await handler(life, reader.Fields<TRequest>(), cancel);
             if (outcome.IsOk)
             {
                 writer.Reply(output, id, 0, 0, outcome.Value);

@@ -21,76 +21,74 @@ internal static class ControlFunctions
 
     private static readonly Dictionary<Function, ControlFunction> All = new ControlFunction[]
     {
-        Of<DescribeHsmRequest, DescribeHsmReply>(async (life, _, cancel) => await life.DescribeAsync(cancel).ConfigureAwait(false)),
+        Of<DescribeHsmRequest, DescribeHsmReply>(async (life, _, cancel) => await life.DescribeAsync(cancel)),
         Of<GetIdentityRequestsRequest, GetIdentityRequestsReply>(
-            async (life, _, cancel) => new GetIdentityRequestsReply(await life.GetIdentityRequestAsync(cancel).ConfigureAwait(false))
+            async (life, _, cancel) => new GetIdentityRequestsReply(await life.GetIdentityRequestAsync(cancel))
         ),
         Of<InstallIdentityRequest, InstallIdentityReply>(
             async (life, request, cancel) =>
             {
-                await life.InstallIdentityAsync(request.Owner, request.Manufacturer, cancel).ConfigureAwait(false);
+                await life.InstallIdentityAsync(request.Owner, request.Manufacturer, cancel);
                 return new InstallIdentityReply();
             }
         ),
         Of<CreateClusterRequest, CreateClusterReply>(
-            async (life, request, cancel) => new CreateClusterReply(await life.CreateClusterAsync(request.Cluster, request.Mode, cancel).ConfigureAwait(false))
+            async (life, request, cancel) => new CreateClusterReply(await life.CreateClusterAsync(request.Cluster, request.Mode, cancel))
         ),
-        Of<GetCertificatesRequest, GetCertificatesReply>(async (life, _, cancel) => await life.GetCertificatesAsync(cancel).ConfigureAwait(false)),
+        Of<GetCertificatesRequest, GetCertificatesReply>(async (life, _, cancel) => await life.GetCertificatesAsync(cancel)),
         Of<InitializeRequest, InitializeReply>(
             async (life, request, cancel) =>
             {
-                await life.InitializeAsync(request.SignedCert, request.TrustAnchor, cancel).ConfigureAwait(false);
+                await life.InitializeAsync(request.SignedCert, request.TrustAnchor, cancel);
                 return new InitializeReply();
             }
         ),
         Of<UnsealRequest, UnsealReply>(
-            async (life, request, cancel) => await life.UnsealAsync(request.Passphrase, cancel).ConfigureAwait(false) ? new UnsealReply() : WrongPassphrase
+            async (life, request, cancel) => await life.UnsealAsync(request.Passphrase, cancel) ? new UnsealReply() : WrongPassphrase
         ),
-        Of<GiveShareRequest, GiveShareReply>(async (life, request, cancel) => await life.GiveShareAsync(request.Share, cancel).ConfigureAwait(false)),
+        Of<GiveShareRequest, GiveShareReply>(async (life, request, cancel) => await life.GiveShareAsync(request.Share, cancel)),
         Of<SetRootOfTrustRequest, SetRootOfTrustReply>(
-            async (life, request, cancel) => await life.SetRootOfTrustAsync(request, cancel).ConfigureAwait(false) is { } changed ? changed : NotProven
+            async (life, request, cancel) => await life.SetRootOfTrustAsync(request, cancel) is { } changed ? changed : NotProven
         ),
         Of<ZeroizeRequest, ZeroizeReply>(
             async (life, request, _) =>
             {
-                await life.ZeroizeAsync(request.Hsm, request.Reason.ReplaceLineEndings(" ")).ConfigureAwait(false);
+                await life.ZeroizeAsync(request.Hsm, request.Reason.ReplaceLineEndings(" "));
                 return new ZeroizeReply();
             }
         ),
         Of<BackupRequest, BackupReply>(
             async (life, request, cancel) =>
             {
-                var made = await life.BackupAsync(request.Path, kms: null, cancel).ConfigureAwait(false);
+                var made = await life.BackupAsync(request.Path, kms: null, cancel);
                 return new BackupReply(made.Records, made.Epoch, made.Sequence, made.Bytes);
             }
         ),
         Of<BackupWithKmsRequest, BackupWithKmsReply>(
-            async (life, request, cancel) => await life.BackupAsync(request.Path, new KmsSource(request.KmsStore, request.Files), cancel).ConfigureAwait(false)
+            async (life, request, cancel) => await life.BackupAsync(request.Path, new KmsSource(request.KmsStore, request.Files), cancel)
         ),
         Of<RestoreRequest, RestoreReply>(
             async (life, request, cancel) =>
-                await life.RestoreAsync(request.Path, request.Passphrase, request.RootKeyFile, kms: null, cancel).ConfigureAwait(false)
+                await life.RestoreAsync(request.Path, request.Passphrase, request.RootKeyFile, kms: null, cancel)
                     ? new RestoreReply()
                     : NotItsRoot
         ),
         Of<RestoreWithKmsRequest, RestoreWithKmsReply>(
             async (life, request, cancel) =>
                 await life.RestoreAsync(request.Path, request.Passphrase, request.RootKeyFile, new KmsTarget(request.KmsStore, request.Folder), cancel)
-                    .ConfigureAwait(false)
                     ? new RestoreWithKmsReply()
                     : NotItsRoot
         ),
         Of<AcceptStoreRequest, AcceptStoreReply>(
             async (life, request, cancel) =>
-                await life.AcceptStoreAsync(Words(request.Words), cancel).ConfigureAwait(false) is { } accepted ? accepted : Refusals.NoSuchAdmin
+                await life.AcceptStoreAsync(Words(request.Words), cancel) is { } accepted ? accepted : Refusals.NoSuchAdmin
         ),
         Of<RequestMembershipRequest, RequestMembershipReply>(
-            async (life, request, cancel) => new RequestMembershipReply(await life.ApplyAsync(request.Cluster, cancel).ConfigureAwait(false))
+            async (life, request, cancel) => new RequestMembershipReply(await life.ApplyAsync(request.Cluster, cancel))
         ),
         Of<AdmitHsmRequest, AdmitHsmReply>(
             async (life, request, cancel) =>
                 await life.AdmitAsync(request.Application, issued: null, (request.OwnerRoot, request.ManufacturerRoot), Words(request.Words), cancel)
-                    .ConfigureAwait(false)
                     is var admitted
                 && admitted.IsOk
                     ? new AdmitHsmReply(admitted.Value)
@@ -105,35 +103,34 @@ internal static class ControlFunctions
                         (request.OwnerRoot, request.ManufacturerRoot),
                         Words(request.Words),
                         cancel
-                    )
-                    .ConfigureAwait(false);
+                    );
                 return admitted.IsOk ? new AdmitRemoteHsmReply(admitted.Value) : admitted.Cause;
             }
         ),
         Of<JoinRequest, JoinReply>(
             async (life, request, cancel) =>
             {
-                await life.JoinAsync(request.Admission, cancel).ConfigureAwait(false);
+                await life.JoinAsync(request.Admission, cancel);
                 return new JoinReply();
             }
         ),
         Of<EraseRequest, EraseReply>(
             async (life, request, cancel) =>
-                await life.EraseAsync(request.Hsm, cancel).ConfigureAwait(false) is var erased && erased.IsOk ? new EraseReply(erased.Value) : erased.Cause
+                await life.EraseAsync(request.Hsm, cancel) is var erased && erased.IsOk ? new EraseReply(erased.Value) : erased.Cause
         ),
         Of<ReleaseHsmRequest, ReleaseHsmReply>(
             async (life, request, cancel) =>
-                (await life.ReleaseAsync(request.Hsm, Words(request.Words), cancel).ConfigureAwait(false)).With(new ReleaseHsmReply())
+                (await life.ReleaseAsync(request.Hsm, Words(request.Words), cancel)).With(new ReleaseHsmReply())
         ),
         Of<WithdrawHsmRequest, WithdrawHsmReply>(
             async (life, request, cancel) =>
-                await life.WithdrawAsync(request.Hsm, request.Receipt, Words(request.Words), cancel).ConfigureAwait(false) is var withdrawn && withdrawn.IsOk
+                await life.WithdrawAsync(request.Hsm, request.Receipt, Words(request.Words), cancel) is var withdrawn && withdrawn.IsOk
                     ? new WithdrawHsmReply(withdrawn.Value)
                     : withdrawn.Cause
         ),
         Of<ApproveRepairRequest, ApproveRepairReply>(
             async (life, request, cancel) =>
-                await life.ApproveRepairAsync(request.Statement, Words(request.Words), cancel).ConfigureAwait(false) is var approved && approved.IsOk
+                await life.ApproveRepairAsync(request.Statement, Words(request.Words), cancel) is var approved && approved.IsOk
                     ? new ApproveRepairReply(approved.Value)
                     : approved.Cause
         ),
@@ -145,7 +142,7 @@ internal static class ControlFunctions
         ),
         Of<RenewIdentityRequest, RenewIdentityReply>((life, request, cancel) => life.RenewAsync(renewals => renewals.OfIdentityAsync(request), cancel)),
         Of<LetHsmsJoinRequest, LetHsmsJoinReply>(
-            async (life, _, cancel) => (await life.LetHsmsJoinAsync(cancel).ConfigureAwait(false)).With(new LetHsmsJoinReply())
+            async (life, _, cancel) => (await life.LetHsmsJoinAsync(cancel)).With(new LetHsmsJoinReply())
         ),
     }.ToDictionary(f => f.Function);
 

@@ -73,7 +73,7 @@ internal sealed class ControlListener : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _connections.DisposeAsync().ConfigureAwait(false);
+        await _connections.DisposeAsync();
         _socket.Dispose();
         File.Delete(_path);
     }
@@ -87,15 +87,15 @@ internal sealed class ControlListener : IAsyncDisposable
         var output = new FrameBuffer();
         while (true)
         {
-            var result = await input.ReadAsync(stopping).ConfigureAwait(false);
+            var result = await input.ReadAsync(stopping);
             var received = result.Buffer;
             while (Frames.TryTake(ref received, out var frame, LargestRequest))
             {
                 var copy = GC.AllocateUninitializedArray<byte>((int)frame.Length, pinned: true);
                 frame.CopyTo(copy);
-                await AnswerAsync(reader, writer, copy, output, stopping).ConfigureAwait(false);
+                await AnswerAsync(reader, writer, copy, output, stopping);
                 CryptographicOperations.ZeroMemory(copy); // The request may contain a passphrase.
-                await stream.WriteAsync(output.Written, stopping).ConfigureAwait(false);
+                await stream.WriteAsync(output.Written, stopping);
                 output.Wipe();
             }
 
@@ -118,7 +118,7 @@ internal sealed class ControlListener : IAsyncDisposable
 
         try
         {
-            await function.ServeAsync(_life, reader, writer, head.Id, output, stopping).ConfigureAwait(false);
+            await function.ServeAsync(_life, reader, writer, head.Id, output, stopping);
             if (head.Function != Function.DescribeHsm)
             {
                 Log.ControlDone(_logger, head.Function);

@@ -14,7 +14,7 @@ internal static class OwnRequests
     /// <exception cref="StateException">No HSM runs on this directory, or it did not answer.</exception>
     public static async Task<string?> SendAsync<TRequest, TReply>(string state, TRequest request)
         where TRequest : IWireRequest<TRequest, TReply>
-        where TReply : struct, IWireFields<TReply> => (await CallAsync<TRequest, TReply>(state, request).ConfigureAwait(false)).Refusal;
+        where TReply : struct, IWireFields<TReply> => (await CallAsync<TRequest, TReply>(state, request)).Refusal;
 
     /// <summary>Like <see cref="SendAsync"/>, and also returns the reply if there is no refusal.</summary>
     public static async Task<(TReply Reply, string? Refusal)> CallAsync<TRequest, TReply>(string state, TRequest request)
@@ -25,7 +25,7 @@ internal static class OwnRequests
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path)).ConfigureAwait(false);
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path));
         }
         catch (Exception e) when (e is SocketException or ArgumentException)
         {
@@ -35,7 +35,7 @@ internal static class OwnRequests
         await using var stream = new NetworkStream(socket);
         try
         {
-            return await ExchangeAsync<TRequest, TReply>(stream, request).ConfigureAwait(false);
+            return await ExchangeAsync<TRequest, TReply>(stream, request);
         }
         catch (Exception e) when (e is IOException or WireFormatException)
         {
@@ -49,12 +49,12 @@ internal static class OwnRequests
     {
         var request = new FrameBuffer();
         new FrameWriter().Request<TRequest, TReply>(request, 1, 0, 0, fields);
-        await stream.WriteAsync(request.Written).ConfigureAwait(false);
+        await stream.WriteAsync(request.Written);
         request.Wipe();
         var input = PipeReader.Create(stream);
         while (true)
         {
-            var result = await input.ReadAsync().ConfigureAwait(false);
+            var result = await input.ReadAsync();
             var received = result.Buffer;
             if (Frames.TryTake(ref received, out var frame))
             {

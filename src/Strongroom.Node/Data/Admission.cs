@@ -35,7 +35,7 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
             }
 
             connection.Features.Set(place);
-            await next(connection).ConfigureAwait(false);
+            await next(connection);
         }
         finally
         {

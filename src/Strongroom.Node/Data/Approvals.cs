@@ -26,7 +26,6 @@ internal static class Approvals
         (
             await exchange
                 .Module.Quorum.RegisterKeyAsync(exchange.Caller, request.Key.ToArray(), request.Challenge, request.Signature, cancel)
-                .ConfigureAwait(false)
         ).With(new RegisterQuorumKeyReply());
 
     public static Outcome<GenerateQuorumTokenReply> Generate(Exchange exchange, GenerateQuorumTokenRequest request)
@@ -94,7 +93,6 @@ internal static class Approvals
         (
             await exchange
                 .Module.Quorum.SetValueAsync(exchange.Caller, Service(request.Service), (int)Math.Min(request.Value, int.MaxValue), cancel)
-                .ConfigureAwait(false)
         ).With(new SetQuorumValueReply());
 
     public static async ValueTask<Outcome<SetQuorumTimeoutsReply>> SetTimeoutsAsync(
@@ -105,7 +103,6 @@ internal static class Approvals
         (
             await exchange
                 .Module.Quorum.SetTimeoutsAsync(exchange.Caller, Seconds(request.GeneratedFor), Seconds(request.ApprovedFor), cancel)
-                .ConfigureAwait(false)
         ).With(new SetQuorumTimeoutsReply());
 
     private static TimeSpan? Seconds(ulong? seconds) => seconds is { } given ? TimeSpan.FromSeconds(Math.Min(given, int.MaxValue)) : null;

@@ -10,7 +10,7 @@ internal static class AuditReading
 {
     public static async ValueTask<Outcome<ListAuditReply>> ListAsync(Exchange exchange, ListAuditRequest request, CancellationToken cancel)
     {
-        var listed = await exchange.Module.Audit.ListAsync(exchange.Caller, (uint)Math.Min(request.After, uint.MaxValue), cancel).ConfigureAwait(false);
+        var listed = await exchange.Module.Audit.ListAsync(exchange.Caller, (uint)Math.Min(request.After, uint.MaxValue), cancel);
         return listed.IsOk
             ? new ListAuditReply(
                 listed.Value.Newest.Cluster,

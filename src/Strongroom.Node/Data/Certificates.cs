@@ -43,11 +43,10 @@ internal static class Certificates
         var done = await exchange
             .Module.Cluster.RequestNextKeyAsync(exchange.Caller, async mandate =>
             {
-                var drawn = await exchange.Peer.Hsm.Vouching.RequestForNextKeyAsync(mandate, cancel).ConfigureAwait(false);
+                var drawn = await exchange.Peer.Hsm.Vouching.RequestForNextKeyAsync(mandate, cancel);
                 reply = drawn.IsOk ? new RequestNextKeyReply(drawn.Value.Request, drawn.Value.KeySha256) : default;
                 return drawn.WithoutValue();
-            })
-            .ConfigureAwait(false);
+            });
         return done.IsOk ? reply : done.Cause;
     }
 
@@ -61,7 +60,6 @@ internal static class Certificates
                 .Module.Cluster.RenewCertificateAsync(exchange.Caller, mandate =>
                     RenewAsync(exchange.Peer.Hsm.Vouching, mandate, request.Certificate, request.TrustAnchor, cancel)
                 )
-                .ConfigureAwait(false)
         ).With(new InstallCertificateReply());
 
     /// <summary>Installs a certificate. The cause of a refusal is not a constant, because a certificate can be wrong in many ways.</summary>
@@ -69,7 +67,7 @@ internal static class Certificates
     {
         try
         {
-            return await vouching.RenewAsync(mandate, certificate, trustAnchor, cancel).ConfigureAwait(false);
+            return await vouching.RenewAsync(mandate, certificate, trustAnchor, cancel);
         }
         catch (BirthException e)
         {

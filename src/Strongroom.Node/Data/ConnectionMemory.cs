@@ -23,7 +23,7 @@ internal sealed class ConnectionMemory(ServingHsm hsm, string host, ConnectionCo
 
         deadline.Disarm();
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping, connection.ConnectionClosed);
-        await hsm.FrameMemoryQuota.TakeAsync(host, length, ending.Token).ConfigureAwait(false);
+        await hsm.FrameMemoryQuota.TakeAsync(host, length, ending.Token);
         _received = length;
     }
 
@@ -49,7 +49,7 @@ internal sealed class ConnectionMemory(ServingHsm hsm, string host, ConnectionCo
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping, connection.ConnectionClosed);
         try
         {
-            await hsm.FrameMemoryQuota.TakeAsync(host, bytes, ending.Token).ConfigureAwait(false);
+            await hsm.FrameMemoryQuota.TakeAsync(host, bytes, ending.Token);
             return bytes;
         }
         catch (OperationCanceledException)

@@ -73,7 +73,7 @@ internal sealed class DataConnection : IAsyncDisposable
         var cause = "the client closed it";
         try
         {
-            await ReadAsync().ConfigureAwait(false);
+            await ReadAsync();
             cause = _peer.Ending ?? cause;
         }
         catch (WireFormatException e)
@@ -101,10 +101,10 @@ internal sealed class DataConnection : IAsyncDisposable
     /// <summary>Waits for the requests outside the loop, and detaches the connection from the application's instance.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _deadline.DisposeAsync().ConfigureAwait(false);
+        await _deadline.DisposeAsync();
 
         // Requests outside the loop still write replies, so the transport must stay open until they have ended.
-        await _deferred.AllEndedAsync().ConfigureAwait(false);
+        await _deferred.AllEndedAsync();
         if (_peer.Caller is { } caller)
         {
             _hsm.Module.Logins.Detach(caller);
@@ -121,9 +121,9 @@ internal sealed class DataConnection : IAsyncDisposable
         _deadline.Arm("proof of an instance key", _hsm.Limits.ProofWithin);
         while (true)
         {
-            var result = await _input.ReadAsync(_stopping).ConfigureAwait(false);
+            var result = await _input.ReadAsync(_stopping);
             var received = result.Buffer;
-            var progress = await ServeAllAsync(received).ConfigureAwait(false);
+            var progress = await ServeAllAsync(received);
 
             if (progress.Requests > 0)
             {
@@ -135,7 +135,7 @@ internal sealed class DataConnection : IAsyncDisposable
             var isPart = !part.IsEmpty;
             if (isPart && !progress.IsFull && _peer.Caller is not null && _peer.Ending is null)
             {
-                await _memory.TakeForRestAsync(part).ConfigureAwait(false);
+                await _memory.TakeForRestAsync(part);
             }
 
             _input.AdvanceTo(progress.Consumed, progress.Examined);
@@ -146,7 +146,7 @@ internal sealed class DataConnection : IAsyncDisposable
 
             if (progress.IsFull)
             {
-                await _deferred.NextEndAsync().ConfigureAwait(false);
+                await _deferred.NextEndAsync();
                 continue;
             }
 
@@ -177,7 +177,7 @@ internal sealed class DataConnection : IAsyncDisposable
 
     private async ValueTask<Progress> ServeAllAsync(ReadOnlySequence<byte> received)
     {
-        await _replies.TakeTurnAsync(_stopping).ConfigureAwait(false);
+        await _replies.TakeTurnAsync(_stopping);
         try
         {
             var rest = received;
@@ -196,7 +196,7 @@ internal sealed class DataConnection : IAsyncDisposable
                 var whole = joined is null ? frame.First : Join(frame, joined.Memory);
                 if (_peer.Caller is null)
                 {
-                    await CatchUpForTicketAsync(whole).ConfigureAwait(false);
+                    await CatchUpForTicketAsync(whole);
                 }
 
                 if (!Serve(whole))
@@ -209,14 +209,14 @@ internal sealed class DataConnection : IAsyncDisposable
                 requests++;
                 if (_replies.AreMany)
                 {
-                    await SendAsync().ConfigureAwait(false);
+                    await SendAsync();
                 }
             }
 
             _hsm.Counters.CountRequests(requests);
             if (_replies.AreWritten)
             {
-                await SendAsync().ConfigureAwait(false);
+                await SendAsync();
             }
 
             return new Progress(rest.Start, isFull ? rest.Start : received.End, isFull, requests);
@@ -225,7 +225,7 @@ internal sealed class DataConnection : IAsyncDisposable
         {
             // Send the replies to the requests before the malformed frame now, after their events are logged. Otherwise, the next reply
             // from outside the loop would send them without waiting for the log.
-            await SendAsync().ConfigureAwait(false);
+            await SendAsync();
             throw;
         }
         finally
@@ -243,7 +243,7 @@ internal sealed class DataConnection : IAsyncDisposable
         var seen = new Position(_exchange.Head.Epoch, _exchange.Head.Sequence);
         if (seen > _hsm.Module.Position)
         {
-            _ = await _hsm.Module.CatchUpAsync(seen, _stopping).ConfigureAwait(false);
+            _ = await _hsm.Module.CatchUpAsync(seen, _stopping);
         }
     }
 
@@ -301,7 +301,7 @@ internal sealed class DataConnection : IAsyncDisposable
 
     private async ValueTask SendAsync()
     {
-        await _replies.SendAsync(_tellsOfEvents ? _peer.Caller : null).ConfigureAwait(false);
+        await _replies.SendAsync(_tellsOfEvents ? _peer.Caller : null);
         _tellsOfEvents = false;
     }
 

@@ -97,7 +97,7 @@ internal sealed class DataListener : IAsyncDisposable
                     clients.Add(served);
                     try
                     {
-                        await served.RunAsync().ConfigureAwait(false);
+                        await served.RunAsync();
                     }
                     finally
                     {
@@ -108,7 +108,7 @@ internal sealed class DataListener : IAsyncDisposable
         });
 
         var application = builder.Build();
-        await application.StartAsync().ConfigureAwait(false);
+        await application.StartAsync();
         Log.Listening(
             logger,
             endPoint.ToString(),
@@ -128,10 +128,10 @@ internal sealed class DataListener : IAsyncDisposable
     public async ValueTask StopAsync(TimeSpan extraTime)
     {
         _clients.Dispose();
-        await _stopping.CancelAsync().ConfigureAwait(false);
+        await _stopping.CancelAsync();
         using var deadline = new CancellationTokenSource(_limits.StopWithin + extraTime);
-        await _application.StopAsync(deadline.Token).ConfigureAwait(false);
-        await _application.DisposeAsync().ConfigureAwait(false);
+        await _application.StopAsync(deadline.Token);
+        await _application.DisposeAsync();
         _stopping.Dispose();
     }
 

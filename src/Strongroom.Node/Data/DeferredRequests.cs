@@ -63,7 +63,7 @@ internal sealed class DeferredRequests(
 
     private async Task ServeAsync(ServedFunction function, byte[] frame, int units, int replyBytes)
     {
-        if (await memory.TakeForReplyAsync(replyBytes).ConfigureAwait(false) is not { } quota)
+        if (await memory.TakeForReplyAsync(replyBytes) is not { } quota)
         {
             _outstanding.Give(units);
             return;
@@ -76,7 +76,7 @@ internal sealed class DeferredRequests(
             exchange.Start(frame);
             exchange.HasCaughtUp = true;
             if (
-                !await hsm.Module.CatchUpAsync(new Position(exchange.Head.Epoch, exchange.Head.Sequence), stopping).ConfigureAwait(false)
+                !await hsm.Module.CatchUpAsync(new Position(exchange.Head.Epoch, exchange.Head.Sequence), stopping)
                 && !function.IsFromAnyView
             )
             {
@@ -84,7 +84,7 @@ internal sealed class DeferredRequests(
             }
             else
             {
-                await function.ServeAsync(exchange, stopping).ConfigureAwait(false);
+                await function.ServeAsync(exchange, stopping);
             }
         }
         catch (WireFormatException e)
@@ -110,7 +110,7 @@ internal sealed class DeferredRequests(
             }
         }
 
-        await replies.SendLaterAsync(reply).ConfigureAwait(false);
+        await replies.SendLaterAsync(reply);
         CryptographicOperations.ZeroMemory(frame);
         exchange.Scratch.Wipe();
         reply.Wipe();

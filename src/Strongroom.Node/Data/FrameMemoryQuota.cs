@@ -33,7 +33,7 @@ internal sealed class FrameMemoryQuota(ConnectionLimits limits)
         using var registration = cancel.Register(() => turn.Value.Granted.TrySetCanceled(cancel));
         try
         {
-            await turn.Value.Granted.Task.ConfigureAwait(false);
+            await turn.Value.Granted.Task;
         }
         catch (OperationCanceledException)
         {

@@ -12,7 +12,7 @@ internal static class Heads
         _ = exchange.Caller;
         try
         {
-            return new CompareHeadsReply(await exchange.Peer.Hsm.Heads.AnswerAsync(request.Head, cancel).ConfigureAwait(false));
+            return new CompareHeadsReply(await exchange.Peer.Hsm.Heads.AnswerAsync(request.Head, cancel));
         }
         catch (BirthException e)
         {

@@ -59,7 +59,7 @@ internal static class Health
     )
     {
         _ = exchange.Caller;
-        var use = await exchange.Module.Audit.FindEarlierGcmUseAsync(cancel).ConfigureAwait(false);
+        var use = await exchange.Module.Audit.FindEarlierGcmUseAsync(cancel);
         return new GetEarlierGcmUseReply(use.IsComplete, (ulong)use.Keys, (ulong)Math.Max(0, use.Last.ToUnixTimeSeconds()));
     }
 
@@ -94,7 +94,7 @@ internal static class Health
 
         // Return only whether there is a problem. The cause contains names of machines and files, so only `strongroom status` on the HSM's
         // own machine shows it.
-        var isAway = await exchange.Module.FindStoreTroubleAsync(cancel).ConfigureAwait(false) is not null;
+        var isAway = await exchange.Module.FindStoreTroubleAsync(cancel) is not null;
         return new GetClusterHealthReply(
             isAway,
             [.. exchange.Module.Membership.Unerased.TakeLast(MostUnerased).Select(lost => new WireRemovedHsm(lost.Hsm, (ulong)lost.At.ToUnixTimeSeconds()))],

@@ -12,7 +12,7 @@ internal static class KeyPartners
             .Then(made => (Outcome<MakeKeyAddressReply>)new MakeKeyAddressReply(made.Address, (ulong)made.Until.ToUnixTimeSeconds()));
 
     public static async ValueTask<Outcome<EnrolKeyPartnerReply>> EnrolAsync(Exchange exchange, EnrolKeyPartnerRequest request, CancellationToken cancel) =>
-        (await exchange.Module.KeyPartners.EnrolAsync(exchange.Caller, request.Name, request.Address, cancel).ConfigureAwait(false)).With(
+        (await exchange.Module.KeyPartners.EnrolAsync(exchange.Caller, request.Name, request.Address, cancel)).With(
             new EnrolKeyPartnerReply()
         );
 
@@ -20,7 +20,7 @@ internal static class KeyPartners
         Exchange exchange,
         WithdrawKeyPartnerRequest request,
         CancellationToken cancel
-    ) => (await exchange.Module.KeyPartners.WithdrawAsync(exchange.Caller, request.Name, cancel).ConfigureAwait(false)).With(new WithdrawKeyPartnerReply());
+    ) => (await exchange.Module.KeyPartners.WithdrawAsync(exchange.Caller, request.Name, cancel)).With(new WithdrawKeyPartnerReply());
 
     public static Outcome<ListKeyPartnersReply> List(Exchange exchange, ListKeyPartnersRequest request) =>
         exchange

@@ -134,7 +134,6 @@ internal static class KeyTokens
         var ends = call.IsOk
             ? await exchange
                 .Module.KeyTokens.ScheduleEndAsync(exchange.Caller, call.Value, (int)Math.Min(request.Days, int.MaxValue), cancel)
-                .ConfigureAwait(false)
             : call.Cause;
         return ends.IsOk ? new ScheduleKeyEndReply((ulong)ends.Value.ToUnixTimeSeconds()) : ends.Cause;
     }
@@ -143,7 +142,7 @@ internal static class KeyTokens
     {
         var call = Call(request.Request, request.Key);
         return call.IsOk
-            ? (await exchange.Module.KeyTokens.CancelEndAsync(exchange.Caller, call.Value, cancel).ConfigureAwait(false)).With(new CancelKeyEndReply())
+            ? (await exchange.Module.KeyTokens.CancelEndAsync(exchange.Caller, call.Value, cancel)).With(new CancelKeyEndReply())
             : call.Cause;
     }
 
@@ -154,7 +153,6 @@ internal static class KeyTokens
             ? (
                 await exchange
                     .Module.KeyTokens.SetEndAsync(exchange.Caller, call.Value, (int)Math.Min(request.Days, int.MaxValue), request.Version, cancel)
-                    .ConfigureAwait(false)
             ).With(new SetKeyEndReply())
             : call.Cause;
     }
@@ -191,7 +189,7 @@ internal static class KeyTokens
     }
 
     public static async ValueTask<Outcome<KeepTokensFromReply>> KeepFromAsync(Exchange exchange, KeepTokensFromRequest request, CancellationToken cancel) =>
-        (await exchange.Module.KeyTokens.KeepFromAsync(exchange.Caller, request.Epoch, cancel).ConfigureAwait(false)).Then(epoch =>
+        (await exchange.Module.KeyTokens.KeepFromAsync(exchange.Caller, request.Epoch, cancel)).Then(epoch =>
             (Outcome<KeepTokensFromReply>)new KeepTokensFromReply(epoch)
         );
 

@@ -18,8 +18,7 @@ internal static class Keys
                 Templates.From(request.Template),
                 Sharing.Terms(request.ShareWith, request.ManageQuorum, request.UseQuorum),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return made.IsOk ? new GenerateKeyReply(made.Value.Value) : made.Cause;
     }
 
@@ -35,8 +34,7 @@ internal static class Keys
                 Templates.From(request.PrivateTemplate),
                 Sharing.Terms(request.ShareWith, request.ManageQuorum, request.UseQuorum),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return made.IsOk ? new GenerateKeyPairReply(made.Value.Public.Value, made.Value.Private.Value) : made.Cause;
     }
 
@@ -65,8 +63,7 @@ internal static class Keys
                 Templates.From(request.Template),
                 Sharing.Terms(request.ShareWith, request.ManageQuorum, request.UseQuorum),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return made.IsOk ? new UnwrapKeyReply(made.Value.Value) : made.Cause;
     }
 
@@ -81,8 +78,7 @@ internal static class Keys
                 new ObjectHandle(request.BaseKey),
                 Templates.From(request.Template),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return made.IsOk ? new DeriveKeyReply(made.Value.Value) : made.Cause;
     }
 
@@ -97,8 +93,7 @@ internal static class Keys
                 new ObjectHandle(request.PublicKey),
                 Templates.From(request.Template),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return made.IsOk ? new EncapsulateKeyReply(made.Value.Ciphertext, made.Value.Key.Value) : made.Cause;
     }
 
@@ -114,8 +109,7 @@ internal static class Keys
                 request.Ciphertext,
                 Templates.From(request.Template),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return made.IsOk ? new DecapsulateKeyReply(made.Value.Value) : made.Cause;
     }
 }

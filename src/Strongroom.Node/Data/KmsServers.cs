@@ -18,14 +18,13 @@ internal static class KmsServers
             : (
                 await exchange
                     .Module.KmsServers.EnrolAsync(exchange.Caller, new EnrolledKmsServer(request.Name, new InstanceKey(request.PublicKey.Span)), cancel)
-                    .ConfigureAwait(false)
             ).With(new EnrolKmsServerReply());
 
     public static async ValueTask<Outcome<WithdrawKmsServerReply>> WithdrawAsync(
         Exchange exchange,
         WithdrawKmsServerRequest request,
         CancellationToken cancel
-    ) => (await exchange.Module.KmsServers.WithdrawAsync(exchange.Caller, request.Name, cancel).ConfigureAwait(false)).With(new WithdrawKmsServerReply());
+    ) => (await exchange.Module.KmsServers.WithdrawAsync(exchange.Caller, request.Name, cancel)).With(new WithdrawKmsServerReply());
 
     public static Outcome<ListKmsServersReply> List(Exchange exchange, ListKmsServersRequest request)
     {

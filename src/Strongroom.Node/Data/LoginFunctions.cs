@@ -18,8 +18,7 @@ internal static class LoginFunctions
         }
 
         var ticket = await exchange
-            .Module.Logins.LoginAsync(exchange.Caller, (LoginType)request.UserType, request.Pin, exchange.Head.Id, cancel)
-            .ConfigureAwait(false);
+            .Module.Logins.LoginAsync(exchange.Caller, (LoginType)request.UserType, request.Pin, exchange.Head.Id, cancel);
         return ticket.IsOk ? new LoginReply(ticket.Value.Sealed, (ulong)ticket.Value.RenewWithin.TotalSeconds) : ticket.Cause;
     }
 
@@ -35,7 +34,6 @@ internal static class LoginFunctions
                     exchange.Head.Id,
                     cancel
                 )
-                .ConfigureAwait(false)
         ).With(new LoginForUseReply());
 
     public static Outcome<LogoutReply> Logout(Exchange exchange, LogoutRequest request) =>
@@ -51,11 +49,10 @@ internal static class LoginFunctions
         (
             await exchange
                 .Module.Logins.SetPinAsync(exchange.Caller, new SessionId(request.Session), request.OldPin, request.NewPin, cancel)
-                .ConfigureAwait(false)
         ).With(new SetPinReply());
 
     public static async ValueTask<Outcome<InitPinReply>> InitPinAsync(Exchange exchange, InitPinRequest request, CancellationToken cancel) =>
-        (await exchange.Module.Users.InitPinAsync(exchange.Caller, new SessionId(request.Session), request.Pin, cancel).ConfigureAwait(false)).With(
+        (await exchange.Module.Users.InitPinAsync(exchange.Caller, new SessionId(request.Session), request.Pin, cancel)).With(
             new InitPinReply()
         );
 }

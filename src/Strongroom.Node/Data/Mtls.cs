@@ -17,7 +17,7 @@ internal static class Mtls
         CancellationToken cancel
     )
     {
-        var anchor = await exchange.Module.Mtls.RegisterAnchorAsync(exchange.Caller, () => Read(request.Certificates), cancel).ConfigureAwait(false);
+        var anchor = await exchange.Module.Mtls.RegisterAnchorAsync(exchange.Caller, () => Read(request.Certificates), cancel);
         return anchor.IsOk ? new RegisterTrustAnchorReply((ulong)anchor.Value.Reference) : anchor.Cause;
     }
 
@@ -45,7 +45,7 @@ internal static class Mtls
         DeregisterTrustAnchorRequest request,
         CancellationToken cancel
     ) =>
-        (await exchange.Module.Mtls.DeregisterAnchorAsync(exchange.Caller, (int)Math.Min(request.Reference, int.MaxValue), cancel).ConfigureAwait(false)).With(
+        (await exchange.Module.Mtls.DeregisterAnchorAsync(exchange.Caller, (int)Math.Min(request.Reference, int.MaxValue), cancel)).With(
             new DeregisterTrustAnchorReply()
         );
 
@@ -66,7 +66,7 @@ internal static class Mtls
         SetMtlsEnforcementRequest request,
         CancellationToken cancel
     ) =>
-        (await exchange.Module.Mtls.SetEnforcementAsync(exchange.Caller, request.Enforced, exchange.Peer.ClientAnchor, cancel).ConfigureAwait(false)).With(
+        (await exchange.Module.Mtls.SetEnforcementAsync(exchange.Caller, request.Enforced, exchange.Peer.ClientAnchor, cancel)).With(
             new SetMtlsEnforcementReply()
         );
 }

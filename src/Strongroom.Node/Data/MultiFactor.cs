@@ -31,8 +31,7 @@ internal static class MultiFactor
         }
 
         var ticket = await exchange
-            .Module.Logins.LoginWithMfaAsync(exchange.Caller, (LoginType)request.UserType, request.Pin, request.Challenge, request.Signature, cancel)
-            .ConfigureAwait(false);
+            .Module.Logins.LoginWithMfaAsync(exchange.Caller, (LoginType)request.UserType, request.Pin, request.Challenge, request.Signature, cancel);
         return ticket.IsOk ? new LoginWithMfaReply(ticket.Value.Sealed, (ulong)ticket.Value.RenewWithin.TotalSeconds) : ticket.Cause;
     }
 
@@ -59,6 +58,5 @@ internal static class MultiFactor
                     ),
                     cancel
                 )
-                .ConfigureAwait(false)
         ).With(new ChangeMfaReply());
 }

@@ -20,8 +20,7 @@ internal static class Objects
                 new CreationNumber(request.Creation),
                 Templates.From(request.Template),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return made.IsOk ? new CreateObjectReply(made.Value.Value) : made.Cause;
     }
 
@@ -35,8 +34,7 @@ internal static class Objects
                 new ObjectHandle(request.Handle),
                 Templates.From(request.Template),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         return made.IsOk ? new CopyObjectReply(made.Value.Value) : made.Cause;
     }
 
@@ -50,7 +48,6 @@ internal static class Objects
                     new ObjectHandle(request.Handle),
                     cancel
                 )
-                .ConfigureAwait(false)
         ).With(new DestroyObjectReply());
 
     public static Outcome<GetAttributesReply> GetAttributes(Exchange exchange, GetAttributesRequest request)
@@ -79,7 +76,6 @@ internal static class Objects
                     exchange.Peer.Version > 1 ? exchange.Head.Id : 0,
                     cancel
                 )
-                .ConfigureAwait(false)
         ).With(new SetAttributesReply());
 
     public static Outcome<FindObjectsReply> Find(Exchange exchange, FindObjectsRequest request)

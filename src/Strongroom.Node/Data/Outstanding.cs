@@ -59,7 +59,7 @@ internal sealed class Outstanding(ConnectionLimits limits)
     {
         while (Volatile.Read(ref _free) != limits.RequestsInFlight)
         {
-            await NextGiveAsync().ConfigureAwait(false);
+            await NextGiveAsync();
         }
     }
 }

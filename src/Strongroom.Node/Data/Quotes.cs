@@ -59,7 +59,7 @@ internal static class Quotes
     private static async ValueTask<Outcome<T>> UseTpmAsAdminAsync<T>(Exchange exchange, Func<TpmSlot, Outcome<T>> task, CancellationToken cancel) =>
         exchange.Module.Cluster.MayCheckTpm(exchange.Caller) is { IsOk: false } refusal
             ? refusal.Cause
-            : await UseTpmAsync(exchange.Peer.Hsm, task, cancel).ConfigureAwait(false);
+            : await UseTpmAsync(exchange.Peer.Hsm, task, cancel);
 
     private static async ValueTask<Outcome<T>> UseTpmAsync<T>(ServingHsm hsm, Func<TpmSlot, Outcome<T>> task, CancellationToken cancel)
     {
@@ -68,14 +68,14 @@ internal static class Quotes
             return new Cause(Rv.FunctionRejected, "this HSM's root of trust is not a TPM; strongroom hsm set-root-of-trust changes that");
         }
 
-        if (!await Turn.WaitAsync(WaitForTurn, cancel).ConfigureAwait(false))
+        if (!await Turn.WaitAsync(WaitForTurn, cancel))
         {
             return new Cause(Rv.FunctionRejected, "the TPM is busy with other quotes; try again");
         }
 
         try
         {
-            return await Task.Run(() => task(slot), CancellationToken.None).ConfigureAwait(false);
+            return await Task.Run(() => task(slot), CancellationToken.None);
         }
         catch (TpmException)
         {

@@ -62,7 +62,7 @@ internal sealed class RecordStream(IDuplexPipe transport) : Stream
     {
         while (true)
         {
-            var result = await transport.Input.ReadAsync(cancellationToken).ConfigureAwait(false);
+            var result = await transport.Input.ReadAsync(cancellationToken);
             var received = result.Buffer;
             if (received.IsEmpty)
             {
@@ -84,7 +84,7 @@ internal sealed class RecordStream(IDuplexPipe transport) : Stream
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        if ((await transport.Output.WriteAsync(buffer, cancellationToken).ConfigureAwait(false)).IsCompleted)
+        if ((await transport.Output.WriteAsync(buffer, cancellationToken)).IsCompleted)
         {
             throw new IOException("the client closed the connection");
         }

@@ -45,8 +45,8 @@ internal sealed class Replies(ConnectionContext connection, Peer peer, Connectio
     /// <exception cref="IOException">The client has closed the connection.</exception>
     public async ValueTask SendAsync(CallingInstance? tellsOfEventsOf)
     {
-        await SettleAuditAsync(tellsOfEventsOf).ConfigureAwait(false);
-        await FlushAsync().ConfigureAwait(false);
+        await SettleAuditAsync(tellsOfEventsOf);
+        await FlushAsync();
     }
 
     /// <summary>Sends the reply to a request outside the loop, together with other replies that are waiting.</summary>
@@ -55,16 +55,16 @@ internal sealed class Replies(ConnectionContext connection, Peer peer, Connectio
         try
         {
             // Wait for the log before waiting to write. Otherwise this reply would also wait for the events of other requests.
-            await SettleAuditAsync(peer.Caller).ConfigureAwait(false);
+            await SettleAuditAsync(peer.Caller);
             Interlocked.Increment(ref _waiting);
-            await _turn.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+            await _turn.WaitAsync(CancellationToken.None);
             try
             {
                 var isLast = Interlocked.Decrement(ref _waiting) == 0;
                 Output.Write(reply.Written.Span);
                 if (isLast || AreMany)
                 {
-                    await FlushAsync().ConfigureAwait(false);
+                    await FlushAsync();
                 }
             }
             finally
@@ -86,7 +86,7 @@ internal sealed class Replies(ConnectionContext connection, Peer peer, Connectio
     {
         try
         {
-            await peer.Module.Audit.SettleAsync(tellsOfEventsOf).ConfigureAwait(false);
+            await peer.Module.Audit.SettleAsync(tellsOfEventsOf);
         }
         catch (AuditFailedException e)
         {
@@ -110,7 +110,7 @@ internal sealed class Replies(ConnectionContext connection, Peer peer, Connectio
         {
             try
             {
-                result = await flush.AsTask().WaitAsync(limits.ReplyReadWithin, CancellationToken.None).ConfigureAwait(false);
+                result = await flush.AsTask().WaitAsync(limits.ReplyReadWithin, CancellationToken.None);
             }
             catch (TimeoutException)
             {

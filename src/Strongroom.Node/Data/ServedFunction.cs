@@ -96,6 +96,6 @@ internal abstract class ServedFunction
         public override bool IsDeferred => true;
 
         public override async ValueTask ServeAsync(Exchange exchange, CancellationToken stopping) =>
-            exchange.Answer(await handler(exchange, exchange.Reader.Fields<TRequest>(), stopping).ConfigureAwait(false));
+            exchange.Answer(await handler(exchange, exchange.Reader.Fields<TRequest>(), stopping));
     }
 }

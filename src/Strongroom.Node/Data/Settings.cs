@@ -16,7 +16,6 @@ internal static class Settings
         (
             await exchange
                 .Module.Cluster.ChangeSettingsAsync(exchange.Caller, [("pkcs1-decryption", request.Pkcs1Decryption ? "on" : "off")], cancel)
-                .ConfigureAwait(false)
         ).With(new SetSettingsReply());
 
     public static Outcome<ListSettingsReply> List(Exchange exchange, ListSettingsRequest request)
@@ -29,6 +28,5 @@ internal static class Settings
         (
             await exchange
                 .Module.Cluster.ChangeSettingsAsync(exchange.Caller, [.. request.Settings.Select(setting => (setting.Name, setting.Value))], cancel)
-                .ConfigureAwait(false)
         ).With(new ChangeSettingsReply());
 }

@@ -9,12 +9,12 @@ namespace Strongroom.Node.Data;
 internal static class Sharing
 {
     public static async ValueTask<Outcome<ShareKeyReply>> ShareAsync(Exchange exchange, ShareKeyRequest request, CancellationToken cancel) =>
-        (await exchange.Module.Keys.ShareAsync(exchange.Caller, new ObjectHandle(request.Key), request.User, cancel).ConfigureAwait(false)).With(
+        (await exchange.Module.Keys.ShareAsync(exchange.Caller, new ObjectHandle(request.Key), request.User, cancel)).With(
             new ShareKeyReply()
         );
 
     public static async ValueTask<Outcome<UnshareKeyReply>> UnshareAsync(Exchange exchange, UnshareKeyRequest request, CancellationToken cancel) =>
-        (await exchange.Module.Keys.UnshareAsync(exchange.Caller, new ObjectHandle(request.Key), request.User, cancel).ConfigureAwait(false)).With(
+        (await exchange.Module.Keys.UnshareAsync(exchange.Caller, new ObjectHandle(request.Key), request.User, cancel)).With(
             new UnshareKeyReply()
         );
 

@@ -21,7 +21,7 @@ internal sealed class TlsConnections(Func<SslServerAuthenticationOptions> option
         var tls = new SslStream(records, leaveInnerStreamOpen: true);
         try
         {
-            if (!await ShakeHandsAsync(connection, tls).ConfigureAwait(false))
+            if (!await ShakeHandsAsync(connection, tls))
             {
                 return;
             }
@@ -34,17 +34,17 @@ internal sealed class TlsConnections(Func<SslServerAuthenticationOptions> option
             connection.Transport = pipe;
             try
             {
-                await next(connection).ConfigureAwait(false);
+                await next(connection);
             }
             finally
             {
                 connection.Transport = transport;
-                await pipe.CompleteAsync().ConfigureAwait(false);
+                await pipe.CompleteAsync();
             }
         }
         finally
         {
-            await tls.DisposeAsync().ConfigureAwait(false);
+            await tls.DisposeAsync();
             records.Wipe();
         }
     }
@@ -57,7 +57,7 @@ internal sealed class TlsConnections(Func<SslServerAuthenticationOptions> option
         {
             var client = new ClientIdentity();
             connection.Features.Set(client);
-            await tls.AuthenticateAsServerAsync(clients.For(options(), client), deadline.Token).ConfigureAwait(false);
+            await tls.AuthenticateAsServerAsync(clients.For(options(), client), deadline.Token);
             return true;
         }
         catch (Exception e)
@@ -80,8 +80,8 @@ internal sealed class TlsConnections(Func<SslServerAuthenticationOptions> option
         // Unsent data is discarded. Completing the pipe returns its blocks.
         public async ValueTask CompleteAsync()
         {
-            await input.CompleteAsync().ConfigureAwait(false);
-            await output.CompleteAsync(new ConnectionAbortedException()).ConfigureAwait(false);
+            await input.CompleteAsync();
+            await output.CompleteAsync(new ConnectionAbortedException());
         }
     }
 }

@@ -13,23 +13,23 @@ internal static class Users
     private static readonly Cause UnknownRole = new(Rv.ArgumentsBad, "there is no such role");
 
     public static async ValueTask<Outcome<ActivateReply>> ActivateAsync(Exchange exchange, ActivateRequest request, CancellationToken cancel) =>
-        (await exchange.Module.Users.ActivateAsync(exchange.Caller, request.Code, request.Password, cancel).ConfigureAwait(false)).With(new ActivateReply());
+        (await exchange.Module.Users.ActivateAsync(exchange.Caller, request.Code, request.Password, cancel)).With(new ActivateReply());
 
     public static async ValueTask<Outcome<CreateUserReply>> CreateAsync(Exchange exchange, CreateUserRequest request, CancellationToken cancel) =>
         TryRole(request.Role, out var role)
-            ? (await exchange.Module.Users.CreateAsync(exchange.Caller, request.Name, role, request.Password, cancel).ConfigureAwait(false)).With(
+            ? (await exchange.Module.Users.CreateAsync(exchange.Caller, request.Name, role, request.Password, cancel)).With(
                 new CreateUserReply()
             )
             : UnknownRole;
 
     public static async ValueTask<Outcome<DeleteUserReply>> DeleteAsync(Exchange exchange, DeleteUserRequest request, CancellationToken cancel) =>
         TryRole(request.Role, out var role)
-            ? (await exchange.Module.Users.DeleteAsync(exchange.Caller, request.Name, role, cancel).ConfigureAwait(false)).With(new DeleteUserReply())
+            ? (await exchange.Module.Users.DeleteAsync(exchange.Caller, request.Name, role, cancel)).With(new DeleteUserReply())
             : UnknownRole;
 
     public static async ValueTask<Outcome<DeleteKeyOwnerReply>> DeleteOwnerAsync(Exchange exchange, DeleteKeyOwnerRequest request, CancellationToken cancel)
     {
-        var deleted = await exchange.Module.Users.DeleteAsync(exchange.Caller, request.Name, request.NewOwner, cancel).ConfigureAwait(false);
+        var deleted = await exchange.Module.Users.DeleteAsync(exchange.Caller, request.Name, request.NewOwner, cancel);
         return deleted.IsOk ? new DeleteKeyOwnerReply((ulong)deleted.Value) : deleted.Cause;
     }
 
@@ -42,7 +42,6 @@ internal static class Users
             ? (
                 await exchange
                     .Module.Users.ChangePasswordAsync(exchange.Caller, request.Name, role, request.Password, Withdrawn(request), cancel)
-                    .ConfigureAwait(false)
             ).With(new ChangePasswordReply())
             : UnknownRole;
 

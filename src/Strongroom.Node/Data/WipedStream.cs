@@ -21,7 +21,7 @@ internal sealed class WipedStream(SslStream tls, RecordStream records) : Stream
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        var read = await tls.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+        var read = await tls.ReadAsync(buffer, cancellationToken);
         records.Wipe();
         return read;
     }

@@ -54,7 +54,7 @@ internal sealed class Forwarder : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync().ConfigureAwait(false);
+        await _stop.CancelAsync();
         await _work.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         try
         {
@@ -66,7 +66,7 @@ internal sealed class Forwarder : IAsyncDisposable
         }
 
         _follower.Dispose();
-        await _receiver.DisposeAsync().ConfigureAwait(false);
+        await _receiver.DisposeAsync();
         _stop.Dispose();
     }
 
@@ -76,14 +76,14 @@ internal sealed class Forwarder : IAsyncDisposable
         {
             try
             {
-                var items = await _follower.NextAsync(Batch, _stop.Token).ConfigureAwait(false);
+                var items = await _follower.NextAsync(Batch, _stop.Token);
                 if (items.Count == 0)
                 {
-                    await Task.Delay(Pause, _stop.Token).ConfigureAwait(false);
+                    await Task.Delay(Pause, _stop.Token);
                     continue;
                 }
 
-                await SendAsync(items).ConfigureAwait(false);
+                await SendAsync(items);
                 _reachedSegment = _follower.Segment;
                 Volatile.Write(ref _reached, _follower.Last);
                 Volatile.Write(ref _sent, _sent + (ulong)items.Count(item => item.Entry is not null));
@@ -121,7 +121,7 @@ internal sealed class Forwarder : IAsyncDisposable
         {
             try
             {
-                await _receiver.SendAsync(items, _stop.Token).ConfigureAwait(false);
+                await _receiver.SendAsync(items, _stop.Token);
                 if (attempt > 0)
                 {
                     Log.ReceiverTakesAgain(_logger, _name, attempt);
@@ -138,7 +138,7 @@ internal sealed class Forwarder : IAsyncDisposable
                     Log.ReceiverRefuses(_logger, _name, e.Message);
                 }
 
-                await Task.Delay(wait.Length, _stop.Token).ConfigureAwait(false);
+                await Task.Delay(wait.Length, _stop.Token);
                 wait = wait.Next;
             }
 #pragma warning restore CA1031

@@ -40,7 +40,7 @@ internal sealed class OtlpReceiver : IReceiver
         content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
         try
         {
-            using var answer = await _http.PostAsync(_to, content, cancel).ConfigureAwait(false);
+            using var answer = await _http.PostAsync(_to, content, cancel);
             if (answer.StatusCode != HttpStatusCode.OK)
             {
                 throw new IOException($"the collector answered {(int)answer.StatusCode}");

@@ -34,7 +34,7 @@ internal sealed class Receivers : IAsyncDisposable
     {
         foreach (var forwarder in _forwarders)
         {
-            await forwarder.DisposeAsync().ConfigureAwait(false);
+            await forwarder.DisposeAsync();
         }
     }
 

@@ -40,14 +40,14 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
         deadline.CancelAfter(Patience);
         try
         {
-            var stream = await ConnectAsync(deadline.Token).ConfigureAwait(false);
-            await stream.WriteAsync(bytes.GetBuffer().AsMemory(0, (int)bytes.Length), deadline.Token).ConfigureAwait(false);
-            await stream.FlushAsync(deadline.Token).ConfigureAwait(false);
+            var stream = await ConnectAsync(deadline.Token);
+            await stream.WriteAsync(bytes.GetBuffer().AsMemory(0, (int)bytes.Length), deadline.Token);
+            await stream.FlushAsync(deadline.Token);
         }
         catch (Exception e)
             when (e is IOException or SocketException or AuthenticationException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
         {
-            await DisposeAsync().ConfigureAwait(false);
+            await DisposeAsync();
             throw new IOException(
                 e is OperationCanceledException ? $"no answer within {Patience.TotalSeconds:f0} s" : e.InnerException?.Message ?? e.Message,
                 e
@@ -60,7 +60,7 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
         if (_stream is { } stream)
         {
             _stream = null;
-            await stream.DisposeAsync().ConfigureAwait(false);
+            await stream.DisposeAsync();
         }
     }
 
@@ -103,14 +103,14 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
             return known;
         }
 
-        await DisposeAsync().ConfigureAwait(false);
+        await DisposeAsync();
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(to, cancel).ConfigureAwait(false);
+            await socket.ConnectAsync(to, cancel);
             var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
             _stream = stream;
-            await stream.AuthenticateAsClientAsync(ReceiverTrust.Options(to.Host, caFile), cancel).ConfigureAwait(false);
+            await stream.AuthenticateAsClientAsync(ReceiverTrust.Options(to.Host, caFile), cancel);
             _gone = stream.ReadAsync(new byte[1], CancellationToken.None).AsTask();
             return stream;
         }

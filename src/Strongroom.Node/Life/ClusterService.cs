@@ -44,8 +44,7 @@ internal sealed class ClusterService : IAsyncDisposable
     {
         _heads = hsm.Heads;
         _listener = await DataListener
-            .StartAsync(endPoint, _cluster.Identity.TlsCertificate(), _cluster.Identity.Intermediates(), hsm, _loggers, clock)
-            .ConfigureAwait(false);
+            .StartAsync(endPoint, _cluster.Identity.TlsCertificate(), _cluster.Identity.Intermediates(), hsm, _loggers, clock);
     }
 
     /// <summary>Presents the cluster's current certificate to new connections.</summary>
@@ -58,18 +57,18 @@ internal sealed class ClusterService : IAsyncDisposable
     /// <param name="extraTime">How much longer than usual the running requests may take.</param>
     public async Task StopListeningAsync(TimeSpan extraTime = default)
     {
-        await _stopping.WaitAsync().ConfigureAwait(false);
+        await _stopping.WaitAsync();
         try
         {
             if (_listener is { } listener)
             {
-                await listener.StopAsync(extraTime).ConfigureAwait(false);
+                await listener.StopAsync(extraTime);
                 _listener = null;
             }
 
             if (_heads is { } heads)
             {
-                await heads.DisposeAsync().ConfigureAwait(false);
+                await heads.DisposeAsync();
                 _heads = null;
             }
         }
@@ -82,11 +81,11 @@ internal sealed class ClusterService : IAsyncDisposable
     /// <summary>Stops forwarding events. Applications must no longer be served at this point.</summary>
     public async ValueTask DisposeAsync()
     {
-        await Receivers.DisposeAsync().ConfigureAwait(false);
+        await Receivers.DisposeAsync();
         _stopping.Dispose();
     }
 
-    private async Task WatchAsync() => _fail(await _cluster.Broken.ConfigureAwait(false));
+    private async Task WatchAsync() => _fail(await _cluster.Broken);
 
     // Runs in the background and not on the thread that applies commits, because it writes files.
     private void FollowMembership()

@@ -42,13 +42,12 @@ internal sealed partial class HsmLife
                     throw new NotNowException($"{path} already exists; a backup never overwrites a file");
                 }
 
-                await cluster.Module.Audit.RecordAsync(AuditOperation.BackupBegin, path).ConfigureAwait(false);
+                await cluster.Module.Audit.RecordAsync(AuditOperation.BackupBegin, path);
                 try
                 {
-                    var (made, kmsRecords) = await _backups.WriteAsync(_root!, cluster, path, kms, cancel).ConfigureAwait(false);
+                    var (made, kmsRecords) = await _backups.WriteAsync(_root!, cluster, path, kms, cancel);
                     await cluster
-                        .Module.Audit.RecordAsync(AuditOperation.BackupEnd, $"{path}: {made.Records} records at {made.Position}")
-                        .ConfigureAwait(false);
+                        .Module.Audit.RecordAsync(AuditOperation.BackupEnd, $"{path}: {made.Records} records at {made.Position}");
                     var bytes = (ulong)new FileInfo(path).Length;
                     Log.BackedUp(_logger, path, made.Records, made.Position.Epoch, made.Position.Sequence);
                     return new BackupWithKmsReply(made.Records, made.Position.Epoch, made.Position.Sequence, kmsRecords, bytes);
@@ -56,7 +55,7 @@ internal sealed partial class HsmLife
                 catch (Exception e) when (e is IOException or UnauthorizedAccessException or StateException or StoreException)
                 {
                     // Possible causes are a full disk, a missing folder, or a store that does not answer. The HSM itself is not affected.
-                    await cluster.Module.Audit.RecordFailureAsync(AuditOperation.BackupEnd, $"{path}: failed").ConfigureAwait(false);
+                    await cluster.Module.Audit.RecordFailureAsync(AuditOperation.BackupEnd, $"{path}: failed");
                     throw new NotNowException($"no backup was made: {e.Message}");
                 }
             },
@@ -68,7 +67,6 @@ internal sealed partial class HsmLife
     /// <param name="passphrase">The passphrase of the HSM that made the backup. Empty if its root of trust was a file.</param>
     /// <param name="rootKeyFile">A copy of that HSM's root.key. Empty if its root of trust was a passphrase.</param>
     /// <param name="kms">Where to restore the KMS in the backup. Null: do not restore it.</param>
-    /// <param name="cancel">Cancels the call.</param>
     /// <returns>False if the passphrase or key file is wrong.</returns>
     public Task<bool> RestoreAsync(string path, ReadOnlyMemory<byte> passphrase, string rootKeyFile, KmsTarget? kms, CancellationToken cancel) =>
         StepAsync(
@@ -85,13 +83,13 @@ internal sealed partial class HsmLife
                     throw new BirthException("this HSM has no hardware certificates yet; hold the ceremony first");
                 }
 
-                await RequireNoStoreAsync("a restore was interrupted", cancel).ConfigureAwait(false);
+                await RequireNoStoreAsync("a restore was interrupted", cancel);
 
                 try
                 {
-                    if (await _backups.RestoreAsync(path, passphrase, rootKeyFile, kms, _root!, identity, cancel).ConfigureAwait(false) is not { } restored)
+                    if (await _backups.RestoreAsync(path, passphrase, rootKeyFile, kms, _root!, identity, cancel) is not { } restored)
                     {
-                        await _guesses.PunishAsync(cancel).ConfigureAwait(false);
+                        await _guesses.PunishAsync(cancel);
                         return false;
                     }
 
@@ -103,7 +101,7 @@ internal sealed partial class HsmLife
                     throw new BirthException($"nothing was restored: {e.Message}");
                 }
 
-                await WhenPossibleAsync(() => OpenClusterAsync(_root!, cancel), cancel).ConfigureAwait(false);
+                await WhenPossibleAsync(() => OpenClusterAsync(_root!, cancel), cancel);
                 Log.Reached(_logger, _state.Hsm.Hsm, State.ToString());
                 return true;
             },
@@ -123,7 +121,7 @@ internal sealed partial class HsmLife
     {
         while (ReferenceEquals(_unaccepted, asked) && !_steps.AreOver && !Failed.IsCompleted)
         {
-            await Task.Delay(LookForAcceptance, _clock).ConfigureAwait(false);
+            await Task.Delay(LookForAcceptance, _clock);
             try
             {
                 await StepAsync(
@@ -131,10 +129,9 @@ internal sealed partial class HsmLife
                             _ =
                                 ReferenceEquals(_unaccepted, asked)
                                 && !_steps.AreOver
-                                && await TryFollowAsync(root, CancellationToken.None).ConfigureAwait(false),
+                                && await TryFollowAsync(root, CancellationToken.None),
                         CancellationToken.None
-                    )
-                    .ConfigureAwait(false);
+                    );
             }
             catch (NotNowException)
             {
@@ -146,12 +143,12 @@ internal sealed partial class HsmLife
     // Opens the cluster if admins have accepted the store on another HSM.
     private async Task<bool> TryFollowAsync(RootKey root, CancellationToken cancel)
     {
-        if (!await new StoreAcceptance(_state, root).HasNewEpochAsync(cancel).ConfigureAwait(false))
+        if (!await new StoreAcceptance(_state, root).HasNewEpochAsync(cancel))
         {
             return false;
         }
 
-        await OpenClusterAsync(root, cancel).ConfigureAwait(false);
+        await OpenClusterAsync(root, cancel);
         Log.Reached(_logger, _state.Hsm.Hsm, State.ToString());
         return true;
     }
@@ -161,7 +158,6 @@ internal sealed partial class HsmLife
     /// have already accepted the store on another HSM, this HSM uses their decision.
     /// </summary>
     /// <param name="words">The names, passwords and signatures of the admins.</param>
-    /// <param name="cancel">Cancels the call.</param>
     /// <returns>Null if a name, a password or a second factor is wrong.</returns>
     public Task<AcceptStoreReply?> AcceptStoreAsync(IReadOnlyList<AdminWord> words, CancellationToken cancel) =>
         StepAsync<AcceptStoreReply?>(
@@ -178,9 +174,9 @@ internal sealed partial class HsmLife
                     _state.ReadInheritedSettings();
                 }
 
-                if (!await TryFollowAsync(_root!, cancel).ConfigureAwait(false) && !await TryAcceptAsync(asked, _root!, words, cancel).ConfigureAwait(false))
+                if (!await TryFollowAsync(_root!, cancel) && !await TryAcceptAsync(asked, _root!, words, cancel))
                 {
-                    await _guesses.PunishAsync(cancel).ConfigureAwait(false);
+                    await _guesses.PunishAsync(cancel);
                     Log.WrongAdmin(_logger, _guesses.Wrong);
                     return null;
                 }
@@ -197,7 +193,7 @@ internal sealed partial class HsmLife
         var acceptance = new StoreAcceptance(_state, root);
         try
         {
-            var proven = await acceptance.ProveAdminsAsync(asked, words, _clock, cancel).ConfigureAwait(false);
+            var proven = await acceptance.ProveAdminsAsync(asked, words, _clock, cancel);
             if (!proven.IsOk)
             {
                 return proven.Cause == Refusals.NoSuchAdmin ? false : throw new NotNowException(proven.Cause.ToString());
@@ -212,14 +208,14 @@ internal sealed partial class HsmLife
         catch (StoreException changed) when (changed.Fatal)
         {
             // Admins have already accepted the store on another HSM, or somebody has replaced the store since this HSM read it.
-            await OpenClusterAsync(root, cancel).ConfigureAwait(false);
+            await OpenClusterAsync(root, cancel);
             return true;
         }
 
         var admins = string.Join(", ", words.Select(word => word.Name).Distinct());
         _guesses.Forgive();
         acceptance.Keep(asked, admins);
-        await WhenPossibleAsync(() => OpenClusterAsync(root, cancel), cancel).ConfigureAwait(false);
+        await WhenPossibleAsync(() => OpenClusterAsync(root, cancel), cancel);
         Log.Accepted(_logger, admins, asked.Head.Epoch, asked.Head.Sequence, _cluster?.Module.Position.Epoch ?? 0);
         return true;
     }

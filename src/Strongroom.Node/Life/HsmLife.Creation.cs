@@ -44,11 +44,11 @@ internal sealed partial class HsmLife
                     "NON_FIPS" => ClusterMode.NonFips,
                     _ => throw new BirthException($"{mode} is not a mode: FIPS or NON_FIPS"),
                 };
-                await RequireNoStoreAsync("the cluster's creation was interrupted before it showed the activation code", cancel).ConfigureAwait(false);
+                await RequireNoStoreAsync("the cluster's creation was interrupted before it showed the activation code", cancel);
 
                 ClusterIdentity.Discard(_state);
                 var drawn = ClusterIdentity.Draw(_state, root, identity, cluster, mode, _clock.GetUtcNow());
-                var (born, code) = await OpenCluster.CreateAsync(_state, root, identity, drawn, clusterMode, _clock, NoticeAudit, cancel).ConfigureAwait(false);
+                var (born, code) = await OpenCluster.CreateAsync(_state, root, identity, drawn, clusterMode, _clock, NoticeAudit, cancel);
                 drawn.Complete();
                 Keep(born);
                 Log.Born(_logger, cluster, mode);
@@ -118,15 +118,14 @@ internal sealed partial class HsmLife
                 var installed = await cluster
                     .Identity.InstallAsync(signedCert, trustAnchor, null, _identity!, _clock.GetUtcNow(), (certificate, anchor, _) =>
                         cluster.Module.Membership.ReplaceCertificateAsync(null, certificate, anchor, null, cancel)
-                    )
-                    .ConfigureAwait(false);
+                    );
                 if (!installed.IsOk)
                 {
                     throw new NotNowException(installed.Cause.ToString());
                 }
 
-                await cluster.Module.Audit.RecordAsync(AuditOperation.InitializeCluster, null).ConfigureAwait(false);
-                await ServeAsync(cluster).ConfigureAwait(false);
+                await cluster.Module.Audit.RecordAsync(AuditOperation.InitializeCluster, null);
+                await ServeAsync(cluster);
             },
             cancel
         );

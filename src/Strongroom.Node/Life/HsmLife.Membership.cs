@@ -39,7 +39,7 @@ internal sealed partial class HsmLife
     public Task<Outcome> LetHsmsJoinAsync(CancellationToken cancel) =>
         StepAsync(
             async () =>
-                await (_cluster ?? throw new NotNowException("this HSM has no cluster yet")).Module.Cluster.LetHsmsJoinAsync(cancel).ConfigureAwait(false),
+                await (_cluster ?? throw new NotNowException("this HSM has no cluster yet")).Module.Cluster.LetHsmsJoinAsync(cancel),
             cancel
         );
 
@@ -49,7 +49,6 @@ internal sealed partial class HsmLife
     /// application.</param>
     /// <param name="roots">The two roots of the hardware ceremony in PEM.</param>
     /// <param name="words">The names, passwords and signatures of admins. Empty if the setting auto-join is on.</param>
-    /// <param name="cancel">Cancels the call.</param>
     public Task<Outcome<byte[]>> AdmitAsync(
         ReadOnlyMemory<byte> bytes,
         (string Owner, string Manufacturer)? issued,
@@ -69,7 +68,7 @@ internal sealed partial class HsmLife
 
                 var member = application.ToMember(key, _state.Hsm.Hsm, _clock.GetUtcNow());
                 member = member with { Endorsement = identity.AuditSigner.Sign(member.Statement(application.Cluster)) };
-                var admitted = await cluster.Module.Membership.AdmitAsync(member, words, cancel).ConfigureAwait(false);
+                var admitted = await cluster.Module.Membership.AdmitAsync(member, words, cancel);
                 if (!admitted.IsOk)
                 {
                     return admitted.Cause;
@@ -98,7 +97,7 @@ internal sealed partial class HsmLife
                 using var keys = KeyEnvelope.TryOpen(wrapping, MemberAdmission.Purpose(given.Cluster, given.Hsm), given.Envelope)
                     ?? throw new BirthException("the keys in the admission are not for this HSM");
                 var cluster = new StoreClusterId(given.Cluster);
-                var certificate = await RefuseIfAwayAsync(ReadCertificateAsync(cluster, keys, cancel)).ConfigureAwait(false);
+                var certificate = await RefuseIfAwayAsync(ReadCertificateAsync(cluster, keys, cancel));
 
                 ClusterIdentity.Discard(_state);
 
@@ -112,7 +111,7 @@ internal sealed partial class HsmLife
                 }
 
                 _state.Remove(ClusterIdentity.JoiningItem);
-                await WhenPossibleAsync(() => OpenClusterAsync(_root!, cancel), cancel).ConfigureAwait(false);
+                await WhenPossibleAsync(() => OpenClusterAsync(_root!, cancel), cancel);
                 Log.Reached(_logger, _state.Hsm.Hsm, State.ToString());
 
                 SecretBuffer Item(string item) =>
@@ -133,20 +132,19 @@ internal sealed partial class HsmLife
             async () =>
                 hsm == _state.Hsm.Hsm
                     ? throw new NotNowException(LeavesByAnother)
-                    : await Serving().Cluster.Module.Membership.ReleaseAsync(hsm, words, cancel).ConfigureAwait(false),
+                    : await Serving().Cluster.Module.Membership.ReleaseAsync(hsm, words, cancel),
             cancel
         );
 
     /// <summary>Lets admins approve a repair of the KMS.</summary>
     /// <returns>The proof of the approval for the KMS.</returns>
     public Task<Outcome<ReadOnlyMemory<byte>>> ApproveRepairAsync(string statement, IReadOnlyList<AdminWord> words, CancellationToken cancel) =>
-        StepAsync(async () => await Serving().Cluster.Module.KmsServers.ApproveRepairAsync(statement, words, cancel).ConfigureAwait(false), cancel);
+        StepAsync(async () => await Serving().Cluster.Module.KmsServers.ApproveRepairAsync(statement, words, cancel), cancel);
 
     /// <summary>Removes another HSM from the cluster.</summary>
     /// <param name="hsm">The id of the HSM to remove.</param>
     /// <param name="receipt">The HSM's proof that it was erased. Null: it may still have its keys, so earlier login tickets end.</param>
     /// <param name="words">The names, passwords and signatures of admins.</param>
-    /// <param name="cancel">Cancels the call.</param>
     /// <returns>The cluster's epoch after the removal.</returns>
     public Task<Outcome<ulong>> WithdrawAsync(string hsm, ReadOnlyMemory<byte>? receipt, IReadOnlyList<AdminWord> words, CancellationToken cancel) =>
         StepAsync(
@@ -170,7 +168,7 @@ internal sealed partial class HsmLife
                     return cluster.EpochKeys.Write(cluster.Identity.Keys.CurrentEpoch + 1, key.Span, staying, endsTickets: receipt is null);
                 }
 
-                var withdrawn = await membership.WithdrawAsync(hsm, isErased: receipt is not null, words, NextEpoch, cancel).ConfigureAwait(false);
+                var withdrawn = await membership.WithdrawAsync(hsm, isErased: receipt is not null, words, NextEpoch, cancel);
                 if (!withdrawn.IsOk)
                 {
                     return withdrawn.Cause;
@@ -206,18 +204,18 @@ internal sealed partial class HsmLife
 
                 if (
                     _cluster is { } leaving
-                    && await new Leaving(_state.Hsm.Hsm, identity, leaving.Identity, leaving.Module).BeginAsync(cancel).ConfigureAwait(false)
+                    && await new Leaving(_state.Hsm.Hsm, identity, leaving.Identity, leaving.Module).BeginAsync(cancel)
                         is { IsOk: false } refusal
                 )
                 {
                     return refusal.Cause;
                 }
 
-                var receipt = await BeginErasureAsync(identity, hsm, cancel).ConfigureAwait(false);
+                var receipt = await BeginErasureAsync(identity, hsm, cancel);
                 _steps.TryFail(WasErased);
                 if (_service is { } service)
                 {
-                    await service.StopListeningAsync().ConfigureAwait(false);
+                    await service.StopListeningAsync();
                 }
 
                 FinishErasure();
@@ -237,7 +235,7 @@ internal sealed partial class HsmLife
         {
             if (_cluster is { } open)
             {
-                await open.Module.Audit.RecordAsync(AuditOperation.EraseHsm, hsm).ConfigureAwait(false);
+                await open.Module.Audit.RecordAsync(AuditOperation.EraseHsm, hsm);
             }
 
             StateFile.Write(path, receipt);
@@ -251,7 +249,7 @@ internal sealed partial class HsmLife
                 Files.DiskSync.DirectoryOf(path);
             }
 
-            var isBack = _cluster is null || (await _cluster.Module.Membership.StayAsync(cancel).ConfigureAwait(false)).IsOk;
+            var isBack = _cluster is null || (await _cluster.Module.Membership.StayAsync(cancel)).IsOk;
             var consequence = isBack ? "and this HSM serves as before" : "but the other HSMs do not rely on this one until it is erased";
             throw new NotNowException($"{PassingFault.Describe(failed)}. Nothing was erased, {consequence}. When the cause is removed, erase it again");
         }
@@ -296,19 +294,16 @@ internal sealed partial class HsmLife
     private async Task<JoinedCertificate> ReadCertificateAsync(StoreClusterId cluster, SecretBuffer keys, CancellationToken cancel)
     {
         using var opened = EpochKeyItem.Read(SecretBuffer.CopyOf(keys.Span), cluster, "the admission");
-        var store = await _store.OpenAsync(cancel).ConfigureAwait(false);
-        await using (store.ConfigureAwait(false))
+        await using var store = await _store.OpenAsync(cancel);
+        var stored = await StoredMembership.ReadAsync(store, opened, cancel);
+        if (stored.Epochs.Any(epoch => !opened.Has(epoch.Epoch)))
         {
-            var stored = await StoredMembership.ReadAsync(store, opened, cancel).ConfigureAwait(false);
-            if (stored.Epochs.Any(epoch => !opened.Has(epoch.Epoch)))
-            {
-                throw new BirthException($"{cluster} has begun a new epoch since this HSM was admitted. Admit it again, and join with the new admission");
-            }
-
-            return stored.Certificate is { Certificate.Length: > 0 } certificate
-                ? new JoinedCertificate(certificate, ClusterTlsKey.Open(opened, certificate.SealedKey), stored.Members)
-                : throw new BirthException($"the store at {_state.Hsm.Store} is not the one of {cluster}, or the cluster is not initialized yet");
+            throw new BirthException($"{cluster} has begun a new epoch since this HSM was admitted. Admit it again, and join with the new admission");
         }
+
+        return stored.Certificate is { Certificate.Length: > 0 } certificate
+            ? new JoinedCertificate(certificate, ClusterTlsKey.Open(opened, certificate.SealedKey), stored.Members)
+            : throw new BirthException($"the store at {_state.Hsm.Store} is not the one of {cluster}, or the cluster is not initialized yet");
     }
 
     private HardwareIdentity Blank() =>

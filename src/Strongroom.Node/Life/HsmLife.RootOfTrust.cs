@@ -51,15 +51,15 @@ internal sealed partial class HsmLife
                 try
                 {
                     var choice = ChoiceOf(request);
-                    if (!await IsProvenAsync(request, choice, cancel).ConfigureAwait(false))
+                    if (!await IsProvenAsync(request, choice, cancel))
                     {
-                        await _guesses.PunishAsync(cancel).ConfigureAwait(false);
+                        await _guesses.PunishAsync(cancel);
                         Log.WrongPassphrase(_logger, _guesses.Wrong);
                         return null;
                     }
 
                     _guesses.Forgive();
-                    await ChangeAsync(request, choice, change + choice, cancel).ConfigureAwait(false);
+                    await ChangeAsync(request, choice, change + choice, cancel);
                     Log.RootOfTrustChanged(_logger, choice.ToString());
                     return new SetRootOfTrustReply(choice.ToString(), LifeSteps.Shorten(TpmLeftovers.RemoveUnused(_state.Path) ?? ""));
                 }
@@ -72,7 +72,7 @@ internal sealed partial class HsmLife
                     if (IsInstalled(previous))
                     {
                         _ = TpmLeftovers.RemoveUnused(_state.Path);
-                        await RecordFailureAsync(change + wanted).ConfigureAwait(false);
+                        await RecordFailureAsync(change + wanted);
                     }
                 }
             },
@@ -90,7 +90,7 @@ internal sealed partial class HsmLife
         }
 
         // The command `strongroom-hsm zeroize` destroys the files too, so this process can remove its keys from memory without waiting for the disk.
-        _ = await DestroyAsync(reason, ZeroizeWithin).ConfigureAwait(false);
+        _ = await DestroyAsync(reason, ZeroizeWithin);
     }
 
     // This is a step, because a concurrent removal of an HSM could otherwise make the other HSMs rely on this one again.
@@ -98,7 +98,7 @@ internal sealed partial class HsmLife
     {
         try
         {
-            return await StepAsync(DecideAndZeroizeAsync, cancel).ConfigureAwait(false);
+            return await StepAsync(DecideAndZeroizeAsync, cancel);
         }
         catch (NotNowException)
         {
@@ -108,9 +108,9 @@ internal sealed partial class HsmLife
         async Task<Outcome<ZeroizeAsAdminReply>> DecideAndZeroizeAsync()
         {
             var (identity, cluster) = Serving();
-            var left = await new Leaving(_state.Hsm.Hsm, identity, cluster.Identity, cluster.Module).BeginAsync(cancel).ConfigureAwait(false);
-            var decision = await cluster.Module.Zeroization.ConfirmAsync(admin, mandate, left).ConfigureAwait(false);
-            return decision.IsOk ? new ZeroizeAsAdminReply(await DestroyAsync("by an admin", ZeroizeAloneWithin).ConfigureAwait(false)) : decision.Cause;
+            var left = await new Leaving(_state.Hsm.Hsm, identity, cluster.Identity, cluster.Module).BeginAsync(cancel);
+            var decision = await cluster.Module.Zeroization.ConfirmAsync(admin, mandate, left);
+            return decision.IsOk ? new ZeroizeAsAdminReply(await DestroyAsync("by an admin", ZeroizeAloneWithin)) : decision.Cause;
         }
     }
 
@@ -125,10 +125,10 @@ internal sealed partial class HsmLife
 
         // The next start completes the slower parts, and reports any failure. Only the files justify a long wait with keys in memory.
         var all = Task.WhenAll(destruction, Task.Run(() => RecordAsync(AuditOperation.EraseHsm, $"{_state.Hsm.Hsm} zeroized {reason}")));
-        await Task.WhenAny(destruction, Task.Delay(within - ZeroizeWithin, _clock)).ConfigureAwait(false);
-        await Task.WhenAny(all, Task.Delay(ZeroizeWithin, _clock)).ConfigureAwait(false);
+        await Task.WhenAny(destruction, Task.Delay(within - ZeroizeWithin, _clock));
+        await Task.WhenAny(all, Task.Delay(ZeroizeWithin, _clock));
         _zeroized.TrySetResult();
-        return destruction.IsCompletedSuccessfully && await destruction.ConfigureAwait(false) is null;
+        return destruction.IsCompletedSuccessfully && await destruction is null;
     }
 
     private void RefuseIfZeroized()
@@ -161,7 +161,7 @@ internal sealed partial class HsmLife
         {
             using var opened =
                 !request.Shares.IsEmpty ? Trust.OpenWithShares(request.Shares.Span)
-                : Trust.Kind.HasPassphrase() ? await Trust.UnsealAsync(request.Passphrase, cancel).ConfigureAwait(false)
+                : Trust.Kind.HasPassphrase() ? await Trust.UnsealAsync(request.Passphrase, cancel)
                 : Trust.OpenUnattended();
             return opened is not null && opened.IsSameAs(_root!);
         }
@@ -179,11 +179,10 @@ internal sealed partial class HsmLife
         }
 
         var next = await DescribedRootOfTrust
-            .PrepareAsync(_state.Path, _state.Hsm.Hsm, _root!, choice, request.NewPassphrase, _cluster?.Module.Newest ?? default, cancel)
-            .ConfigureAwait(false);
+            .PrepareAsync(_state.Path, _state.Hsm.Hsm, _root!, choice, request.NewPassphrase, _cluster?.Module.Newest ?? default, cancel);
 
         // The event comes before the last step, so that no change is missing from the log.
-        await RecordAsync(AuditOperation.ChangeSetting, change).ConfigureAwait(false);
+        await RecordAsync(AuditOperation.ChangeSetting, change);
         if (_cluster is null && _unaccepted is not null)
         {
             new PendingEvents(_state, _root!).Add(AuditOperation.ChangeSetting, [change]);
@@ -201,7 +200,7 @@ internal sealed partial class HsmLife
     {
         if (_cluster is { } cluster)
         {
-            await cluster.Module.Audit.RecordAsync(operation, text).ConfigureAwait(false);
+            await cluster.Module.Audit.RecordAsync(operation, text);
         }
     }
 
@@ -209,7 +208,7 @@ internal sealed partial class HsmLife
     {
         if (_cluster is { } cluster)
         {
-            await cluster.Module.Audit.RecordFailureAsync(AuditOperation.ChangeSetting, change).ConfigureAwait(false);
+            await cluster.Module.Audit.RecordFailureAsync(AuditOperation.ChangeSetting, change);
         }
     }
 

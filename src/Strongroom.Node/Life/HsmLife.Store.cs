@@ -18,8 +18,8 @@ internal sealed partial class HsmLife
         {
             try
             {
-                await FindStoreAsync(cancel).ConfigureAwait(false);
-                await open().ConfigureAwait(false);
+                await FindStoreAsync(cancel);
+                await open();
                 _isWaiting = false;
                 return;
             }
@@ -33,7 +33,7 @@ internal sealed partial class HsmLife
 
                 (_waitsFor, _isWaiting) = (cause, true);
 
-                await Task.Delay(AgainAfter, _clock, cancel).ConfigureAwait(false);
+                await Task.Delay(AgainAfter, _clock, cancel);
             }
         }
     }
@@ -44,8 +44,8 @@ internal sealed partial class HsmLife
         _waitsFor = "is being opened";
         try
         {
-            await FindStoreAsync(cancel).ConfigureAwait(false);
-            await OpenAsync(root, cancel).ConfigureAwait(false);
+            await FindStoreAsync(cancel);
+            await OpenAsync(root, cancel);
         }
         catch (Exception passing) when (PassingFault.Is(passing) && _cluster is null)
         {
@@ -56,13 +56,13 @@ internal sealed partial class HsmLife
     }
 
     // Waits longer than other reads do, because a store that has just started needs more time for the first read.
-    private async Task FindStoreAsync(CancellationToken cancel) => _ = ClusterIdentity.Exists(_state) && await _store.ExistsAsync(cancel).ConfigureAwait(false);
+    private async Task FindStoreAsync(CancellationToken cancel) => _ = ClusterIdentity.Exists(_state) && await _store.ExistsAsync(cancel);
 
     // Used before a new cluster is created. Nothing has changed yet, so if the store does not answer, the step is refused and the HSM does
     // not fail.
     private async Task RequireNoStoreAsync(string leftBehind, CancellationToken cancel)
     {
-        if (await RefuseIfAwayAsync(_store.ExistsAsync(cancel)).ConfigureAwait(false))
+        if (await RefuseIfAwayAsync(_store.ExistsAsync(cancel)))
         {
             throw new BirthException(
                 $"a store already exists at {_store.Name}. If {leftBehind}, remove it ({_store.Removal}) and try again. If not, it belongs to another cluster"
@@ -74,7 +74,7 @@ internal sealed partial class HsmLife
     {
         try
         {
-            return await reading.ConfigureAwait(false);
+            return await reading;
         }
         catch (StoreAwayException away)
         {

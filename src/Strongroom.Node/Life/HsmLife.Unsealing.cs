@@ -37,21 +37,21 @@ internal sealed partial class HsmLife
                     throw new NotNowException(_root is null ? $"this HSM has no passphrase: {_waitsFor}" : NotSealed);
                 }
 
-                if (await TryPassphraseAsync(passphrase, cancel).ConfigureAwait(false) is not { } root)
+                if (await TryPassphraseAsync(passphrase, cancel) is not { } root)
                 {
                     if (_failedUnseals.Add())
                     {
-                        _ = await DestroyAsync($"after {_state.Hsm.ZeroizeAfterFailedUnseals} wrong passphrases", ZeroizeAloneWithin).ConfigureAwait(false);
+                        _ = await DestroyAsync($"after {_state.Hsm.ZeroizeAfterFailedUnseals} wrong passphrases", ZeroizeAloneWithin);
                         throw new NotNowException(Zeroization.Describe(_state.Path));
                     }
 
-                    await _guesses.PunishAsync(cancel).ConfigureAwait(false);
+                    await _guesses.PunishAsync(cancel);
                     Log.WrongPassphrase(_logger, _guesses.Wrong);
                     return false;
                 }
 
                 _isRecovered = false;
-                await OpenForPeopleAsync(root, [Trust.Name], cancel).ConfigureAwait(false);
+                await OpenForPeopleAsync(root, [Trust.Name], cancel);
                 return true;
             },
             cancel
@@ -81,7 +81,7 @@ internal sealed partial class HsmLife
                 _waitsFor = SealedCause();
                 if (given.AreEnough)
                 {
-                    await OpenWithSharesAsync(given, set, cancel).ConfigureAwait(false);
+                    await OpenWithSharesAsync(given, set, cancel);
                 }
 
                 return reply;
@@ -114,7 +114,7 @@ internal sealed partial class HsmLife
         {
             ForgetShares();
             _isRecovered = false;
-            await WhenPossibleAsync(() => OpenAsync(root, cancel), cancel).ConfigureAwait(false);
+            await WhenPossibleAsync(() => OpenAsync(root, cancel), cancel);
             Log.Reached(_logger, _state.Hsm.Hsm, State.ToString());
             return;
         }
@@ -149,8 +149,8 @@ internal sealed partial class HsmLife
     {
         try
         {
-            await Task.Delay(delay, _clock, cancel).ConfigureAwait(false);
-            await StepAsync(step, cancel).ConfigureAwait(false);
+            await Task.Delay(delay, _clock, cancel);
+            await StepAsync(step, cancel);
         }
         catch (Exception ended) when (ended is NotNowException or OperationCanceledException)
         {
@@ -162,7 +162,7 @@ internal sealed partial class HsmLife
     {
         try
         {
-            return await Trust.UnsealAsync(passphrase, cancel).ConfigureAwait(false);
+            return await Trust.UnsealAsync(passphrase, cancel);
         }
         catch (TpmException refused)
         {
@@ -186,7 +186,7 @@ internal sealed partial class HsmLife
         DiskRollback.RequireAcceptanceIfFound(_state, Trust, root);
         _isRecovered = Trust.Kind.HasTpm();
         var kind = _isRecovered ? "recovery shares" : "shares";
-        await OpenForPeopleAsync(root, holders.Select(holder => $"{kind} of set {set.Id}: {holder}"), cancel).ConfigureAwait(false);
+        await OpenForPeopleAsync(root, holders.Select(holder => $"{kind} of set {set.Id}: {holder}"), cancel);
     }
 
     // Writes one event for each holder, because the text of an event has a maximum length.
@@ -195,7 +195,7 @@ internal sealed partial class HsmLife
         _guesses.Forgive();
         _failedUnseals.Reset();
         ForgetShares();
-        await OpenOnceAsync(root, cancel).ConfigureAwait(false);
+        await OpenOnceAsync(root, cancel);
         _tpmTrouble = null;
         Log.Reached(_logger, _state.Hsm.Hsm, State.ToString());
         if (_unaccepted is not null)
@@ -205,7 +205,7 @@ internal sealed partial class HsmLife
 
         foreach (var text in events)
         {
-            await RecordAsync(AuditOperation.Unseal, text).ConfigureAwait(false);
+            await RecordAsync(AuditOperation.Unseal, text);
         }
     }
 

@@ -109,7 +109,7 @@ internal sealed partial class HsmLife : IAsyncDisposable
                     Log.Banner(_logger, banner);
                 }
 
-                _metrics = await MetricsListener.StartAsync(_state.Hsm.MetricsEndPoint, MetricsAsync, _loggers).ConfigureAwait(false);
+                _metrics = await MetricsListener.StartAsync(_state.Hsm.MetricsEndPoint, MetricsAsync, _loggers);
                 if (_state.Has(ErasingItem))
                 {
                     FinishErasure();
@@ -122,7 +122,7 @@ internal sealed partial class HsmLife : IAsyncDisposable
 
                 SecretArena.Initialize();
                 SelfTests.Run();
-                await OpenUnattendedAsync(cancel).ConfigureAwait(false);
+                await OpenUnattendedAsync(cancel);
             },
             cancel
         );
@@ -131,7 +131,7 @@ internal sealed partial class HsmLife : IAsyncDisposable
     public async Task<DescribeHsmReply> DescribeAsync(CancellationToken cancel)
     {
         var state = State;
-        var storeTrouble = state is HsmState.Active or HsmState.Initialized ? await _cluster!.Module.FindStoreTroubleAsync(cancel).ConfigureAwait(false) : null;
+        var storeTrouble = state is HsmState.Active or HsmState.Initialized ? await _cluster!.Module.FindStoreTroubleAsync(cancel) : null;
         var cause = state switch
         {
             HsmState.Failed => Failed.Result,
@@ -174,27 +174,27 @@ internal sealed partial class HsmLife : IAsyncDisposable
             return;
         }
 
-        await _steps.DisposeAsync().ConfigureAwait(false);
+        await _steps.DisposeAsync();
 
         if (_service is { } service)
         {
-            await service.StopListeningAsync().ConfigureAwait(false);
+            await service.StopListeningAsync();
         }
 
         if (_metrics is { } metrics)
         {
-            await metrics.DisposeAsync().ConfigureAwait(false);
+            await metrics.DisposeAsync();
         }
 
         if (_service is { } forwarding)
         {
-            await forwarding.DisposeAsync().ConfigureAwait(false);
+            await forwarding.DisposeAsync();
         }
 
         if (_cluster is { } cluster)
         {
             _ = !Failed.IsCompleted && CountNewHead();
-            await cluster.DisposeAsync().ConfigureAwait(false);
+            await cluster.DisposeAsync();
         }
 
         ForgetShares();
@@ -217,7 +217,7 @@ internal sealed partial class HsmLife : IAsyncDisposable
         {
             if (ClusterIdentity.Exists(_state))
             {
-                await OpenClusterAsync(root, cancel).ConfigureAwait(false);
+                await OpenClusterAsync(root, cancel);
             }
         }
         catch when (_cluster is null)
@@ -239,7 +239,7 @@ internal sealed partial class HsmLife : IAsyncDisposable
         OpenCluster cluster;
         try
         {
-            cluster = await OpenCluster.OpenAsync(_state, root, _identity!, _clock, NoticeAudit, cancel).ConfigureAwait(false);
+            cluster = await OpenCluster.OpenAsync(_state, root, _identity!, _clock, NoticeAudit, cancel);
         }
         catch (UnacceptedStoreException e) when (e.Acceptable is { } acceptable)
         {
@@ -251,10 +251,10 @@ internal sealed partial class HsmLife : IAsyncDisposable
         var position = cluster.Module.Position;
         Log.Opened(_logger, cluster.Identity.Cluster.Value, position.Epoch, position.Sequence, watch.ElapsedMilliseconds);
         Keep(cluster);
-        await new PendingEvents(_state, root).LogAsync(cluster.Module).ConfigureAwait(false);
+        await new PendingEvents(_state, root).LogAsync(cluster.Module);
         if (cluster.Identity.IsInitialized)
         {
-            await ServeAsync(cluster).ConfigureAwait(false);
+            await ServeAsync(cluster);
         }
     }
 
@@ -288,14 +288,14 @@ internal sealed partial class HsmLife : IAsyncDisposable
             FipsCertificate = _state.Hsm.Fips?.Certificate,
             Tpm = () => _trust?.Described?.Tpm,
         };
-        await service.ListenAsync(hsm, _state.Hsm.DataEndPoint, _clock).ConfigureAwait(false);
+        await service.ListenAsync(hsm, _state.Hsm.DataEndPoint, _clock);
     }
 
     private Task<bool> StepAsync(Func<Task> step, CancellationToken cancel) =>
         _steps.RunAsync(
             async () =>
             {
-                await step().ConfigureAwait(false);
+                await step();
                 return true;
             },
             cancel

@@ -34,11 +34,11 @@ internal sealed class LifeSteps(ILogger logger, Func<bool> watchesStore, Action 
     /// <exception cref="BirthException">The step was refused.</exception>
     public async Task<T> RunAsync<T>(Func<Task<T>> step, CancellationToken cancel)
     {
-        await _step.WaitAsync(cancel).ConfigureAwait(false);
+        await _step.WaitAsync(cancel);
         try
         {
             RequireNoFailure();
-            return await step().ConfigureAwait(false);
+            return await step();
         }
         catch (Exception e) when (PassingFault.Is(e) || (e is StoreException or AuditFailedException && watchesStore()))
         {
@@ -88,7 +88,7 @@ internal sealed class LifeSteps(ILogger logger, Func<bool> watchesStore, Action 
     /// <summary>Waits for the running step, and prevents further steps.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _step.WaitAsync().ConfigureAwait(false);
+        await _step.WaitAsync();
         _areOver = true;
     }
 

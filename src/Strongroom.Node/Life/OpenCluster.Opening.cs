@@ -42,18 +42,17 @@ internal sealed partial class OpenCluster
         SealedStore? opened = null;
         using var anchorKey = root.Derive(AnchorItem);
         var birth = await Module
-            .CreateAsync(Options(state, root, hardware, identity, clock, notice), mode, OpenNewAsync, identity.Keys, cancel)
-            .ConfigureAwait(false);
+            .CreateAsync(Options(state, root, hardware, identity, clock, notice), mode, OpenNewAsync, identity.Keys, cancel);
         var born = new OpenCluster(state, root, hardware, identity, opened!, birth.Module, clock);
-        await born.FindOwnPlaceAsync(clock).ConfigureAwait(false);
+        await born.FindOwnPlaceAsync(clock);
         return (born, birth.Code);
 
         async Task<SealedStore> OpenNewAsync(IRecordConsumer consumer, CancellationToken token)
         {
-            var store = await CreateStoreAsync(new StoreLocation(state), token).ConfigureAwait(false);
-            await SealedStore.CreateAsync(store, identity.Keys, token).ConfigureAwait(false);
+            var store = await CreateStoreAsync(new StoreLocation(state), token);
+            await SealedStore.CreateAsync(store, identity.Keys, token);
             var anchor = Anchor.Create(state.File(AnchorItem), anchorKey, identity.Cluster, new StoreHsmId(state.Hsm.Hsm));
-            return opened = await SealedStore.OpenAsync(store, identity.Keys, anchor, consumer, token).ConfigureAwait(false);
+            return opened = await SealedStore.OpenAsync(store, identity.Keys, anchor, consumer, token);
         }
     }
 
@@ -62,7 +61,7 @@ internal sealed partial class OpenCluster
     {
         try
         {
-            return await store.CreateAsync(cancel).ConfigureAwait(false);
+            return await store.CreateAsync(cancel);
         }
         catch (StoreFullException full)
         {
@@ -88,7 +87,7 @@ internal sealed partial class OpenCluster
             var identity = ClusterIdentity.Open(state, root);
             try
             {
-                return await TryOpenAsync(state, root, hardware, identity, decision, clock, notice, cancel).ConfigureAwait(false);
+                return await TryOpenAsync(state, root, hardware, identity, decision, clock, notice, cancel);
             }
             catch (UnacceptedStoreException) when (decision is not null)
             {
@@ -101,7 +100,7 @@ internal sealed partial class OpenCluster
             {
                 // Another HSM may have just begun an epoch. If so, this HSM gets the key of that epoch and tries again.
                 identity.Dispose();
-                if (!await acceptance.HasNewEpochAsync(cancel).ConfigureAwait(false))
+                if (!await acceptance.HasNewEpochAsync(cancel))
                 {
                     throw;
                 }
@@ -131,8 +130,7 @@ internal sealed partial class OpenCluster
         try
         {
             module = await Module
-                .OpenAsync(Options(state, root, hardware, identity, clock, notice), OpenKnownAsync, identity.Keys, cancel, BeginEpoch)
-                .ConfigureAwait(false);
+                .OpenAsync(Options(state, root, hardware, identity, clock, notice), OpenKnownAsync, identity.Keys, cancel, BeginEpoch);
             if (module.Mode != ClusterMode.Fips && state.Hsm.Fips is not null)
             {
                 throw new StateException($"{OnlyForFipsMode}. Remove \"fips\" from {state.File(StateDirectory.HsmFileName)}");
@@ -146,22 +144,22 @@ internal sealed partial class OpenCluster
             var cluster = new OpenCluster(state, root, hardware, identity, opened!, module, clock);
             if (decision is { } made)
             {
-                await new StoreAcceptance(state, root).RecordAsync(module, made.Accepted, made.Admins).ConfigureAwait(false);
+                await new StoreAcceptance(state, root).RecordAsync(module, made.Accepted, made.Admins);
             }
 
-            await cluster.FindOwnPlaceAsync(clock).ConfigureAwait(false);
+            await cluster.FindOwnPlaceAsync(clock);
             return cluster;
         }
         catch
         {
             if (module is not null)
             {
-                await module.DisposeAsync().ConfigureAwait(false);
+                await module.DisposeAsync();
             }
 
             if (opened is not null)
             {
-                await opened.DisposeAsync().ConfigureAwait(false);
+                await opened.DisposeAsync();
             }
 
             throw;
@@ -205,17 +203,16 @@ internal sealed partial class OpenCluster
                     decision?.Accepted,
                     async (store, anchor) =>
                     {
-                        await new EpochKeys(state, root, hardware, identity).CatchUpAsync(store, token).ConfigureAwait(false);
+                        await new EpochKeys(state, root, hardware, identity).CatchUpAsync(store, token);
 
                         // If admins have accepted the store, their decision applies, even if other HSMs have seen newer records.
                         if (decision is null)
                         {
-                            await LearnFromOthersAsync(state, root, hardware, identity, store, anchor, token).ConfigureAwait(false);
+                            await LearnFromOthersAsync(state, root, hardware, identity, store, anchor, token);
                         }
                     },
                     token
-                )
-                .ConfigureAwait(false);
+                );
     }
 
     // Asks the other HSMs for the newest head that they have seen, because they may have served while this HSM was down. If the store does
@@ -230,7 +227,7 @@ internal sealed partial class OpenCluster
         CancellationToken cancel
     )
     {
-        var stored = await StoredMembership.ReadAsync(store, identity.Keys, cancel).ConfigureAwait(false);
+        var stored = await StoredMembership.ReadAsync(store, identity.Keys, cancel);
         if (stored.Certificate is not { Certificate.Length: > 0 } certificate)
         {
             return;
@@ -242,7 +239,7 @@ internal sealed partial class OpenCluster
             .Values.Where(member => member.Hsm != state.Hsm.Hsm);
         foreach (
             var seen in (
-                await Task.WhenAll(others.Select(other => question.AskAsync(other, certificate, default, default, cancel))).ConfigureAwait(false)
+                await Task.WhenAll(others.Select(other => question.AskAsync(other, certificate, default, default, cancel)))
             ).OfType<SeenHead>()
         )
         {
@@ -261,10 +258,10 @@ internal sealed partial class OpenCluster
     )
     {
         state.Remove(AnchorItem, StoreAcceptance.Item); // These may exist if a restore was interrupted.
-        var store = await new StoreLocation(state).CreateAsync(cancel).ConfigureAwait(false);
-        await using (store.ConfigureAwait(false))
+        var store = await new StoreLocation(state).CreateAsync(cancel);
+        await using (store)
         {
-            await StoreCopy.WriteAsync(store, pages, cancel).ConfigureAwait(false);
+            await StoreCopy.WriteAsync(store, pages, cancel);
         }
 
         using var anchorKey = root.Derive(AnchorItem);
@@ -288,7 +285,7 @@ internal sealed partial class OpenCluster
         IStore store;
         try
         {
-            store = await new StoreLocation(state).OpenAsync(cancel).ConfigureAwait(false);
+            store = await new StoreLocation(state).OpenAsync(cancel);
         }
         catch
         {
@@ -303,15 +300,15 @@ internal sealed partial class OpenCluster
                 anchor.Remember(position, hash);
             }
 
-            await prepare(store, anchor).ConfigureAwait(false);
+            await prepare(store, anchor);
         }
         catch
         {
             anchor.Dispose();
-            await store.DisposeAsync().ConfigureAwait(false);
+            await store.DisposeAsync();
             throw;
         }
 
-        return await SealedStore.OpenAsync(store, identity.Keys, anchor, consumer, cancel, accepted).ConfigureAwait(false);
+        return await SealedStore.OpenAsync(store, identity.Keys, anchor, consumer, cancel, accepted);
     }
 }

@@ -131,8 +131,8 @@ internal sealed partial class OpenCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await Module.DisposeAsync().ConfigureAwait(false);
-        await _store.DisposeAsync().ConfigureAwait(false);
+        await Module.DisposeAsync();
+        await _store.DisposeAsync();
         _identity.Dispose();
     }
 
@@ -148,11 +148,10 @@ internal sealed partial class OpenCluster : IAsyncDisposable
                     .Membership.FoundAsync(
                         Self(_state, _root, _hardware, _identity.Cluster, clock.GetUtcNow()),
                         new ClusterCertificate(_identity.SealTlsKey(), _identity.Certificate, _identity.Anchor)
-                    )
-                    .ConfigureAwait(false);
+                    );
             }
 
-            await Module.Membership.MoveAsync(_state.Hsm.Hsm, _state.Hsm.Address, _state.Hsm.DataEndPoint.Port).ConfigureAwait(false);
+            await Module.Membership.MoveAsync(_state.Hsm.Hsm, _state.Hsm.Address, _state.Hsm.DataEndPoint.Port);
         }
         catch (StoreException passing) when (!passing.Fatal)
         {

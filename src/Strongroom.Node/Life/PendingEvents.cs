@@ -21,7 +21,7 @@ internal sealed class PendingEvents(StateDirectory state, RootKey root)
     {
         foreach (var parts in Read().Select(line => line.Split(' ', 2)))
         {
-            await module.Audit.RecordAsync(Enum.Parse<AuditOperation>(parts[0]), parts[1]).ConfigureAwait(false);
+            await module.Audit.RecordAsync(Enum.Parse<AuditOperation>(parts[0]), parts[1]);
         }
 
         state.Remove(Item);

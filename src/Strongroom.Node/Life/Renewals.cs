@@ -25,7 +25,6 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
                     mandate => Certificates.RenewAsync(vouching, mandate, request.Certificate, request.TrustAnchor, cancel),
                     cancel
                 )
-                .ConfigureAwait(false)
         ).With(new RenewCertificateReply());
 
     /// <summary>Registers a CA for client certificates, or replaces one.</summary>
@@ -38,7 +37,7 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
         }
 
         var replaced = request.Replaces == 0 ? (int?)null : (int)Math.Min(request.Replaces, int.MaxValue);
-        var anchor = await cluster.Module.Renewals.RenewTrustAnchorAsync(certificates.Value, replaced, words, cancel).ConfigureAwait(false);
+        var anchor = await cluster.Module.Renewals.RenewTrustAnchorAsync(certificates.Value, replaced, words, cancel);
         return anchor.IsOk ? new RenewTrustAnchorReply((ulong)anchor.Value.Reference) : anchor.Cause;
     }
 
@@ -52,7 +51,7 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
         HardwareProof.RequireRenewal(identity.ManufacturerCertificate, manufacturer, request.ManufacturerRoot, "manufacturer's", now);
         cluster.Identity.RenewHardware(identity, owner, manufacturer, now);
         identity.CopyCertificatesTo(cluster.AuditFolder);
-        await cluster.Module.Audit.RecordAsync(AuditOperation.InstallIdentity, "renewed").ConfigureAwait(false);
+        await cluster.Module.Audit.RecordAsync(AuditOperation.InstallIdentity, "renewed");
         return new RenewIdentityReply();
     }
 }

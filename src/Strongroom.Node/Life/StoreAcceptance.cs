@@ -36,8 +36,7 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
                 asked.Statement(identity.Cluster),
                 clock,
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
     }
 
     /// <summary>Stores the admins' decision. It is carried out when the store is opened next, even after a crash.</summary>
@@ -89,10 +88,10 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
 
         if (state.ReadText(ClusterIdentity.RestoredItem) is { Length: > 0 } restored)
         {
-            await module.Audit.RecordAsync(AuditOperation.RestoreEnd, restored).ConfigureAwait(false);
+            await module.Audit.RecordAsync(AuditOperation.RestoreEnd, restored);
         }
 
-        await module.Audit.RecordAsync(AuditOperation.AdvanceEpoch, $"epoch {module.Position.Epoch}").ConfigureAwait(false);
+        await module.Audit.RecordAsync(AuditOperation.AdvanceEpoch, $"epoch {module.Position.Epoch}");
         foreach (var admin in admins.Split(", "))
         {
             // Write one event for each admin, because the text of an event has a maximum length.
@@ -100,13 +99,12 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
                 .Audit.RecordAsync(
                     AuditOperation.AcceptStore,
                     $"by {admin}: the store at {accepted.Head} after {(accepted.IsOfBackup ? "a restored backup" : accepted.IsOfDisk ? "a rollback of the disk" : $"the anchor at {accepted.Anchor}")}"
-                )
-                .ConfigureAwait(false);
+                );
         }
 
         foreach (var path in accepted.DamagedPaths)
         {
-            await module.Audit.RecordAsync(AuditOperation.AcceptStore, $"without the damaged record {path}").ConfigureAwait(false);
+            await module.Audit.RecordAsync(AuditOperation.AcceptStore, $"without the damaged record {path}");
         }
 
         state.Remove(Item, ClusterIdentity.RestoredItem);
@@ -121,11 +119,8 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
         using var identity = ClusterIdentity.Open(state, root);
         try
         {
-            var store = await new StoreLocation(state).OpenAsync(cancel).ConfigureAwait(false);
-            await using (store.ConfigureAwait(false))
-            {
-                return (await StoredMembership.ReadAsync(store, identity.Keys, cancel).ConfigureAwait(false)).Epochs.Any(key => !identity.Keys.Has(key.Epoch));
-            }
+            await using var store = await new StoreLocation(state).OpenAsync(cancel);
+            return (await StoredMembership.ReadAsync(store, identity.Keys, cancel)).Epochs.Any(key => !identity.Keys.Has(key.Epoch));
         }
         catch (StoreException)
         {

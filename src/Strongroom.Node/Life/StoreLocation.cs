@@ -19,7 +19,7 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
         : this(state.Hsm.Store, state.File(FollowedAddresses.EtcdFileName)) { }
 
     /// <summary>Whether the store already exists.</summary>
-    public async Task<bool> ExistsAsync(CancellationToken cancel) => await _kind.ExistsAsync(location, cancel).ConfigureAwait(false);
+    public async Task<bool> ExistsAsync(CancellationToken cancel) => await _kind.ExistsAsync(location, cancel);
 
     /// <summary>The location as it is shown in messages.</summary>
     public string Name => location.Split('?')[0];
@@ -33,10 +33,10 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
     /// <summary>Creates an empty store and opens it.</summary>
     public async Task<IStore> CreateAsync(CancellationToken cancel)
     {
-        await _kind.CreateAsync(location, cancel).ConfigureAwait(false);
-        return await _kind.OpenAsync(location, cancel).ConfigureAwait(false);
+        await _kind.CreateAsync(location, cancel);
+        return await _kind.OpenAsync(location, cancel);
     }
 
     /// <summary>Opens the store.</summary>
-    public async Task<IStore> OpenAsync(CancellationToken cancel) => await _kind.OpenAsync(location, cancel).ConfigureAwait(false);
+    public async Task<IStore> OpenAsync(CancellationToken cancel) => await _kind.OpenAsync(location, cancel);
 }

@@ -66,7 +66,7 @@ internal sealed class EpochKeys(StateDirectory state, RootKey root, HardwareIden
         for (var before = 0UL; before < cluster.Keys.CurrentEpoch; )
         {
             before = cluster.Keys.CurrentEpoch;
-            var stored = await StoredMembership.ReadAsync(store, cluster.Keys, cancel).ConfigureAwait(false);
+            var stored = await StoredMembership.ReadAsync(store, cluster.Keys, cancel);
             var trusted = new KnownMembers(state, root).Signers(Cluster, identity.PublicKey, stored.Members);
             foreach (var epoch in stored.Epochs)
             {

@@ -58,7 +58,7 @@ internal sealed class HeadComparison : IAsyncDisposable
         var asked = SeenHead.Read(question, _cluster.Cluster.Value, _hsm, KeyOf);
 
         // Read the store first. If this HSM does not know the other HSM's head afterwards, the head is not in its store.
-        if (await _module.FindStoreTroubleAsync(cancel).ConfigureAwait(false) is not null)
+        if (await _module.FindStoreTroubleAsync(cancel) is not null)
         {
             throw new BirthException("the store can't be read now");
         }
@@ -76,7 +76,7 @@ internal sealed class HeadComparison : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _stopping.CancelAsync().ConfigureAwait(false);
+        await _stopping.CancelAsync();
         await _comparing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
@@ -90,7 +90,7 @@ internal sealed class HeadComparison : IAsyncDisposable
     {
         for (var told = written(); ; )
         {
-            await Task.Delay(Interval, clock, stopping).ConfigureAwait(false);
+            await Task.Delay(Interval, clock, stopping);
             var now = written();
             if (now == told)
             {
@@ -99,14 +99,14 @@ internal sealed class HeadComparison : IAsyncDisposable
 
             try
             {
-                await compare().ConfigureAwait(false);
+                await compare();
                 told = now;
             }
 #pragma warning disable CA1031 // Every exception must be caught here. Nothing awaits this loop before the HSM stops, and without it nobody would detect a fork.
             catch (Exception failed) when (!stopping.IsCancellationRequested)
             {
                 Log.HeadsNotCompared(logger, failed.Message);
-                await Task.Delay(Pause, clock, stopping).ConfigureAwait(false);
+                await Task.Delay(Pause, clock, stopping);
             }
 #pragma warning restore CA1031
         }
@@ -117,9 +117,9 @@ internal sealed class HeadComparison : IAsyncDisposable
         Member[] silent = [.. _module.Membership.Members.Where(member => member.Hsm != _hsm)];
         for (var tries = 0; tries < MostTries && silent.Length > 0; tries++)
         {
-            var answered = await Task.WhenAll(silent.Select(CompareAsync)).ConfigureAwait(false);
+            var answered = await Task.WhenAll(silent.Select(CompareAsync));
             silent = [.. silent.Where((_, index) => !answered[index])];
-            await Task.Delay(Pause, _clock, _stopping.Token).ConfigureAwait(false);
+            await Task.Delay(Pause, _clock, _stopping.Token);
         }
     }
 
@@ -129,7 +129,7 @@ internal sealed class HeadComparison : IAsyncDisposable
         var (position, hash) = _module.Newest;
         if (
             _module.Membership.Certificate is not { } certificate
-            || await new HeadQuestion(_hsm, _identity, _cluster).AskAsync(peer, certificate, position, hash, _stopping.Token).ConfigureAwait(false)
+            || await new HeadQuestion(_hsm, _identity, _cluster).AskAsync(peer, certificate, position, hash, _stopping.Token)
                 is not { } answer
         )
         {
@@ -137,7 +137,7 @@ internal sealed class HeadComparison : IAsyncDisposable
         }
 
         // This HSM may just be behind, so it must read the store before it decides.
-        var isRead = await _module.FindStoreTroubleAsync(_stopping.Token).ConfigureAwait(false) is null;
+        var isRead = await _module.FindStoreTroubleAsync(_stopping.Token) is null;
         if (
             (
                 answer.LacksOther ? Fork(peer.Hsm, $"it does not find there what {_hsm} has seen at {position}")

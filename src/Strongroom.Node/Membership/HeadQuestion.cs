@@ -25,7 +25,6 @@ internal sealed class HeadQuestion(string hsm, HardwareIdentity identity, Cluste
     /// <param name="position">The position of the newest head that this HSM has seen. The default value if it has not read the store
     /// yet.</param>
     /// <param name="hash">The hash of this head.</param>
-    /// <param name="cancel">Cancels the call.</param>
     /// <returns>The answer. Null if the HSM does not answer, or if another program answers at its address.</returns>
     public async Task<SeenHead?> AskAsync(Member peer, ClusterCertificate certificate, HeadPosition position, HeadHash hash, CancellationToken cancel)
     {
@@ -46,7 +45,7 @@ internal sealed class HeadQuestion(string hsm, HardwareIdentity identity, Cluste
                 ReachWithin = ReachWithin,
                 AnswerWithin = AnswerWithin,
             };
-            var reply = await SingleCall.AskAsync<CompareHeadsRequest, CompareHeadsReply>(options, new(question), cancel).ConfigureAwait(false);
+            var reply = await SingleCall.AskAsync<CompareHeadsRequest, CompareHeadsReply>(options, new(question), cancel);
             var answer = SeenHead.Read(reply.Head, cluster.Cluster.Value, hsm, from => from == peer.Hsm ? peer.IdentityKey : (ReadOnlyMemory<byte>?)null);
             return answer.Nonce.Span.SequenceEqual(nonce) ? answer : null;
         }

@@ -12,19 +12,19 @@ internal sealed class Leaving(string hsm, HardwareIdentity identity, ClusterIden
     /// <returns>A refusal if this HSM must stay. Then the others rely on it as before.</returns>
     public async Task<Outcome> BeginAsync(CancellationToken cancel)
     {
-        var staying = await module.Membership.LeaveAsync(cancel).ConfigureAwait(false);
+        var staying = await module.Membership.LeaveAsync(cancel);
         if (!staying.IsOk)
         {
             return staying.Cause;
         }
 
         // An HSM on a busy machine may not answer in time, so ask again before refusing.
-        if (await AnswersAsync(staying.Value, cancel).ConfigureAwait(false) || await AnswersAsync(staying.Value, cancel).ConfigureAwait(false))
+        if (await AnswersAsync(staying.Value, cancel) || await AnswersAsync(staying.Value, cancel))
         {
             return Outcome.Ok;
         }
 
-        var stays = await module.Membership.StayAsync(cancel).ConfigureAwait(false);
+        var stays = await module.Membership.StayAsync(cancel);
         return stays.IsOk ? Refusals.NoHsmAnswers : stays;
     }
 
@@ -37,7 +37,7 @@ internal sealed class Leaving(string hsm, HardwareIdentity identity, ClusterIden
 
         var (position, hash) = module.Newest;
         var question = new HeadQuestion(hsm, identity, cluster);
-        var answers = await Task.WhenAll(staying.Select(member => question.AskAsync(member, certificate, position, hash, cancel))).ConfigureAwait(false);
+        var answers = await Task.WhenAll(staying.Select(member => question.AskAsync(member, certificate, position, hash, cancel)));
         return answers.Any(answer => answer is { LacksOther: false });
     }
 }

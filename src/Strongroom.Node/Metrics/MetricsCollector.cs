@@ -17,13 +17,12 @@ internal sealed class MetricsCollector(StateDirectory directory, ListenerCounter
     /// <param name="cluster">The cluster. Null if there is none yet.</param>
     /// <param name="identity">The identity of the HSM. Null while the HSM is sealed.</param>
     /// <param name="receivers">The receivers of the audit log. Null without a cluster.</param>
-    /// <param name="cancel">Cancels the call.</param>
     public async Task<string> TextAsync(HsmState state, OpenCluster? cluster, HardwareIdentity? identity, Receivers? receivers, CancellationToken cancel)
     {
         // Read the store first, so that the metrics after it include its newest record.
         Counter[] store = cluster is null
             ? []
-            : [new("strongroom_store_away", await cluster.Module.FindStoreTroubleAsync(cancel).ConfigureAwait(false) is null ? 0UL : 1UL, IsGauge: true)];
+            : [new("strongroom_store_away", await cluster.Module.FindStoreTroubleAsync(cancel) is null ? 0UL : 1UL, IsGauge: true)];
         return Text(state, cluster, identity, receivers, store);
     }
 

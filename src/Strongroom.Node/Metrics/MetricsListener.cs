@@ -39,15 +39,15 @@ internal sealed class MetricsListener : IAsyncDisposable
             });
         var application = builder.Build();
         application.Run(context => AnswerAsync(context, read));
-        await application.StartAsync().ConfigureAwait(false);
+        await application.StartAsync();
         return new MetricsListener(application);
     }
 
     public async ValueTask DisposeAsync()
     {
         using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(1));
-        await _application.StopAsync(deadline.Token).ConfigureAwait(false);
-        await _application.DisposeAsync().ConfigureAwait(false);
+        await _application.StopAsync(deadline.Token);
+        await _application.DisposeAsync();
     }
 
     private static async Task AnswerAsync(HttpContext context, Func<CancellationToken, Task<string>> read)
@@ -59,6 +59,6 @@ internal sealed class MetricsListener : IAsyncDisposable
         }
 
         context.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
-        await context.Response.WriteAsync(await read(context.RequestAborted).ConfigureAwait(false)).ConfigureAwait(false);
+        await context.Response.WriteAsync(await read(context.RequestAborted));
     }
 }

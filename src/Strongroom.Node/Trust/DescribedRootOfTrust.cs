@@ -49,7 +49,7 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
         }
 
         var parameters = choice.Kind.HasPassphrase() ? PassphraseRootOfTrust.NewParameters(passphrase).Encoded.ToArray() : null;
-        using var known = await StretchAsync(parameters, passphrase, cancel).ConfigureAwait(false);
+        using var known = await StretchAsync(parameters, passphrase, cancel);
         using var secret = choice.Device is null ? null : SecretBuffer.Random(Aead.KeySize);
         using var wrapping = Wrapping(secret, known, hsm);
         var shares = choice.Set is null ? null : ShareSlot.Seal(choice.Set, root, hsm);
@@ -108,13 +108,13 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
 
     public override async Task<RootKey?> UnsealAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
     {
-        using var known = await StretchAsync(file.Passphrase, passphrase, cancel).ConfigureAwait(false);
+        using var known = await StretchAsync(file.Passphrase, passphrase, cancel);
         return known is null ? null : Open(known);
     }
 
     public override async Task<bool> IsPassphraseAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
     {
-        using var known = await StretchAsync(file.Passphrase, passphrase, cancel).ConfigureAwait(false);
+        using var known = await StretchAsync(file.Passphrase, passphrase, cancel);
         using var root = known is null ? null : Open(known, checksCounter: false);
         return root is not null;
     }
@@ -128,7 +128,7 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
     private static async Task<SecretBuffer?> StretchAsync(byte[]? parameters, ReadOnlyMemory<byte> passphrase, CancellationToken cancel) =>
         parameters is null
             ? null
-            : await PasswordHash.DeriveKeyAsync(passphrase, PasswordParameters.Parse(parameters), Aead.KeySize, cancel).ConfigureAwait(false);
+            : await PasswordHash.DeriveKeyAsync(passphrase, PasswordParameters.Parse(parameters), Aead.KeySize, cancel);
 
     // The passphrase is mixed in here and is not the TPM's password. So wrong guesses never lock the TPM, and a broken TPM chip does not
     // reveal the key.

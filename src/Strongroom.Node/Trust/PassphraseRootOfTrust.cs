@@ -33,7 +33,7 @@ internal sealed class PassphraseRootOfTrust(string directory, string hsm) : Root
     public async Task StoreAsync(RootKey root, ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
     {
         var parameters = NewParameters(passphrase);
-        using var wrapping = new RootKey(await PasswordHash.DeriveKeyAsync(passphrase, parameters, Aead.KeySize, cancel).ConfigureAwait(false), hsm);
+        using var wrapping = new RootKey(await PasswordHash.DeriveKeyAsync(passphrase, parameters, Aead.KeySize, cancel), hsm);
         StateFile.Write(_path, [.. parameters.Encoded, .. wrapping.Seal(Item, root.Bytes)]);
     }
 
@@ -56,7 +56,7 @@ internal sealed class PassphraseRootOfTrust(string directory, string hsm) : Root
         }
 
         var parameters = PasswordParameters.Parse(content.AsSpan(0, PasswordParameters.Size));
-        using var wrapping = new RootKey(await PasswordHash.DeriveKeyAsync(passphrase, parameters, Aead.KeySize, cancel).ConfigureAwait(false), hsm);
+        using var wrapping = new RootKey(await PasswordHash.DeriveKeyAsync(passphrase, parameters, Aead.KeySize, cancel), hsm);
         return wrapping.TryOpen(Item, content.AsSpan(PasswordParameters.Size)) is { } key ? new RootKey(key, hsm) : null;
     }
 

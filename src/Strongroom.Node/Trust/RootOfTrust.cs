@@ -58,10 +58,10 @@ internal abstract class RootOfTrust
                 new FileRootOfTrust(directory, hsm).Store(root);
                 break;
             case RootOfTrustKind.Passphrase:
-                await new PassphraseRootOfTrust(directory, hsm).StoreAsync(root, passphrase, cancel).ConfigureAwait(false);
+                await new PassphraseRootOfTrust(directory, hsm).StoreAsync(root, passphrase, cancel);
                 break;
             default:
-                (await DescribedRootOfTrust.PrepareAsync(directory, hsm, root, choice, passphrase, default, cancel).ConfigureAwait(false)).Install();
+                (await DescribedRootOfTrust.PrepareAsync(directory, hsm, root, choice, passphrase, default, cancel)).Install();
                 _ = TpmLeftovers.RemoveUnused(directory);
                 break;
         }
@@ -82,7 +82,7 @@ internal abstract class RootOfTrust
     /// <exception cref="TpmException">The TPM does not release the key.</exception>
     public virtual async Task<bool> IsPassphraseAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
     {
-        using var root = await UnsealAsync(passphrase, cancel).ConfigureAwait(false);
+        using var root = await UnsealAsync(passphrase, cancel);
         return root is not null;
     }
 
@@ -107,7 +107,6 @@ internal abstract class RootOfTrust
     /// <param name="hsm">The id of the other HSM.</param>
     /// <param name="secret">The passphrase in UTF-8, or the combined shares.</param>
     /// <param name="rootKeyFile">The path of a copy of root.key.</param>
-    /// <param name="cancel">Cancels the call.</param>
     /// <exception cref="StateException">The opener or the file is damaged.</exception>
     public static async Task<RootKey?> OpenElsewhereAsync(
         string name,
@@ -120,7 +119,7 @@ internal abstract class RootOfTrust
         RootOfTrustKinds.Find(name) switch
         {
             RootOfTrustKind.File => FileRootOfTrust.Open(rootKeyFile, hsm),
-            RootOfTrustKind.Passphrase => await PassphraseRootOfTrust.OpenAsync(opener, hsm, secret, cancel).ConfigureAwait(false),
+            RootOfTrustKind.Passphrase => await PassphraseRootOfTrust.OpenAsync(opener, hsm, secret, cancel),
             RootOfTrustKind.Shares => ShareSlot.Decode(opener).TryOpen(secret.Span, hsm),
             _ => throw new StateException($"a root of trust '{name}' is not known to this program"),
         };

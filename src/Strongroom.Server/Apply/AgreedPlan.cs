@@ -15,14 +15,14 @@ internal sealed class AgreedPlan(Func<Task<IDisposable>> begin, Func<Task<IReadO
         for (string[] agreed = []; ; )
         {
             IReadOnlyList<PlannedStep> plan;
-            using (await begin().ConfigureAwait(false))
+            using (await begin())
             {
-                plan = await read().ConfigureAwait(false);
+                plan = await read();
                 if (plan.Count == 0 || plan.Select(step => step.Text).SequenceEqual(agreed))
                 {
                     foreach (var step in plan)
                     {
-                        await step.RunAsync(cancel).ConfigureAwait(false);
+                        await step.RunAsync(cancel);
                         done(step);
                     }
 

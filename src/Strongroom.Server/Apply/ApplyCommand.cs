@@ -35,11 +35,11 @@ internal static class ApplyCommand
         {
             var wanted = WantedDeployment.Read(file);
             var plan = new AgreedPlan(
-                async () => await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false),
+                async () => await HsmChanges.BeginAsync(layout, cancel),
                 () => new DeploymentPlan(layout, Path.GetDirectoryName(file)!, words).ReadAsync(wanted, cancel),
                 IsAgreed
             );
-            if (!await plan.RunAsync(Tell, cancel).ConfigureAwait(false))
+            if (!await plan.RunAsync(Tell, cancel))
             {
                 return 1;
             }

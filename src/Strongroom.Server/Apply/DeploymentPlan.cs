@@ -29,7 +29,7 @@ internal sealed class DeploymentPlan(Layout layout, string folder, IReadOnlyColl
     public async Task<IReadOnlyList<PlannedStep>> ReadAsync(WantedDeployment wanted, CancellationToken cancel) =>
         Of(
             wanted,
-            (await new StatusReader(layout).ReadHsmsAsync(cancel).ConfigureAwait(false))
+            (await new StatusReader(layout).ReadHsmsAsync(cancel))
                 .Hsms.Where(hsm => hsm.State == "blank")
                 .Select(hsm => hsm.Hsm)
                 .ToHashSet()
@@ -61,7 +61,7 @@ internal sealed class DeploymentPlan(Layout layout, string folder, IReadOnlyColl
             {
                 files.Delete();
                 new EndpointSetup(layout, TimeProvider.System).Run(address, wanted.Port, wanted.Region, names: made?.Names);
-                await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
+                await new SupervisorControl(layout).StartAsync(cancel);
             }
         );
     }
@@ -191,10 +191,10 @@ internal sealed class DeploymentPlan(Layout layout, string folder, IReadOnlyColl
         DevelopmentCeremony.Hold(layout);
         var (clusters, steps) = (new ClusterControl(layout), HsmBirth.Steps(layout));
         var cluster = ClusterControl.New(mode);
-        var hsm = await steps.HsmAsync(cluster, New(wanted, layout.Ceremony), cancel).ConfigureAwait(false);
-        await HsmBirth.StartAsync(steps, layout, hsm, OwnCommand.In(layout, "cluster create", "--cluster", cluster.Cluster), cancel).ConfigureAwait(false);
-        await steps.CertifyAsync(hsm, layout.Ceremony, default, cancel).ConfigureAwait(false);
-        var birth = await clusters.BearAsync(cluster, cancel).ConfigureAwait(false);
+        var hsm = await steps.HsmAsync(cluster, New(wanted, layout.Ceremony), cancel);
+        await HsmBirth.StartAsync(steps, layout, hsm, OwnCommand.In(layout, "cluster create", "--cluster", cluster.Cluster), cancel);
+        await steps.CertifyAsync(hsm, layout.Ceremony, default, cancel);
+        var birth = await clusters.BearAsync(cluster, cancel);
         Screen.Line($"Activation code of {birth.Cluster}, shown this once: {birth.ActivationCode}");
         Screen.Line("Next, have your CA sign the cluster's request:");
         Screen.Command(OwnCommand.In(layout, "cluster csr", "--cluster", birth.Cluster, "--out", "cluster.csr"));
@@ -212,8 +212,7 @@ internal sealed class DeploymentPlan(Layout layout, string folder, IReadOnlyColl
         }
 
         await new HsmJoining(layout, cluster, ceremony, default)
-            .RunAsync(New(wanted, ceremony), [.. words], OwnCommand.In(layout, "hsm add", "--cluster", cluster.Cluster), cancel)
-            .ConfigureAwait(false);
+            .RunAsync(New(wanted, ceremony), [.. words], OwnCommand.In(layout, "hsm add", "--cluster", cluster.Cluster), cancel);
     }
 
     private static NewHsm New(WantedHsm wanted, string ceremony) =>

@@ -57,8 +57,8 @@ internal static class BackupCommand
         var withKms = !parsed.GetValue(WithoutKms);
         if (withKms)
         {
-            await KmsElsewhere.RefuseAsync(layout, cluster, new EtcdStoreKind(), cancel).ConfigureAwait(false);
-            await KmsElsewhere.RefuseLostAsync(layout, cluster, cancel).ConfigureAwait(false);
+            await KmsElsewhere.RefuseAsync(layout, cluster, new EtcdStoreKind(), cancel);
+            await KmsElsewhere.RefuseLostAsync(layout, cluster, cancel);
         }
 
         var (backups, maker) = (new ManualBackups(layout), "");
@@ -66,16 +66,16 @@ internal static class BackupCommand
         {
             if (region is not null)
             {
-                return await StoreAsync(layout, cluster, region, withKms, report, cancel).ConfigureAwait(false);
+                return await StoreAsync(layout, cluster, region, withKms, report, cancel);
             }
 
             // The HSM may have access to other folders than the caller, or only to DIR. So it writes the backup into DIR first.
             var written = Usual(layout, cluster, file is null ? "" : $"-{Guid.NewGuid():N}");
             try
             {
-                var made = await backups.WriteAsync(cluster, written, withKms, report, cancel).ConfigureAwait(false);
+                var made = await backups.WriteAsync(cluster, written, withKms, report, cancel);
                 maker = BackupFile.Read(written).Hsm;
-                await (file is null ? Task.CompletedTask : OutputFile.WriteAsync(written, file, cancel)).ConfigureAwait(false);
+                await (file is null ? Task.CompletedTask : OutputFile.WriteAsync(written, file, cancel));
                 return made with { File = file ?? written };
             }
             finally
@@ -89,11 +89,11 @@ internal static class BackupCommand
 
         if (parsed.GetValue(CommandLineOptions.Json))
         {
-            Screen.Line(JsonSerializer.Serialize(await MakeAsync(null).ConfigureAwait(false), PrintedJson.Default.BackupDescription));
+            Screen.Line(JsonSerializer.Serialize(await MakeAsync(null), PrintedJson.Default.BackupDescription));
             return 0;
         }
 
-        var made = await Screen.ProgressAsync("backing up", MakeAsync, Describe).ConfigureAwait(false);
+        var made = await Screen.ProgressAsync("backing up", MakeAsync, Describe);
         if (region is null)
         {
             ShowRestore(layout, clusters.Hsms(cluster).Single(hsm => hsm.Hsm == maker), made.File, parsed.GetValue(WithoutKms));
@@ -121,7 +121,7 @@ internal static class BackupCommand
     {
         try
         {
-            return await new ManualBackups(layout).StoreAsync(cluster, region, withKms, report, cancel).ConfigureAwait(false);
+            return await new ManualBackups(layout).StoreAsync(cluster, region, withKms, report, cancel);
         }
         catch (ControlPlaneException refusal) when (refusal.Problem == Problem.BackupNotStored)
         {

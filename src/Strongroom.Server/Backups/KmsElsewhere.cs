@@ -22,12 +22,12 @@ internal static class KmsElsewhere
         if (
             new KmsFiles(layout).Read()?.Cluster != cluster.Cluster
             && records.IsEtcd
-            && await stores.ExistsAsync(records.KmsLocation, cancel).ConfigureAwait(false)
+            && await stores.ExistsAsync(records.KmsLocation, cancel)
         )
         {
             throw new RefusalException(
                 $"{cluster.Cluster} makes the keys of a KMS that has no server on this machine, so the backup would be without it.",
-                $"{await PlaceAsync(layout, cluster, cancel).ConfigureAwait(false)}\n{OwnCommand.Elsewhere(layout.Root, "backup", "--cluster", cluster.Cluster)}\nTo leave the KMS out, repeat the command here with --without-kms."
+                $"{await PlaceAsync(layout, cluster, cancel)}\n{OwnCommand.Elsewhere(layout.Root, "backup", "--cluster", cluster.Cluster)}\nTo leave the KMS out, repeat the command here with --without-kms."
             );
         }
     }
@@ -35,7 +35,7 @@ internal static class KmsElsewhere
     /// <exception cref="RefusalException">The cluster has a KMS server, but was restored without it.</exception>
     public static async Task RefuseLostAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)
     {
-        if (new KmsFiles(layout).Read()?.Cluster != cluster.Cluster && await new ManualBackups(layout).HasKmsServerAsync(cluster, cancel).ConfigureAwait(false))
+        if (new KmsFiles(layout).Read()?.Cluster != cluster.Cluster && await new ManualBackups(layout).HasKmsServerAsync(cluster, cancel))
         {
             var restore = new KmsInBackups(layout).WaitingCluster == cluster.Cluster ? BackupFindings.ToUseKms(layout) + "\n" : "";
             throw new RefusalException(
@@ -55,7 +55,7 @@ internal static class KmsElsewhere
         {
             others =
             [
-                .. (await clusters.DescribeAsync(cluster, cancel).ConfigureAwait(false))
+                .. (await clusters.DescribeAsync(cluster, cancel))
                     .Hsms.Where(hsm => !local.Contains(hsm.Hsm))
                     .Select(hsm => hsm.Address)
                     .Distinct(),

@@ -87,7 +87,7 @@ internal static class RestoreCommand
         var layout = parsed.Layout();
         if (parsed.GetValue(Backup) is not { } given)
         {
-            return await ReplaceEndpointAsync(parsed, cancel).ConfigureAwait(false);
+            return await ReplaceEndpointAsync(parsed, cancel);
         }
 
         var path = Path.GetFullPath(given);
@@ -97,7 +97,7 @@ internal static class RestoreCommand
         var clusters = new ClusterControl(layout);
         var store = StoreOption.Find(parsed)?.StoreOf(ClusterId.Parse(backup.Cluster));
         var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
-        using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
+        using var turn = await HsmChanges.BeginAsync(layout, cancel);
         var cluster = clusters.Adopt(backup.Cluster, backup.Mode);
         var (steps, shares) = (HsmBirth.Steps(layout), BackupShares.Read(path));
         var root = clusters.Hsms(cluster) is [var first, ..] ? first.RootOfTrust : parsed.GetValue(RootOfTrust) ?? DefaultRoot(backup, shares);
@@ -106,7 +106,7 @@ internal static class RestoreCommand
             Options = NewHsmOptions.Given(parsed),
             Backup = path,
         };
-        var hsm = await steps.HsmAsync(cluster, wanted, cancel).ConfigureAwait(false);
+        var hsm = await steps.HsmAsync(cluster, wanted, cancel);
         var (begun, options) = (new BegunRestore(layout, cluster.Cluster), OptionsToContinue(parsed, path));
         if (!layout.HasJoined(HsmId.Parse(hsm.Hsm)))
         {
@@ -117,18 +117,17 @@ internal static class RestoreCommand
         var isOtherSet = !RootsOfTrust.HasPassphrase(root) && RootsOfTrust.SetOf(layout.Hsm(HsmId.Parse(hsm.Hsm))) != shares?.Set;
         var again = OwnCommand.In(layout, "restore", options);
         var isPiped =
-            Console.IsInputRedirected && RootsOfTrust.NeedsPerson(root) && (await steps.StartAsync(hsm, cancel).ConfigureAwait(false)).State == "sealed";
+            Console.IsInputRedirected && RootsOfTrust.NeedsPerson(root) && (await steps.StartAsync(hsm, cancel)).State == "sealed";
         var state = await HsmBirth
-            .StartAsync(steps, layout, hsm, again, cancel, piped: isOtherSet ? PipedSecret.Unseals : PipedSecret.UnsealsAndOpensBackup)
-            .ConfigureAwait(false);
+            .StartAsync(steps, layout, hsm, again, cancel, piped: isOtherSet ? PipedSecret.Unseals : PipedSecret.UnsealsAndOpensBackup);
         if (state == "blank")
         {
-            await steps.CertifyAsync(hsm, ceremony, passphrase, cancel).ConfigureAwait(false);
+            await steps.CertifyAsync(hsm, ceremony, passphrase, cancel);
             CryptographicOperations.ZeroMemory(passphrase);
             begun.RecordBackup(path);
-            if (!await TakeAsync(parsed, cluster, hsm, path, backup, cancel).ConfigureAwait(false))
+            if (!await TakeAsync(parsed, cluster, hsm, path, backup, cancel))
             {
-                throw await RefusalAsync(layout, hsm, isPiped, again, cancel).ConfigureAwait(false);
+                throw await RefusalAsync(layout, hsm, isPiped, again, cancel);
             }
         }
         else
@@ -136,7 +135,7 @@ internal static class RestoreCommand
             RequireInterrupted(layout, hsm, state, begun.IsOf(path));
         }
 
-        return await CompleteAsync(parsed, cluster, hsm, backup, cancel).ConfigureAwait(false);
+        return await CompleteAsync(parsed, cluster, hsm, backup, cancel);
     }
 
     private static void Check(ParseResult parsed, string path, BackupFile backup)
@@ -223,13 +222,13 @@ internal static class RestoreCommand
                 ? ["--kms-store", kms.StoreFor(cluster), "--kms-files", kms.Arrival]
                 : ["--kms-store", "", "--kms-files", new StoresInBackups(layout, cluster).Arrival];
         string[] restore = ["restore", "--state", layout.Hsm(HsmId.Parse(hsm.Hsm)), "--backup", path, .. RootKeyOption(parsed), .. parts];
-        if (await HsmCommand.RunAsync(restore, takesPassphrase: true, cancel).ConfigureAwait(false))
+        if (await HsmCommand.RunAsync(restore, takesPassphrase: true, cancel))
         {
             return true;
         }
 
         // An earlier run was interrupted, but the HSM may have completed that restore by itself in the meantime.
-        var isRestored = (HsmState)(await new ClusterControl(layout).DescribeHsmAsync(hsm, cancel).ConfigureAwait(false)).State == HsmState.Unaccepted;
+        var isRestored = (HsmState)(await new ClusterControl(layout).DescribeHsmAsync(hsm, cancel)).State == HsmState.Unaccepted;
         if (isRestored)
         {
             Screen.Note($"{hsm.Hsm} was still restoring the backup from an earlier run.");
@@ -247,8 +246,8 @@ internal static class RestoreCommand
             return new(failed, "Correct that, and repeat the command.");
         }
 
-        await new SupervisorControl(layout).RestartAsync(hsm.Hsm, cancel).ConfigureAwait(false);
-        await HsmBirth.Steps(layout).StartAsync(hsm, cancel).ConfigureAwait(false);
+        await new SupervisorControl(layout).RestartAsync(hsm.Hsm, cancel);
+        await HsmBirth.Steps(layout).StartAsync(hsm, cancel);
         return new(
             $"{failed} It is sealed again. In a pipe, give the new HSM's passphrase or shares first, and then those of the backup if they differ. Or use two commands:",
             $"{OwnCommand.In(layout, "unseal")}\n{again}"
@@ -259,7 +258,7 @@ internal static class RestoreCommand
     {
         var (layout, withKms) = (parsed.Layout(), !parsed.GetValue(WithoutKms));
         var (clusters, parts) = (new ClusterControl(layout), new RestoredParts(layout, cluster));
-        clusters.KeepTrust(cluster, (await clusters.GetCertificatesAsync(cluster, cancel).ConfigureAwait(false)).TrustAnchor);
+        clusters.KeepTrust(cluster, (await clusters.GetCertificatesAsync(cluster, cancel)).TrustAnchor);
         Screen.Done($"{cluster.Cluster} is restored into {hsm.Hsm}, which will serve on {hsm.Address}");
         if (withKms && new KmsFiles(layout).Read()?.Cluster == cluster.Cluster && new KmsInBackups(layout).WaitingCluster != cluster.Cluster)
         {
@@ -267,14 +266,14 @@ internal static class RestoreCommand
         }
         else if (withKms && backup.HasKms)
         {
-            await parts.InstallKmsAsync(parsed.GetValue(Address), parsed.GetValue(ReplaceEndpoint), cancel).ConfigureAwait(false);
+            await parts.InstallKmsAsync(parsed.GetValue(Address), parsed.GetValue(ReplaceEndpoint), cancel);
         }
         else if (withKms && backup.LacksKms)
         {
             parts.NoteBackupWithoutKms();
         }
 
-        await parts.InstallStoresAsync(withKms && !parsed.GetValue(WithoutRegionStore), cancel).ConfigureAwait(false);
+        await parts.InstallStoresAsync(withKms && !parsed.GetValue(WithoutRegionStore), cancel);
         Screen.Line("It serves once an admin of the cluster has accepted it:");
         Screen.Command(OwnCommand.In(layout, "store accept", "--cluster", cluster.Cluster));
         Screen.Line("Applications keep their keys and passwords; only the HSM's address in their configuration changes.");
@@ -294,7 +293,7 @@ internal static class RestoreCommand
             throw new RefusalException("Option '--backup' is required.", $"See: {OwnCommand.Of("restore --help")}");
         }
 
-        using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
+        using var turn = await HsmChanges.BeginAsync(layout, cancel);
         if (new KmsInBackups(layout).WaitingCluster is not { } waiting)
         {
             var kms = new KmsFiles(layout).Read()
@@ -304,8 +303,8 @@ internal static class RestoreCommand
         }
 
         var parts = new RestoredParts(layout, new ClusterControl(layout).Find(waiting));
-        await parts.InstallKmsAsync(parsed.GetValue(Address), replacesEndpoint: true, cancel).ConfigureAwait(false);
-        await parts.InstallStoresAsync(!parsed.GetValue(WithoutRegionStore), cancel).ConfigureAwait(false);
+        await parts.InstallKmsAsync(parsed.GetValue(Address), replacesEndpoint: true, cancel);
+        await parts.InstallStoresAsync(!parsed.GetValue(WithoutRegionStore), cancel);
         return parts.Report();
     }
 }

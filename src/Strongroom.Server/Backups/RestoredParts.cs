@@ -21,7 +21,6 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster)
     /// <summary>Installs the KMS that the HSM has restored.</summary>
     /// <param name="address">The endpoint's address, if it can't keep the one in the backup. Null: that of the replaced endpoint, or a loopback address.</param>
     /// <param name="replacesEndpoint">Whether the backup's endpoint may replace the deployment's.</param>
-    /// <param name="cancel">Stops waiting.</param>
     public async Task InstallKmsAsync(IPAddress? address, bool replacesEndpoint, CancellationToken cancel)
     {
         if (_kms.WaitingCluster is { } other && other != cluster.Cluster)
@@ -46,7 +45,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster)
                 is var (endpoint, isWhereItWas)
             )
             {
-                await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
+                await new SupervisorControl(layout).StartAsync(cancel);
                 var addressNote = isWhereItWas ? ", as before" : $"; they reached it elsewhere before, so give them {layout.EnvironmentFile}";
                 Screen.Done($"AWS's clients will reach its KMS at {endpoint.Url}{addressNote}");
             }
@@ -72,7 +71,6 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster)
 
     /// <summary>Says where the cluster's backups go. Call this after <see cref="InstallKmsAsync"/>, because the endpoint determines the region.</summary>
     /// <param name="takesStores">Whether to use the stores and the audit settings that the backup names.</param>
-    /// <param name="cancel">Stops waiting.</param>
     public async Task InstallStoresAsync(bool takesStores, CancellationToken cancel)
     {
         if (takesStores)
@@ -100,7 +98,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster)
         var unused = $"The backups of {cluster.Cluster} go to {store.Store}, but don't arrive there yet.";
         try
         {
-            await RegionFiles.TryAsync(store, cancel).ConfigureAwait(false);
+            await RegionFiles.TryAsync(store, cancel);
             ServiceFolders.Require(layout, store);
             Screen.Done($"its daily backups go to {store.Store}");
             if (takesStores)

@@ -105,13 +105,12 @@ internal static class CeremonyCommand
         {
             case ({ } state, null, null):
                 var fresh = await HsmCertification
-                    .RunAsync(Path.Combine(Path.GetFullPath(state), "control.sock"), roots, passphrase, cancel)
-                    .ConfigureAwait(false);
+                    .RunAsync(Path.Combine(Path.GetFullPath(state), "control.sock"), roots, passphrase, cancel);
                 Screen.Done(fresh ? "the HSM has its two hardware certificates" : "the HSM already had its hardware certificates");
                 return 0;
             case (null, { } request, { } target):
                 var issued = roots.Certify(
-                    await SavedText.ReadPemFileAsync(request, cancel).ConfigureAwait(false),
+                    await SavedText.ReadPemFileAsync(request, cancel),
                     passphrase,
                     TimeProvider.System.GetUtcNow()
                 );

@@ -53,7 +53,7 @@ internal static class SharesCommand
             "--threshold",
             threshold.ToString(CultureInfo.InvariantCulture),
         ];
-        if (!await HsmCommand.RunAsync(arguments, takesPassphrase: false, cancel).ConfigureAwait(false))
+        if (!await HsmCommand.RunAsync(arguments, takesPassphrase: false, cancel))
         {
             throw new RefusalException("No shares were created; the lines above say why.");
         }

@@ -102,8 +102,8 @@ internal static class CertificateCommand
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {
         var (layout, now) = (parsed.Layout(), DateTimeOffset.UtcNow);
-        var status = await new StatusReader(layout).ReadHsmsAsync(cancel).ConfigureAwait(false);
-        var certificates = await new CertificateTable(layout).ReadAsync(status.Hsms, cancel).ConfigureAwait(false);
+        var status = await new StatusReader(layout).ReadHsmsAsync(cancel);
+        var certificates = await new CertificateTable(layout).ReadAsync(status.Hsms, cancel);
         var isJson = parsed.GetValue(CommandLineOptions.Json);
         Results.Print(
             parsed,
@@ -130,7 +130,7 @@ internal static class CertificateCommand
     private static async Task<int> RequestAsync(ParseResult parsed, CancellationToken cancel)
     {
         var (layout, cluster, file) = (parsed.Layout(), Find(parsed), parsed.GetValue(Out)!);
-        PrivateFile.Write(Path.GetFullPath(file), await new ClusterRenewal(layout, cluster).RequestAsync(cancel).ConfigureAwait(false), PrivateFile.Everyone);
+        PrivateFile.Write(Path.GetFullPath(file), await new ClusterRenewal(layout, cluster).RequestAsync(cancel), PrivateFile.Everyone);
         Screen.Done($"wrote {file}");
         Screen.Line("Next, have your CA sign it, and install the certificate. With openssl, the first command extends the CA itself, with the same key:");
         Screen.Command("openssl x509 -in customerCA.crt -key customerCA.key -days 3652 -out renewedCA.crt");
@@ -149,7 +149,7 @@ internal static class CertificateCommand
         );
         return AsAdminsAsync(parsed, "to install the certificate", async (renewal, words) =>
         {
-            await renewal.RenewCertificateAsync(certificate, anchor, words, cancel).ConfigureAwait(false);
+            await renewal.RenewCertificateAsync(certificate, anchor, words, cancel);
             Screen.Done("the cluster has its new certificate");
             Screen.Line(
                 "If the CA's certificate has changed, give it to the clients on other machines (configure-pkcs11 --hsm-ca-cert FILE), and restart all programs that use the cluster."
@@ -162,7 +162,7 @@ internal static class CertificateCommand
         var anchor = ClusterCommand.ReadPem(parsed.GetValue(ClusterCommand.TrustAnchor)!);
         return AsAdminsAsync(parsed, "to trust this CA", async (renewal, words) =>
             Screen.Done(
-                $"the CA is trust anchor {await renewal.RenewClientAuthorityAsync(anchor, parsed.GetValue(Replace), words, cancel).ConfigureAwait(false)}"
+                $"the CA is trust anchor {await renewal.RenewClientAuthorityAsync(anchor, parsed.GetValue(Replace), words, cancel)}"
             )
         );
     }
@@ -188,8 +188,7 @@ internal static class CertificateCommand
             foreach (var hsm in hsms)
             {
                 await new ClusterRenewal(layout, cluster)
-                    .RenewIdentityAsync(hsm, new CeremonyRoots(ceremony), passphrase, DateTimeOffset.UtcNow, cancel)
-                    .ConfigureAwait(false);
+                    .RenewIdentityAsync(hsm, new CeremonyRoots(ceremony), passphrase, DateTimeOffset.UtcNow, cancel);
                 Screen.Done($"{hsm.Hsm} has new hardware certificates");
             }
 
@@ -234,8 +233,8 @@ internal static class CertificateCommand
         var cluster = Find(parsed);
         var members = cluster.Etcd
             ?? throw new RefusalException($"`up` runs no etcd for {cluster.Cluster}.", "For an etcd that you run yourself, see docs/certificates.md.");
-        using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
-        await new OwnEtcd(layout, ClusterId.Parse(cluster.Cluster), members).RenewAsync(cancel).ConfigureAwait(false);
+        using var turn = await HsmChanges.BeginAsync(layout, cancel);
+        await new OwnEtcd(layout, ClusterId.Parse(cluster.Cluster), members).RenewAsync(cancel);
         Screen.Done("etcd serves with new certificates");
         return 0;
     }
@@ -247,7 +246,7 @@ internal static class CertificateCommand
         try
         {
             AdminWordsInput.Read(parsed, words, purpose);
-            await renew(renewal, [.. words]).ConfigureAwait(false);
+            await renew(renewal, [.. words]);
             return 0;
         }
         finally

@@ -41,7 +41,7 @@ internal static class CertificateDates
             trust.CustomTrustStore.ImportFromPemFile(access.Ca);
             using var own = X509Certificate2.CreateFromPemFile(access.Certificate, access.Key);
             using var socket = new TcpClient();
-            await socket.ConnectAsync(address.DnsSafeHost, address.Port, deadline.Token).ConfigureAwait(false);
+            await socket.ConnectAsync(address.DnsSafeHost, address.Port, deadline.Token);
             await using var tls = new SslStream(socket.GetStream());
             var options = new SslClientAuthenticationOptions
             {
@@ -54,7 +54,7 @@ internal static class CertificateDates
                     return errors == SslPolicyErrors.None;
                 },
             };
-            await tls.AuthenticateAsClientAsync(options, deadline.Token).ConfigureAwait(false);
+            await tls.AuthenticateAsClientAsync(options, deadline.Token);
         }
         catch (Exception failed)
             when (IsUnreadable(failed) || failed is SocketException or AuthenticationException or OperationCanceledException or UriFormatException)

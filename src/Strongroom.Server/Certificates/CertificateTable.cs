@@ -28,12 +28,11 @@ internal sealed class CertificateTable(Layout layout)
 
     /// <summary>Returns the certificates, ordered by their expiry dates.</summary>
     /// <param name="hsms">The state of the HSMs. Only they know the trust anchors for clients.</param>
-    /// <param name="cancel">Stops waiting.</param>
     public async Task<DatedCertificate[]> ReadAsync(IReadOnlyList<HsmStatus> hsms, CancellationToken cancel)
     {
         var deployment = DeploymentFile.Read(layout);
         var clusters = deployment.Clusters;
-        var members = await Task.WhenAll(clusters.SelectMany(cluster => Readable(() => OfEtcdMembers(cluster, cancel)))).ConfigureAwait(false);
+        var members = await Task.WhenAll(clusters.SelectMany(cluster => Readable(() => OfEtcdMembers(cluster, cancel))));
         DatedCertificate[] all =
         [
             .. clusters.SelectMany(OfCluster),
@@ -59,13 +58,13 @@ internal sealed class CertificateTable(Layout layout)
 
     /// <summary>Reads the certificates, and returns their <see cref="Findings"/>.</summary>
     public async Task<IEnumerable<DoctorFinding>> FindingsAsync(IReadOnlyList<HsmStatus> hsms, DateTimeOffset now, CancellationToken cancel) =>
-        Findings(await ReadAsync(hsms, cancel).ConfigureAwait(false), now);
+        Findings(await ReadAsync(hsms, cancel), now);
 
     /// <summary>Reads the certificates, and returns their ends as metrics. A certificate that can't be read has the end 0, so it raises the alert.</summary>
     /// <remarks>It does not wait for HSMs. Their own metrics have the trust anchors for clients.</remarks>
     public async Task<Counter[]> MetricsAsync(CancellationToken cancel) =>
         [
-            .. from one in await ReadAsync([], cancel).ConfigureAwait(false)
+            .. from one in await ReadAsync([], cancel)
             group one.Expires?.ToUnixTimeSeconds() ?? 0 by (one.Kind.Name, Of: one.Of.Replace('"', '_').Replace('\\', '_').Replace('\n', '_')) into same
             select new Counter($"{Metric}{{certificate=\"{same.Key.Name}\",of=\"{same.Key.Of}\"}}", (ulong)Math.Max(0, same.Min()), IsGauge: true),
         ];
@@ -126,7 +125,7 @@ internal sealed class CertificateTable(Layout layout)
                 Kind.EtcdMember,
                 member,
                 member,
-                await CertificateDates.OfMemberAsync(member, access, cancel).ConfigureAwait(false)
+                await CertificateDates.OfMemberAsync(member, access, cancel)
             ))
             : [];
 

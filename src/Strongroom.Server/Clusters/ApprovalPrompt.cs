@@ -26,22 +26,20 @@ internal static class ApprovalPrompt
     /// <param name="approvals">The approvals for the operation's service, in the login that executes the operation.</param>
     /// <param name="change">What the admins approve.</param>
     /// <param name="operation">Executes the operation.</param>
-    /// <param name="cancel">Cancels the operation.</param>
     public static async Task RunAsync(ParseResult parsed, AdminApprovals approvals, ApprovedChange change, Func<Task> operation, CancellationToken cancel)
     {
-        var needed = await approvals.CountAsync(cancel).ConfigureAwait(false);
+        var needed = await approvals.CountAsync(cancel);
         var file = parsed.GetValue(File);
         if (file is not null && needed > 1)
         {
-            await approvals.RequestAsync(file, change, cancel).ConfigureAwait(false);
+            await approvals.RequestAsync(file, change, cancel);
             await SignedFile
-                .AwaitAsync($"{needed} admins must approve this", file, "NAME", "the approvals were complete", () => approvals.ShowAsync(file, cancel))
-                .ConfigureAwait(false);
+                .AwaitAsync($"{needed} admins must approve this", file, "NAME", "the approvals were complete", () => approvals.ShowAsync(file, cancel));
         }
 
         try
         {
-            await operation().ConfigureAwait(false);
+            await operation();
         }
         catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionRejected && file is null && needed > 1)
         {

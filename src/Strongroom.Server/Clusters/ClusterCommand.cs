@@ -111,7 +111,7 @@ internal static class ClusterCommand
         var layout = parsed.Layout();
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(parsed.GetValue(Cluster));
-        var csr = (await clusters.GetCertificatesAsync(cluster, cancel).ConfigureAwait(false)).ClusterCsr;
+        var csr = (await clusters.GetCertificatesAsync(cluster, cancel)).ClusterCsr;
         if (csr.Length == 0)
         {
             throw new RefusalException(
@@ -151,7 +151,7 @@ internal static class ClusterCommand
     {
         var clusters = new ClusterControl(parsed.Layout());
         var cluster = clusters.Find(parsed.GetValue(Cluster));
-        var certificates = await clusters.GetCertificatesAsync(cluster, cancel).ConfigureAwait(false);
+        var certificates = await clusters.GetCertificatesAsync(cluster, cancel);
         string[] paths = [.. ClusterFiles.Write(Path.GetFullPath(parsed.GetValue(OutFolder)!), cluster.Cluster, certificates)];
         if (parsed.GetValue(CommandLineOptions.Json))
         {
@@ -172,7 +172,7 @@ internal static class ClusterCommand
         var layout = parsed.Layout();
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(parsed.GetValue(Cluster));
-        await clusters.InitializeAsync(cluster, ReadPem(parsed.GetValue(SignedCert)!), ReadPem(parsed.GetValue(TrustAnchor)!), cancel).ConfigureAwait(false);
+        await clusters.InitializeAsync(cluster, ReadPem(parsed.GetValue(SignedCert)!), ReadPem(parsed.GetValue(TrustAnchor)!), cancel);
         Screen.Done($"{cluster.Cluster} is initialised");
         Screen.Line("Next, with the activation code, set the first admin's password:");
         Screen.Command(OwnCommand.In(layout, "cluster activate", "--cluster", cluster.Cluster));
@@ -186,11 +186,11 @@ internal static class ClusterCommand
         var cluster = clusters.Find(parsed.GetValue(Cluster));
         var code = SecretInput.Read(parsed.GetValue(CodeFile), "One-time activation code");
         var password = SecretInput.Read(parsed.GetValue(PasswordFile), "New password of admin", confirm: true);
-        await clusters.ActivateAsync(cluster, code, password, cancel).ConfigureAwait(false);
+        await clusters.ActivateAsync(cluster, code, password, cancel);
         Screen.Done($"{cluster.Cluster} is active; its admin is called admin");
         Screen.Line("Next, create a user for your applications, and give them the cluster's configuration:");
         Screen.Command(OwnCommand.In(layout, "cluster create-user", "--cluster", cluster.Cluster, "--name", "app", "--role", "crypto-user"));
-        await ShellHint.ShowAsync(layout, cluster, cancel).ConfigureAwait(false);
+        await ShellHint.ShowAsync(layout, cluster, cancel);
         Screen.Line(
             "The cluster has only one admin. If the password is lost, nobody can manage users. Create a second admin: cluster create-user --name NAME --role admin"
         );
@@ -202,7 +202,7 @@ internal static class ClusterCommand
         var layout = parsed.Layout();
         var clusters = new ClusterControl(layout);
         DeployedCluster[] asked = parsed.GetValue(Cluster) is { } id ? [clusters.Find(id)] : DeploymentFile.Read(layout).Clusters;
-        var descriptions = await Task.WhenAll(asked.Select(cluster => clusters.DescribeAsync(cluster, cancel))).ConfigureAwait(false);
+        var descriptions = await Task.WhenAll(asked.Select(cluster => clusters.DescribeAsync(cluster, cancel)));
         if (parsed.GetValue(CommandLineOptions.Json))
         {
             Screen.Line(JsonSerializer.Serialize(descriptions, PrintedJson.Default.ClusterDescriptionArray));

@@ -50,7 +50,7 @@ internal static class CreateClusterCommand
         var clusters = new ClusterControl(layout);
         var steps = HsmBirth.Steps(layout);
         var ceremony = RootsOption.Find(parsed);
-        using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
+        using var turn = await HsmChanges.BeginAsync(layout, cancel);
         var cluster = parsed.GetValue(ClusterCommand.Cluster) is { } id ? clusters.Find(id) : ClusterControl.New(parsed.GetValue(Mode)!);
         var etcd = StoreOption.Find(parsed);
         var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
@@ -68,10 +68,9 @@ internal static class CreateClusterCommand
                     Options = NewHsmOptions.Given(parsed),
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         var again = OwnCommand.In(layout, "cluster create", ["--cluster", cluster.Cluster, .. RootsOption.Again(parsed)]);
-        if (await HsmBirth.StartAsync(steps, layout, hsm, again, cancel).ConfigureAwait(false) is not "blank")
+        if (await HsmBirth.StartAsync(steps, layout, hsm, again, cancel) is not "blank")
         {
             throw new RefusalException(
                 $"{cluster.Cluster} already exists. Its activation code was shown once, and nobody can get it again.",
@@ -79,9 +78,9 @@ internal static class CreateClusterCommand
             );
         }
 
-        await steps.CertifyAsync(hsm, ceremony, passphrase, cancel).ConfigureAwait(false);
+        await steps.CertifyAsync(hsm, ceremony, passphrase, cancel);
         CryptographicOperations.ZeroMemory(passphrase);
-        var birth = await BearAsync(clusters, cluster, again, cancel).ConfigureAwait(false);
+        var birth = await BearAsync(clusters, cluster, again, cancel);
         if (parsed.GetValue(CommandLineOptions.Json))
         {
             Screen.Line(JsonSerializer.Serialize(birth, PrintedJson.Default.ClusterBirth));
@@ -99,7 +98,7 @@ internal static class CreateClusterCommand
     {
         try
         {
-            return await clusters.BearAsync(cluster, cancel).ConfigureAwait(false);
+            return await clusters.BearAsync(cluster, cancel);
         }
         catch (HsmRefusedException refused)
         {

@@ -32,14 +32,14 @@ internal static class DeleteClusterCommand
         var layout = parsed.Layout();
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(parsed.GetValue(ClusterCommand.Cluster));
-        var status = await new StatusReader(layout).ReadAsync(cancel).ConfigureAwait(false);
+        var status = await new StatusReader(layout).ReadAsync(cancel);
         HsmStatus[] hsms = [.. status.Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)];
-        RequireNoOtherMachine(layout, cluster, hsms, await clusters.DescribeAsync(cluster, cancel).ConfigureAwait(false));
+        RequireNoOtherMachine(layout, cluster, hsms, await clusters.DescribeAsync(cluster, cancel));
         var isShared = new ClusterStore(layout, cluster).ForeignEtcd is not null;
         TellLosses(layout, cluster, hsms, isShared);
         if (hsms.Any(hsm => hsm.IsServing))
         {
-            await TellKeyStoreAsync(clusters, cluster, cancel).ConfigureAwait(false);
+            await TellKeyStoreAsync(clusters, cluster, cancel);
         }
 
         if (!parsed.GetValue(Yes))
@@ -47,10 +47,10 @@ internal static class DeleteClusterCommand
             Confirm(cluster);
         }
 
-        using (await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false))
+        using (await HsmChanges.BeginAsync(layout, cancel))
         {
             RequireSame(layout, cluster, hsms);
-            await new ClusterDeletion(layout).RunAsync(cluster, cancel).ConfigureAwait(false);
+            await new ClusterDeletion(layout).RunAsync(cluster, cancel);
         }
 
         Screen.Done($"{cluster.Cluster} is deleted");
@@ -128,8 +128,8 @@ internal static class DeleteClusterCommand
     // The KMS that has a custom key store in this cluster may belong to another deployment. So this asks the cluster itself.
     private static async Task TellKeyStoreAsync(ClusterControl clusters, DeployedCluster cluster, CancellationToken cancel)
     {
-        await using var users = await ClusterUsers.AnonymousAsync(clusters, cluster, cancel).ConfigureAwait(false);
-        if ((await users.ListAsync(cancel).ConfigureAwait(false)).Any(user => user.Name == "kmsuser"))
+        await using var users = await ClusterUsers.AnonymousAsync(clusters, cluster, cancel);
+        if ((await users.ListAsync(cancel)).Any(user => user.Name == "kmsuser"))
         {
             Screen.Warning(
                 "It has the user kmsuser, so a KMS may have a custom key store in it: nothing that is encrypted under a key of that store can be read without it."

@@ -95,9 +95,9 @@ internal static class HostCommand
         var layout = parsed.Layout();
         var id = ClusterId.Parse(parsed.GetValue(Cluster)!);
         var root = parsed.GetValue(HsmMembersCommand.RootOfTrust);
-        using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
+        using var turn = await HsmChanges.BeginAsync(layout, cancel);
         var cluster = new ClusterControl(layout).Adopt(id.Value, DeployedCluster.UnknownMode);
-        var hsm = await new HsmJoining(layout, cluster, layout.Ceremony, default).FindBegunAsync(cancel).ConfigureAwait(false);
+        var hsm = await new HsmJoining(layout, cluster, layout.Ceremony, default).FindBegunAsync(cancel);
         if (hsm is null)
         {
             var address = parsed.GetValue(AddressOption.Address)
@@ -110,7 +110,7 @@ internal static class HostCommand
                 Id = parsed.GetValue(Hsm) is { } chosen ? HsmId.Parse(chosen) : null,
                 Options = NewHsmOptions.Given(parsed),
             };
-            hsm = await new HsmCreation(layout, Supervision.HsmCommand.CreateAsync).RunAsync(cluster, wanted, cancel).ConfigureAwait(false);
+            hsm = await new HsmCreation(layout, Supervision.HsmCommand.CreateAsync).RunAsync(cluster, wanted, cancel);
         }
 
         if (root is not null && root != hsm.RootOfTrust)
@@ -129,10 +129,9 @@ internal static class HostCommand
                 hsm,
                 OwnCommand.In(layout, "host enroll", ["--cluster", id.Value, .. root is null ? [] : new[] { "--root-of-trust", root }, .. target]),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         var file = parsed.GetValue(Out) ?? $"{hsm.Hsm}.application";
-        var sha256 = await new RemoteJoining(layout).ApplyAsync(hsm, root is not null, Path.GetFullPath(file), cancel).ConfigureAwait(false);
+        var sha256 = await new RemoteJoining(layout).ApplyAsync(hsm, root is not null, Path.GetFullPath(file), cancel);
         Screen.Done($"{hsm.Hsm} runs and applies to {id}: {file}");
         Screen.Line("Next, copy that file to a machine of the cluster, and there:");
         Screen.Command(OwnCommand.Elsewhere(layout.Root, "host admit", "--application", Path.GetFileName(file), "--sha256", sha256, "--as", "admin"));
@@ -155,8 +154,7 @@ internal static class HostCommand
 
             var file = parsed.GetValue(Out) ?? $"{HsmId.Parse(application.Hsm)}.admission";
             var sha256 = await new RemoteJoining(layout)
-                .AdmitAsync(application, ceremony, passphrase, [.. words], Path.GetFullPath(file), cancel)
-                .ConfigureAwait(false);
+                .AdmitAsync(application, ceremony, passphrase, [.. words], Path.GetFullPath(file), cancel);
             Screen.Done($"{application.Hsm}, which will serve on {application.Address}, is admitted to {application.Cluster}: {file}");
             Screen.Line("Next, copy that file to the HSM's machine, and there:");
             string[] given = ["--admission", Path.GetFileName(file), "--sha256", sha256];
@@ -181,23 +179,22 @@ internal static class HostCommand
     private static async Task<int> JoinAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
+        using var turn = await HsmChanges.BeginAsync(layout, cancel);
         var (cluster, hsm) = await new RemoteJoining(layout)
-            .JoinAsync(Path.GetFullPath(parsed.GetValue(Admission)!), parsed.GetValue(Sha256)!, cancel)
-            .ConfigureAwait(false);
+            .JoinAsync(Path.GetFullPath(parsed.GetValue(Admission)!), parsed.GetValue(Sha256)!, cancel);
         Screen.Done($"{hsm.Hsm} has joined {cluster.Cluster}; it serves on {hsm.Address} in zone {hsm.Zone}");
-        await ShellHint.ShowAsync(layout, cluster, cancel).ConfigureAwait(false);
+        await ShellHint.ShowAsync(layout, cluster, cancel);
         return 0;
     }
 
     private static async Task<int> LeaveAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
+        using var turn = await HsmChanges.BeginAsync(layout, cancel);
         var hsm = DeploymentFile.Read(layout).Hsms.FirstOrDefault(known => known.Hsm == parsed.GetValue(Hsm))
             ?? throw new RefusalException($"{layout.Root} has no HSM {parsed.GetValue(Hsm)}.", OwnCommand.In(layout, "status"));
         var file = parsed.GetValue(Out) ?? $"{hsm.Hsm}.receipt";
-        DurableFile.WriteOutput(Path.GetFullPath(file), (await new HsmMembership(layout).LeaveAsync(hsm, cancel).ConfigureAwait(false)).Span);
+        DurableFile.WriteOutput(Path.GetFullPath(file), (await new HsmMembership(layout).LeaveAsync(hsm, cancel)).Span);
         Screen.Done($"{hsm.Hsm} has destroyed its keys: {file}");
         Screen.Line("Next, copy that file to another machine of the cluster, and there:");
         Screen.Command(OwnCommand.Elsewhere(layout.Root, "hsm remove", "--hsm", hsm.Hsm, "--receipt", Path.GetFileName(file)));

@@ -23,7 +23,6 @@ internal static class HsmBirth
     /// <param name="layout">The deployment's directory, DIR.</param>
     /// <param name="hsm">The HSM to start.</param>
     /// <param name="again">The command that continues from here. It is shown if the HSM is still sealed.</param>
-    /// <param name="cancel">Stops waiting.</param>
     /// <param name="passphraseFile">A file whose first line is the HSM's passphrase. Null: the user is asked for the passphrase.</param>
     /// <param name="piped">What to do with a passphrase or shares on standard input.</param>
     /// <returns>The HSM's state in lower case, for example blank for a new HSM.</returns>
@@ -38,7 +37,7 @@ internal static class HsmBirth
         PipedSecret piped = PipedSecret.OnlyCreates
     )
     {
-        var state = await StartAsync(steps, layout, hsm, cancel).ConfigureAwait(false);
+        var state = await StartAsync(steps, layout, hsm, cancel);
         var secret = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? "passphrase" : "shares";
         var passphraseBytes = 0;
         if (state == "sealed" && (passphraseFile is not null || !Console.IsInputRedirected || piped != PipedSecret.OnlyCreates))
@@ -49,10 +48,10 @@ internal static class HsmBirth
             }
 
             string[] unseal = ["unseal", "--state", layout.Hsm(HsmId.Parse(hsm.Hsm))];
-            if (await HsmCommand.PeekAsync(unseal, takesPassphrase: true, passphraseFile, cancel).ConfigureAwait(false))
+            if (await HsmCommand.PeekAsync(unseal, takesPassphrase: true, passphraseFile, cancel))
             {
                 passphraseBytes = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) && PipedInput.LastPeek.Left > 0 ? PipedInput.LastPeek.Read : 0;
-                state = await StartAsync(steps, layout, hsm, cancel).ConfigureAwait(false);
+                state = await StartAsync(steps, layout, hsm, cancel);
             }
         }
 
@@ -67,7 +66,7 @@ internal static class HsmBirth
 
     private static async Task<string> StartAsync(BirthSteps steps, Layout layout, HsmRecord hsm, CancellationToken cancel)
     {
-        var status = await steps.StartAsync(hsm, cancel).ConfigureAwait(false);
+        var status = await steps.StartAsync(hsm, cancel);
         return status.State is "down" or "failed"
             ? throw new RefusalException($"{hsm.Hsm} is {status.State}: {status.Cause}", NextCommand.For(layout.Root, status))
             : status.State;

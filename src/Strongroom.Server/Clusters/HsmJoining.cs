@@ -26,7 +26,7 @@ internal sealed class HsmJoining(Layout layout, DeployedCluster cluster, string 
     /// <summary>Returns an HSM that was created for the cluster but has not joined it. Returns null if there is none.</summary>
     public async Task<HsmRecord?> FindBegunAsync(CancellationToken cancel)
     {
-        var status = await new StatusReader(layout).ReadAsync(cancel).ConfigureAwait(false);
+        var status = await new StatusReader(layout).ReadAsync(cancel);
         var blank = status
             .Hsms.Where(hsm => hsm.State == "blank" || (hsm.State == "sealed" && !layout.HasJoined(HsmId.Parse(hsm.Hsm))))
             .Select(hsm => hsm.Hsm)
@@ -37,25 +37,23 @@ internal sealed class HsmJoining(Layout layout, DeployedCluster cluster, string 
     /// <param name="wanted">The properties of the new HSM.</param>
     /// <param name="words">Names and passwords of the admins who approve this. Empty if the cluster's setting auto-join is on.</param>
     /// <param name="again">The command that continues from here, for messages.</param>
-    /// <param name="cancel">Stops waiting.</param>
     public async Task<HsmRecord> RunAsync(NewHsm wanted, WireAdminWord[] words, string again, CancellationToken cancel)
     {
         var steps = HsmBirth.Steps(layout, PassphraseFile);
-        var hsm = await FindBegunAsync(cancel).ConfigureAwait(false)
-            ?? await HsmBirth.Creation(layout, PassphraseFile).RunAsync(cluster, wanted, cancel).ConfigureAwait(false);
-        await HsmBirth.StartAsync(steps, layout, hsm, again, cancel, PassphraseFile, PipedSecret.Unseals).ConfigureAwait(false); // may ask for a passphrase
+        var hsm = await FindBegunAsync(cancel)
+            ?? await HsmBirth.Creation(layout, PassphraseFile).RunAsync(cluster, wanted, cancel);
+        await HsmBirth.StartAsync(steps, layout, hsm, again, cancel, PassphraseFile, PipedSecret.Unseals); // may ask for a passphrase
         await Screen
             .StepAsync(
                 $"{hsm.Hsm} joins {cluster.Cluster}",
                 async () =>
                 {
-                    await steps.CertifyAsync(hsm, ceremony, passphrase, cancel).ConfigureAwait(false);
-                    await new HsmMembership(layout).JoinAsync(cluster, hsm, ceremony, words, cancel).ConfigureAwait(false);
+                    await steps.CertifyAsync(hsm, ceremony, passphrase, cancel);
+                    await new HsmMembership(layout).JoinAsync(cluster, hsm, ceremony, words, cancel);
                     return hsm;
                 },
                 joined => $"{joined.Hsm} has joined {cluster.Cluster}; it runs on {joined.Address} in zone {joined.Zone}"
-            )
-            .ConfigureAwait(false);
+            );
         return hsm;
     }
 }

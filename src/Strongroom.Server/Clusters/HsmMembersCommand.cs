@@ -98,7 +98,7 @@ internal static class HsmMembersCommand
                 AdminWordsInput.Read(parsed, words, "to admit the HSM");
             }
 
-            using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
+            using var turn = await HsmChanges.BeginAsync(layout, cancel);
             var clusters = new ClusterControl(layout);
             var cluster = clusters.Find(parsed.GetValue(ClusterCommand.Cluster));
             var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, parsed.GetValue(AddressOption.Address))
@@ -115,7 +115,7 @@ internal static class HsmMembersCommand
             var again = OwnCommand.In(layout, "hsm add", ["--cluster", cluster.Cluster, .. RootsOption.Again(parsed)]);
             try
             {
-                await new HsmJoining(layout, cluster, ceremony, passphrase).RunAsync(wanted, [.. words], again, cancel).ConfigureAwait(false);
+                await new HsmJoining(layout, cluster, ceremony, passphrase).RunAsync(wanted, [.. words], again, cancel);
             }
             catch (Client.HsmRefusedException refusal) when (words.Count == 0 && refusal.Rv == Ckr.FunctionRejected)
             {
@@ -143,17 +143,17 @@ internal static class HsmMembersCommand
         try
         {
             AdminWordsInput.Read(parsed, words, $"to take out {id}");
-            using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
+            using var turn = await HsmChanges.BeginAsync(layout, cancel);
             var clusters = new ClusterControl(layout);
             var cluster = clusters.Find(parsed.GetValue(ClusterCommand.Cluster));
-            var epoch = await EpochAsync(layout, cluster, cancel).ConfigureAwait(false);
+            var epoch = await EpochAsync(layout, cluster, cancel);
             if (clusters.Hsms(cluster).FirstOrDefault(known => known.Hsm == id) is not { } hsm)
             {
-                await RemoveRemoteAsync(parsed, cluster, id, epoch, [.. words], cancel).ConfigureAwait(false);
+                await RemoveRemoteAsync(parsed, cluster, id, epoch, [.. words], cancel);
                 return 0;
             }
 
-            var removal = await new HsmMembership(layout).RemoveAsync(cluster, hsm, [.. words], cancel).ConfigureAwait(false);
+            var removal = await new HsmMembership(layout).RemoveAsync(cluster, hsm, [.. words], cancel);
             Screen.Done(
                 removal switch
                 {
@@ -164,7 +164,7 @@ internal static class HsmMembersCommand
             );
             if (removal != Removal.NeverJoined)
             {
-                await ShowEpochAsync(layout, cluster, epoch, cancel).ConfigureAwait(false);
+                await ShowEpochAsync(layout, cluster, epoch, cancel);
                 Screen.Line($"The audit logs of removed HSMs are in {Path.GetDirectoryName(layout.LostAudit(HsmId.Parse(id)))}.");
             }
 
@@ -186,11 +186,10 @@ internal static class HsmMembersCommand
     )
     {
         var layout = parsed.Layout();
-        var receipt = parsed.GetValue(Receipt) is { } file ? await File.ReadAllBytesAsync(file, cancel).ConfigureAwait(false) : null;
-        var wasMember = (await new ClusterControl(layout).DescribeAsync(cluster, cancel).ConfigureAwait(false)).Hsms.Any(hsm => hsm.Hsm == id);
+        var receipt = parsed.GetValue(Receipt) is { } file ? await File.ReadAllBytesAsync(file, cancel) : null;
+        var wasMember = (await new ClusterControl(layout).DescribeAsync(cluster, cancel)).Hsms.Any(hsm => hsm.Hsm == id);
         await new HsmMembership(layout)
-            .RemoveRemoteAsync(cluster, id, receipt is null ? null : () => Task.FromResult<ReadOnlyMemory<byte>>(receipt), words, cancel)
-            .ConfigureAwait(false);
+            .RemoveRemoteAsync(cluster, id, receipt is null ? null : () => Task.FromResult<ReadOnlyMemory<byte>>(receipt), words, cancel);
         if (!wasMember)
         {
             Screen.Done($"{id} was removed from {cluster.Cluster} before");
@@ -198,20 +197,20 @@ internal static class HsmMembersCommand
         }
 
         Screen.Done(receipt is null ? $"{id} is removed; it is on another machine, {NotErased}" : $"{id} has destroyed its keys and is removed");
-        await ShowEpochAsync(layout, cluster, epoch, cancel).ConfigureAwait(false);
+        await ShowEpochAsync(layout, cluster, epoch, cancel);
         Screen.Line("On the HSM's machine, run `strongroom cluster delete` to delete its files. Its audit log is kept there.");
-        await LeftKmsServers.ShowAsync(layout, cluster, id, words[0], cancel).ConfigureAwait(false);
+        await LeftKmsServers.ShowAsync(layout, cluster, id, words[0], cancel);
     }
 
     private static async Task ShowEpochAsync(Layout layout, DeployedCluster cluster, ulong before, CancellationToken cancel) =>
         Screen.Line(
-            await EpochAsync(layout, cluster, cancel).ConfigureAwait(false) is var epoch && epoch > before
+            await EpochAsync(layout, cluster, cancel) is var epoch && epoch > before
                 ? $"The cluster has begun epoch {epoch} with a new cluster key."
                 : "This run has begun no new epoch. Either an interrupted run has done so, or the other HSMs run an older version: docs/upgrading.md"
         );
 
     private static async Task<ulong> EpochAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel) =>
-        (await new StatusReader(layout).ReadHsmsAsync(cancel).ConfigureAwait(false))
+        (await new StatusReader(layout).ReadHsmsAsync(cancel))
             .Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)
             .Select(hsm => hsm.Epoch)
             .DefaultIfEmpty()
@@ -220,7 +219,7 @@ internal static class HsmMembersCommand
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {
         var clusters = new ClusterControl(parsed.Layout());
-        var described = await clusters.DescribeAsync(clusters.Find(parsed.GetValue(ClusterCommand.Cluster)), cancel).ConfigureAwait(false);
+        var described = await clusters.DescribeAsync(clusters.Find(parsed.GetValue(ClusterCommand.Cluster)), cancel);
         if (parsed.GetValue(CommandLineOptions.Json))
         {
             Screen.Line(JsonSerializer.Serialize(described.Hsms, PrintedJson.Default.HsmDescriptionArray));

@@ -26,18 +26,17 @@ internal sealed class OwnCluster(Layout layout)
             }
 
             PrivateFile.Write(Marker, cluster.Cluster);
-            _code.Keep((await _clusters.BearAsync(cluster, CancellationToken.None).ConfigureAwait(false)).ActivationCode);
+            _code.Keep((await _clusters.BearAsync(cluster, CancellationToken.None)).ActivationCode);
             File.Delete(Marker);
         });
 
     /// <summary>Deletes the cluster and its HSM if <see cref="CreateAsync"/> began but did not store the code. Such a cluster has no users or keys.</summary>
     /// <param name="cluster">The cluster that the command continues with.</param>
     /// <param name="state">The state of its first HSM. An HSM that is still creating the cluster is blank.</param>
-    /// <param name="cancel">Stops waiting.</param>
     /// <returns>Whether the cluster was deleted.</returns>
     public async Task<bool> DeleteIfUnfinishedAsync(DeployedCluster cluster, string state, CancellationToken cancel)
     {
-        if (!File.Exists(Marker) || await File.ReadAllTextAsync(Marker, cancel).ConfigureAwait(false) != cluster.Cluster)
+        if (!File.Exists(Marker) || await File.ReadAllTextAsync(Marker, cancel) != cluster.Cluster)
         {
             return false;
         }
@@ -52,7 +51,7 @@ internal sealed class OwnCluster(Layout layout)
         if (
             state is not ("blank" or "uninitialized")
             || DeploymentFile.Read(layout) is not { Clusters.Length: 1, Hsms.Length: 1 }
-            || (await _clusters.GetCertificatesAsync(cluster, cancel).ConfigureAwait(false)) is not { ClusterCertificate: "", TrustAnchor: "" }
+            || (await _clusters.GetCertificatesAsync(cluster, cancel)) is not { ClusterCertificate: "", TrustAnchor: "" }
         )
         {
             return false;
@@ -61,7 +60,7 @@ internal sealed class OwnCluster(Layout layout)
         Screen.Note(
             $"An earlier run ended while it created {cluster.Cluster}. That cluster has no users or keys, so a new cluster with a new HSM replaces it."
         );
-        await new ClusterDeletion(layout).RunAsync(cluster, cancel).ConfigureAwait(false);
+        await new ClusterDeletion(layout).RunAsync(cluster, cancel);
         File.Delete(Marker);
         return true;
     }

@@ -46,7 +46,7 @@ internal static class PoolCommands
                     parsed.GetValue(Key)!
                 );
                 var hosts = new PoolHosts(parsed.Layout());
-                await hosts.AddAsync(host, cancel).ConfigureAwait(false);
+                await hosts.AddAsync(host, cancel);
                 Screen.Done($"HSMs in zone {host.Zone} are made on {host.Address}");
                 foreach (var cluster in hosts.Attended)
                 {

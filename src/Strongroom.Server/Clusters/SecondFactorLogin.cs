@@ -23,7 +23,6 @@ internal static class SecondFactorLogin
     /// <param name="parsed">The command line.</param>
     /// <param name="user">The user who signs.</param>
     /// <param name="challenge">The bytes to sign.</param>
-    /// <param name="cancel">Stops waiting.</param>
     public static async Task<ReadOnlyMemory<byte>> SignAsync(ParseResult parsed, string user, ReadOnlyMemory<byte> challenge, CancellationToken cancel)
     {
         if (parsed.GetValue(Token) is not { } file)
@@ -31,15 +30,14 @@ internal static class SecondFactorLogin
             throw new RefusalException($"{user} has a second factor. To get a file to sign, run:", OwnCommand.Again(parsed, Token.Name, UsualFile));
         }
 
-        await QuorumTokenFile.WriteAsync(file, QuorumTokenFile.Unsigned(challenge), cancel).ConfigureAwait(false);
+        await QuorumTokenFile.WriteAsync(file, QuorumTokenFile.Unsigned(challenge), cancel);
         ReadOnlyMemory<byte> signature = default;
         await SignedFile
             .AwaitAsync($"{user} must sign for the second factor", file, user, "the file was signed", () =>
             {
                 signature = QuorumTokenFile.Bytes(QuorumTokenFile.Only(QuorumTokenFile.Read(file), file), "signed", file);
                 return signature.IsEmpty ? throw new InvalidDataException($"{file} is not signed yet: its member \"signed\" is empty.") : Task.CompletedTask;
-            })
-            .ConfigureAwait(false);
+            });
         return signature;
     }
 }

@@ -37,18 +37,18 @@ internal static class SetAddressCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
+        using var turn = await HsmChanges.BeginAsync(layout, cancel);
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(parsed.GetValue(ClusterCommand.Cluster));
         var hsm = Find(clusters.Hsms(cluster), cluster, parsed.GetValue(Hsm), OwnCommand.In(layout, "hsm list", "--cluster", cluster.Cluster));
         var address = parsed.GetValue(Address)!;
         var addresses = new HsmAddresses(layout);
-        var status = await new StatusReader(layout).ReadHsmsAsync(cancel).ConfigureAwait(false);
+        var status = await new StatusReader(layout).ReadHsmsAsync(cancel);
         var seen = status.Hsms.Single(one => one.Hsm == hsm.Hsm);
         var runs = status.SupervisorPid != 0 || seen.State != "down";
         if (runs && seen.Address != address.ToString())
         {
-            await RestartCommand.RequireOthersAsync(layout, cluster, hsm, cancel).ConfigureAwait(false);
+            await RestartCommand.RequireOthersAsync(layout, cluster, hsm, cancel);
         }
 
         addresses.Set(hsm, address);
@@ -67,10 +67,10 @@ internal static class SetAddressCommand
             return 0;
         }
 
-        var exitCode = await RestartCommand.StartAnewAsync(layout, cluster, hsm, cancel).ConfigureAwait(false);
+        var exitCode = await RestartCommand.StartAnewAsync(layout, cluster, hsm, cancel);
         if (exitCode == 0 && !IPAddress.IsLoopback(address))
         {
-            var all = string.Join(' ', (await clusters.DescribeAsync(cluster, cancel).ConfigureAwait(false)).Hsms.Select(one => one.Address));
+            var all = string.Join(' ', (await clusters.DescribeAsync(cluster, cancel)).Hsms.Select(one => one.Address));
             Screen.Line("The clients of this machine know the new address. On other machines, configure them:");
             Screen.Command($"configure-cli -a {all}");
             Screen.Command($"configure-pkcs11 -a {all}");

@@ -48,7 +48,7 @@ internal static class SetRootOfTrustCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
+        using var turn = await HsmChanges.BeginAsync(layout, cancel);
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(parsed.GetValue(ClusterCommand.Cluster));
         var wanted = parsed.GetValue(Hsm) is { } id ? HsmId.Parse(id).Value : null;
@@ -61,7 +61,7 @@ internal static class SetRootOfTrustCommand
             );
         }
 
-        var status = await new StatusReader(layout).ReadHsmsAsync(cancel).ConfigureAwait(false);
+        var status = await new StatusReader(layout).ReadHsmsAsync(cancel);
         foreach (var hsm in hsms)
         {
             RequireReady(layout, status.Hsms.Single(seen => seen.Hsm == hsm.Hsm));
@@ -75,7 +75,7 @@ internal static class SetRootOfTrustCommand
         ];
         foreach (var hsm in hsms)
         {
-            await ChangeAsync(layout, hsm, options, cancel).ConfigureAwait(false);
+            await ChangeAsync(layout, hsm, options, cancel);
         }
 
         if (clusters.Hsms(cluster).Any(hsm => RootsOfTrust.HasPassphrase(hsm.RootOfTrust)))
@@ -113,7 +113,7 @@ internal static class SetRootOfTrustCommand
     {
         Screen.Note($"{hsm.Hsm} of {hsm.Cluster}");
         string[] arguments = ["set-root-of-trust", "--state", layout.Hsm(HsmId.Parse(hsm.Hsm)), .. options];
-        var isChanged = await HsmCommand.RunAsync(arguments, takesPassphrase: true, cancel).ConfigureAwait(false);
+        var isChanged = await HsmCommand.RunAsync(arguments, takesPassphrase: true, cancel);
         RootsOfTrust.Follow(layout, hsm); // Also after a refusal, because an earlier run may have been interrupted here.
         if (!isChanged)
         {

@@ -26,7 +26,7 @@ internal static class SignedFile
 
             try
             {
-                await take().ConfigureAwait(false);
+                await take();
                 return;
             }
             catch (Exception notYet) when (notYet is HsmRefusedException or InvalidDataException)

@@ -69,7 +69,7 @@ internal static class UserCommands
 
     private static async Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await using var users = await LoginAsync(parsed, cancel).ConfigureAwait(false);
+        await using var users = await LoginAsync(parsed, cancel);
         var (name, role) = (parsed.GetValue(Name)!, parsed.GetValue(UserRole)!);
         var password = SecretInput.Read(parsed.GetValue(PasswordFile), $"New password of {name}", confirm: true);
         await ApprovalPrompt
@@ -79,15 +79,14 @@ internal static class UserCommands
                 new ApprovedChange(ApprovedOperation.CreateUser, name, RoleName.Parse(role)),
                 () => users.CreateAsync(name, RoleName.Parse(role), password, cancel),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         Screen.Done($"created the {role} {name}");
         return 0;
     }
 
     private static async Task<int> DeleteAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await using var users = await LoginAsync(parsed, cancel).ConfigureAwait(false);
+        await using var users = await LoginAsync(parsed, cancel);
         var (name, role) = (parsed.GetValue(Name)!, parsed.GetValue(UserRole)!);
         if (parsed.GetValue(NewOwner) is not { } newOwner)
         {
@@ -98,8 +97,7 @@ internal static class UserCommands
                     new ApprovedChange(ApprovedOperation.DeleteUser, name, RoleName.Parse(role)),
                     () => users.DeleteAsync(name, RoleName.Parse(role), cancel),
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
             Screen.Done($"deleted the {role} {name}");
             return 0;
         }
@@ -115,17 +113,16 @@ internal static class UserCommands
                 parsed,
                 users.Approvals,
                 new ApprovedChange(ApprovedOperation.DeleteKeyOwner, $"{name} {newOwner}", Role.CryptoUser),
-                async () => given = await users.DeleteAsync(name, newOwner, cancel).ConfigureAwait(false),
+                async () => given = await users.DeleteAsync(name, newOwner, cancel),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         Screen.Done($"deleted the {role} {name}; {newOwner} has got {given} keys and other objects");
         return 0;
     }
 
     private static async Task<int> ChangePasswordAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await using var users = await LoginAsync(parsed, cancel).ConfigureAwait(false);
+        await using var users = await LoginAsync(parsed, cancel);
         var (name, role) = (parsed.GetValue(Name)!, parsed.GetValue(UserRole)!);
         var password = SecretInput.Read(parsed.GetValue(PasswordFile), $"New password of {name}", confirm: true);
         await ApprovalPrompt
@@ -135,8 +132,7 @@ internal static class UserCommands
                 new ApprovedChange(ApprovedOperation.ChangePassword, name, RoleName.Parse(role)),
                 () => users.ChangePasswordAsync(name, RoleName.Parse(role), password, cancel),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         Screen.Done($"changed the password of the {role} {name}; its logins have ended");
         return 0;
     }
@@ -145,9 +141,8 @@ internal static class UserCommands
     {
         var clusters = new ClusterControl(parsed.Layout());
         await using var users = await ClusterUsers
-            .AnonymousAsync(clusters, clusters.Find(parsed.GetValue(ClusterCommand.Cluster)), cancel)
-            .ConfigureAwait(false);
-        var list = await users.ListAsync(cancel).ConfigureAwait(false);
+            .AnonymousAsync(clusters, clusters.Find(parsed.GetValue(ClusterCommand.Cluster)), cancel);
+        var list = await users.ListAsync(cancel);
         if (parsed.GetValue(CommandLineOptions.Json))
         {
             Screen.Line(JsonSerializer.Serialize(list, PrintedJson.Default.UserDescriptionArray));
@@ -164,7 +159,7 @@ internal static class UserCommands
     }
 
     private static async Task<ClusterUsers> LoginAsync(ParseResult parsed, CancellationToken cancel) =>
-        new(await Actor.LoginAsync(parsed, RoleName.Parse(parsed.GetValue(AsRole)!), cancel).ConfigureAwait(false));
+        new(await Actor.LoginAsync(parsed, RoleName.Parse(parsed.GetValue(AsRole)!), cancel));
 
     private static Option<string> MakeRole(string name, string description, string usual) =>
         new Option<string>(name)

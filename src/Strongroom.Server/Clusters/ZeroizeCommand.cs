@@ -58,7 +58,6 @@ internal static class ZeroizeCommand
         if (
             !await HsmCommand
                 .RunAsync(["zeroize", "--state", layout.Hsm(id), "--hsm", id.Value, .. reason], takesPassphrase: false, cancel)
-                .ConfigureAwait(false)
         )
         {
             throw new RefusalException($"The zeroization of {id} is not complete; the line above says why.", "Remove the cause, and repeat the command.");

@@ -96,8 +96,8 @@ internal static class EndpointCommand
         }
 
         new EndpointSetup(layout, TimeProvider.System).Run(address, parsed.GetValue(Port), region, parsed.GetValue(PlainHttp), NamesIn(parsed));
-        await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
-        await EndpointStart.ShowAsync(layout, cancel).ConfigureAwait(false);
+        await new SupervisorControl(layout).StartAsync(cancel);
+        await EndpointStart.ShowAsync(layout, cancel);
         Screen.Line("Next:");
         Screen.Command($". {ControlPlane.Deployment.ShellEnvironment.Quote(layout.EnvironmentFile)}");
         Screen.Command("aws sts get-caller-identity");
@@ -115,7 +115,7 @@ internal static class EndpointCommand
         var authority = new EndpointFiles(layout).Authority;
         var trustedUntil = CertificateDates.OfChain(authority);
         var record = new EndpointSetup(layout, TimeProvider.System).Certify(NamesIn(parsed));
-        await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
+        await new SupervisorControl(layout).StartAsync(cancel);
         Screen.Done($"the endpoint has a new certificate for {string.Join(", ", record.AllNames.Prepend(record.Address))}");
         Screen.Line($"Clients verify it with {authority}.");
         if (CertificateDates.OfChain(authority) != trustedUntil)

@@ -13,9 +13,9 @@ internal static class EndpointStart
 
     public static async Task ShowAsync(Layout layout, CancellationToken cancel)
     {
-        for (var patience = new Patience(Within); ; await patience.PauseAsync(cancel).ConfigureAwait(false))
+        for (var patience = new Patience(Within); ; await patience.PauseAsync(cancel))
         {
-            switch (await new StatusReader(layout).ReadEndpointAsync(cancel).ConfigureAwait(false))
+            switch (await new StatusReader(layout).ReadEndpointAsync(cancel))
             {
                 case null:
                     return;

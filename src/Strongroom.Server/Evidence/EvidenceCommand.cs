@@ -67,12 +67,12 @@ internal static class EvidenceCommand
             .. StoredLog.OfRemovedHsms(layout, cluster),
         ];
         using var folder = new EvidenceFolder(parsed.GetValue(Out)!);
-        await using var admin = await Actor.LoginAdminAsync(parsed, cancel).ConfigureAwait(false);
+        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
 
         // The logs are copied last, so that they contain the creation of every key and user that was seen.
         var gaps = new List<string>();
-        var state = await PresentState.ReadAsync(admin, cluster, kms, gaps, cancel).ConfigureAwait(false);
-        var logs = await LogCopies.GatherAsync(admin, state.Hsms, stored, folder.Draft, gaps, cancel).ConfigureAwait(false);
+        var state = await PresentState.ReadAsync(admin, cluster, kms, gaps, cancel);
+        var logs = await LogCopies.GatherAsync(admin, state.Hsms, stored, folder.Draft, gaps, cancel);
         var seal = EvidenceSeal.Find(admin, logs);
         if (seal is null)
         {

@@ -71,7 +71,7 @@ internal static class PolicyCommands
     private static async Task<int> PutAsync(ParseResult parsed, CancellationToken cancel)
     {
         var (name, file) = (parsed.GetValue(Name)!, parsed.GetValue(Document)!);
-        var document = await PolicyFile.ReadAsync(file, cancel).ConfigureAwait(false);
+        var document = await PolicyFile.ReadAsync(file, cancel);
         IamCommand.Change(parsed, record =>
             PolicyOwner.Change(parsed, record, policies => IdentityChanges.Add(policies, new UserPolicy(name, document), PolicyOwner.NameOf(parsed)))
         );

@@ -31,7 +31,7 @@ internal static class PolicyFile
             throw new RefusalException($"{file} is too long for a policy, which has at most {Policy.LongestDocument} characters.");
         }
 
-        var text = await SavedText.ReadFileAsync(file, cancel).ConfigureAwait(false);
+        var text = await SavedText.ReadFileAsync(file, cancel);
         try
         {
             var document = SavedJson.ParseNode(text);

@@ -97,7 +97,7 @@ internal static class RoleCommands
 
     private static async Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (name, trust) = (parsed.GetValue(Role)!, await PolicyFile.ReadAsync(parsed.GetValue(Trust)!, cancel).ConfigureAwait(false));
+        var (name, trust) = (parsed.GetValue(Role)!, await PolicyFile.ReadAsync(parsed.GetValue(Trust)!, cancel));
         var (account, seconds) = (parsed.GetValue(IamCommand.Account), parsed.GetValue(Longest));
         var role = Change(parsed, record =>
             record.WithRole(record.Account(account), name, trust, seconds, TimeProvider.System.GetUtcNow(), parsed.GetValue(IamCommand.Path)!)
@@ -114,7 +114,7 @@ internal static class RoleCommands
             throw new RefusalException("Nothing would change: give --trust, --longest-session or both.");
         }
 
-        var trust = file is null ? null : await PolicyFile.ReadAsync(file, cancel).ConfigureAwait(false);
+        var trust = file is null ? null : await PolicyFile.ReadAsync(file, cancel);
         var role = Change(parsed, record =>
             record.WithTrust(record.FindRole(record.Account(parsed.GetValue(IamCommand.Account)), parsed.GetValue(Role)!), trust, longest)
         );

@@ -43,7 +43,7 @@ internal sealed class ClusterAdmins(ClusterControl clusters, DeployedCluster clu
     /// <summary>Returns the names and passwords of as many admins as must approve a new HSM.</summary>
     public async Task<WireAdminWord[]> WordsAsync(HsmClient client, CancellationToken cancel)
     {
-        var needed = (int)Math.Max(1, (await client.GetQuorumSettingsAsync(cancel).ConfigureAwait(false)).Cluster);
+        var needed = (int)Math.Max(1, (await client.GetQuorumSettingsAsync(cancel)).Cluster);
         return [.. answers.Admins!.Take(needed).Select(admin => new WireAdminWord(admin, Password(admin, isNew: false), null))];
     }
 
@@ -52,10 +52,9 @@ internal sealed class ClusterAdmins(ClusterControl clusters, DeployedCluster clu
     /// <param name="service">The quorum service that the change belongs to.</param>
     /// <param name="change">What the admins approve. Null: any one change of the service.</param>
     /// <param name="operation">Makes the change.</param>
-    /// <param name="cancel">Stops waiting.</param>
     public async Task ChangeAsync(HsmClient client, QuorumService service, ApprovedChange? change, Func<Task> operation, CancellationToken cancel)
     {
-        var settings = await client.GetQuorumSettingsAsync(cancel).ConfigureAwait(false);
+        var settings = await client.GetQuorumSettingsAsync(cancel);
         var needed = (int)(
             service switch
             {
@@ -67,26 +66,25 @@ internal sealed class ClusterAdmins(ClusterControl clusters, DeployedCluster clu
         if (needed > 1)
         {
             var data = change is null
-                ? await client.GenerateQuorumTokenAsync(service, key: null, cancel).ConfigureAwait(false)
-                : await client.GenerateQuorumTokenAsync(change.Operation, change.Target, change.Role, cancel).ConfigureAwait(false);
+                ? await client.GenerateQuorumTokenAsync(service, key: null, cancel)
+                : await client.GenerateQuorumTokenAsync(change.Operation, change.Target, change.Role, cancel);
             var token = SHA256.HashData(data.Span);
             await client
                 .ApproveQuorumTokenAsync(
                     data,
                     [.. answers.Admins!.Take(needed).Select(admin => new WireApproval(admin, (ulong)Role.Admin, Key(admin).Sign(token)))],
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
         }
 
-        await operation().ConfigureAwait(false);
+        await operation();
     }
 
     /// <summary>Registers a key for each admin who has not registered one. Creates the key if its file does not exist.</summary>
     public async Task RegisterKeysAsync(CancellationToken cancel)
     {
-        await using var anyone = await clusters.ConnectAsync(cluster, cancel).ConfigureAwait(false);
-        foreach (var user in await anyone.ListUsersAsync(cancel).ConfigureAwait(false))
+        await using var anyone = await clusters.ConnectAsync(cluster, cancel);
+        foreach (var user in await anyone.ListUsersAsync(cancel))
         {
             if (user.Role != (ulong)Role.Admin || user.Approves || !answers.Admins!.Contains(user.Name))
             {
@@ -98,10 +96,10 @@ internal sealed class ClusterAdmins(ClusterControl clusters, DeployedCluster clu
                 KeyFile.Create(KeyFileOf(user.Name), Password(user.Name, isNew: false));
             }
 
-            await using var admin = await LoginAsync(user.Name, cancel).ConfigureAwait(false);
-            var challenge = await admin.BeginQuorumRegistrationAsync(cancel).ConfigureAwait(false);
+            await using var admin = await LoginAsync(user.Name, cancel);
+            var challenge = await admin.BeginQuorumRegistrationAsync(cancel);
             var key = Key(user.Name);
-            await admin.RegisterQuorumKeyAsync(key.PublicKey, challenge, key.Sign(SHA256.HashData(challenge.Span)), cancel).ConfigureAwait(false);
+            await admin.RegisterQuorumKeyAsync(key.PublicKey, challenge, key.Sign(SHA256.HashData(challenge.Span)), cancel);
             Screen.Done($"{user.Name} signs approvals with {KeyFileOf(user.Name)}");
         }
     }
@@ -112,7 +110,7 @@ internal sealed class ClusterAdmins(ClusterControl clusters, DeployedCluster clu
         // The number for changes of the requirement itself is set first, because it limits the other numbers.
         foreach (var service in (QuorumService[])[QuorumService.Quorum, QuorumService.User, QuorumService.Cluster])
         {
-            var settings = await client.GetQuorumSettingsAsync(cancel).ConfigureAwait(false);
+            var settings = await client.GetQuorumSettingsAsync(cancel);
             var now = service switch
             {
                 QuorumService.Quorum => settings.Quorum,
@@ -127,8 +125,7 @@ internal sealed class ClusterAdmins(ClusterControl clusters, DeployedCluster clu
                         change: null,
                         () => client.SetQuorumValueAsync(service, (ulong)answers.Approvals, cancel),
                         cancel
-                    )
-                    .ConfigureAwait(false);
+                    );
             }
         }
     }

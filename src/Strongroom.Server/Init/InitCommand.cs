@@ -68,10 +68,10 @@ internal static class InitCommand
             answers = Interview.Run(InitAnswers.Read(kept), _ => { });
         }
 
-        await new ProductionSetup(layout, answers, OwnCommand.In(layout, "init")).RunAsync(cancel).ConfigureAwait(false);
+        await new ProductionSetup(layout, answers, OwnCommand.In(layout, "init")).RunAsync(cancel);
         try
         {
-            await (ServiceHandOver.Follows ? Task.CompletedTask : BackUpAsync(layout, cancel)).ConfigureAwait(false);
+            await (ServiceHandOver.Follows ? Task.CompletedTask : BackUpAsync(layout, cancel));
         }
         finally
         {
@@ -88,8 +88,7 @@ internal static class InitCommand
         var cluster = DeploymentFile.Read(layout).Clusters[0];
         var region = new RegionFiles(layout).RegionOf(cluster);
         await Screen
-            .ProgressAsync("backing up", report => BackupCommand.StoreAsync(layout, cluster, region, withKms: true, report, cancel), BackupCommand.Describe)
-            .ConfigureAwait(false);
+            .ProgressAsync("backing up", report => BackupCommand.StoreAsync(layout, cluster, region, withKms: true, report, cancel), BackupCommand.Describe);
     }
 
     // The choice is stored with the answers. Otherwise a run that continues without the options would create the cluster in SQLite.

@@ -33,25 +33,25 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
 
     public async Task RunAsync(CancellationToken cancel)
     {
-        using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
+        using var turn = await HsmChanges.BeginAsync(layout, cancel);
         try
         {
             MakeRoots();
-            await StoreBackupsAsync(cancel).ConfigureAwait(false);
-            var (cluster, state) = await CreateClusterAsync(cancel).ConfigureAwait(false);
+            await StoreBackupsAsync(cancel);
+            var (cluster, state) = await CreateClusterAsync(cancel);
             if (state == "uninitialized")
             {
-                await InitializeAsync(cluster, cancel).ConfigureAwait(false);
+                await InitializeAsync(cluster, cancel);
                 state = "initialized";
             }
 
             using var admins = new ClusterAdmins(_clusters, cluster, answers);
             if (state == "initialized")
             {
-                await ActivateAsync(cluster, admins, cancel).ConfigureAwait(false);
+                await ActivateAsync(cluster, admins, cancel);
             }
 
-            await FinishAsync(cluster, admins, cancel).ConfigureAwait(false);
+            await FinishAsync(cluster, admins, cancel);
         }
         finally
         {
@@ -63,18 +63,18 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
             new ApplicationAccess(layout).CreateMissing(application);
         }
 
-        await EndpointStart.ShowAsync(layout, cancel).ConfigureAwait(false);
+        await EndpointStart.ShowAsync(layout, cancel);
 
         // The backup that follows can't copy the KMS's records while the KMS creates them.
-        await new Readiness(layout).StartAsync(cancel).ConfigureAwait(false);
+        await new Readiness(layout).StartAsync(cancel);
     }
 
     // The steps that need an admin. The admin's password is asked for only if a step is left to do.
     private async Task FinishAsync(DeployedCluster cluster, ClusterAdmins admins, CancellationToken cancel)
     {
-        await using var anyone = await _clusters.ConnectAsync(cluster, cancel).ConfigureAwait(false);
-        var users = await anyone.ListUsersAsync(cancel).ConfigureAwait(false);
-        var quorum = await anyone.GetQuorumSettingsAsync(cancel).ConfigureAwait(false);
+        await using var anyone = await _clusters.ConnectAsync(cluster, cancel);
+        var users = await anyone.ListUsersAsync(cancel);
+        var quorum = await anyone.GetQuorumSettingsAsync(cancel);
         string[] newAdmins = [.. answers.Admins!.Where(name => !users.Any(user => user.Name == name && user.Role == (ulong)Role.Admin))];
         string[] newApplications = [.. answers.Applications!.Where(name => !users.Any(user => user.Name == name && user.Role == (ulong)Role.CryptoUser))];
         var isKmsMissing = answers.Kms != InitAnswers.None && new KmsFiles(layout).Read() is null;
@@ -83,23 +83,23 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
             newAdmins.Length + newApplications.Length > 0
             || isKmsMissing
             || areApprovalsMissing
-            || await AreHsmsMissingAsync(cluster, cancel).ConfigureAwait(false)
+            || await AreHsmsMissingAsync(cluster, cancel)
         )
         {
-            await using var admin = await admins.LoginAsync(InitAnswers.FirstAdmin, cancel).ConfigureAwait(false);
-            await AddHsmsAsync(cluster, admins, admin, cancel).ConfigureAwait(false);
-            await CreateUsersAsync(admins, admin, newAdmins, newApplications, cancel).ConfigureAwait(false);
+            await using var admin = await admins.LoginAsync(InitAnswers.FirstAdmin, cancel);
+            await AddHsmsAsync(cluster, admins, admin, cancel);
+            await CreateUsersAsync(admins, admin, newAdmins, newApplications, cancel);
             if (isKmsMissing)
             {
-                await CreateKmsAsync(cluster, admins, admin, cancel).ConfigureAwait(false);
+                await CreateKmsAsync(cluster, admins, admin, cancel);
             }
 
-            await admins.RegisterKeysAsync(cancel).ConfigureAwait(false);
-            await admins.RequireApprovalsAsync(admin, cancel).ConfigureAwait(false);
+            await admins.RegisterKeysAsync(cancel);
+            await admins.RequireApprovalsAsync(admin, cancel);
             Screen.Done($"{answers.Approvals} of {answers.Admins!.Length} admins approve what changes users or the cluster");
         }
 
-        await ClientFiles.WriteMissingAsync(layout, cluster, cancel).ConfigureAwait(false);
+        await ClientFiles.WriteMissingAsync(layout, cluster, cancel);
         ClientFiles.FollowHsms(layout, cluster);
     }
 
@@ -126,7 +126,7 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
         var files = new RegionFiles(layout);
         if (files.Read(region) != record)
         {
-            await files.WriteAsync(region, record, BackupKeyFile(answers), cancel).ConfigureAwait(false);
+            await files.WriteAsync(region, record, BackupKeyFile(answers), cancel);
             Screen.Done($"daily backups will go to {record.Store}");
         }
     }
@@ -146,19 +146,18 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
                     Options = answers.ShareSet is { } set ? ["--share-set", set] : [],
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
-        var state = await HsmBirth.StartAsync(steps, layout, hsm, again, cancel, answers.HsmPassphraseFile).ConfigureAwait(false);
+            );
+        var state = await HsmBirth.StartAsync(steps, layout, hsm, again, cancel, answers.HsmPassphraseFile);
         var own = new OwnCluster(layout);
-        if (await own.DeleteIfUnfinishedAsync(cluster, state, cancel).ConfigureAwait(false))
+        if (await own.DeleteIfUnfinishedAsync(cluster, state, cancel))
         {
-            return await CreateClusterAsync(cancel).ConfigureAwait(false);
+            return await CreateClusterAsync(cancel);
         }
 
         if (state == "blank")
         {
-            await steps.CertifyAsync(hsm, answers.Ceremony!, CeremonyPassphrase(isNew: false), cancel).ConfigureAwait(false);
-            await own.CreateAsync(cluster).ConfigureAwait(false);
+            await steps.CertifyAsync(hsm, answers.Ceremony!, CeremonyPassphrase(isNew: false), cancel);
+            await own.CreateAsync(cluster);
             Screen.Done($"created {cluster.Cluster} in {hsm.Hsm}, which serves on {hsm.Address}");
             state = "uninitialized";
         }
@@ -166,7 +165,7 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
         // After a restart of the machine or an interrupted run, the other HSMs may be sealed too.
         foreach (var other in _clusters.Hsms(cluster).Where(other => other.Hsm != hsm.Hsm))
         {
-            await HsmBirth.StartAsync(steps, layout, other, again, cancel, answers.HsmPassphraseFile).ConfigureAwait(false);
+            await HsmBirth.StartAsync(steps, layout, other, again, cancel, answers.HsmPassphraseFile);
         }
 
         return (cluster, state);
@@ -174,9 +173,9 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
 
     private async Task InitializeAsync(DeployedCluster cluster, CancellationToken cancel)
     {
-        var request = (await _clusters.GetCertificatesAsync(cluster, cancel).ConfigureAwait(false)).ClusterCsr;
+        var request = (await _clusters.GetCertificatesAsync(cluster, cancel)).ClusterCsr;
         var (certificate, authority) = answers.Ca == InitAnswers.Elsewhere ? SignedElsewhere(request) : SignHere(request);
-        await _clusters.InitializeAsync(cluster, certificate, authority, cancel).ConfigureAwait(false);
+        await _clusters.InitializeAsync(cluster, certificate, authority, cancel);
         Screen.Done($"{cluster.Cluster} has a certificate of your CA");
     }
 
@@ -213,29 +212,28 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
     private async Task ActivateAsync(DeployedCluster cluster, ClusterAdmins admins, CancellationToken cancel)
     {
         var code = new ActivationCode(layout);
-        await _clusters.ActivateAsync(cluster, code.Read(cluster), admins.Password(InitAnswers.FirstAdmin, isNew: true), cancel).ConfigureAwait(false);
+        await _clusters.ActivateAsync(cluster, code.Read(cluster), admins.Password(InitAnswers.FirstAdmin, isNew: true), cancel);
         code.Delete();
         Screen.Done($"{cluster.Cluster} is active");
     }
 
     private async Task<bool> AreHsmsMissingAsync(DeployedCluster cluster, CancellationToken cancel) =>
         _clusters.Hsms(cluster).Length < answers.Hsms!.Length
-        || await new HsmJoining(layout, cluster, answers.Ceremony!, default).FindBegunAsync(cancel).ConfigureAwait(false) is not null;
+        || await new HsmJoining(layout, cluster, answers.Ceremony!, default).FindBegunAsync(cancel) is not null;
 
     private async Task AddHsmsAsync(DeployedCluster cluster, ClusterAdmins admins, HsmClient admin, CancellationToken cancel)
     {
-        while (await AreHsmsMissingAsync(cluster, cancel).ConfigureAwait(false))
+        while (await AreHsmsMissingAsync(cluster, cancel))
         {
             var at = Math.Min(_clusters.Hsms(cluster).Length, answers.Hsms!.Length - 1);
             var joining = new HsmJoining(layout, cluster, answers.Ceremony!, CeremonyPassphrase(isNew: false)) { PassphraseFile = answers.HsmPassphraseFile };
             await joining
                 .RunAsync(
                     new NewHsm(answers.RootOfTrust, ((char)('a' + (at % 3))).ToString(), answers.Ceremony!, Address(answers.Hsms[at])),
-                    await admins.WordsAsync(admin, cancel).ConfigureAwait(false),
+                    await admins.WordsAsync(admin, cancel),
                     again,
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
         }
     }
 
@@ -244,13 +242,13 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
         var applications = new Applications(layout);
         foreach (var name in newAdmins)
         {
-            await CreateAsync(name, Role.Admin, admins.Password(name, isNew: true)).ConfigureAwait(false);
+            await CreateAsync(name, Role.Admin, admins.Password(name, isNew: true));
             Screen.Done($"created the admin {name}");
         }
 
         foreach (var name in newApplications)
         {
-            await CreateAsync(name, Role.CryptoUser, applications.Password(name)).ConfigureAwait(false);
+            await CreateAsync(name, Role.CryptoUser, applications.Password(name));
             Screen.Done($"created the crypto-user {name}; {applications.EnvironmentOf(name)} has its PIN");
         }
 
@@ -268,7 +266,7 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
     {
         new EndpointSetup(layout, TimeProvider.System).Run(Address(answers.Kms!));
         var files = new KmsFiles(layout);
-        var name = await files.ServerNameAsync(cluster, admin, cancel).ConfigureAwait(false);
+        var name = await files.ServerNameAsync(cluster, admin, cancel);
         await admins
             .ChangeAsync(
                 admin,
@@ -276,9 +274,8 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
                 new ApprovedChange(ApprovedOperation.EnrolKmsServer, name),
                 () => files.CreateAsync(cluster, admin, cancel),
                 cancel
-            )
-            .ConfigureAwait(false);
-        await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
+            );
+        await new SupervisorControl(layout).StartAsync(cancel);
         Screen.Done($"the KMS makes its keys in {cluster.Cluster}");
     }
 

@@ -47,18 +47,18 @@ internal sealed class ServiceHandOver(Layout layout, string service)
             Screen.Done($"added to the service {service}: {setting}");
         }
 
-        await SystemctlAsync(["daemon-reload"], cancel).ConfigureAwait(false);
+        await SystemctlAsync(["daemon-reload"], cancel);
         if (before is not null && (added.Length > 0 || ServiceFolders.Check(layout).Any()))
         {
             // The next supervisor and its servers get the new sandbox. The HSMs continue to run.
-            await SystemctlAsync(["kill", "--kill-whom=main", "--signal=KILL", service], cancel).ConfigureAwait(false);
+            await SystemctlAsync(["kill", "--kill-whom=main", "--signal=KILL", service], cancel);
             for (var patience = new Patience(RestartWithin); !patience.IsOver && (ServiceUnit.RunningPid(layout) ?? before) == before; )
             {
-                await patience.PauseAsync(cancel).ConfigureAwait(false);
+                await patience.PauseAsync(cancel);
             }
         }
 
-        await SystemctlAsync(["enable", "--quiet", "--now", service], cancel).ConfigureAwait(false);
+        await SystemctlAsync(["enable", "--quiet", "--now", service], cancel);
         Screen.Done($"the service {service} runs {layout.Root}, also after each start of this machine");
         if (before is null)
         {
@@ -67,12 +67,12 @@ internal sealed class ServiceHandOver(Layout layout, string service)
 
         var cluster = DeploymentFile.Read(layout).Clusters[0];
         string[] backup = ["backup", "--dir", layout.Root, "--cluster", cluster.Cluster, "--region", new RegionFiles(layout).RegionOf(cluster)];
-        return await RunAsync(Environment.ProcessPath!, backup, cancel).ConfigureAwait(false);
+        return await RunAsync(Environment.ProcessPath!, backup, cancel);
     }
 
     private async Task SystemctlAsync(string[] arguments, CancellationToken cancel)
     {
-        if (await RunAsync("systemctl", arguments, cancel).ConfigureAwait(false) != 0)
+        if (await RunAsync("systemctl", arguments, cancel) != 0)
         {
             throw new RefusalException(
                 $"The cluster is set up, but `systemctl {string.Join(' ', arguments)}` failed. `journalctl -u {service}` may say why.",
@@ -84,7 +84,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
     private static async Task<int> RunAsync(string program, string[] arguments, CancellationToken cancel)
     {
         using var process = Process.Start(program, arguments);
-        await process.WaitForExitAsync(cancel).ConfigureAwait(false);
+        await process.WaitForExitAsync(cancel);
         return process.ExitCode;
     }
 }

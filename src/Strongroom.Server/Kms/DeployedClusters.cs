@@ -20,23 +20,23 @@ internal sealed class DeployedClusters(Layout layout) : ICustomerClusters
             return ListedClusters.Contains(layout, id) ? new CustomerCluster(IsActive: false, [], "", "", null) : null;
         }
 
-        var described = await control.DescribeAsync(cluster, cancel).ConfigureAwait(false);
+        var described = await control.DescribeAsync(cluster, cancel);
         var hsmsHere = described.Hsms.Where(hsm => hsm.State == HsmDescription.Active).ToArray();
-        var serving = hsmsHere.Length > 0 ? hsmsHere : await control.DescribeElsewhereAsync(cluster, cancel).ConfigureAwait(false);
+        var serving = hsmsHere.Length > 0 ? hsmsHere : await control.DescribeElsewhereAsync(cluster, cancel);
         string[] zones = [.. serving.Where(hsm => hsm.State == HsmDescription.Active).Select(hsm => hsm.Zone)];
         if (zones.Length == 0 || described.State is not ("ACTIVE" or "DEGRADED"))
         {
             return new CustomerCluster(IsActive: false, zones, "", "", null);
         }
 
-        var hsms = await control.ClientOptionsAsync(cluster, cancel).ConfigureAwait(false);
+        var hsms = await control.ClientOptionsAsync(cluster, cancel);
         if (new KmsFiles(layout).Read() is { ClusterClientCertificate: { } own } kms)
         {
             hsms = hsms with { ClientCertificate = ClientCertificateFiles.Read(own, kms.ClusterClientKey), ReadClientCertificate = null };
         }
 
-        using var certificate = X509Certificate2.CreateFromPem((await control.FindCertificatesAsync(cluster, cancel).ConfigureAwait(false)).ClusterCertificate);
-        var trustAnchor = await File.ReadAllTextAsync(control.TrustAnchorFile(cluster), cancel).ConfigureAwait(false);
+        using var certificate = X509Certificate2.CreateFromPem((await control.FindCertificatesAsync(cluster, cancel)).ClusterCertificate);
+        var trustAnchor = await File.ReadAllTextAsync(control.TrustAnchorFile(cluster), cancel);
         return new CustomerCluster(IsActive: true, zones, trustAnchor, ClusterTrust.KeySha256(certificate), hsms);
     }
 }

@@ -102,7 +102,7 @@ internal static class KmsCommand
         }
 
         var clusters = new ClusterControl(layout);
-        var hsms = await clusters.ClientOptionsAsync(clusters.Find(made.Cluster), cancel).ConfigureAwait(false);
+        var hsms = await clusters.ClientOptionsAsync(clusters.Find(made.Cluster), cancel);
 
         // On a machine with few cores, one connection is fastest, because more calls are sent together.
         var connections = Math.Max(1, Environment.ProcessorCount / 4);
@@ -141,7 +141,7 @@ internal static class KmsCommand
         var files = new KmsFiles(layout);
         if (files.Read() is { } there)
         {
-            await KmsReplacement.RunAsync(parsed, there, cancel).ConfigureAwait(false);
+            await KmsReplacement.RunAsync(parsed, there, cancel);
             return 0;
         }
 
@@ -151,15 +151,15 @@ internal static class KmsCommand
         }
 
         var cluster = new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster));
-        await using var admin = await Actor.LoginAdminAsync(parsed, cancel).ConfigureAwait(false);
-        var name = await files.ServerNameAsync(cluster, admin, cancel).ConfigureAwait(false);
-        await ChangeAsync(parsed, admin, ApprovedOperation.EnrolKmsServer, name, () => files.CreateAsync(cluster, admin, cancel), cancel).ConfigureAwait(false);
+        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
+        var name = await files.ServerNameAsync(cluster, admin, cancel);
+        await ChangeAsync(parsed, admin, ApprovedOperation.EnrolKmsServer, name, () => files.CreateAsync(cluster, admin, cancel), cancel);
         var made = files.Read()!;
-        await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
+        await new SupervisorControl(layout).StartAsync(cancel);
         Screen.Done($"the KMS makes its keys in {made.Cluster}, whose admins know it as {made.Server}");
         if (made.IsShared)
         {
-            await AwaitOthersAsync(layout, cancel).ConfigureAwait(false);
+            await AwaitOthersAsync(layout, cancel);
         }
 
         Screen.Line("Next:");
@@ -180,17 +180,17 @@ internal static class KmsCommand
                 return;
             }
 
-            await patience.PauseAsync(cancel).ConfigureAwait(false);
+            await patience.PauseAsync(cancel);
         }
 
-        await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
+        await new SupervisorControl(layout).StartAsync(cancel);
         Screen.Line("Accounts, users and the endpoints' CA are those of all servers of this KMS.");
     }
 
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await using var admin = await Actor.LoginAdminAsync(parsed, cancel).ConfigureAwait(false);
-        var servers = await admin.ListKmsServersAsync(cancel).ConfigureAwait(false);
+        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
+        var servers = await admin.ListKmsServersAsync(cancel);
         var own = new KmsFiles(parsed.Layout()).Read()?.Server;
         Results.Print(
             parsed,
@@ -211,8 +211,8 @@ internal static class KmsCommand
 
     private static async Task<int> ListEpochsAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await using var admin = await Actor.LoginAdminAsync(parsed, cancel).ConfigureAwait(false);
-        var epochs = await admin.ListTokenEpochsAsync(cancel).ConfigureAwait(false);
+        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
+        var epochs = await admin.ListTokenEpochsAsync(cancel);
         Results.Print(
             parsed,
             ["epoch", "began", "ends", "waits for"],
@@ -234,10 +234,9 @@ internal static class KmsCommand
 
     private static async Task<int> WithdrawAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await using var admin = await Actor.LoginAdminAsync(parsed, cancel).ConfigureAwait(false);
+        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
         var name = parsed.GetValue(Name)!;
-        await ChangeAsync(parsed, admin, ApprovedOperation.WithdrawKmsServer, name, () => admin.WithdrawKmsServerAsync(name, cancel), cancel)
-            .ConfigureAwait(false);
+        await ChangeAsync(parsed, admin, ApprovedOperation.WithdrawKmsServer, name, () => admin.WithdrawKmsServerAsync(name, cancel), cancel);
         Screen.Done($"{parsed.GetValue(Name)} may no longer use keys or change the KMS");
         if (new KmsFiles(parsed.Layout()).Read() is { } own && own.Server == name)
         {

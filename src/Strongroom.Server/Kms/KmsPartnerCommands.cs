@@ -119,12 +119,12 @@ internal static class KmsPartnerCommands
     private static async Task<int> WriteAddressAsync(ParseResult parsed, CancellationToken cancel)
     {
         var file = FindNewFile(parsed);
-        await using var admin = await Actor.LoginAdminAsync(parsed, cancel).ConfigureAwait(false);
-        var (address, until) = await admin.MakeKeyAddressAsync(cancel).ConfigureAwait(false);
+        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
+        var (address, until) = await admin.MakeKeyAddressAsync(cancel);
         Write(file, AddressLabel, address.Span);
         Screen.Done($"{file} is valid until {until.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture)}; it is not secret");
         Screen.Line(
-            $"This deployment signs with the key {Convert.ToHexStringLower((await admin.ListKeyPartnersAsync(cancel).ConfigureAwait(false)).Own.Span)}."
+            $"This deployment signs with the key {Convert.ToHexStringLower((await admin.ListKeyPartnersAsync(cancel)).Own.Span)}."
         );
         Screen.Line("Next, in the other deployment:");
         Screen.Command($"strongroom kms partner add --name NAME --address {file}");
@@ -133,13 +133,12 @@ internal static class KmsPartnerCommands
 
     private static async Task<int> AddAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var address = await ReadAsync(parsed.GetValue(Address)!, AddressLabel, cancel).ConfigureAwait(false);
-        await using var admin = await Actor.LoginAdminAsync(parsed, cancel).ConfigureAwait(false);
+        var address = await ReadAsync(parsed.GetValue(Address)!, AddressLabel, cancel);
+        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
         var name = parsed.GetValue(Name)!;
         await KmsCommand
-            .ChangeAsync(parsed, admin, ApprovedOperation.EnrolKeyPartner, name, () => admin.EnrolKeyPartnerAsync(name, address, cancel), cancel)
-            .ConfigureAwait(false);
-        var known = (await admin.ListKeyPartnersAsync(cancel).ConfigureAwait(false)).Partners.First(partner => partner.Name == name);
+            .ChangeAsync(parsed, admin, ApprovedOperation.EnrolKeyPartner, name, () => admin.EnrolKeyPartnerAsync(name, address, cancel), cancel);
+        var known = (await admin.ListKeyPartnersAsync(cancel)).Partners.First(partner => partner.Name == name);
         Screen.Done($"multi-Region keys may be sent to {name} and taken from it");
         Screen.Line(
             $"It signs with the key {Convert.ToHexStringLower(known.PublicKey.Span)}. Compare this with what `strongroom kms partner list` shows there."
@@ -149,8 +148,8 @@ internal static class KmsPartnerCommands
 
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await using var admin = await Actor.LoginAdminAsync(parsed, cancel).ConfigureAwait(false);
-        var known = await admin.ListKeyPartnersAsync(cancel).ConfigureAwait(false);
+        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
+        var known = await admin.ListKeyPartnersAsync(cancel);
         Results.Print(
             parsed,
             ["deployment", "public key"],
@@ -164,11 +163,10 @@ internal static class KmsPartnerCommands
 
     private static async Task<int> RemoveAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await using var admin = await Actor.LoginAdminAsync(parsed, cancel).ConfigureAwait(false);
+        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
         var name = parsed.GetValue(Known)!;
         await KmsCommand
-            .ChangeAsync(parsed, admin, ApprovedOperation.WithdrawKeyPartner, name, () => admin.WithdrawKeyPartnerAsync(name, cancel), cancel)
-            .ConfigureAwait(false);
+            .ChangeAsync(parsed, admin, ApprovedOperation.WithdrawKeyPartner, name, () => admin.WithdrawKeyPartnerAsync(name, cancel), cancel);
         Screen.Done($"no more keys are sent to {parsed.GetValue(Known)} or taken from it");
         return 0;
     }
@@ -176,14 +174,14 @@ internal static class KmsPartnerCommands
     private static async Task<int> SendAsync(ParseResult parsed, CancellationToken cancel)
     {
         var file = FindNewFile(parsed);
-        var address = await ReadAsync(parsed.GetValue(Address)!, AddressLabel, cancel).ConfigureAwait(false);
+        var address = await ReadAsync(parsed.GetValue(Address)!, AddressLabel, cancel);
         var request = new JsonObject { ["KeyId"] = parsed.GetValue(Key), ["Address"] = Convert.ToBase64String(address) };
         if (parsed.GetValue(Account) is { } account)
         {
             request["Account"] = account;
         }
 
-        var answer = await AskAsync("SendKey", request, cancel).ConfigureAwait(false);
+        var answer = await AskAsync("SendKey", request, cancel);
         Write(file, ParcelLabel, Convert.FromBase64String(answer["Parcel"]!.GetValue<string>()));
         Screen.Done($"{answer["KeyId"]} is in {file}, which only the other deployment's HSMs can decrypt");
         Screen.Line("Next, in the other deployment, for any region but the primary's:");
@@ -193,8 +191,8 @@ internal static class KmsPartnerCommands
 
     private static async Task<int> ReceiveAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var parcel = await ReadAsync(parsed.GetValue(Parcel)!, ParcelLabel, cancel).ConfigureAwait(false);
-        var answer = await AskAsync("ReceiveKey", new JsonObject { ["Parcel"] = Convert.ToBase64String(parcel) }, cancel).ConfigureAwait(false);
+        var parcel = await ReadAsync(parsed.GetValue(Parcel)!, ParcelLabel, cancel);
+        var answer = await AskAsync("ReceiveKey", new JsonObject { ["Parcel"] = Convert.ToBase64String(parcel) }, cancel);
         Screen.Done($"this deployment has {answer["KeyMetadata"]!["Arn"]}");
         return 0;
     }
@@ -203,7 +201,7 @@ internal static class KmsPartnerCommands
     public static async Task<JsonObject> AskAsync(string operation, JsonObject input, CancellationToken cancel)
     {
         using var kms = new KmsConnection(KmsAccess.Read(Environment.GetEnvironmentVariable));
-        return JsonNode.Parse(await kms.CallAsync(operation, input, cancel).ConfigureAwait(false))!.AsObject();
+        return JsonNode.Parse(await kms.CallAsync(operation, input, cancel))!.AsObject();
     }
 
     // The file is checked before the request. Otherwise an HSM could encrypt the key, and the result could not be written.
@@ -218,7 +216,7 @@ internal static class KmsPartnerCommands
 
     private static async Task<byte[]> ReadAsync(string file, string label, CancellationToken cancel)
     {
-        var text = await SavedText.ReadPemFileAsync(file, cancel).ConfigureAwait(false);
+        var text = await SavedText.ReadPemFileAsync(file, cancel);
         for (var rest = text.AsSpan(); PemEncoding.TryFind(rest, out var fields); rest = rest[fields.Location.End..])
         {
             if (rest[fields.Label].SequenceEqual(label))

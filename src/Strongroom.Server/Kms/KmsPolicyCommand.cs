@@ -42,10 +42,10 @@ internal static class KmsPolicyCommand
         var request = new JsonObject { ["KeyId"] = parsed.GetValue(Key) };
         if (parsed.GetValue(Policy) is { } file)
         {
-            request["Policy"] = await SavedText.ReadFileAsync(file, cancel).ConfigureAwait(false);
+            request["Policy"] = await SavedText.ReadFileAsync(file, cancel);
         }
 
-        var wanted = await KmsPartnerCommands.AskAsync("ReplaceKeyPolicy", (JsonObject)request.DeepClone(), cancel).ConfigureAwait(false);
+        var wanted = await KmsPartnerCommands.AskAsync("ReplaceKeyPolicy", (JsonObject)request.DeepClone(), cancel);
         Screen.Line($"The new policy of {wanted["KeyId"]}:");
         Screen.Line(wanted["Policy"]!.GetValue<string>());
         Screen.Line();
@@ -55,8 +55,7 @@ internal static class KmsPolicyCommand
             AdminWordsInput.Read(parsed, words, "to approve this policy");
             var clusters = new ClusterControl(layout);
             var approval = await clusters
-                .ApproveRepairAsync(clusters.Find(made.Cluster), wanted["Statement"]!.GetValue<string>(), [.. words], cancel)
-                .ConfigureAwait(false);
+                .ApproveRepairAsync(clusters.Find(made.Cluster), wanted["Statement"]!.GetValue<string>(), [.. words], cancel);
             request["Approval"] = Convert.ToBase64String(approval.Span);
         }
         finally
@@ -64,7 +63,7 @@ internal static class KmsPolicyCommand
             AdminWordsInput.Wipe(words);
         }
 
-        await KmsPartnerCommands.AskAsync("ReplaceKeyPolicy", request, cancel).ConfigureAwait(false);
+        await KmsPartnerCommands.AskAsync("ReplaceKeyPolicy", request, cancel);
         Screen.Done($"{wanted["KeyId"]} has this policy");
         return 0;
     }

@@ -62,8 +62,8 @@ internal static class KmsRecordCommands
         }
 
         Screen.Line("It can't be verified that all other records are up to date.");
-        records.Approve((await ApproveAsync(parsed, made, DamagedRecords.StatementOf(damaged), "to go on without them", cancel).ConfigureAwait(false)).Span);
-        await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
+        records.Approve((await ApproveAsync(parsed, made, DamagedRecords.StatementOf(damaged), "to go on without them", cancel)).Span);
+        await new SupervisorControl(layout).StartAsync(cancel);
         for (var patience = new Patience(Within); records.Found == damaged; )
         {
             if (patience.IsOver)
@@ -71,7 +71,7 @@ internal static class KmsRecordCommands
                 throw new RefusalException("The admins have approved it, but the KMS does not serve yet.", OwnCommand.In(layout, "status"));
             }
 
-            await patience.PauseAsync(cancel).ConfigureAwait(false);
+            await patience.PauseAsync(cancel);
         }
 
         if (records.Found is not null)
@@ -94,7 +94,7 @@ internal static class KmsRecordCommands
             return 0;
         }
 
-        var found = await ReadAsync(new Layout(Path.GetFullPath(parsed.GetValue(From)!)), wanted, cancel).ConfigureAwait(false);
+        var found = await ReadAsync(new Layout(Path.GetFullPath(parsed.GetValue(From)!)), wanted, cancel);
         foreach (var missing in wanted.Except(found.Select(record => record.Path)))
         {
             Screen.Warning($"{missing} is not in this backup.");
@@ -111,11 +111,11 @@ internal static class KmsRecordCommands
                 .. found.Select(record => new JsonObject { ["Path"] = record.Path, ["Content"] = Convert.ToBase64String(record.Value.Span) }),
             ]),
         };
-        var statement = (await KmsPartnerCommands.AskAsync("RestoreRecords", (JsonObject)request.DeepClone(), cancel).ConfigureAwait(false))["Statement"]!;
+        var statement = (await KmsPartnerCommands.AskAsync("RestoreRecords", (JsonObject)request.DeepClone(), cancel))["Statement"]!;
         Screen.Line($"To approve: {statement.GetValue<string>()}.");
-        var approval = await ApproveAsync(parsed, made, statement.GetValue<string>(), "to restore them", cancel).ConfigureAwait(false);
+        var approval = await ApproveAsync(parsed, made, statement.GetValue<string>(), "to restore them", cancel);
         request["Approval"] = Convert.ToBase64String(approval.Span);
-        await KmsPartnerCommands.AskAsync("RestoreRecords", request, cancel).ConfigureAwait(false);
+        await KmsPartnerCommands.AskAsync("RestoreRecords", request, cancel);
         records.Restored([.. found.Select(record => record.Path)]);
         Screen.Done($"restored {found.Count} of {wanted.Count} records");
         return 0;
@@ -128,7 +128,7 @@ internal static class KmsRecordCommands
         {
             AdminWordsInput.Read(parsed, words, purpose);
             var clusters = new ClusterControl(parsed.Layout());
-            return await clusters.ApproveRepairAsync(clusters.Find(made.Cluster), statement, [.. words], cancel).ConfigureAwait(false);
+            return await clusters.ApproveRepairAsync(clusters.Find(made.Cluster), statement, [.. words], cancel);
         }
         finally
         {
@@ -155,10 +155,10 @@ internal static class KmsRecordCommands
         }
 
         var found = new List<StoredRecord>();
-        await using var store = await SqliteStore.OpenAsync(database, new SqliteStoreOptions(), cancel).ConfigureAwait(false);
+        await using var store = await SqliteStore.OpenAsync(database, new SqliteStoreOptions(), cancel);
         foreach (var path in paths)
         {
-            found.AddRange(((await store.ReadAsync(new(path, Limit: 1), cancel).ConfigureAwait(false)).Records ?? []).Where(record => record.Path == path));
+            found.AddRange(((await store.ReadAsync(new(path, Limit: 1), cancel)).Records ?? []).Where(record => record.Path == path));
         }
 
         return found;

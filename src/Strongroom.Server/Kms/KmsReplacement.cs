@@ -23,9 +23,9 @@ internal static class KmsReplacement
             throw new RefusalException(exists);
         }
 
-        await using var admin = await Actor.LoginAdminAsync(parsed, cancel).ConfigureAwait(false);
+        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
         using var turn = files.TakeTurn();
-        var enrolled = await admin.ListKmsServersAsync(cancel).ConfigureAwait(false);
+        var enrolled = await admin.ListKmsServersAsync(cancel);
         if (files.IsAmong(enrolled))
         {
             throw new RefusalException(
@@ -34,7 +34,7 @@ internal static class KmsReplacement
             );
         }
 
-        if (enrolled.Count == 0 && (await admin.ListTokenEpochsAsync(cancel).ConfigureAwait(false)).Count == 0)
+        if (enrolled.Count == 0 && (await admin.ListTokenEpochsAsync(cancel)).Count == 0)
         {
             throw new RefusalException(
                 $"The store of {kms.Cluster} is from before this KMS was created. It lacks the secret that opens the KMS's records.",
@@ -49,16 +49,15 @@ internal static class KmsReplacement
             identities.Freeze();
         }
 
-        var name = await files.ServerNameAsync(cluster, admin, cancel).ConfigureAwait(false);
+        var name = await files.ServerNameAsync(cluster, admin, cancel);
         await KmsCommand
-            .ChangeAsync(parsed, admin, ApprovedOperation.EnrolKmsServer, name, () => files.ReplaceIdentityAsync(cluster, admin, cancel), cancel)
-            .ConfigureAwait(false);
+            .ChangeAsync(parsed, admin, ApprovedOperation.EnrolKmsServer, name, () => files.ReplaceIdentityAsync(cluster, admin, cancel), cancel);
         Screen.Line($"The admins of {kms.Cluster} now know this server as {name}.");
         if (enrolled.Where(server => server.Name != name).Select(server => server.Name).ToArray() is { Length: > 0 } others)
         {
             Screen.Line($"Also enrolled: {string.Join(", ", others)}. If one of these is an earlier identity of this server, withdraw it.");
         }
 
-        await KmsReturn.AwaitAsync(layout, approve: null, cancel).ConfigureAwait(false);
+        await KmsReturn.AwaitAsync(layout, approve: null, cancel);
     }
 }

@@ -34,7 +34,6 @@ internal static class KmsReturn
 
     /// <param name="layout">A deployment with a KMS.</param>
     /// <param name="approve">Returns the admins' approval of a statement. Null: older records are not accepted.</param>
-    /// <param name="cancel">Stops waiting.</param>
     /// <exception cref="RefusalException">The KMS does not serve, or has unusable keys.</exception>
     public static async Task AwaitAsync(Layout layout, Func<string, Task<ReadOnlyMemory<byte>>>? approve, CancellationToken cancel)
     {
@@ -42,15 +41,15 @@ internal static class KmsReturn
         var (older, check, supervisor) = (new OlderRecords(folder), new KeyCheck(folder), new SupervisorControl(layout));
         older.Forget();
         check.Ask();
-        await supervisor.StartAsync(cancel).ConfigureAwait(false);
-        for (var (patience, retry) = (new Patience(MaxWait), new Patience(MaxRetry)); ; await patience.PauseAsync(cancel).ConfigureAwait(false))
+        await supervisor.StartAsync(cancel);
+        for (var (patience, retry) = (new Patience(MaxWait), new Patience(MaxRetry)); ; await patience.PauseAsync(cancel))
         {
             if (approve is not null && older.Found is { } asked)
             {
                 Screen.Line($"The KMS does not serve: {OlderRecords.Describe(asked)}.");
-                older.Approve((await approve(OlderRecords.StatementOf(asked)).ConfigureAwait(false)).Span);
+                older.Approve((await approve(OlderRecords.StatementOf(asked))).Span);
                 Screen.Done($"the KMS's records are accepted as they were at sequence {asked.Head.Sequence}");
-                await supervisor.StartAsync(cancel).ConfigureAwait(false);
+                await supervisor.StartAsync(cancel);
                 (approve, patience, retry) = (null, new Patience(MaxWait), new Patience(MaxRetry));
             }
 
@@ -65,7 +64,7 @@ internal static class KmsReturn
                 continue;
             }
 
-            var status = (await new StatusReader(layout).ReadAsync(cancel).ConfigureAwait(false)).Kms!;
+            var status = (await new StatusReader(layout).ReadAsync(cancel)).Kms!;
             if (isChecked && status.IsServing)
             {
                 Screen.Done($"the KMS serves: {status.Text}");

@@ -61,7 +61,7 @@ internal static class KmsSeedCommand
             );
         }
 
-        var text = await SavedText.ReadFileAsync(parsed.GetValue(Seed)!, cancel).ConfigureAwait(false);
+        var text = await SavedText.ReadFileAsync(parsed.GetValue(Seed)!, cancel);
         int count;
         try
         {
@@ -84,8 +84,8 @@ internal static class KmsSeedCommand
 
         File.Delete(SeedPlan.ResultOf(files.SeedFile));
         PrivateFile.Write(files.SeedFile, text);
-        await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
-        for (var patience = new Patience(Within); !File.Exists(SeedPlan.ResultOf(files.SeedFile)); await patience.PauseAsync(cancel).ConfigureAwait(false))
+        await new SupervisorControl(layout).StartAsync(cancel);
+        for (var patience = new Patience(Within); !File.Exists(SeedPlan.ResultOf(files.SeedFile)); await patience.PauseAsync(cancel))
         {
             if (patience.IsOver)
             {
@@ -93,7 +93,7 @@ internal static class KmsSeedCommand
             }
         }
 
-        var result = await File.ReadAllTextAsync(SeedPlan.ResultOf(files.SeedFile), cancel).ConfigureAwait(false);
+        var result = await File.ReadAllTextAsync(SeedPlan.ResultOf(files.SeedFile), cancel);
         if (result != SeedPlan.Done)
         {
             throw new RefusalException($"Not all keys could be made: {result}");

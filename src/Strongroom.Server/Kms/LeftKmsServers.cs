@@ -19,10 +19,9 @@ internal static class LeftKmsServers
     /// <param name="cluster">The cluster that creates the KMS keys.</param>
     /// <param name="hsm">The HSM that was removed.</param>
     /// <param name="admin">The admin who removed the HSM.</param>
-    /// <param name="cancel">Stops waiting.</param>
     public static async Task ShowAsync(Layout layout, DeployedCluster cluster, string hsm, WireAdminWord admin, CancellationToken cancel)
     {
-        if (await FindAsync(layout, cluster, admin, cancel).ConfigureAwait(false) is not { } others)
+        if (await FindAsync(layout, cluster, admin, cancel) is not { } others)
         {
             Screen.Line(
                 "If that machine had a KMS server, it can still use the KMS's keys. To revoke its access, find its name, and run `strongroom kms withdraw`:"
@@ -64,10 +63,9 @@ internal static class LeftKmsServers
                     [admin.Password.ToArray()],
                     _ => throw new RefusalException("A second factor is needed."),
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
             var own = new KmsFiles(layout).Read()?.Server;
-            return [.. (await client.ListKmsServersAsync(cancel).ConfigureAwait(false)).Select(server => server.Name).Where(name => name != own)];
+            return [.. (await client.ListKmsServersAsync(cancel)).Select(server => server.Name).Where(name => name != own)];
         }
         catch (Exception refused) when (refused is HsmRefusedException or HsmUnreachableException or RefusalException)
         {

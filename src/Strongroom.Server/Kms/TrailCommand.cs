@@ -52,7 +52,7 @@ internal static class TrailCommand
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {
         var (folder, aliases) = (FolderOf(parsed), new KeyAliases(parsed.Layout()));
-        var filter = await CallFilterOptions.ReadAsync(parsed, aliases, cancel).ConfigureAwait(false);
+        var filter = await CallFilterOptions.ReadAsync(parsed, aliases, cancel);
         var newest = TrailFiles.ReadNewest(folder, parsed.GetValue(Lines), Selection(filter), filter.Includes);
         if (parsed.GetValue(CommandLineOptions.JsonLines))
         {
@@ -66,7 +66,7 @@ internal static class TrailCommand
 
         LoggedCall[] calls = [.. newest.Select(LoggedCall.Parse)];
         var needsAliases = calls.Any(call => call.Keys.Count > 0 && call.NamedAlias is null);
-        var (headings, rows) = CallTable.Of(calls, needsAliases ? await aliases.ReadAsync(cancel).ConfigureAwait(false) : [], Screen.Width);
+        var (headings, rows) = CallTable.Of(calls, needsAliases ? await aliases.ReadAsync(cancel) : [], Screen.Width);
         Screen.Table(headings, rows);
         return 0;
     }
@@ -82,8 +82,8 @@ internal static class TrailCommand
             throw new RefusalException($"There are no calls in {folder} yet.");
         }
 
-        var takes = Selection(await CallFilterOptions.ReadAsync(parsed, new KeyAliases(parsed.Layout()), cancel).ConfigureAwait(false));
-        await LogTail.FollowAsync(() => TrailFiles.In(folder)[^1], ShowEvent, cancel).ConfigureAwait(false);
+        var takes = Selection(await CallFilterOptions.ReadAsync(parsed, new KeyAliases(parsed.Layout()), cancel));
+        await LogTail.FollowAsync(() => TrailFiles.In(folder)[^1], ShowEvent, cancel);
         return 0;
 
         void ShowEvent(string line)

@@ -48,7 +48,7 @@ internal static class MigrateCommand
                 var isComplete = false;
                 try
                 {
-                    await move(parsed, report, cancel).ConfigureAwait(false);
+                    await move(parsed, report, cancel);
                     isComplete = true;
                     return report.ExitStatus;
                 }

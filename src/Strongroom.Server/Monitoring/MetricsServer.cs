@@ -42,7 +42,7 @@ internal sealed class MetricsServer(Func<IPAddress?> address, CallCounters calls
                 await using var server = LazyWebServer.Start(new IPEndPoint(known, EndpointRecord.MetricsPort), null, AnswerAsync, loggers);
                 while (IsStill(known))
                 {
-                    await Task.Delay(Interval, cancel).ConfigureAwait(false);
+                    await Task.Delay(Interval, cancel);
                 }
 
                 return true;
@@ -60,16 +60,16 @@ internal sealed class MetricsServer(Func<IPAddress?> address, CallCounters calls
         }
         else if (path == "/metrics")
         {
-            var text = Encoding.UTF8.GetBytes(await ReadAsync().ConfigureAwait(false));
+            var text = Encoding.UTF8.GetBytes(await ReadAsync());
             (http.Response.ContentType, http.Response.ContentLength) = ("text/plain; version=0.0.4; charset=utf-8", text.Length);
-            await http.Response.Body.WriteAsync(text, http.RequestAborted).ConfigureAwait(false);
+            await http.Response.Body.WriteAsync(text, http.RequestAborted);
         }
         else if (
             path.StartsWith(WatchedServer.HealthPath + "/", StringComparison.Ordinal)
             && health.Checks.TryGetValue(path[(WatchedServer.HealthPath.Length + 1)..], out var check)
         )
         {
-            await WatchedServer.WriteHealthAsync(http, await check.AskAsync().ConfigureAwait(false)).ConfigureAwait(false);
+            await WatchedServer.WriteHealthAsync(http, await check.AskAsync());
         }
         else
         {
@@ -102,8 +102,7 @@ internal sealed class MetricsServer(Func<IPAddress?> address, CallCounters calls
 
     private async Task<string> ReadAsync()
     {
-        var servers = await Task.WhenAll(health.Checks.Select(async check => (Name: check.Key, Trouble: await check.Value.AskAsync().ConfigureAwait(false))))
-            .ConfigureAwait(false);
+        var servers = await Task.WhenAll(health.Checks.Select(async check => (Name: check.Key, Trouble: await check.Value.AskAsync())));
         return MetricsText.Render(
             [
                 new Counter($"strongroom_servers_info{{version=\"{Version}\"}}", 1, IsGauge: true),
@@ -111,11 +110,11 @@ internal sealed class MetricsServer(Func<IPAddress?> address, CallCounters calls
                     .Where(server => server.Trouble != Trouble.Absent)
                     .OrderBy(server => server.Name, StringComparer.Ordinal)
                     .Select(server => new Counter($"strongroom_server_up{{server=\"{server.Name}\"}}", server.Trouble is null ? 1UL : 0UL, IsGauge: true)),
-                .. await health.FailingStores.AskAsync().ConfigureAwait(false) is { } failing
+                .. await health.FailingStores.AskAsync() is { } failing
                     ? [new Counter("strongroom_key_stores_failing", (ulong)failing, IsGauge: true)]
                     : Array.Empty<Counter>(),
                 .. Backups(backups()),
-                .. Certificates is { } certificates ? await certificates.AskAsync().ConfigureAwait(false) : [],
+                .. Certificates is { } certificates ? await certificates.AskAsync() : [],
                 .. calls.Read(),
             ],
             calls.ReadLatencies(),

@@ -28,7 +28,7 @@ internal sealed class ServersHealth(KmsServer kms, XksServer xks, VaultServer va
 
     /// <summary>The number of custom key stores that can't be used. Null if it is not known now.</summary>
     public CachedCheck<int?> FailingStores { get; } =
-        new(async cancel => (await kms.FindStoreTroublesAsync(cancel).ConfigureAwait(false)).Count, StoresEvery, null, time);
+        new(async cancel => (await kms.FindStoreTroublesAsync(cancel)).Count, StoresEvery, null, time);
 
     /// <summary>Returns the state of the deployment's servers, and the custom key stores that can't be used.</summary>
     public async Task<IEnumerable<ChildReport>> ReportAsync(CancellationToken cancel)
@@ -43,10 +43,10 @@ internal sealed class ServersHealth(KmsServer kms, XksServer xks, VaultServer va
         );
         return
         [
-            Report(EndpointService.KmsName, await ofKms.ConfigureAwait(false)),
-            .. Report("external key stores", xks.State.Now, await ofXks.ConfigureAwait(false)),
-            .. Report("Vault's clients", vault.State.Now, await ofVault.ConfigureAwait(false)),
-            .. (await ofStores.ConfigureAwait(false)).Select(one => Report($"custom key store {one.Store}", (false, one.Cause))),
+            Report(EndpointService.KmsName, await ofKms),
+            .. Report("external key stores", xks.State.Now, await ofXks),
+            .. Report("Vault's clients", vault.State.Now, await ofVault),
+            .. (await ofStores).Select(one => Report($"custom key store {one.Store}", (false, one.Cause))),
         ];
     }
 

@@ -26,7 +26,7 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
     public async Task ClaimAsync(ClusterControl clusters, CancellationToken cancel)
     {
         var folder = layout.Customer;
-        ClusterFiles.Write(folder, cluster.Cluster, await clusters.GetCertificatesAsync(cluster, cancel).ConfigureAwait(false));
+        ClusterFiles.Write(folder, cluster.Cluster, await clusters.GetCertificatesAsync(cluster, cancel));
         Screen.Line();
         Screen.Heading("The customer checks that the cluster's key was made in this HSM, under both roots");
         var name = cluster.Cluster;
@@ -42,14 +42,12 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
                                 NoVariables,
                                 cancel
                             )
-                            .ConfigureAwait(false)
                     ).Trim()
             );
         }
 
-        var certified = await Tool.ShowAsync(folder, $"openssl x509 -in {name}_HsmCertificate.crt -pubkey -noout", NoVariables, cancel).ConfigureAwait(false);
-        var requested = await Tool.ShowAsync(folder, $"openssl req -in {name}_ClusterCsr.csr -verify -pubkey -noout", NoVariables, cancel)
-            .ConfigureAwait(false);
+        var certified = await Tool.ShowAsync(folder, $"openssl x509 -in {name}_HsmCertificate.crt -pubkey -noout", NoVariables, cancel);
+        var requested = await Tool.ShowAsync(folder, $"openssl req -in {name}_ClusterCsr.csr -verify -pubkey -noout", NoVariables, cancel);
 
         // OpenSSL 3.5 writes "self-signature verify OK" to standard output before the key. Older versions write it to standard error.
         if (!requested.Trim().EndsWith(certified.Trim(), StringComparison.Ordinal))
@@ -68,8 +66,7 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
                     "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-384 -noenc -days 3652 -subj /CN=Quickstart-customer-CA -keyout customerCA.key -out customerCA.crt",
                     NoVariables,
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
             File.SetUnixFileMode(Path.Combine(folder, "customerCA.key"), PrivateFile.OwnerOnly);
         }
 
@@ -78,16 +75,14 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
                 $"openssl x509 -req -in {name}_ClusterCsr.csr -CA customerCA.crt -CAkey customerCA.key -CAcreateserial -days 3652 -out {name}_CustomerHsmCertificate.crt",
                 NoVariables,
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         await clusters
             .InitializeAsync(
                 cluster,
-                await File.ReadAllTextAsync(ClusterFiles.CustomerHsmCertificate(folder, name), cancel).ConfigureAwait(false),
-                await File.ReadAllTextAsync(Path.Combine(folder, "customerCA.crt"), cancel).ConfigureAwait(false),
+                await File.ReadAllTextAsync(ClusterFiles.CustomerHsmCertificate(folder, name), cancel),
+                await File.ReadAllTextAsync(Path.Combine(folder, "customerCA.crt"), cancel),
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
         Screen.Done($"{name} is initialised with a certificate of the customer's CA");
     }
 
@@ -98,10 +93,10 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
         if (!File.Exists(clusters.TrustAnchorFile(cluster)))
         {
             // An earlier run was interrupted after the HSM had accepted the certificate, and before the CA was stored here.
-            clusters.KeepTrust(cluster, await File.ReadAllTextAsync(Path.Combine(layout.Customer, "customerCA.crt"), cancel).ConfigureAwait(false));
+            clusters.KeepTrust(cluster, await File.ReadAllTextAsync(Path.Combine(layout.Customer, "customerCA.crt"), cancel));
         }
 
-        await clusters.ActivateAsync(cluster, code, Password(Admin), cancel).ConfigureAwait(false);
+        await clusters.ActivateAsync(cluster, code, Password(Admin), cancel);
         new ActivationCode(layout).Delete();
         Screen.Done($"{cluster.Cluster} is active; the admin's password is in {PasswordFile(Admin)}");
     }
@@ -110,11 +105,11 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
     public async Task<string> CryptoUserAsync(ClusterControl clusters, CancellationToken cancel)
     {
         var password = Password(CryptoUser);
-        await using var users = await ClusterUsers.AnonymousAsync(clusters, cluster, cancel).ConfigureAwait(false);
-        if (!(await users.ListAsync(cancel).ConfigureAwait(false)).Any(user => user.Name == CryptoUser))
+        await using var users = await ClusterUsers.AnonymousAsync(clusters, cluster, cancel);
+        if (!(await users.ListAsync(cancel)).Any(user => user.Name == CryptoUser))
         {
-            await using var admin = new ClusterUsers(await LoginAsync(clusters, cancel).ConfigureAwait(false));
-            await admin.CreateAsync(CryptoUser, Role.CryptoUser, password, cancel).ConfigureAwait(false);
+            await using var admin = new ClusterUsers(await LoginAsync(clusters, cancel));
+            await admin.CreateAsync(CryptoUser, Role.CryptoUser, password, cancel);
             Screen.Done($"created the crypto user {CryptoUser}; its password is in {PasswordFile(CryptoUser)}");
         }
 
@@ -127,8 +122,8 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
         var kms = new KmsFiles(layout);
         if (kms.Read() is null)
         {
-            await using var client = await LoginAsync(clusters, cancel).ConfigureAwait(false);
-            await kms.CreateAsync(cluster, client, cancel).ConfigureAwait(false);
+            await using var client = await LoginAsync(clusters, cancel);
+            await kms.CreateAsync(cluster, client, cancel);
             Screen.Done($"the KMS makes its keys in {cluster.Cluster}");
         }
     }
@@ -136,8 +131,8 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
     /// <summary>Lets HSMs that were certified under the same roots join without an admin's approval, as long as the setting auto-join is on.</summary>
     public async Task AllowJoiningAsync(ClusterControl clusters, CancellationToken cancel)
     {
-        await using var client = await LoginAsync(clusters, cancel).ConfigureAwait(false);
-        await client.ChangeSettingsAsync([new Wire.WireSetting("auto-join", "on")], cancel).ConfigureAwait(false);
+        await using var client = await LoginAsync(clusters, cancel);
+        await client.ChangeSettingsAsync([new Wire.WireSetting("auto-join", "on")], cancel);
     }
 
     private Task<HsmClient> LoginAsync(ClusterControl clusters, CancellationToken cancel) =>

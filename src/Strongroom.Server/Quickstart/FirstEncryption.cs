@@ -25,21 +25,20 @@ internal sealed class FirstEncryption(Layout layout)
             return;
         }
 
-        await WaitForKmsAsync(cancel).ConfigureAwait(false);
+        await WaitForKmsAsync(cancel);
         Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
         var environment = EndpointEnvironment.Variables(layout);
         var keyFile = Path.Combine(Folder, "key-id");
         if (!File.Exists(keyFile))
         {
-            PrivateFile.Write(keyFile, await AwsAsync("kms create-key --description quickstart --query KeyMetadata.KeyId --output text").ConfigureAwait(false));
+            PrivateFile.Write(keyFile, await AwsAsync("kms create-key --description quickstart --query KeyMetadata.KeyId --output text"));
         }
 
-        var key = (await File.ReadAllTextAsync(keyFile, cancel).ConfigureAwait(false)).Trim();
-        await File.WriteAllTextAsync(Path.Combine(Folder, "message.txt"), Text, cancel).ConfigureAwait(false);
-        var encrypted = await AwsAsync($"kms encrypt --key-id {key} --plaintext fileb://message.txt --query CiphertextBlob --output text")
-            .ConfigureAwait(false);
-        await File.WriteAllBytesAsync(Path.Combine(Folder, "message.encrypted"), Convert.FromBase64String(encrypted.Trim()), cancel).ConfigureAwait(false);
-        var opened = await AwsAsync("kms decrypt --ciphertext-blob fileb://message.encrypted --query Plaintext --output text").ConfigureAwait(false);
+        var key = (await File.ReadAllTextAsync(keyFile, cancel)).Trim();
+        await File.WriteAllTextAsync(Path.Combine(Folder, "message.txt"), Text, cancel);
+        var encrypted = await AwsAsync($"kms encrypt --key-id {key} --plaintext fileb://message.txt --query CiphertextBlob --output text");
+        await File.WriteAllBytesAsync(Path.Combine(Folder, "message.encrypted"), Convert.FromBase64String(encrypted.Trim()), cancel);
+        var opened = await AwsAsync("kms decrypt --ciphertext-blob fileb://message.encrypted --query Plaintext --output text");
         if (System.Text.Encoding.UTF8.GetString(Convert.FromBase64String(opened.Trim())) != Text)
         {
             throw new RefusalException($"The decrypted text differs from the original: {opened}");
@@ -52,7 +51,7 @@ internal sealed class FirstEncryption(Layout layout)
         async Task<string> AwsAsync(string command)
         {
             Screen.Command($"aws {command}");
-            return await Tool.RunAsync(Folder, command, environment, cancel, program: wrapper).ConfigureAwait(false);
+            return await Tool.RunAsync(Folder, command, environment, cancel, program: wrapper);
         }
     }
 
@@ -60,9 +59,9 @@ internal sealed class FirstEncryption(Layout layout)
     private async Task WaitForKmsAsync(CancellationToken cancel)
     {
         var (reader, patience) = (new StatusReader(layout), new Patience(KmsServesWithin));
-        while ((await reader.ReadAsync(cancel).ConfigureAwait(false)).Kms is { IsServing: false } && !patience.IsOver)
+        while ((await reader.ReadAsync(cancel)).Kms is { IsServing: false } && !patience.IsOver)
         {
-            await patience.PauseAsync(cancel).ConfigureAwait(false);
+            await patience.PauseAsync(cancel);
         }
     }
 

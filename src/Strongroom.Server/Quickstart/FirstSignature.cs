@@ -16,24 +16,21 @@ internal sealed class FirstSignature(Layout layout, IReadOnlyDictionary<string, 
         Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
         Screen.Line();
         Screen.Heading("A key in the HSM signs; OpenSSL verifies without the HSM");
-        var keys = await Tool.RunAsync(Folder, $"pkcs11-tool {Login} --list-objects --type privkey --id {KeyId}", environment, cancel).ConfigureAwait(false);
+        var keys = await Tool.RunAsync(Folder, $"pkcs11-tool {Login} --list-objects --type privkey --id {KeyId}", environment, cancel);
         if (!keys.Contains("Private Key Object", StringComparison.Ordinal))
         {
-            await ToolAsync($"pkcs11-tool {Login} --keypairgen --key-type EC:prime256v1 --usage-sign --id {KeyId} --label quickstart", cancel)
-                .ConfigureAwait(false);
+            await ToolAsync($"pkcs11-tool {Login} --keypairgen --key-type EC:prime256v1 --usage-sign --id {KeyId} --label quickstart", cancel);
         }
 
-        await File.WriteAllTextAsync(Path.Combine(Folder, "message.txt"), "Signed by a key that its program can't read.\n", cancel).ConfigureAwait(false);
+        await File.WriteAllTextAsync(Path.Combine(Folder, "message.txt"), "Signed by a key that its program can't read.\n", cancel);
         await ToolAsync(
                 $"pkcs11-tool {Login} --sign --mechanism ECDSA-SHA256 --signature-format openssl --id {KeyId} --input-file message.txt --output-file message.sig",
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
 
         // pkcs11-tool 0.23 can't export the public key reliably: it reads freed memory, and then often fails.
-        await ToolAsync($"cloudhsm-cli key generate-file --encoding pem --path key.pem --filter attr.id=0x{KeyId} attr.class=public-key", cancel)
-            .ConfigureAwait(false);
-        var verdict = (await ToolAsync("openssl dgst -sha256 -verify key.pem -signature message.sig message.txt", cancel).ConfigureAwait(false)).Trim();
+        await ToolAsync($"cloudhsm-cli key generate-file --encoding pem --path key.pem --filter attr.id=0x{KeyId} attr.class=public-key", cancel);
+        var verdict = (await ToolAsync("openssl dgst -sha256 -verify key.pem -signature message.sig message.txt", cancel)).Trim();
         if (verdict != "Verified OK")
         {
             throw new RefusalException($"OpenSSL did not verify the signature: {verdict}");

@@ -65,13 +65,13 @@ internal static class QuickstartCommand
 
         layout.Create();
         Screen.Heading($"Strongroom in {layout.Root}");
-        using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
+        using var turn = await HsmChanges.BeginAsync(layout, cancel);
         using (var transcript = new Transcript(layout.QuickstartLog, parsed.GetValue(Verbose)))
         {
-            var pin = await SetUpAsync(parsed, layout, transcript, cancel).ConfigureAwait(false);
-            await new FirstSignature(layout, ToolEnvironment.For(layout, ClientFiles.TokenLabel, pin)).ShowAsync(transcript, cancel).ConfigureAwait(false);
-            await EndpointStart.ShowAsync(layout, cancel).ConfigureAwait(false);
-            await new FirstEncryption(layout).ShowAsync(transcript, cancel).ConfigureAwait(false);
+            var pin = await SetUpAsync(parsed, layout, transcript, cancel);
+            await new FirstSignature(layout, ToolEnvironment.For(layout, ClientFiles.TokenLabel, pin)).ShowAsync(transcript, cancel);
+            await EndpointStart.ShowAsync(layout, cancel);
+            await new FirstEncryption(layout).ShowAsync(transcript, cancel);
         }
 
         ShowNext(layout);
@@ -84,28 +84,28 @@ internal static class QuickstartCommand
         DevelopmentCeremony.Hold(layout);
         var clusters = new ClusterControl(layout);
         var cluster = DeploymentFile.Read(layout).Clusters is [var first, ..] ? first : ClusterControl.New(parsed.GetValue(Mode)!);
-        (cluster, var hsm, var state) = await StartAsync(parsed, layout, cluster, cancel).ConfigureAwait(false);
+        (cluster, var hsm, var state) = await StartAsync(parsed, layout, cluster, cancel);
         var customer = new CustomerSide(layout, cluster);
         if (state == "blank")
         {
-            await HsmBirth.Steps(layout).CertifyAsync(hsm, layout.Ceremony, default, cancel).ConfigureAwait(false);
-            await new OwnCluster(layout).CreateAsync(cluster).ConfigureAwait(false);
+            await HsmBirth.Steps(layout).CertifyAsync(hsm, layout.Ceremony, default, cancel);
+            await new OwnCluster(layout).CreateAsync(cluster);
             Screen.Done($"{cluster.Cluster} is created; its hardware identity is certified under both roots");
             state = "uninitialized";
         }
 
         if (state == "uninitialized")
         {
-            await customer.ClaimAsync(clusters, cancel).ConfigureAwait(false);
+            await customer.ClaimAsync(clusters, cancel);
             state = "initialized";
         }
 
         if (state == "initialized")
         {
-            await customer.ActivateAsync(clusters, cancel).ConfigureAwait(false);
+            await customer.ActivateAsync(clusters, cancel);
         }
 
-        var pin = await customer.CryptoUserAsync(clusters, cancel).ConfigureAwait(false);
+        var pin = await customer.CryptoUserAsync(clusters, cancel);
 
         // The endpoint is created first, because the KMS reads its accounts and its region when it starts. Both start during the next steps.
         var (console, isNew) = (new ConsoleFiles(layout), !new EndpointFiles(layout).Exist);
@@ -117,10 +117,10 @@ internal static class QuickstartCommand
             console.Write(ConsoleFiles.Usual(endpoint));
         }
 
-        await customer.EnrolKmsAsync(clusters, cancel).ConfigureAwait(false);
-        await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
-        await AddHsmsAsync(layout, clusters, cluster, customer, parsed.GetValue(Hsms), cancel).ConfigureAwait(false);
-        await ClientFiles.WriteAsync(layout, cluster, pin, cancel).ConfigureAwait(false);
+        await customer.EnrolKmsAsync(clusters, cancel);
+        await new SupervisorControl(layout).StartAsync(cancel);
+        await AddHsmsAsync(layout, clusters, cluster, customer, parsed.GetValue(Hsms), cancel);
+        await ClientFiles.WriteAsync(layout, cluster, pin, cancel);
         Screen.Done($"wrote {layout.EnvironmentFile}");
         transcript.Finish($"{cluster.Cluster} is active, with an admin, a crypto user and a KMS");
         return pin;
@@ -134,23 +134,22 @@ internal static class QuickstartCommand
         CancellationToken cancel
     )
     {
-        cluster = await StoreAsync(parsed, layout, cluster, cancel).ConfigureAwait(false);
+        cluster = await StoreAsync(parsed, layout, cluster, cancel);
         var steps = HsmBirth.Steps(layout);
-        var hsm = await steps.HsmAsync(cluster, new NewHsm("file", "a", layout.Ceremony), cancel).ConfigureAwait(false);
+        var hsm = await steps.HsmAsync(cluster, new NewHsm("file", "a", layout.Ceremony), cancel);
         var state = await Screen
             .StepAsync(
                 $"starting {hsm.Hsm}",
                 () => HsmBirth.StartAsync(steps, layout, hsm, OwnCommand.In(layout, "quickstart"), cancel),
                 _ => $"{hsm.Hsm} runs on {hsm.Address}"
-            )
-            .ConfigureAwait(false);
-        if (!await new OwnCluster(layout).DeleteIfUnfinishedAsync(cluster, state, cancel).ConfigureAwait(false))
+            );
+        if (!await new OwnCluster(layout).DeleteIfUnfinishedAsync(cluster, state, cancel))
         {
             return (cluster, hsm, state);
         }
 
         var next = ClusterControl.New(cluster.Mode);
-        return await StartAsync(parsed, layout, cluster.Etcd is null ? next : OwnEtcd.Create(layout, next), cancel).ConfigureAwait(false);
+        return await StartAsync(parsed, layout, cluster.Etcd is null ? next : OwnEtcd.Create(layout, next), cancel);
     }
 
     // A new etcd is created before the cluster, because it stores the cluster's first records. Later it starts together with the HSMs.
@@ -179,13 +178,12 @@ internal static class QuickstartCommand
                     "starting etcd",
                     async () =>
                     {
-                        await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
-                        await own.WaitAsync(cancel).ConfigureAwait(false);
+                        await new SupervisorControl(layout).StartAsync(cancel);
+                        await own.WaitAsync(cancel);
                         return members;
                     },
                     started => $"etcd runs with {started.Length} members, on {string.Join(", ", started.Select(member => member.Address))}"
-                )
-                .ConfigureAwait(false);
+                );
         }
 
         return cluster;
@@ -201,15 +199,15 @@ internal static class QuickstartCommand
     )
     {
         var joining = new HsmJoining(layout, cluster, layout.Ceremony, default);
-        if (clusters.Hsms(cluster).Length < wanted || await joining.FindBegunAsync(cancel).ConfigureAwait(false) is not null)
+        if (clusters.Hsms(cluster).Length < wanted || await joining.FindBegunAsync(cancel) is not null)
         {
-            await customer.AllowJoiningAsync(clusters, cancel).ConfigureAwait(false);
+            await customer.AllowJoiningAsync(clusters, cancel);
         }
 
-        while (clusters.Hsms(cluster).Length < wanted || await joining.FindBegunAsync(cancel).ConfigureAwait(false) is not null)
+        while (clusters.Hsms(cluster).Length < wanted || await joining.FindBegunAsync(cancel) is not null)
         {
             var zone = ((char)('a' + (clusters.Hsms(cluster).Length % 3))).ToString();
-            await joining.RunAsync(new NewHsm(null, zone, layout.Ceremony), [], OwnCommand.In(layout, "quickstart"), cancel).ConfigureAwait(false);
+            await joining.RunAsync(new NewHsm(null, zone, layout.Ceremony), [], OwnCommand.In(layout, "quickstart"), cancel);
         }
     }
 

@@ -22,7 +22,7 @@ internal static class Tool
     public static async Task<string> ShowAsync(string folder, string command, IReadOnlyDictionary<string, string> environment, CancellationToken cancel)
     {
         Screen.Command(command);
-        return await RunAsync(folder, command, environment, cancel).ConfigureAwait(false);
+        return await RunAsync(folder, command, environment, cancel);
     }
 
     /// <summary>Does the same as <see cref="ShowAsync"/>, but does not show the command.</summary>
@@ -53,11 +53,11 @@ internal static class Tool
         {
             var output = process.StandardOutput.ReadToEndAsync(deadline.Token);
             var errors = process.StandardError.ReadToEndAsync(deadline.Token);
-            await process.WaitForExitAsync(deadline.Token).ConfigureAwait(false);
+            await process.WaitForExitAsync(deadline.Token);
             return process.ExitCode == 0
-                ? await output.ConfigureAwait(false)
+                ? await output
                 : throw new RefusalException(
-                    $"'{command}' failed with exit code {process.ExitCode}:\n{await output.ConfigureAwait(false)}{await errors.ConfigureAwait(false)}".TrimEnd()
+                    $"'{command}' failed with exit code {process.ExitCode}:\n{await output}{await errors}".TrimEnd()
                 );
         }
         catch (OperationCanceledException)

@@ -85,7 +85,7 @@ internal static class RegionCommand
         layout.Create();
         var key = Path.GetFullPath(parsed.GetValue(Key)!);
         var isNew = !File.Exists(key);
-        await new RegionFiles(layout).WriteAsync(parsed.GetValue(Region)!, record, key, cancel).ConfigureAwait(false);
+        await new RegionFiles(layout).WriteAsync(parsed.GetValue(Region)!, record, key, cancel);
         Screen.Done($"{parsed.GetValue(Region)} has its backups in {record.Store}");
         if (isNew)
         {

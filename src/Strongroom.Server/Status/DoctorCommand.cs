@@ -26,7 +26,7 @@ internal static class DoctorCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var status = File.Exists(layout.DeploymentFile) ? await new StatusReader(layout).ReadAsync(cancel).ConfigureAwait(false) : null;
+        var status = File.Exists(layout.DeploymentFile) ? await new StatusReader(layout).ReadAsync(cancel) : null;
         DoctorFinding[] findings =
         [
             .. MachineChecks.Run(layout),
@@ -36,7 +36,7 @@ internal static class DoctorCommand
                 :
                 [
                     .. Judge(status),
-                    .. await new CertificateTable(layout).FindingsAsync(status.Hsms, DateTimeOffset.UtcNow, cancel).ConfigureAwait(false),
+                    .. await new CertificateTable(layout).FindingsAsync(status.Hsms, DateTimeOffset.UtcNow, cancel),
                     .. Clock(layout),
                     .. ServiceFolders.Check(layout),
                 ],

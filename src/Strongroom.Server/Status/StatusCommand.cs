@@ -138,8 +138,8 @@ internal static class StatusCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var status = await new StatusReader(parsed.Layout()).ReadAsync(cancel).ConfigureAwait(false);
-        var certificates = await new CertificateTable(parsed.Layout()).ReadAsync(status.Hsms, cancel).ConfigureAwait(false);
+        var status = await new StatusReader(parsed.Layout()).ReadAsync(cancel);
+        var certificates = await new CertificateTable(parsed.Layout()).ReadAsync(status.Hsms, cancel);
         var now = DateTimeOffset.UtcNow;
         if (parsed.GetValue(CommandLineOptions.Json))
         {

@@ -47,18 +47,17 @@ internal static partial class StoreCommand
         var words = new List<WireAdminWord>();
         try
         {
-            var isDecided = await AcceptAtHsmsAsync(layout, cluster, WordsForHsms, cancel).ConfigureAwait(false);
+            var isDecided = await AcceptAtHsmsAsync(layout, cluster, WordsForHsms, cancel);
             if (new KmsInBackups(layout).WaitingCluster != cluster.Cluster)
             {
                 new BegunRestore(layout, cluster.Cluster).End();
             }
 
             // This also starts the KMS again. It is done even if there was nothing to accept, because an earlier run may have been interrupted here.
-            await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
+            await new SupervisorControl(layout).StartAsync(cancel);
 
             // An HSM that served during the acceptance fails at the new epoch, and gets its key when the supervisor has restarted it.
-            var hsms = await LookAsync(layout, cluster, hsm => IsStarting(hsm) || (isDecided && hsm is { State: "failed", IsSupervised: true }), cancel)
-                .ConfigureAwait(false);
+            var hsms = await LookAsync(layout, cluster, hsm => IsStarting(hsm) || (isDecided && hsm is { State: "failed", IsSupervised: true }), cancel);
             var failed = Array.FindAll(hsms, hsm => !Serves(hsm));
             foreach (var hsm in failed)
             {
@@ -79,8 +78,7 @@ internal static partial class StoreCommand
                                 cancel
                             ),
                         cancel
-                    )
-                    .ConfigureAwait(false);
+                    );
                 if (isDecided)
                 {
                     Screen.Note("KMS servers that were withdrawn after this store was copied are enrolled again. `strongroom kms servers` lists all.");
@@ -97,7 +95,7 @@ internal static partial class StoreCommand
             AdminWordsInput.Wipe(words);
         }
 
-        await ShellHint.ShowAsync(layout, cluster, cancel).ConfigureAwait(false);
+        await ShellHint.ShowAsync(layout, cluster, cancel);
         BackupFindings.WarnOfFaults(layout, cluster);
         return 0;
 
@@ -125,7 +123,7 @@ internal static partial class StoreCommand
     // the epoch numbers that are already used. The others then continue by themselves within seconds.
     private static async Task<bool> AcceptAtHsmsAsync(Layout layout, DeployedCluster cluster, Func<WireAdminWord[]> words, CancellationToken cancel)
     {
-        var found = await LookAsync(layout, cluster, IsStarting, cancel).ConfigureAwait(false);
+        var found = await LookAsync(layout, cluster, IsStarting, cancel);
         foreach (var hsm in found.Where(Serves))
         {
             Screen.Line($"{hsm.Hsm}: there is nothing to accept.");
@@ -134,12 +132,12 @@ internal static partial class StoreCommand
         var isDecided = false;
         foreach (var id in found.Where(IsUnaccepted).OrderByDescending(AnchorOf).Select(hsm => hsm.Hsm))
         {
-            var now = await LookAsync(layout, cluster, one => isDecided && one.Hsm == id && IsUnaccepted(one), cancel).ConfigureAwait(false);
+            var now = await LookAsync(layout, cluster, one => isDecided && one.Hsm == id && IsUnaccepted(one), cancel);
             var hsm = now.First(one => one.Hsm == id);
             if (IsUnaccepted(hsm))
             {
                 Screen.Line($"{id}: {hsm.Cause}");
-                await AcceptAtAsync(new ClusterControl(layout), cluster, id, words(), cancel).ConfigureAwait(false);
+                await AcceptAtAsync(new ClusterControl(layout), cluster, id, words(), cancel);
                 isDecided = true;
             }
             else if (Serves(hsm))
@@ -156,12 +154,12 @@ internal static partial class StoreCommand
         var hsm = clusters.Hsms(cluster).First(one => one.Hsm == id);
         try
         {
-            var accepted = await clusters.AcceptStoreAsync(hsm, words, cancel).ConfigureAwait(false);
+            var accepted = await clusters.AcceptStoreAsync(hsm, words, cancel);
             Screen.Done($"accepted as it was at epoch {accepted.Epoch}, sequence {accepted.Sequence}; epoch {accepted.NewEpoch} has begun, and {id} serves");
         }
         catch (HsmRefusedException)
         {
-            if ((HsmState)(await clusters.DescribeHsmAsync(hsm, cancel).ConfigureAwait(false)).State is not (HsmState.Active or HsmState.Initialized))
+            if ((HsmState)(await clusters.DescribeHsmAsync(hsm, cancel)).State is not (HsmState.Active or HsmState.Initialized))
             {
                 throw;
             }
@@ -173,9 +171,9 @@ internal static partial class StoreCommand
     // Returns the cluster's HSMs of this machine. Waits for some time while one of them is about to change its state.
     private static async Task<HsmStatus[]> LookAsync(Layout layout, DeployedCluster cluster, Predicate<HsmStatus> isChanging, CancellationToken cancel)
     {
-        for (var patience = new Patience(FollowsWithin); ; await patience.PauseAsync(cancel).ConfigureAwait(false))
+        for (var patience = new Patience(FollowsWithin); ; await patience.PauseAsync(cancel))
         {
-            var status = await new StatusReader(layout).ReadHsmsAsync(cancel).ConfigureAwait(false);
+            var status = await new StatusReader(layout).ReadHsmsAsync(cancel);
             var hsms = Array.FindAll(status.Hsms, hsm => hsm.Cluster == cluster.Cluster);
             if (!Array.Exists(hsms, isChanging) || patience.IsOver)
             {

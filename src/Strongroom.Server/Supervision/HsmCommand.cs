@@ -11,7 +11,6 @@ internal static class HsmCommand
 {
     /// <param name="arguments">The command and its arguments.</param>
     /// <param name="takesPassphrase">Whether the command asks for a passphrase.</param>
-    /// <param name="cancel">Stops waiting.</param>
     /// <param name="passphraseFile">A file whose first line is the passphrase. Null: the passphrase is typed, or
     /// comes from this process's standard input.</param>
     /// <returns>Whether the command succeeded. If it failed, it has written the reason to standard error.</returns>
@@ -22,7 +21,7 @@ internal static class HsmCommand
                 ? FromFile(arguments, passphraseFile)
                 : HsmProgram.StartInfo(takesPassphrase && Console.IsInputRedirected ? [.. arguments, "--passphrase-stdin"] : arguments);
         using var process = Process.Start(start) ?? throw new RefusalException($"{start.FileName} could not be started.");
-        await process.WaitForExitAsync(cancel).ConfigureAwait(false);
+        await process.WaitForExitAsync(cancel);
         return process.ExitCode == 0;
     }
 
@@ -39,7 +38,7 @@ internal static class HsmCommand
     /// <summary>Runs the command that creates an HSM. The passphrase can come from a file.</summary>
     public static async Task CreateAsync(IEnumerable<string> arguments, bool takesPassphrase, string? passphraseFile, CancellationToken cancel)
     {
-        if (!await PeekAsync(arguments, takesPassphrase, passphraseFile, cancel).ConfigureAwait(false))
+        if (!await PeekAsync(arguments, takesPassphrase, passphraseFile, cancel))
         {
             throw new RefusalException("No HSM was made; the lines above say why.", "Nothing was changed. Repeat the command.");
         }

@@ -21,7 +21,7 @@ internal static class OwnService
     /// <exception cref="RefusalException">The deployment has a service that is not running.</exception>
     public static async Task RequireAsync(Layout layout, CancellationToken cancel)
     {
-        if (ServiceUnit.Enabled(layout) is { } service && !await new SupervisorControl(layout).AnswersAsync(StartsWithin, cancel).ConfigureAwait(false))
+        if (ServiceUnit.Enabled(layout) is { } service && !await new SupervisorControl(layout).AnswersAsync(StartsWithin, cancel))
         {
             throw new RefusalException($"The service {service} runs {layout.Root}, and it is not started. As root, run:", StartCommand(layout.Root));
         }

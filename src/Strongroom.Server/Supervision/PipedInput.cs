@@ -35,7 +35,7 @@ internal static partial class PipedInput
     {
         if (!Console.IsInputRedirected)
         {
-            return await run().ConfigureAwait(false);
+            return await run();
         }
 
         Hold();
@@ -43,7 +43,7 @@ internal static partial class PipedInput
         Fill(copy => _ = Tee(held, copy, PipeBytes, DoNotWait));
         try
         {
-            return await run().ConfigureAwait(false);
+            return await run();
         }
         finally
         {

@@ -48,12 +48,12 @@ internal static class RestartCommand
         var id = HsmId.Parse(parsed.GetValue(Hsm)!);
 
         // Only one restart runs at a time. Otherwise two commands could each find that the other's HSM serves, and then stop both.
-        using var turn = await HsmChanges.BeginAsync(layout, cancel).ConfigureAwait(false);
+        using var turn = await HsmChanges.BeginAsync(layout, cancel);
         var hsm = clusters.Hsms(cluster).FirstOrDefault(known => known.Hsm == id.Value)
             ?? throw new RefusalException($"{cluster.Cluster} has no HSM {id} on this machine.", OwnCommand.In(layout, "hsm list"));
-        await OwnService.RequireAsync(layout, cancel).ConfigureAwait(false);
-        await RequireOthersAsync(layout, cluster, hsm, cancel).ConfigureAwait(false);
-        return await StartAnewAsync(layout, cluster, hsm, cancel).ConfigureAwait(false);
+        await OwnService.RequireAsync(layout, cancel);
+        await RequireOthersAsync(layout, cluster, hsm, cancel);
+        return await StartAnewAsync(layout, cluster, hsm, cancel);
     }
 
     /// <summary>Restarts an HSM, unseals it if it has a passphrase, and shows the status.</summary>
@@ -63,15 +63,15 @@ internal static class RestartCommand
         var id = HsmId.Parse(hsm.Hsm);
         var began = Stopwatch.GetTimestamp();
         Screen.Note($"Restarting {id}");
-        var status = await RestartAsync().ConfigureAwait(false);
+        var status = await RestartAsync();
         if (StateOf(status) == "sealed")
         {
             Screen.Note($"{id} of {cluster.Cluster} is sealed");
 
             // The service may have unsealed the HSM while a person was typing.
             if (
-                !await HsmCommand.RunAsync(["unseal", "--state", layout.Hsm(id)], takesPassphrase: true, cancel).ConfigureAwait(false)
-                && StateOf(await new StatusReader(layout).ReadAsync(cancel).ConfigureAwait(false)) == "sealed"
+                !await HsmCommand.RunAsync(["unseal", "--state", layout.Hsm(id)], takesPassphrase: true, cancel)
+                && StateOf(await new StatusReader(layout).ReadAsync(cancel)) == "sealed"
             )
             {
                 throw new RefusalException(
@@ -80,7 +80,7 @@ internal static class RestartCommand
                 );
             }
 
-            status = await new Readiness(layout).StartAsync(cancel).ConfigureAwait(false);
+            status = await new Readiness(layout).StartAsync(cancel);
         }
 
         var isBack = StateOf(status) is not ("down" or "failed" or "sealed" or "unaccepted");
@@ -96,15 +96,15 @@ internal static class RestartCommand
 
         async Task<DeploymentStatus> RestartAsync()
         {
-            await new SupervisorControl(layout).RestartAsync(id.Value, cancel).ConfigureAwait(false);
-            var seen = await new Readiness(layout).StartAsync(cancel).ConfigureAwait(false);
+            await new SupervisorControl(layout).RestartAsync(id.Value, cancel);
+            var seen = await new Readiness(layout).StartAsync(cancel);
             for (
                 var patience = new Patience(ServiceUnsealsWithin);
                 StateOf(seen) == "sealed" && !patience.IsOver;
-                await patience.PauseAsync(cancel).ConfigureAwait(false)
+                await patience.PauseAsync(cancel)
             )
             {
-                seen = await new StatusReader(layout).ReadAsync(cancel).ConfigureAwait(false);
+                seen = await new StatusReader(layout).ReadAsync(cancel);
             }
 
             return seen;
@@ -117,7 +117,7 @@ internal static class RestartCommand
     /// </summary>
     public static async Task RequireOthersAsync(Layout layout, DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
     {
-        var all = (await new ClusterControl(layout).DescribeAsync(cluster, cancel).ConfigureAwait(false)).Hsms;
+        var all = (await new ClusterControl(layout).DescribeAsync(cluster, cancel)).Hsms;
         if (all.FirstOrDefault(one => one.Hsm == hsm.Hsm) is not { State: "ACTIVE" } || all.Any(other => other.Hsm != hsm.Hsm && other.State == "ACTIVE"))
         {
             return;

@@ -75,7 +75,7 @@ internal static class ServeCommand
             calls
         );
         served = endpoint;
-        await new ServersProcess(layout, endpoint, factory.CreateLogger("servers")).RunAsync().ConfigureAwait(false);
+        await new ServersProcess(layout, endpoint, factory.CreateLogger("servers")).RunAsync();
         return 0;
     }
 

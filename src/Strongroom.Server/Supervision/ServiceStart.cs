@@ -35,7 +35,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     /// <summary>Runs until it is cancelled. Without systemd there is nothing to do.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        await WatchAsync(stop).ConfigureAwait(false);
+        await WatchAsync(stop);
 
         // If a service ends before it has reported that it is ready, systemd starts it again, even if `strongroom stop` ended it. So it reports this now.
         try
@@ -56,12 +56,12 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
         if (systemd.Listens || credential is not null)
         {
             // The supervisor must keep the HSMs running, whatever fails here.
-            await Background.RepeatAsync(Interval, TimeProvider.System, CheckAsync, _ => true, cause => LookFailed(log, cause), stop).ConfigureAwait(false);
+            await Background.RepeatAsync(Interval, TimeProvider.System, CheckAsync, _ => true, cause => LookFailed(log, cause), stop);
         }
 
         async Task CheckAsync(CancellationToken cancel)
         {
-            var status = await reader.ReadHsmsAsync(cancel).ConfigureAwait(false);
+            var status = await reader.ReadHsmsAsync(cancel);
             foreach (var hsm in status.Hsms.Where(hsm => credential is not null && hsm.State == "sealed" && MayTry(hsm)))
             {
                 // Not awaited: an attempt can wait for the TPM or the store, and the other HSMs need their passphrases meanwhile.
@@ -112,8 +112,8 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
         var start = HsmCommand.FromFile(["unseal", "--state", layout.Hsm(HsmId.Parse(hsm))], file);
         start.RedirectStandardError = true;
         using var process = Process.Start(start)!;
-        var said = await process.StandardError.ReadToEndAsync(cancel).ConfigureAwait(false);
-        await process.WaitForExitAsync(cancel).ConfigureAwait(false);
+        var said = await process.StandardError.ReadToEndAsync(cancel);
+        await process.WaitForExitAsync(cancel);
         if (process.ExitCode != 0)
         {
             NotUnsealed(log, hsm, said.Trim());

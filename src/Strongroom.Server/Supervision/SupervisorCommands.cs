@@ -82,13 +82,12 @@ internal static class SupervisorCommands
         }
 
         CreateEndpoint(layout);
-        await new SupervisorControl(layout).RenewAsync(cancel).ConfigureAwait(false);
-        await OwnService.RequireAsync(layout, cancel).ConfigureAwait(false);
+        await new SupervisorControl(layout).RenewAsync(cancel);
+        await OwnService.RequireAsync(layout, cancel);
         var status = await Screen
-            .StepAsync("starting", () => new Readiness(layout).StartAsync(cancel), state => state.IsServing ? "every HSM serves" : null)
-            .ConfigureAwait(false);
+            .StepAsync("starting", () => new Readiness(layout).StartAsync(cancel), state => state.IsServing ? "every HSM serves" : null);
         StatusCommand.Show(status);
-        CertificateCommand.Warn(layout, await new CertificateTable(layout).ReadAsync(status.Hsms, cancel).ConfigureAwait(false));
+        CertificateCommand.Warn(layout, await new CertificateTable(layout).ReadAsync(status.Hsms, cancel));
 
         // HSMs that wait for a person (sealed, not activated) were started as requested. Only HSMs that fail are an error.
         return status.Hsms.Any(hsm => hsm.State is "down" or "failed") ? 1 : 0;
@@ -117,8 +116,7 @@ internal static class SupervisorCommands
         var layout = parsed.Layout();
         var service = ServiceUnit.Running(layout);
         await Screen
-            .StepAsync("stopping", () => new SupervisorControl(layout).StopAsync(cancel), stopped => stopped ? "stopped" : "nothing was running")
-            .ConfigureAwait(false);
+            .StepAsync("stopping", () => new SupervisorControl(layout).StopAsync(cancel), stopped => stopped ? "stopped" : "nothing was running");
         if (service is not null && !ServiceUnit.IsOurs(service))
         {
             Screen.Line($"The service {service} ended with it. To start it again:");
@@ -156,7 +154,7 @@ internal static class SupervisorCommands
 
         if (parsed.GetValue(Follow))
         {
-            await Task.WhenAll(logs.Select(log => LogTail.FollowAsync(log.Path, line => Show(log.Name, line), cancel))).ConfigureAwait(false);
+            await Task.WhenAll(logs.Select(log => LogTail.FollowAsync(log.Path, line => Show(log.Name, line), cancel)));
         }
 
         return 0;
@@ -179,14 +177,14 @@ internal static class SupervisorCommands
         // If a command has started a supervisor, the service ends it and takes over the HSMs. The loop is for a command that starts one at the same time.
         var control = new SupervisorControl(layout);
         var isService = ServiceUnit.Of(Environment.ProcessId) is not null;
-        _ = isService && await control.YieldToServiceAsync(cancel).ConfigureAwait(false);
+        _ = isService && await control.YieldToServiceAsync(cancel);
         do
         {
-            if (await supervisor.RunAsync().ConfigureAwait(false))
+            if (await supervisor.RunAsync())
             {
                 return 0;
             }
-        } while (isService && await control.YieldToServiceAsync(cancel).ConfigureAwait(false));
+        } while (isService && await control.YieldToServiceAsync(cancel));
         return AnotherRuns;
     }
 }

@@ -30,7 +30,7 @@ internal static class UnsealCommand
     {
         var layout = parsed.Layout();
         var reader = new StatusReader(layout);
-        var before = await reader.ReadAsync(cancel).ConfigureAwait(false);
+        var before = await reader.ReadAsync(cancel);
         var zeroized = before.Hsms.Where(hsm => RootsOfTrust.IsZeroized(layout.Hsm(HsmId.Parse(hsm.Hsm)))).ToArray();
         foreach (var hsm in zeroized)
         {
@@ -52,7 +52,7 @@ internal static class UnsealCommand
 
             Screen.Note($"{hsm.Hsm} of {hsm.Cluster}");
             string[] shares = set is not null || parsed.GetValue(Shares) ? ["--shares", "--siblings"] : [];
-            if (!await HsmCommand.RunAsync(["unseal", "--state", state, .. shares], takesPassphrase: true, cancel).ConfigureAwait(false))
+            if (!await HsmCommand.RunAsync(["unseal", "--state", state, .. shares], takesPassphrase: true, cancel))
             {
                 refused.Add(hsm.Hsm);
             }
@@ -78,7 +78,7 @@ internal static class UnsealCommand
             Screen.Line("No HSM is sealed.");
         }
 
-        var after = await reader.ReadAsync(cancel).ConfigureAwait(false);
+        var after = await reader.ReadAsync(cancel);
         StatusCommand.Show(after);
         foreach (var hsm in after.Hsms.Where(hsm => hsm.State != "sealed" && RootsOfTrust.IsTpmUnused(hsm.Counters)))
         {

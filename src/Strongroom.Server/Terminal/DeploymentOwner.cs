@@ -47,13 +47,13 @@ internal static partial class DeploymentOwner
         // Ctrl-C reaches both processes. This process ignores it, because the command decides what to do.
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, context => context.Cancel = true);
         using var process = Process.Start(start)!;
-        await process.WaitForExitAsync().ConfigureAwait(false);
+        await process.WaitForExitAsync();
         if (process.ExitCode == 0)
         {
             output?.Keep();
         }
 
-        return process.ExitCode == 0 && handOver is not null ? await handOver.RunAsync(CancellationToken.None).ConfigureAwait(false) : process.ExitCode;
+        return process.ExitCode == 0 && handOver is not null ? await handOver.RunAsync(CancellationToken.None) : process.ExitCode;
     }
 
     /// <summary>Explains why root was denied access to a file. Returns null for other failures, and if root did not start this command.</summary>

@@ -64,10 +64,10 @@ internal sealed partial class OutputFile : IDisposable
             ?? new FileStream(new SafeFileHandle(nint.Parse(inherited!, CultureInfo.InvariantCulture), ownsHandle: true), FileAccess.Write);
         await using (var from = File.OpenRead(source))
         {
-            await from.CopyToAsync(to, cancel).ConfigureAwait(false);
+            await from.CopyToAsync(to, cancel);
         }
 
-        await to.FlushAsync(cancel).ConfigureAwait(false);
+        await to.FlushAsync(cancel);
         DiskSync.File(to.SafeFileHandle, path);
         own?.Keep();
     }

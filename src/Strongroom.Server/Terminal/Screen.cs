@@ -62,8 +62,8 @@ internal static class Screen
         var began = TimeProvider.System.GetTimestamp();
         using var cursor = ShowCursorAfterInterrupt();
         var result = IsTerminal
-            ? await AnsiConsole.Status().StartAsync(Markup.Escape(doing), _ => work()).ConfigureAwait(false)
-            : await work().ConfigureAwait(false);
+            ? await AnsiConsole.Status().StartAsync(Markup.Escape(doing), _ => work())
+            : await work();
         if (done(result) is { } text)
         {
             Step(text, began);
@@ -78,8 +78,8 @@ internal static class Screen
         var began = TimeProvider.System.GetTimestamp();
         using var cursor = ShowCursorAfterInterrupt();
         var result = IsTerminal
-            ? await AnsiConsole.Status().StartAsync(Markup.Escape(doing), status => work(text => status.Status = Markup.Escape(text))).ConfigureAwait(false)
-            : await work(_ => { }).ConfigureAwait(false);
+            ? await AnsiConsole.Status().StartAsync(Markup.Escape(doing), status => work(text => status.Status = Markup.Escape(text)))
+            : await work(_ => { });
         Step(done(result), began);
         return result;
     }

@@ -14,7 +14,7 @@ internal static class Uninterrupted
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Delay);
         try
         {
-            await step().ConfigureAwait(false);
+            await step();
         }
         finally
         {

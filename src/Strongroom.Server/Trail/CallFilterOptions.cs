@@ -54,7 +54,7 @@ internal static class CallFilterOptions
             return filter;
         }
 
-        var target = (await aliases.ReadAsync(cancel).ConfigureAwait(false)).FirstOrDefault(alias => alias.Name == key || alias.Arn == key)?.KeyId;
+        var target = (await aliases.ReadAsync(cancel)).FirstOrDefault(alias => alias.Name == key || alias.Arn == key)?.KeyId;
         if (target is null)
         {
             Screen.Warning($"The key of {key} was not found, so only calls that name this alias are shown. To see all calls, give the key's id.");

@@ -32,7 +32,7 @@ internal sealed class KeyAliases(Layout layout)
             var request = new JsonObject { ["Limit"] = PageSize };
             for (var pages = 0; pages < MostPages; pages++)
             {
-                var page = JsonNode.Parse(await kms.CallAsync("ListAliases", request, cancel).ConfigureAwait(false))!;
+                var page = JsonNode.Parse(await kms.CallAsync("ListAliases", request, cancel))!;
                 _found.AddRange(
                     from alias in page["Aliases"]!.AsArray()
                     where alias["TargetKeyId"] is not null

@@ -140,7 +140,7 @@ internal static partial class VaultCommand
         ListenAddress.RequireFree(listens, FileOf(layout).Read()?.Listens);
         var address = listens.ToString();
         FileOf(layout).Change(old => (old ?? new VaultRecord(VaultRecord.CurrentFormat, "", "", [], [])) with { Listens = address, Region = endpoint.Region });
-        await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
+        await new SupervisorControl(layout).StartAsync(cancel);
         Screen.Done($"Vault's clients reach the KMS at https://{address}; {layout.Client}/endpoint-ca.crt certifies it");
         Screen.Line("Next:");
         Screen.Command(OwnCommand.In(layout, "vault create-token --user admin --name test"));

@@ -105,8 +105,7 @@ internal static class VolumeCommand
         using var kms = Kms();
         var kind = parsed.GetValue(Kind) is { } named ? Enum.Parse<VolumeKind>(named, ignoreCase: true) : VolumeControl.UsualKind;
         var (id, grant, hasRoom) = await new VolumeControl(kms)
-            .CreateAsync(path, Bytes(parsed.GetValue(Size), path), kind, parsed.GetValue(Key)!, parsed.GetValue(Grantee), cancel)
-            .ConfigureAwait(false);
+            .CreateAsync(path, Bytes(parsed.GetValue(Size), path), kind, parsed.GetValue(Key)!, parsed.GetValue(Grantee), cancel);
         Screen.Done($"{id} in {path}{(grant is null ? "" : $", grant {grant}")}");
         WarnOfMissingRoom(path, hasRoom);
         Screen.Line("Next, as root:");
@@ -117,14 +116,14 @@ internal static class VolumeCommand
     private static async Task<int> AttachAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var kms = Kms();
-        await new VolumeControl(kms).AttachAsync(parsed.GetValue(Volume)!, parsed.GetValue(At)!, cancel).ConfigureAwait(false);
+        await new VolumeControl(kms).AttachAsync(parsed.GetValue(Volume)!, parsed.GetValue(At)!, cancel);
         Screen.Done($"{parsed.GetValue(Volume)} is mounted at {parsed.GetValue(At)}");
         return 0;
     }
 
     private static async Task<int> DetachAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await VolumeControl.DetachAsync(parsed.GetValue(Volume)!).ConfigureAwait(false);
+        await VolumeControl.DetachAsync(parsed.GetValue(Volume)!);
         Screen.Done($"{parsed.GetValue(Volume)} is detached");
         return 0;
     }
@@ -133,8 +132,7 @@ internal static class VolumeCommand
     {
         using var kms = Kms();
         var (id, hasRoom) = await new VolumeControl(kms)
-            .CopyAsync(parsed.GetValue(Volume)!, parsed.GetValue(To)!, parsed.GetValue(NewKey), cancel)
-            .ConfigureAwait(false);
+            .CopyAsync(parsed.GetValue(Volume)!, parsed.GetValue(To)!, parsed.GetValue(NewKey), cancel);
         Screen.Done($"{id} in {parsed.GetValue(To)}");
         WarnOfMissingRoom(parsed.GetValue(To)!, hasRoom);
         return 0;
@@ -142,7 +140,7 @@ internal static class VolumeCommand
 
     private static async Task<int> DescribeAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (id, kind, key, mounts) = await VolumeControl.DescribeAsync(parsed.GetValue(Volume)!).ConfigureAwait(false);
+        var (id, kind, key, mounts) = await VolumeControl.DescribeAsync(parsed.GetValue(Volume)!);
         Results.Print(
             parsed,
             ["volume", "kind", "KMS key", "mounted at"],

@@ -43,16 +43,15 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
         return await trail
             .RunAsync(logged.Json, async () =>
             {
-                var answer = await DelegatedCalls.RunAsync(call, api, who, time.GetUtcNow(), CancellationToken.None).ConfigureAwait(false);
+                var answer = await DelegatedCalls.RunAsync(call, api, who, time.GetUtcNow(), CancellationToken.None);
                 if (call.Kind == DelegatedKind.Act && answer.Output is not null)
                 {
-                    logged.Add(await letAct().ConfigureAwait(false));
+                    logged.Add(await letAct());
                 }
 
                 logged.Finish(answer, time.GetUtcNow());
                 return answer;
-            })
-            .ConfigureAwait(false);
+            });
     }
 
     private async Task<bool> ServeAsync(CancellationToken stop)
@@ -72,13 +71,12 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
         try
         {
             await DelegationSocket
-                .ServeAsync(_files.Socket, (call, letAct, cancel) => AnswerAsync(call, identities, own, trail, letAct, cancel), stop)
-                .ConfigureAwait(false);
+                .ServeAsync(_files.Socket, (call, letAct, cancel) => AnswerAsync(call, identities, own, trail, letAct, cancel), stop);
             return true;
         }
         finally
         {
-            await ending.CancelAsync().ConfigureAwait(false);
+            await ending.CancelAsync();
             await sampling.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -141,11 +139,10 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
             {
                 // The KMS logs no call that is cancelled, so only the other APIs' searches end when the browser leaves.
                 return await DelegatedCalls
-                    .RunAsync(call, api, (caller, known), time.GetUtcNow(), call.Api == "kms" ? CancellationToken.None : cancel)
-                    .ConfigureAwait(false);
+                    .RunAsync(call, api, (caller, known), time.GetUtcNow(), call.Api == "kms" ? CancellationToken.None : cancel);
             }
 
-            return await RunLoggedAsync(call, api, (caller, known), trail, letAct).ConfigureAwait(false);
+            return await RunLoggedAsync(call, api, (caller, known), trail, letAct);
         }
 #pragma warning disable CA1031 // Whatever fails, the console gets an answer, and the log gets the cause.
         catch (Exception failure)

@@ -111,22 +111,22 @@ internal static class ConsoleCommand
     public static async Task ApplyAsync(Layout layout, ConsoleSettings settings, CancellationToken cancel)
     {
         new ConsoleFiles(layout).Write(settings);
-        await OwnService.RequireAsync(layout, cancel).ConfigureAwait(false);
-        await new SupervisorControl(layout).RenewAsync(cancel).ConfigureAwait(false);
-        await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
-        await WaitAsync(layout, settings, cancel).ConfigureAwait(false);
+        await OwnService.RequireAsync(layout, cancel);
+        await new SupervisorControl(layout).RenewAsync(cancel);
+        await new SupervisorControl(layout).StartAsync(cancel);
+        await WaitAsync(layout, settings, cancel);
         Screen.Done($"the console is at {settings.PublicAddress}");
     }
 
     private static async Task WaitAsync(Layout layout, ConsoleSettings settings, CancellationToken cancel)
     {
         var files = new ConsoleFiles(layout);
-        for (var patience = new Patience(StartsWithin); !patience.IsOver; await patience.PauseAsync(cancel).ConfigureAwait(false))
+        for (var patience = new Patience(StartsWithin); !patience.IsOver; await patience.PauseAsync(cancel))
         {
             if (
                 files.WasServed(settings)
-                && await AcceptsAsync(new UnixDomainSocketEndPoint(files.Socket), cancel).ConfigureAwait(false)
-                && await AcceptsAsync(IPEndPoint.Parse(settings.Listen), cancel).ConfigureAwait(false)
+                && await AcceptsAsync(new UnixDomainSocketEndPoint(files.Socket), cancel)
+                && await AcceptsAsync(IPEndPoint.Parse(settings.Listen), cancel)
             )
             {
                 return;
@@ -148,7 +148,7 @@ internal static class ConsoleCommand
                 address is IPEndPoint any && (any.Address.Equals(IPAddress.Any) || any.Address.Equals(IPAddress.IPv6Any))
                     ? new IPEndPoint(any.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Loopback : IPAddress.IPv6Loopback, any.Port)
                     : address;
-            await socket.ConnectAsync(own, cancel).ConfigureAwait(false);
+            await socket.ConnectAsync(own, cancel);
             return true;
         }
         catch (SocketException)
@@ -164,12 +164,12 @@ internal static class ConsoleCommand
         using var identities = IamCommand.Open(parsed);
         var record = identities.Read().Record;
         var user = record.Find(record.Account(parsed.GetValue(IamCommand.Account)), parsed.GetValue(User)!);
-        if (!await new SupervisorControl(layout).AnswersAsync(TimeSpan.Zero, cancel).ConfigureAwait(false))
+        if (!await new SupervisorControl(layout).AnswersAsync(TimeSpan.Zero, cancel))
         {
             throw new RefusalException($"{layout.Root} is not started.", OwnService.StartCommand(layout.Root));
         }
 
-        await WaitAsync(layout, settings, cancel).ConfigureAwait(false);
+        await WaitAsync(layout, settings, cancel);
         Screen.Note($"Open this address within {LoginAddresses.ValidMinutes} minutes. It logs you in once, as {user.Name}.");
         Results.Print(parsed, "url", new LoginAddresses(new ConsoleFiles(layout), TimeProvider.System).Create(settings, user.Id).AbsoluteUri);
         return 0;
@@ -198,7 +198,7 @@ internal static class ConsoleCommand
 
         CheckCertificate(settings);
         ListenAddress.RequireFree(IPEndPoint.Parse(settings.Listen), present?.Listen);
-        await ApplyAsync(layout, settings, cancel).ConfigureAwait(false);
+        await ApplyAsync(layout, settings, cancel);
         Screen.Line("To log in, run:");
         Screen.Command(OwnCommand.In(layout, "console"));
         return 0;
@@ -228,7 +228,7 @@ internal static class ConsoleCommand
     {
         var layout = parsed.Layout();
         new ConsoleFiles(layout).Delete();
-        await new SupervisorControl(layout).DropAsync([ConsoleProgram.Name], cancel).ConfigureAwait(false);
+        await new SupervisorControl(layout).DropAsync([ConsoleProgram.Name], cancel);
         Screen.Done("the console is off");
         return 0;
     }
@@ -243,7 +243,7 @@ internal static class ConsoleCommand
         });
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => context.Cancel = true);
         using var factory = ProcessLog.Create();
-        await new ConsoleServer(parsed.Layout(), factory, TimeProvider.System).RunAsync(stop.Token).ConfigureAwait(false);
+        await new ConsoleServer(parsed.Layout(), factory, TimeProvider.System).RunAsync(stop.Token);
         return 0;
     }
 }

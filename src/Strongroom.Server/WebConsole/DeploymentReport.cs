@@ -15,12 +15,12 @@ internal sealed class DeploymentReport(Layout layout, LoadHistory load, TimeProv
 {
     public async Task<JsonObject> WriteAsync(AwsCall call, CancellationToken cancel)
     {
-        var status = await new StatusReader(layout).ReadAsync(cancel).ConfigureAwait(false);
+        var status = await new StatusReader(layout).ReadAsync(cancel);
         var now = time.GetUtcNow();
         var findings = DoctorCommand
             .Judge(status)
             .Where(finding => finding.Remedy is not null)
-            .Concat(await new CertificateTable(layout).FindingsAsync(status.Hsms, now, cancel).ConfigureAwait(false))
+            .Concat(await new CertificateTable(layout).FindingsAsync(status.Hsms, now, cancel))
             .Concat(ClockStatus.Read(layout) is { } clock ? [new DoctorFinding(clock.Text)] : []);
         return new JsonObject
         {

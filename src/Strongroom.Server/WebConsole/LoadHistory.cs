@@ -35,7 +35,7 @@ internal sealed class LoadHistory(Layout layout, CallCounters calls, TimeProvide
         HsmStatus[] hsms = [];
         try
         {
-            hsms = (await new StatusReader(layout).ReadHsmsAsync(stop).ConfigureAwait(false)).Hsms;
+            hsms = (await new StatusReader(layout).ReadHsmsAsync(stop)).Hsms;
         }
         catch (Exception unreadable) when (unreadable is ControlPlaneException or IOException or UnauthorizedAccessException)
         {

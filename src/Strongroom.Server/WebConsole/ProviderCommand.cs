@@ -65,7 +65,7 @@ internal static class ProviderCommand
     {
         var layout = parsed.Layout();
         var settings = ConsoleCommand.Settings(layout) with { Provider = parsed.GetValue(Remove) ? null : Read(parsed) };
-        await ConsoleCommand.ApplyAsync(layout, settings, cancel).ConfigureAwait(false);
+        await ConsoleCommand.ApplyAsync(layout, settings, cancel);
         if (settings.Provider is not null)
         {
             Screen.Line($"Register this redirect URI at the provider: {new Uri(settings.PublicAddress, "login/callback")}");

@@ -202,9 +202,9 @@ internal static partial class XksCommand
         ListenAddress.RequireFree(listens, FileOf(layout).Read()?.Listens);
         var user = parsed.GetValue(User)!;
         var password = SecretInput.Read(parsed.GetValue(PasswordFile), $"Password of {user}");
-        await using (var client = await clusters.ConnectAsync(cluster, cancel).ConfigureAwait(false))
+        await using (var client = await clusters.ConnectAsync(cluster, cancel))
         {
-            await client.LoginAsync(UserType.User, user, password, cancel).ConfigureAwait(false);
+            await client.LoginAsync(UserType.User, user, password, cancel);
         }
 
         FileOf(layout)
@@ -227,7 +227,7 @@ internal static partial class XksCommand
                     Said = TimeProvider.System.GetUtcNow(),
                 };
             });
-        await new SupervisorControl(layout).StartAsync(cancel).ConfigureAwait(false);
+        await new SupervisorControl(layout).StartAsync(cancel);
         Screen.Done($"keys of {user} in {cluster.Cluster} are served at https://{listens}");
         Screen.Line("Next:");
         Screen.Command(OwnCommand.In(layout, "xks add-store --key LABEL"));

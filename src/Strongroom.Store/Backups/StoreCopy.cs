@@ -15,21 +15,20 @@ public static class StoreCopy
     {
         ArgumentNullException.ThrowIfNull(store);
         ArgumentNullException.ThrowIfNull(take);
-        var page = await store.ReadAsync(new("", Limit: RecordsAtOnce), cancel).ConfigureAwait(false);
+        var page = await store.ReadAsync(new("", Limit: RecordsAtOnce), cancel);
         var at = page.At;
         while (true)
         {
             await take(
                     page.Records
                         ?? throw new StoreException("The store's history was compacted while it was being copied: the store must keep its history for longer.")
-                )
-                .ConfigureAwait(false);
+                );
             if (page.Next is null)
             {
                 return;
             }
 
-            page = await store.ReadAsync(new("", at, page.Next, RecordsAtOnce), cancel).ConfigureAwait(false);
+            page = await store.ReadAsync(new("", at, page.Next, RecordsAtOnce), cancel);
         }
     }
 
@@ -40,7 +39,7 @@ public static class StoreCopy
         ArgumentNullException.ThrowIfNull(store);
         ArgumentNullException.ThrowIfNull(pages);
         var last = Revision.None;
-        await foreach (var page in pages.WithCancellation(cancel).ConfigureAwait(false))
+        await foreach (var page in pages.WithCancellation(cancel))
         {
             for (var taken = 0; taken < page.Count; )
             {
@@ -58,8 +57,7 @@ public static class StoreCopy
 
                 // Requiring that the paths don't exist keeps another cluster's records from being overwritten.
                 var outcome = await store
-                    .CommitAsync(new([.. operations.Select(put => new StoreCompare(put.Path, Revision.None))], operations), cancel)
-                    .ConfigureAwait(false);
+                    .CommitAsync(new([.. operations.Select(put => new StoreCompare(put.Path, Revision.None))], operations), cancel);
                 last =
                     outcome.Status == CommitStatus.Committed
                         ? outcome.Revision
@@ -67,7 +65,7 @@ public static class StoreCopy
             }
         }
 
-        await store.CompactAsync(last, cancel).ConfigureAwait(false);
+        await store.CompactAsync(last, cancel);
     }
 
     /// <summary>Decrypts every record of a copy, and compares their number and sum with the head.</summary>
@@ -79,7 +77,7 @@ public static class StoreCopy
         var sum = default(ContentSum);
         var records = 0UL;
         VerifiedHead? head = null;
-        await foreach (var page in pages.WithCancellation(cancel).ConfigureAwait(false))
+        await foreach (var page in pages.WithCancellation(cancel))
         {
             foreach (var record in page)
             {

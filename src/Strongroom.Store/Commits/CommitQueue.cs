@@ -31,11 +31,11 @@ internal sealed class CommitQueue(Task<StoreException> stopped)
         deadline.CancelAfter(RoomDeadline);
         try
         {
-            await _new.Writer.WriteAsync(pending, deadline.Token).ConfigureAwait(false);
+            await _new.Writer.WriteAsync(pending, deadline.Token);
         }
         catch (ChannelClosedException)
         {
-            throw new StoreStoppedException(await stopped.ConfigureAwait(false));
+            throw new StoreStoppedException(await stopped);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {

@@ -59,9 +59,9 @@ public sealed class Committer : IAsyncDisposable
     public async ValueTask<CommitResult<T>> CommitAsync<T>(Func<ISealedView, Proposal<T>> change, CancellationToken cancel = default)
     {
         var pending = new PendingChange<T>(change, cancel);
-        await _queue.AddAsync(pending, cancel).ConfigureAwait(false);
+        await _queue.AddAsync(pending, cancel);
         _wake.Release();
-        return await pending.Result.ConfigureAwait(false);
+        return await pending.Result;
     }
 
     internal Task<StoreException> Stopped => _stopped.Task;
@@ -78,11 +78,11 @@ public sealed class Committer : IAsyncDisposable
     {
         var look = _looks.Ask();
         _wake.Release();
-        if (await Task.WhenAny(look, Stopped).ConfigureAwait(false) == Stopped)
+        if (await Task.WhenAny(look, Stopped) == Stopped)
         {
-            throw new StoreStoppedException(await Stopped.ConfigureAwait(false));
+            throw new StoreStoppedException(await Stopped);
         }
-        await look.ConfigureAwait(false);
+        await look;
     }
 
     /// <summary>Refuses new changes and finishes those that have started. The store calls this when it closes.</summary>
@@ -93,8 +93,8 @@ public sealed class Committer : IAsyncDisposable
             return;
         }
         Stop(new StoreException("it was closed"));
-        await _stop.CancelAsync().ConfigureAwait(false);
-        await _pump.ConfigureAwait(false);
+        await _stop.CancelAsync();
+        await _pump;
         _thread.Join();
         _stop.Dispose();
         _wake.Dispose();
@@ -285,12 +285,12 @@ public sealed class Committer : IAsyncDisposable
             {
                 try
                 {
-                    await _state.Watch.WaitAsync(_stop.Token).ConfigureAwait(false);
-                    await LookAsync().ConfigureAwait(false);
+                    await _state.Watch.WaitAsync(_stop.Token);
+                    await LookAsync();
                 }
                 catch (StoreException passing) when (!passing.Fatal)
                 {
-                    await Task.Delay(AwayPause, _stop.Token).ConfigureAwait(false);
+                    await Task.Delay(AwayPause, _stop.Token);
                 }
             }
         }

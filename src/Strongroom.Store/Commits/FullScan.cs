@@ -41,7 +41,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         var index = given.Count == 0 ? given : new RecordIndex();
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
-            if (await TryRunAsync(index, given, give, cancel).ConfigureAwait(false) is { } result)
+            if (await TryRunAsync(index, given, give, cancel) is { } result)
             {
                 return result;
             }
@@ -54,7 +54,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
     /// <exception cref="StoreDamagedException">There is no head, or it can't be decrypted.</exception>
     public static async Task<(VerifiedHead Head, Revision At)> ReadHeadAsync(IStore store, RecordVault vault, CancellationToken cancel)
     {
-        var page = await store.ReadAsync(new(Head.Path, Limit: 1), cancel).ConfigureAwait(false);
+        var page = await store.ReadAsync(new(Head.Path, Limit: 1), cancel);
         return page.Records is [{ Path: Head.Path } record]
             ? (vault.OpenHead(record.Value, record.Modified), page.At)
             : throw new StoreDamagedException("the head", $"the store, at its revision {page.At}, has none");
@@ -62,11 +62,11 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
 
     private async Task<Result?> TryRunAsync(RecordIndex index, RecordIndex given, Action<List<RecordChange>, HeadPosition> give, CancellationToken cancel)
     {
-        var (head, at) = await ReadHeadAsync(store, vault, cancel).ConfigureAwait(false);
+        var (head, at) = await ReadHeadAsync(store, vault, cancel);
         _damaged?.Clear();
         for (var reading = ReadAsync(null); ; )
         {
-            var page = await reading.ConfigureAwait(false);
+            var page = await reading;
             if (page.Records is null)
             {
                 return null;

@@ -20,7 +20,7 @@ internal static class HeadChain
         }
         await using var watch = store.Watch(Head.Path, scan.Compacted);
         VerifiedHead? last = null;
-        while (await watch.CatchUpAsync(cancel).ConfigureAwait(false) is { Changes: { Count: > 0 } changes })
+        while (await watch.CatchUpAsync(cancel) is { Changes: { Count: > 0 } changes })
         {
             foreach (var change in changes.Where(change => change.Path == Head.Path && change.Revision <= scan.At))
             {

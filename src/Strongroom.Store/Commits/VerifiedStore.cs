@@ -53,14 +53,14 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
     /// <param name="accepted">The admins' decision to accept a head that does not match the anchor, or null.</param>
     public async Task OpenAsync(Acceptance? accepted, CancellationToken cancel)
     {
-        var (early, _) = await FullScan.ReadHeadAsync(store, vault, cancel).ConfigureAwait(false);
+        var (early, _) = await FullScan.ReadHeadAsync(store, vault, cancel);
         anchor.Check(early.Position, early.Hash, accepted);
-        var scan = await new FullScan(store, vault, consumer).PassingDamage().RunAsync(_index, consumer.Apply, cancel).ConfigureAwait(false);
+        var scan = await new FullScan(store, vault, consumer).PassingDamage().RunAsync(_index, consumer.Apply, cancel);
         anchor.Check(scan.Head.Position, scan.Head.Hash, accepted);
         var asked = anchor.Ask(scan.Head.Position, scan.Head.Hash);
         if (accepted?.Answers(asked) != true)
         {
-            await HeadChain.CheckAsync(store, vault, anchor, scan, cancel).ConfigureAwait(false);
+            await HeadChain.CheckAsync(store, vault, anchor, scan, cancel);
         }
         if (scan.Damaged.Length > 0 && scan.Damaged != accepted?.Damaged)
         {
@@ -78,10 +78,10 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
     {
         while (true)
         {
-            var news = await Watch.CatchUpAsync(cancel).ConfigureAwait(false);
+            var news = await Watch.CatchUpAsync(cancel);
             if (news.Changes is null)
             {
-                await ScanAgainAsync(cancel).ConfigureAwait(false);
+                await ScanAgainAsync(cancel);
             }
             else if (news.Changes.Count == 0)
             {
@@ -185,13 +185,13 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
     private async ValueTask ScanAgainAsync(CancellationToken cancel)
     {
         var differences = new List<RecordChange>();
-        var scan = await new FullScan(store, vault, consumer).RunAsync(_index, (changes, _) => differences.AddRange(changes), cancel).ConfigureAwait(false);
+        var scan = await new FullScan(store, vault, consumer).RunAsync(_index, (changes, _) => differences.AddRange(changes), cancel);
         var current = Current;
         if (scan.Head.Position < current.Position || (scan.Head.Position == current.Position && scan.Head.Hash != current.Hash))
         {
             throw new RollbackException(current.Position, scan.Head.Position, "the store is older than what this HSM has already seen of it");
         }
-        await Watch.DisposeAsync().ConfigureAwait(false);
+        await Watch.DisposeAsync();
         _index = scan.Index;
         _watch = store.Watch("", scan.At);
         Show(differences, scan.Head.Position);

@@ -49,7 +49,7 @@ public sealed class MemoryStore : IStore
 
     public async ValueTask<IStoreTurn> TakeTurnAsync(CancellationToken cancel)
     {
-        await _turn.WaitAsync(cancel).ConfigureAwait(false);
+        await _turn.WaitAsync(cancel);
         return new MemoryTurn(this);
     }
 

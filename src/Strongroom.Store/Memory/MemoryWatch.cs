@@ -5,7 +5,7 @@ internal sealed class MemoryWatch(MemoryStore store, string prefix, Revision aft
     // Written by the thread that catches up, read by the one that waits. An outdated value only causes an unnecessary wake-up.
     private long _place = after.Value;
 
-    public async ValueTask WaitAsync(CancellationToken cancel) => await store.WhenAfter(new(Volatile.Read(ref _place))).WaitAsync(cancel).ConfigureAwait(false);
+    public async ValueTask WaitAsync(CancellationToken cancel) => await store.WhenAfter(new(Volatile.Read(ref _place))).WaitAsync(cancel);
 
     public ValueTask<WatchResult> CatchUpAsync(CancellationToken cancel)
     {

@@ -45,14 +45,14 @@ internal sealed class SqlitePoller(Action checkFiles, TurnLock turns, SqliteRead
             {
                 return;
             }
-            await news.Task.WaitAsync(cancel).ConfigureAwait(false);
+            await news.Task.WaitAsync(cancel);
         }
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync().ConfigureAwait(false);
-        await _loop.ConfigureAwait(false);
+        await _stop.CancelAsync();
+        await _loop;
         reader.Dispose();
         _stop.Dispose();
     }
@@ -67,7 +67,7 @@ internal sealed class SqlitePoller(Action checkFiles, TurnLock turns, SqliteRead
             do
             {
                 Look();
-            } while (await timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false));
+            } while (await timer.WaitForNextTickAsync(_stop.Token));
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested) { }
 #pragma warning disable CA1031 // Only closing the store awaits the loop, so callers that wait for commits must get the cause here.

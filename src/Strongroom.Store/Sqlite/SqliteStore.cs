@@ -34,7 +34,7 @@ public sealed class SqliteStore : IStore
         var opened = new Stack<IDisposable>([turns]);
         try
         {
-            await turns.TakeAsync(cancel).ConfigureAwait(false);
+            await turns.TakeAsync(cancel);
             try
             {
                 if (!turns.Join())
@@ -108,7 +108,7 @@ public sealed class SqliteStore : IStore
 
     public async ValueTask<IStoreTurn> TakeTurnAsync(CancellationToken cancel)
     {
-        await _turns.TakeAsync(cancel).ConfigureAwait(false);
+        await _turns.TakeAsync(cancel);
         try
         {
             _files.Check();
@@ -124,7 +124,7 @@ public sealed class SqliteStore : IStore
 
     public async ValueTask CompactAsync(Revision upTo, CancellationToken cancel)
     {
-        await using var turn = await TakeTurnAsync(cancel).ConfigureAwait(false);
+        await using var turn = await TakeTurnAsync(cancel);
         ((SqliteTurn)turn).Write(() =>
         {
             _writer.Compact(upTo);
@@ -142,8 +142,8 @@ public sealed class SqliteStore : IStore
         {
             return;
         }
-        await _poller.DisposeAsync().ConfigureAwait(false);
-        await _turns.TakeAsync(CancellationToken.None).ConfigureAwait(false);
+        await _poller.DisposeAsync();
+        await _turns.TakeAsync(CancellationToken.None);
         _turns.NoteBusy();
         _turns.LookAfter(null);
         _reader.Dispose();

@@ -19,5 +19,5 @@ public sealed class SqliteStoreKind : IStoreKind
     }
 
     public async ValueTask<IStore> OpenAsync(string location, CancellationToken cancel) =>
-        await SqliteStore.OpenAsync(location, new SqliteStoreOptions(), cancel).ConfigureAwait(false);
+        await SqliteStore.OpenAsync(location, new SqliteStoreOptions(), cancel);
 }

@@ -58,13 +58,13 @@ internal sealed class TurnLock : IDisposable
     /// <exception cref="StoreBusyException">The turn did not come before the deadline.</exception>
     public async ValueTask TakeAsync(CancellationToken cancel)
     {
-        if (!await _own.WaitAsync(_options.TurnDeadline, cancel).ConfigureAwait(false))
+        if (!await _own.WaitAsync(_options.TurnDeadline, cancel))
         {
             throw Busy();
         }
         try
         {
-            _turn = TryTakeBoth() ? _file : await WaitInKernelAsync(cancel).ConfigureAwait(false);
+            _turn = TryTakeBoth() ? _file : await WaitInKernelAsync(cancel);
         }
         catch
         {
@@ -265,7 +265,7 @@ internal sealed class TurnLock : IDisposable
         );
         try
         {
-            await waiting.WaitAsync(_options.TurnDeadline, _options.Clock, cancel).ConfigureAwait(false);
+            await waiting.WaitAsync(_options.TurnDeadline, _options.Clock, cancel);
             return file;
         }
         catch (Exception gaveUp)

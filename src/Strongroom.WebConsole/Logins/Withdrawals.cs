@@ -15,7 +15,6 @@ internal static class Withdrawals
     /// <param name="site">The running console.</param>
     /// <param name="session">The session.</param>
     /// <param name="calls">Those of the person's present request. Null if the session is checked for another reason.</param>
-    /// <param name="cancel">Stops the check.</param>
     /// <exception cref="RefusedException">The server of the APIs does not answer, so a permission can't be checked.</exception>
     public static async Task<bool> CheckAsync(Site site, BrowserSession session, PersonCalls? calls, CancellationToken cancel)
     {

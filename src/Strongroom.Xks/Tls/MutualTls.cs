@@ -31,19 +31,19 @@ internal sealed class MutualTls(ServedCertificate certificate, ClientCheck check
         await using var stream = new TlsStream(session, network);
         try
         {
-            if (!await AcceptAsync(stream, network).ConfigureAwait(false))
+            if (!await AcceptAsync(stream, network))
             {
                 return;
             }
 
             var plain = new Plaintext(PipeReader.Create(stream, new(leaveOpen: true)), PipeWriter.Create(stream, new(leaveOpen: true)));
             connection.Transport = plain;
-            await next(connection).ConfigureAwait(false);
-            await plain.Input.CompleteAsync().ConfigureAwait(false);
-            await plain.Output.CompleteAsync().ConfigureAwait(false);
+            await next(connection);
+            await plain.Input.CompleteAsync();
+            await plain.Output.CompleteAsync();
             session.Close();
             using var deadline = new CancellationTokenSource(Linger);
-            await stream.FlushAsync(deadline.Token).ConfigureAwait(false);
+            await stream.FlushAsync(deadline.Token);
         }
         catch (Exception ended) when (ended is IOException or OperationCanceledException)
         {
@@ -60,13 +60,13 @@ internal sealed class MutualTls(ServedCertificate certificate, ClientCheck check
         using var deadline = new CancellationTokenSource(HandshakeWithin);
         try
         {
-            await stream.AcceptAsync(deadline.Token).ConfigureAwait(false);
+            await stream.AcceptAsync(deadline.Token);
             return true;
         }
         catch (IOException)
         {
             deadline.CancelAfter(Linger);
-            await network.Input.CopyToAsync(Stream.Null, deadline.Token).ConfigureAwait(false);
+            await network.Input.CopyToAsync(Stream.Null, deadline.Token);
             return false;
         }
     }

@@ -25,7 +25,7 @@ internal sealed class TlsStream(TlsSession session, IDuplexPipe network) : Strea
         bool isDone;
         do
         {
-            if (!await ReceiveAsync(cancel).ConfigureAwait(false))
+            if (!await ReceiveAsync(cancel))
             {
                 throw new IOException("The client has closed the connection.");
             }
@@ -36,7 +36,7 @@ internal sealed class TlsStream(TlsSession session, IDuplexPipe network) : Strea
             }
             finally
             {
-                await FlushAsync(cancel).ConfigureAwait(false);
+                await FlushAsync(cancel);
             }
         } while (!isDone);
     }
@@ -50,7 +50,7 @@ internal sealed class TlsStream(TlsSession session, IDuplexPipe network) : Strea
                 return length;
             }
 
-            if (!await ReceiveAsync(cancellationToken).ConfigureAwait(false))
+            if (!await ReceiveAsync(cancellationToken))
             {
                 return 0;
             }
@@ -66,7 +66,7 @@ internal sealed class TlsStream(TlsSession session, IDuplexPipe network) : Strea
     public override async Task FlushAsync(CancellationToken cancellationToken)
     {
         session.Send(network.Output);
-        await network.Output.FlushAsync(cancellationToken).ConfigureAwait(false);
+        await network.Output.FlushAsync(cancellationToken);
     }
 
     public override void Write(byte[] buffer, int offset, int count) => session.Write(buffer.AsSpan(offset, count));
@@ -83,7 +83,7 @@ internal sealed class TlsStream(TlsSession session, IDuplexPipe network) : Strea
     // Returns false at the end of the connection.
     private async ValueTask<bool> ReceiveAsync(CancellationToken cancel)
     {
-        var read = await network.Input.ReadAsync(cancel).ConfigureAwait(false);
+        var read = await network.Input.ReadAsync(cancel);
         var isOpen = !read.Buffer.IsEmpty || !read.IsCompleted;
         session.Receive(read.Buffer);
         network.Input.AdvanceTo(read.Buffer.End);

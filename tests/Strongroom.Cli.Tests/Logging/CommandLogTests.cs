@@ -76,25 +76,22 @@ public sealed class CommandLogTests : IDisposable
         for (var status = 0; status < 3; status++)
         {
             var outcome = status;
-            var shell = new CommandShell(new Prompt(TextReader.Null, TextWriter.Null, isTerminal: false), TextWriter.Null, _ => configuration);
-            await using (shell)
-            {
-                var root = CommandTree.Create(shell);
-                root.Add(
-                    shell.Define(
-                        "use",
-                        "",
-                        call =>
-                        {
-                            call.IsIncomplete = outcome == 1;
-                            Assert.Single(shell.Configuration.Clusters);
-                            return outcome == 2 ? throw new CommandRefusedException("no such key") : Task.FromResult<JsonNode>("");
-                        },
-                        new Option<string>("--password")
-                    )
-                );
-                await CommandLineRun.RunAsync(root, shell, ["use", "--password", "secret"]);
-            }
+            await using var shell = new CommandShell(new Prompt(TextReader.Null, TextWriter.Null, isTerminal: false), TextWriter.Null, _ => configuration);
+            var root = CommandTree.Create(shell);
+            root.Add(
+                shell.Define(
+                    "use",
+                    "",
+                    call =>
+                    {
+                        call.IsIncomplete = outcome == 1;
+                        Assert.Single(shell.Configuration.Clusters);
+                        return outcome == 2 ? throw new CommandRefusedException("no such key") : Task.FromResult<JsonNode>("");
+                    },
+                    new Option<string>("--password")
+                )
+            );
+            await CommandLineRun.RunAsync(root, shell, ["use", "--password", "secret"]);
         }
     }
 }

@@ -29,13 +29,10 @@ public sealed class PassingFaultTests
     [MemberData(nameof(Faults), DisableDiscoveryEnumeration = true)]
     public async Task Step_is_refused_during_a_temporary_fault_and_the_next_step_runs(Exception fault, bool isServing)
     {
-        var steps = new LifeSteps(NullLogger.Instance, () => isServing, () => Assert.Fail("the HSM stopped serving"));
-        await using (steps)
-        {
-            var refused = await Assert.ThrowsAsync<NotNowException>(() => steps.RunAsync<bool>(() => throw fault, Cancel));
-            Assert.Contains(fault.Message.TrimEnd('.'), refused.Message, StringComparison.Ordinal);
-            Assert.True(await steps.RunAsync(() => Task.FromResult(true), Cancel));
-        }
+        await using var steps = new LifeSteps(NullLogger.Instance, () => isServing, () => Assert.Fail("the HSM stopped serving"));
+        var refused = await Assert.ThrowsAsync<NotNowException>(() => steps.RunAsync<bool>(() => throw fault, Cancel));
+        Assert.Contains(fault.Message.TrimEnd('.'), refused.Message, StringComparison.Ordinal);
+        Assert.True(await steps.RunAsync(() => Task.FromResult(true), Cancel));
     }
 
     [Fact]

@@ -75,10 +75,10 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
                     : record.With(cluster with { HsmType = type ?? cluster.HsmType, RetentionDays = retention ?? cluster.RetentionDays });
             })
             .OwnCluster(call, id);
-        var (cluster, sight) = await watch.LookAsync(changed, cancel).ConfigureAwait(false);
+        var (cluster, sight) = await watch.LookAsync(changed, cancel);
         return new JsonObject
         {
-            ["Cluster"] = ClusterDocument.Write(cluster, sight, await fleet.ReadCertificatesAsync(id, sight, cancel).ConfigureAwait(false), null),
+            ["Cluster"] = ClusterDocument.Write(cluster, sight, await fleet.ReadCertificatesAsync(id, sight, cancel), null),
         };
     }
 

@@ -44,7 +44,7 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
     public async Task<(ClusterEntry Cluster, ClusterSight Sight)> LookAsync(ClusterEntry cluster, CancellationToken cancel)
     {
         _looked[cluster.Cluster] = time.GetTimestamp();
-        var sight = await fleet.LookAsync(cluster.Cluster, cancel).ConfigureAwait(false);
+        var sight = await fleet.LookAsync(cluster.Cluster, cancel);
         var record = records.Current;
         if (record.Find(cluster.Cluster) is { } known && sight.Stage > known.Stage)
         {

@@ -21,7 +21,7 @@ internal sealed class DescribeClusters(ApiFile records, IHsmFleet fleet, Cluster
             && filters.Admit("clusterIds", cluster.Cluster)
             && filters.Admit("vpcIds", ClusterDocument.Vpc(cluster))
         );
-        var seen = await Task.WhenAll(asked.Select(cluster => watch.LookAsync(cluster, cancel))).ConfigureAwait(false);
+        var seen = await Task.WhenAll(asked.Select(cluster => watch.LookAsync(cluster, cancel)));
         var page = ListPage.Of(
             seen.Where(one => filters.Admit("states", ClusterDocument.State(one.Cluster, one.Sight).State)),
             one => ListPage.ByTime(one.Cluster.Created, one.Cluster.Cluster),
@@ -33,12 +33,11 @@ internal sealed class DescribeClusters(ApiFile records, IHsmFleet fleet, Cluster
                     ClusterDocument.Write(
                         one.Cluster,
                         one.Sight,
-                        await fleet.ReadCertificatesAsync(one.Cluster.Cluster, one.Sight, cancel).ConfigureAwait(false),
+                        await fleet.ReadCertificatesAsync(one.Cluster.Cluster, one.Sight, cancel),
                         troubles.Of(one.Cluster.Cluster)
                     )
                 )
-            )
-            .ConfigureAwait(false);
+            );
         return Members.Compact(new JsonObject { ["Clusters"] = Members.Array(documents), ["NextToken"] = page.NextToken });
     }
 }

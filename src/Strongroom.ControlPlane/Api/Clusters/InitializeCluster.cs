@@ -12,7 +12,7 @@ internal sealed class InitializeCluster(ApiFile records, IHsmFleet fleet, Cluste
     public async Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel)
     {
         var id = call.Input.Text("ClusterId");
-        var (cluster, sight) = await watch.LookAsync(ClusterOperations.NotDeleting(records.Current.OwnCluster(call, id)), cancel).ConfigureAwait(false);
+        var (cluster, sight) = await watch.LookAsync(ClusterOperations.NotDeleting(records.Current.OwnCluster(call, id)), cancel);
         if (cluster.Stage != ClusterStage.New)
         {
             throw Refusal.Invalid(
@@ -27,14 +27,14 @@ internal sealed class InitializeCluster(ApiFile records, IHsmFleet fleet, Cluste
 
         try
         {
-            await fleet.InitializeAsync(cluster, call.Input.Text("SignedCert"), call.Input.Text("TrustAnchor"), cancel).ConfigureAwait(false);
+            await fleet.InitializeAsync(cluster, call.Input.Text("SignedCert"), call.Input.Text("TrustAnchor"), cancel);
         }
         catch (HsmRefusedException refusal)
         {
             throw Refusal.Invalid($"The certificates were refused: {refusal.Cause}");
         }
 
-        await watch.LookAsync(cluster, cancel).ConfigureAwait(false);
+        await watch.LookAsync(cluster, cancel);
         return new JsonObject
         {
             ["State"] = "INITIALIZE_IN_PROGRESS",

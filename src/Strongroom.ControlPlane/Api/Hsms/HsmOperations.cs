@@ -16,7 +16,7 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
         var id = call.Input.Text("ClusterId");
-        var (cluster, _) = await watch.LookAsync(ClusterOperations.NotDeleting(records.Current.OwnCluster(call, id)), cancel).ConfigureAwait(false);
+        var (cluster, _) = await watch.LookAsync(ClusterOperations.NotDeleting(records.Current.OwnCluster(call, id)), cancel);
         var zone = ZoneName.OfHsm(call.Region, call.Input.Text("AvailabilityZone"));
         if (cluster.Subnets.All(subnet => subnet.Zone != zone))
         {
@@ -30,7 +30,7 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
         }
 
         Judge(records.Current, cluster);
-        await AskAsync(() => fleet.CheckNewAsync(cluster, zone!, address is null ? null : IPAddress.Parse(address), cancel)).ConfigureAwait(false);
+        await AskAsync(() => fleet.CheckNewAsync(cluster, zone!, address is null ? null : IPAddress.Parse(address), cancel));
         var task = new HsmTask(HsmId.New().Value, zone!, IsDeletion: false, time.GetUtcNow()) { Address = address };
         var changed = records.Change(record =>
         {
@@ -45,9 +45,9 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
     public async Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
     {
         var id = call.Input.Text("ClusterId");
-        var (cluster, sight) = await watch.LookAsync(ClusterOperations.NotDeleting(records.Current.OwnCluster(call, id)), cancel).ConfigureAwait(false);
+        var (cluster, sight) = await watch.LookAsync(ClusterOperations.NotDeleting(records.Current.OwnCluster(call, id)), cancel);
         var hsm = Find(call.Input, cluster, sight);
-        while (!await TryDeleteAsync(call, id, hsm, sight, cancel).ConfigureAwait(false)) { }
+        while (!await TryDeleteAsync(call, id, hsm, sight, cancel)) { }
 
         Begin(id);
         return new JsonObject { ["HsmId"] = hsm.Hsm };
@@ -61,7 +61,7 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
         var isLast = IsLast(cluster);
         if (cluster.Stage != ClusterStage.New && sight.Hsms.Any(known => known.Hsm == hsm.Hsm))
         {
-            await AskAsync(() => fleet.CheckRemovalAsync(cluster, hsm.Hsm, isLast, cancel)).ConfigureAwait(false);
+            await AskAsync(() => fleet.CheckRemovalAsync(cluster, hsm.Hsm, isLast, cancel));
         }
 
         var wasChecked = true;
@@ -139,7 +139,7 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
     {
         try
         {
-            await check().ConfigureAwait(false);
+            await check();
         }
         catch (HsmRefusedException refusal)
         {

@@ -24,7 +24,6 @@ internal interface IHsmFleet
     /// <param name="cluster">The cluster.</param>
     /// <param name="zone">The zone of the new HSM.</param>
     /// <param name="address">The requested address; null for any address.</param>
-    /// <param name="cancel">Stops waiting.</param>
     /// <exception cref="ControlPlaneException">The HSM can't be created. The message says why.</exception>
     Task CheckNewAsync(ClusterEntry cluster, string zone, IPAddress? address, CancellationToken cancel);
 
@@ -32,7 +31,6 @@ internal interface IHsmFleet
     /// <param name="cluster">An initialized cluster.</param>
     /// <param name="hsm">The HSM's id.</param>
     /// <param name="isLast">Whether it is the cluster's last HSM.</param>
-    /// <param name="cancel">Stops waiting.</param>
     /// <exception cref="ControlPlaneException">The HSM can't be removed. The message says why.</exception>
     Task CheckRemovalAsync(ClusterEntry cluster, string hsm, bool isLast, CancellationToken cancel);
 
@@ -53,7 +51,6 @@ internal interface IHsmFleet
     /// <param name="cluster">The HSM's cluster.</param>
     /// <param name="hsm">The HSM's id.</param>
     /// <param name="mayBeLast">Whether the HSM may be removed even if it is the cluster's last one.</param>
-    /// <param name="cancel">Stops waiting.</param>
     /// <exception cref="ControlPlaneException"><see cref="Problem.LastHsm"/>: the HSM was not removed, because it is the last one.</exception>
     Task RemoveAsync(ClusterEntry cluster, string hsm, bool mayBeLast, CancellationToken cancel);
 
@@ -93,6 +90,5 @@ internal interface IHsmFleet
     /// <summary>Moves a region's backups to its store, and finds out what other deployments have changed there.</summary>
     /// <param name="region">One of <see cref="StoredRegions"/>.</param>
     /// <param name="known">The region's backups that this deployment already knows.</param>
-    /// <param name="cancel">Stops the work.</param>
     Task<RegionSight> StoreAsync(string region, IReadOnlyList<BackupEntry> known, CancellationToken cancel);
 }

@@ -21,20 +21,20 @@ internal sealed partial class LocalFleet
         var file = BackupFileOf(backup);
         Directory.CreateDirectory(Path.GetDirectoryName(file)!, PrivateFile.OwnerOnlyDirectory);
         var (deployed, hasKms) = (Deployed(cluster), HasKms(cluster.Cluster));
-        var isKmsElsewhere = !hasKms && await new ManualBackups(layout).HasKmsServerAsync(deployed, cancel).ConfigureAwait(false);
+        var isKmsElsewhere = !hasKms && await new ManualBackups(layout).HasKmsServerAsync(deployed, cancel);
         try
         {
-            return await WriteAsync(hasKms).ConfigureAwait(false);
+            return await WriteAsync(hasKms);
         }
         catch (Exception refused) when (hasKms && refused is HsmRefusedException or ControlPlaneException && !cancel.IsCancellationRequested)
         {
             // A damaged KMS must not prevent a backup of the cluster.
-            return await WriteAsync(withKms: false).ConfigureAwait(false) with { KmsFault = (refused as HsmRefusedException)?.Cause ?? refused.Message };
+            return await WriteAsync(withKms: false) with { KmsFault = (refused as HsmRefusedException)?.Cause ?? refused.Message };
         }
 
         async Task<WrittenBackup> WriteAsync(bool withKms)
         {
-            var made = await _clusters.BackupAsync(deployed, file, withKms, report: null, cancel).ConfigureAwait(false);
+            var made = await _clusters.BackupAsync(deployed, file, withKms, report: null, cancel);
             return Written(file) with { Position = new(made.Epoch, made.Sequence), HasKms = made.KmsRecords is not null, IsKmsElsewhere = isKmsElsewhere };
         }
     }
@@ -85,13 +85,12 @@ internal sealed partial class LocalFleet
                 source,
                 async from =>
                 {
-                    await DurableCopy.WriteAsync(from, draft, cancel).ConfigureAwait(false);
+                    await DurableCopy.WriteAsync(from, draft, cancel);
                     DurableFile.Rename(draft, file);
                     return Written(file);
                 },
                 cancel
-            )
-            .ConfigureAwait(false);
+            );
     }
 
     public async Task DeleteBackupAsync(BackupEntry backup, CancellationToken cancel)
@@ -99,7 +98,7 @@ internal sealed partial class LocalFleet
         if (_regions.Read(backup.Region) is { } stored)
         {
             using var store = RegionFiles.Open(stored);
-            await RegionUpload.DeleteAsync(store, backup, cancel).ConfigureAwait(false);
+            await RegionUpload.DeleteAsync(store, backup, cancel);
         }
 
         if (Directory.Exists(layout.RegionBackups(backup.Region)))

@@ -22,31 +22,31 @@ internal sealed partial class LocalFleet
 
     public async Task<string> BearAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
     {
-        using var turn = await ChangeTurn.TakeAsync(layout, cancel).ConfigureAwait(false);
+        using var turn = await ChangeTurn.TakeAsync(layout, cancel);
 
         // Anything that already exists is from an interrupted creation. Nobody has received its activation code, so nobody has used the cluster.
-        await RemoveInTurnAsync(cluster, wanted.Hsm, cancel).ConfigureAwait(false);
-        var hsm = await MakeAsync(cluster, wanted, cancel).ConfigureAwait(false);
-        var code = (await _clusters.BearAsync(Deployed(cluster), cancel).ConfigureAwait(false)).ActivationCode;
+        await RemoveInTurnAsync(cluster, wanted.Hsm, cancel);
+        var hsm = await MakeAsync(cluster, wanted, cancel);
+        var code = (await _clusters.BearAsync(Deployed(cluster), cancel)).ActivationCode;
         await using var control = Control(hsm.Hsm);
-        await control.LetHsmsJoinAsync(cancel).ConfigureAwait(false);
+        await control.LetHsmsJoinAsync(cancel);
         return code;
     }
 
     public async Task RestoreAsync(ClusterEntry cluster, HsmTask wanted, BackupEntry backup, CancellationToken cancel)
     {
-        using var turn = await ChangeTurn.TakeAsync(layout, cancel).ConfigureAwait(false);
-        if (Hsms(cluster.Cluster) is not [var hsm] || await StartAsync(hsm, cancel).ConfigureAwait(false) == HsmState.Blank)
+        using var turn = await ChangeTurn.TakeAsync(layout, cancel);
+        if (Hsms(cluster.Cluster) is not [var hsm] || await StartAsync(hsm, cancel) == HsmState.Blank)
         {
-            await UseAsync(backup, file => RestoreAsync(cluster, wanted, file, cancel), cancel).ConfigureAwait(false);
+            await UseAsync(backup, file => RestoreAsync(cluster, wanted, file, cancel), cancel);
         }
 
-        _clusters.KeepTrust(Deployed(cluster), (await _clusters.GetCertificatesAsync(Deployed(cluster), cancel).ConfigureAwait(false)).TrustAnchor);
+        _clusters.KeepTrust(Deployed(cluster), (await _clusters.GetCertificatesAsync(Deployed(cluster), cancel)).TrustAnchor);
     }
 
     public async Task JoinAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
     {
-        using var turn = await ChangeTurn.TakeAsync(layout, cancel).ConfigureAwait(false);
+        using var turn = await ChangeTurn.TakeAsync(layout, cancel);
         if (IsInEtcd(cluster) && _pool.Choose(wanted.Hsm, cluster.Cluster, wanted.Zone) is { } host)
         {
             await _pool
@@ -57,16 +57,15 @@ internal sealed partial class LocalFleet
                     new ClusterStore(layout, Deployed(cluster)).EtcdMembers,
                     Ceremony(Hsms(cluster.Cluster)),
                     cancel
-                )
-                .ConfigureAwait(false);
+                );
             return;
         }
 
-        var hsm = Hsms(cluster.Cluster).FirstOrDefault(known => known.Hsm == wanted.Hsm) ?? await MakeAsync(cluster, wanted, cancel).ConfigureAwait(false);
-        if (await StartAsync(hsm, cancel).ConfigureAwait(false) == HsmState.Blank)
+        var hsm = Hsms(cluster.Cluster).FirstOrDefault(known => known.Hsm == wanted.Hsm) ?? await MakeAsync(cluster, wanted, cancel);
+        if (await StartAsync(hsm, cancel) == HsmState.Blank)
         {
-            await CertifyAsync(hsm, cancel).ConfigureAwait(false);
-            await _membership.JoinAsync(Deployed(cluster), hsm, hsm.Ceremony ?? layout.Ceremony, [], cancel).ConfigureAwait(false);
+            await CertifyAsync(hsm, cancel);
+            await _membership.JoinAsync(Deployed(cluster), hsm, hsm.Ceremony ?? layout.Ceremony, [], cancel);
         }
     }
 
@@ -81,8 +80,8 @@ internal sealed partial class LocalFleet
         }
 
         // A blank HSM has no keys. So if an interrupted restore has left a store, nothing can open that store any more.
-        await RemoveInTurnAsync(cluster, wanted.Hsm, cancel).ConfigureAwait(false);
-        var hsm = await MakeAsync(cluster, wanted, cancel).ConfigureAwait(false);
+        await RemoveInTurnAsync(cluster, wanted.Hsm, cancel);
+        var hsm = await MakeAsync(cluster, wanted, cancel);
 
         // The backup's KMS has its own accounts, which would replace those of the API's callers. So it waits until an administrator decides that.
         var kms = new KmsInBackups(layout);
@@ -91,7 +90,7 @@ internal sealed partial class LocalFleet
             backup.HasKms && kms.TryReserve(Deployed(cluster))
                 ? control.RestoreAsync(file, default, BackupKey(backup.Hsm), kms.StoreFor(Deployed(cluster)), kms.Arrival, cancel)
                 : control.RestoreAsync(file, default, BackupKey(backup.Hsm), cancel)
-        ).ConfigureAwait(false);
+        );
         return hsm;
     }
 
@@ -112,9 +111,9 @@ internal sealed partial class LocalFleet
         }
 
         var choice = new NewHsm(RootOfTrust, wanted.Zone, ceremony, wanted.Address is null ? null : IPAddress.Parse(wanted.Address)) { Id = id };
-        var hsm = await new HsmCreation(layout, RunAsync).RunAsync(Deployed(cluster), choice, cancel).ConfigureAwait(false);
-        await StartAsync(hsm, cancel).ConfigureAwait(false);
-        await CertifyAsync(hsm, cancel).ConfigureAwait(false);
+        var hsm = await new HsmCreation(layout, RunAsync).RunAsync(Deployed(cluster), choice, cancel);
+        await StartAsync(hsm, cancel);
+        await CertifyAsync(hsm, cancel);
         return hsm;
     }
 
@@ -124,10 +123,10 @@ internal sealed partial class LocalFleet
     // Waits only for this HSM. Another HSM that does not start must not delay it.
     private async Task<HsmState> StartAsync(HsmRecord hsm, CancellationToken cancel)
     {
-        await new SupervisorControl(layout).ReloadAsync(cancel).ConfigureAwait(false);
-        for (var patience = new Patience(StartWithin); ; await patience.PauseAsync(cancel).ConfigureAwait(false))
+        await new SupervisorControl(layout).ReloadAsync(cancel);
+        for (var patience = new Patience(StartWithin); ; await patience.PauseAsync(cancel))
         {
-            var seen = await LookAsync(hsm, cancel).ConfigureAwait(false);
+            var seen = await LookAsync(hsm, cancel);
             if (seen.State is { } state and not (HsmState.Sealed or HsmState.Failed))
             {
                 return state;
@@ -147,9 +146,9 @@ internal sealed partial class LocalFleet
         using var process = Process.Start(start) ?? throw new ControlPlaneException($"{start.FileName} could not be started.");
         process.StandardInput.Close();
         var output = process.StandardOutput.ReadToEndAsync(cancel);
-        var errors = await process.StandardError.ReadToEndAsync(cancel).ConfigureAwait(false);
-        await output.ConfigureAwait(false);
-        await process.WaitForExitAsync(cancel).ConfigureAwait(false);
+        var errors = await process.StandardError.ReadToEndAsync(cancel);
+        await output;
+        await process.WaitForExitAsync(cancel);
         if (process.ExitCode != 0)
         {
             throw new ControlPlaneException($"No HSM was made: {errors.Trim()}");

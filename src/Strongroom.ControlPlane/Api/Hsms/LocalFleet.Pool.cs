@@ -23,7 +23,7 @@ internal sealed partial class LocalFleet
         HsmDescription[] there = [];
         try
         {
-            there = (await _clusters.DescribeAsync(deployed, cancel).ConfigureAwait(false)).Hsms;
+            there = (await _clusters.DescribeAsync(deployed, cancel)).Hsms;
         }
         catch (Exception silent) when (silent is ControlPlaneException or HsmUnreachableException)
         {
@@ -55,11 +55,11 @@ internal sealed partial class LocalFleet
     private async Task RemoveElsewhereAsync(PoolHost host, ClusterEntry cluster, string hsm, CancellationToken cancel)
     {
         // Before an interruption, the cluster may already have removed it.
-        if ((await _clusters.DescribeAsync(Deployed(cluster), cancel).ConfigureAwait(false)).Hsms.Any(member => member.Hsm == hsm))
+        if ((await _clusters.DescribeAsync(Deployed(cluster), cancel)).Hsms.Any(member => member.Hsm == hsm))
         {
-            await _membership.RemoveRemoteAsync(Deployed(cluster), hsm, () => PoolHosts.EraseAsync(host, hsm, cancel), [], cancel).ConfigureAwait(false);
+            await _membership.RemoveRemoteAsync(Deployed(cluster), hsm, () => PoolHosts.EraseAsync(host, hsm, cancel), [], cancel);
         }
 
-        await _pool.DeleteAsync(host, cluster.Cluster, hsm, cancel).ConfigureAwait(false);
+        await _pool.DeleteAsync(host, cluster.Cluster, hsm, cancel);
     }
 }

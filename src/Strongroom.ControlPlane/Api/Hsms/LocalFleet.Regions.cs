@@ -27,7 +27,7 @@ internal sealed partial class LocalFleet
         using var store = RegionFiles.Open(stored);
         foreach (var backup in known.Where(backup => backup.State == BackupState.Ready && File.Exists(BackupFileOf(backup))))
         {
-            await RegionUpload.PutAsync(layout, store, backup, BackupFileOf(backup), cancel).ConfigureAwait(false);
+            await RegionUpload.PutAsync(layout, store, backup, BackupFileOf(backup), cancel);
 
             // If the region has got another store meanwhile, the next step puts the file there.
             if (_regions.Read(region) == stored)
@@ -36,7 +36,7 @@ internal sealed partial class LocalFleet
             }
         }
 
-        var names = (await store.ListAsync(cancel).ConfigureAwait(false)).ToHashSet();
+        var names = (await store.ListAsync(cancel)).ToHashSet();
         var there = names
             .Where(name => name.EndsWith(StoredBackupCard.Ending, StringComparison.Ordinal))
             .Select(name => name[..^StoredBackupCard.Ending.Length])
@@ -46,7 +46,7 @@ internal sealed partial class LocalFleet
         {
             try
             {
-                found.Add(await TakeUpAsync(store, region, id, key, cancel).ConfigureAwait(false));
+                found.Add(await TakeUpAsync(store, region, id, key, cancel));
             }
             catch (Exception refusal) when (refusal is IOException or ControlPlaneException)
             {
@@ -78,8 +78,8 @@ internal sealed partial class LocalFleet
 
         Directory.CreateDirectory(layout.BackupKeys, PrivateFile.OwnerOnlyDirectory);
         var card = Path.Combine(layout.RegionBackups(region), id + ".card");
-        await store.GetAsync(id + StoredBackupCard.Ending, card, cancel).ConfigureAwait(false);
-        var (backup, rootKey) = StoredBackupCard.Read(await File.ReadAllBytesAsync(card, cancel).ConfigureAwait(false), key);
+        await store.GetAsync(id + StoredBackupCard.Ending, card, cancel);
+        var (backup, rootKey) = StoredBackupCard.Read(await File.ReadAllBytesAsync(card, cancel), key);
         File.Delete(card);
         if (backup.Backup != id || (backup.Hsm is { } hsm && HsmId.Parse(hsm).Value != hsm))
         {
@@ -100,18 +100,18 @@ internal sealed partial class LocalFleet
         var file = BackupFileOf(backup);
         if (File.Exists(file) || _regions.Read(backup.Region) is not { } stored)
         {
-            return await use(file).ConfigureAwait(false);
+            return await use(file);
         }
 
         var fetched = file + ".fetched";
         using (var store = RegionFiles.Open(stored))
         {
-            await store.GetAsync(backup.Backup + Ending, fetched, cancel).ConfigureAwait(false);
+            await store.GetAsync(backup.Backup + Ending, fetched, cancel);
         }
 
         try
         {
-            return await use(fetched).ConfigureAwait(false);
+            return await use(fetched);
         }
         finally
         {

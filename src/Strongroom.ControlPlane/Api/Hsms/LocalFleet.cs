@@ -28,8 +28,8 @@ internal sealed partial class LocalFleet(Layout layout) : IHsmFleet
 
     public async Task<ClusterSight> LookAsync(string cluster, CancellationToken cancel) =>
         new([
-            .. await Task.WhenAll(Hsms(cluster).Select(hsm => LookAsync(hsm, cancel))).ConfigureAwait(false),
-            .. await LookElsewhereAsync(cluster, cancel).ConfigureAwait(false),
+            .. await Task.WhenAll(Hsms(cluster).Select(hsm => LookAsync(hsm, cancel))),
+            .. await LookElsewhereAsync(cluster, cancel),
         ]);
 
     public async Task<GetCertificatesReply?> ReadCertificatesAsync(string cluster, ClusterSight sight, CancellationToken cancel)
@@ -41,7 +41,7 @@ internal sealed partial class LocalFleet(Layout layout) : IHsmFleet
             try
             {
                 await using var control = Control(telling.Hsm);
-                return _certificates[cluster] = await control.GetCertificatesAsync(deadline.Token).ConfigureAwait(false);
+                return _certificates[cluster] = await control.GetCertificatesAsync(deadline.Token);
             }
             catch (Exception busy)
                 when (busy is HsmUnreachableException or HsmRefusedException || (busy is OperationCanceledException && !cancel.IsCancellationRequested)) { }
@@ -87,7 +87,7 @@ internal sealed partial class LocalFleet(Layout layout) : IHsmFleet
 
         if (hsms.Length > 0)
         {
-            await RequireAutoJoinAsync(cluster, "strongroom hsm add --as admin", cancel).ConfigureAwait(false);
+            await RequireAutoJoinAsync(cluster, "strongroom hsm add --as admin", cancel);
         }
     }
 
@@ -124,17 +124,17 @@ internal sealed partial class LocalFleet(Layout layout) : IHsmFleet
 
     public async Task InitializeAsync(ClusterEntry cluster, string signedCert, string trustAnchor, CancellationToken cancel)
     {
-        await _clusters.InitializeAsync(Deployed(cluster), signedCert, trustAnchor, cancel).ConfigureAwait(false);
-        await ClientFiles.WriteMissingAsync(layout, Deployed(cluster), cancel).ConfigureAwait(false);
+        await _clusters.InitializeAsync(Deployed(cluster), signedCert, trustAnchor, cancel);
+        await ClientFiles.WriteMissingAsync(layout, Deployed(cluster), cancel);
     }
 
     public async Task RemoveAsync(ClusterEntry cluster, string hsm, bool mayBeLast, CancellationToken cancel)
     {
-        using var turn = await ChangeTurn.TakeAsync(layout, cancel).ConfigureAwait(false);
+        using var turn = await ChangeTurn.TakeAsync(layout, cancel);
         if (cluster.Stage != ClusterStage.New && Hsms(cluster.Cluster) is [var last] && last.Hsm == hsm)
         {
             // Since this deletion was requested, another HSM may have been removed, or a KMS may have been set up in this cluster.
-            await CheckRemovalAsync(cluster, hsm, isLast: true, cancel).ConfigureAwait(false);
+            await CheckRemovalAsync(cluster, hsm, isLast: true, cancel);
             if (!mayBeLast)
             {
                 throw new ControlPlaneException(
@@ -145,12 +145,12 @@ internal sealed partial class LocalFleet(Layout layout) : IHsmFleet
             }
         }
 
-        await RemoveInTurnAsync(cluster, hsm, cancel).ConfigureAwait(false);
+        await RemoveInTurnAsync(cluster, hsm, cancel);
     }
 
     public async Task DeleteAsync(ClusterEntry cluster, CancellationToken cancel)
     {
-        using var turn = await ChangeTurn.TakeAsync(layout, cancel).ConfigureAwait(false);
+        using var turn = await ChangeTurn.TakeAsync(layout, cancel);
         if (Hsms(cluster.Cluster) is [var hsm, ..])
         {
             throw new ControlPlaneException(
@@ -160,14 +160,14 @@ internal sealed partial class LocalFleet(Layout layout) : IHsmFleet
             );
         }
 
-        await new ClusterDeletion(layout).RunAsync(Deployed(cluster), cancel).ConfigureAwait(false);
+        await new ClusterDeletion(layout).RunAsync(Deployed(cluster), cancel);
     }
 
     private async Task RemoveInTurnAsync(ClusterEntry cluster, string hsm, CancellationToken cancel)
     {
         if (_pool.HostOf(hsm) is { } host)
         {
-            await RemoveElsewhereAsync(host, cluster, hsm, cancel).ConfigureAwait(false);
+            await RemoveElsewhereAsync(host, cluster, hsm, cancel);
             return;
         }
 
@@ -175,17 +175,17 @@ internal sealed partial class LocalFleet(Layout layout) : IHsmFleet
         var leaving = hsms.FirstOrDefault(known => known.Hsm == hsm);
         if (hsms.All(known => known.Hsm == hsm))
         {
-            await EraseAsync(hsm, cancel).ConfigureAwait(false);
-            await _membership.ForgetAsync(Deployed(cluster), hsm, cancel).ConfigureAwait(false);
-            await new ClusterDeletion(layout).RunAsync(Deployed(cluster), cancel).ConfigureAwait(false);
+            await EraseAsync(hsm, cancel);
+            await _membership.ForgetAsync(Deployed(cluster), hsm, cancel);
+            await new ClusterDeletion(layout).RunAsync(Deployed(cluster), cancel);
         }
         else if (leaving is null)
         {
-            await _membership.ForgetAsync(Deployed(cluster), hsm, cancel).ConfigureAwait(false); // after an interrupted removal, only its files are left
+            await _membership.ForgetAsync(Deployed(cluster), hsm, cancel); // after an interrupted removal, only its files are left
         }
         else
         {
-            await _membership.RemoveAsync(Deployed(cluster), leaving, [], cancel).ConfigureAwait(false);
+            await _membership.RemoveAsync(Deployed(cluster), leaving, [], cancel);
         }
     }
 
@@ -205,7 +205,7 @@ internal sealed partial class LocalFleet(Layout layout) : IHsmFleet
         deadline.CancelAfter(AnswerWithin);
         try
         {
-            var described = await _clusters.DescribeHsmAsync(hsm, deadline.Token).ConfigureAwait(false);
+            var described = await _clusters.DescribeHsmAsync(hsm, deadline.Token);
             return new HsmSight(hsm.Hsm, hsm.Zone, hsm.Address, (HsmState)described.State, described.Cause);
         }
         catch (Exception silent) when (silent is HsmUnreachableException || (silent is OperationCanceledException && !cancel.IsCancellationRequested))
@@ -217,8 +217,8 @@ internal sealed partial class LocalFleet(Layout layout) : IHsmFleet
     // The API has no admin's password, so it can't prove that an admin approves.
     private async Task RequireAutoJoinAsync(ClusterEntry cluster, string command, CancellationToken cancel)
     {
-        await using var client = await _clusters.ConnectAsync(Deployed(cluster), cancel).ConfigureAwait(false);
-        if (!(await client.ListSettingsAsync(cancel).ConfigureAwait(false)).Any(setting => setting is { Name: "auto-join", Value: "on" }))
+        await using var client = await _clusters.ConnectAsync(Deployed(cluster), cancel);
+        if (!(await client.ListSettingsAsync(cancel)).Any(setting => setting is { Name: "auto-join", Value: "on" }))
         {
             throw new ControlPlaneException(
                 $"The setting auto-join of {cluster.Cluster} is off, so an admin must approve changes of its HSMs. Use the command {command}, or switch the setting on: cloudhsm-cli cluster setting set --auto-join on."
@@ -231,7 +231,7 @@ internal sealed partial class LocalFleet(Layout layout) : IHsmFleet
         try
         {
             await using var control = Control(hsm);
-            await control.EraseAsync(hsm, cancel).ConfigureAwait(false);
+            await control.EraseAsync(hsm, cancel);
         }
         catch (Exception gone) when (gone is HsmUnreachableException or HsmRefusedException)
         {

@@ -29,10 +29,10 @@ internal sealed class BackgroundWork(Troubles troubles, TimeProvider time, ILogg
         while (!stop.IsCancellationRequested)
         {
             Begin(due, stop);
-            await WaitAsync(stop).ConfigureAwait(false);
+            await WaitAsync(stop);
         }
 
-        await Task.WhenAll(_running.Values).ConfigureAwait(false);
+        await Task.WhenAll(_running.Values);
     }
 
     /// <summary>Works until no step is due any more.</summary>
@@ -40,7 +40,7 @@ internal sealed class BackgroundWork(Troubles troubles, TimeProvider time, ILogg
     {
         while (Begin(due, stop))
         {
-            await Task.WhenAll(_running.Values).ConfigureAwait(false);
+            await Task.WhenAll(_running.Values);
         }
     }
 
@@ -60,7 +60,7 @@ internal sealed class BackgroundWork(Troubles troubles, TimeProvider time, ILogg
                 _ = Task.Run(
                     async () =>
                     {
-                        await DoAsync(step, stop).ConfigureAwait(false);
+                        await DoAsync(step, stop);
                         _running.TryRemove(step.Subject, out _);
                         Wake();
                         done.SetResult();
@@ -81,7 +81,7 @@ internal sealed class BackgroundWork(Troubles troubles, TimeProvider time, ILogg
     {
         try
         {
-            await step.RunAsync(stop).ConfigureAwait(false);
+            await step.RunAsync(stop);
             troubles.Forget(step.Subject);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested) { }
@@ -97,7 +97,7 @@ internal sealed class BackgroundWork(Troubles troubles, TimeProvider time, ILogg
     private async Task WaitAsync(CancellationToken stop)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        await Task.WhenAny(_wake.WaitAsync(either.Token), Task.Delay(Interval, time, either.Token)).ConfigureAwait(false);
-        await either.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAny(_wake.WaitAsync(either.Token), Task.Delay(Interval, time, either.Token));
+        await either.CancelAsync();
     }
 }

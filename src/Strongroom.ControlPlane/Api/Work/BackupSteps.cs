@@ -47,7 +47,7 @@ internal sealed class BackupSteps(ApiFile records, IHsmFleet fleet, RegionSteps 
     public async Task<string> MakeAsync(ClusterEntry cluster, CancellationToken cancel)
     {
         if (
-            (await fleet.LookAsync(cluster.Cluster, cancel).ConfigureAwait(false)).Hsms is { Length: > 0 } hsms
+            (await fleet.LookAsync(cluster.Cluster, cancel)).Hsms is { Length: > 0 } hsms
             && hsms.All(hsm => hsm.State == HsmState.Unaccepted)
         )
         {
@@ -72,7 +72,7 @@ internal sealed class BackupSteps(ApiFile records, IHsmFleet fleet, RegionSteps 
         try
         {
             records.Change(record => record.With(backup));
-            var written = await fleet.BackupAsync(cluster, backup, cancel).ConfigureAwait(false);
+            var written = await fleet.BackupAsync(cluster, backup, cancel);
             Keep(backup, written);
             log.BackupMade(backup.Backup, cluster.Cluster);
             if (written.KmsFault is { } cause)
@@ -147,11 +147,11 @@ internal sealed class BackupSteps(ApiFile records, IHsmFleet fleet, RegionSteps 
     {
         if (records.Current.Backups.FirstOrDefault(backup => backup.Backup == origin.Backup) is not { } source)
         {
-            await DeleteAsync(copy, $"{origin.Backup}, which it was to copy, is gone", cancel).ConfigureAwait(false);
+            await DeleteAsync(copy, $"{origin.Backup}, which it was to copy, is gone", cancel);
             return;
         }
 
-        Keep(copy, await fleet.CopyBackupAsync(source, copy, cancel).ConfigureAwait(false));
+        Keep(copy, await fleet.CopyBackupAsync(source, copy, cancel));
     }
 
     private void Keep(BackupEntry backup, WrittenBackup written)
@@ -201,7 +201,7 @@ internal sealed class BackupSteps(ApiFile records, IHsmFleet fleet, RegionSteps 
     // Delete the file first. An interrupted deletion is repeated as long as the record lists the backup.
     private async Task DeleteAsync(BackupEntry backup, string cause, CancellationToken cancel)
     {
-        await fleet.DeleteBackupAsync(backup, cancel).ConfigureAwait(false);
+        await fleet.DeleteBackupAsync(backup, cancel);
         fleet.DeleteUnusedKeys(records.Current.Backups.Where(other => other.Backup != backup.Backup));
         records.Change(record => record.WithoutBackup(backup.Backup));
         log.BackupDeleted(backup.Backup, cause);

@@ -41,7 +41,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
     {
         try
         {
-            await (task.IsDeletion ? RemoveAsync(cluster, task, cancel) : MakeAsync(cluster, task, cancel)).ConfigureAwait(false);
+            await (task.IsDeletion ? RemoveAsync(cluster, task, cancel) : MakeAsync(cluster, task, cancel));
         }
         catch when (!cancel.IsCancellationRequested)
         {
@@ -57,7 +57,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
     {
         try
         {
-            await fleet.DeleteAsync(cluster, cancel).ConfigureAwait(false);
+            await fleet.DeleteAsync(cluster, cancel);
         }
         catch (ControlPlaneException refusal) when (refusal.Problem == Problem.LastHsm)
         {
@@ -70,11 +70,11 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
 
     private async Task MakeAsync(ClusterEntry cluster, HsmTask task, CancellationToken cancel)
     {
-        var sight = await fleet.LookAsync(cluster.Cluster, cancel).ConfigureAwait(false);
+        var sight = await fleet.LookAsync(cluster.Cluster, cancel);
         var code = cluster.ActivationCode;
         if (sight.Hsms.Any(hsm => hsm.Hsm != task.Hsm))
         {
-            await fleet.JoinAsync(cluster, task, cancel).ConfigureAwait(false);
+            await fleet.JoinAsync(cluster, task, cancel);
         }
         else if (sight.Stage != ClusterStage.New)
         {
@@ -84,11 +84,11 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
         {
             var backup = records.Current.BackupToRestore(cluster)
                 ?? throw new ControlPlaneException($"{cluster.Cluster} has no backup from which its users and keys could be restored.");
-            await fleet.RestoreAsync(cluster, task, backup, cancel).ConfigureAwait(false);
+            await fleet.RestoreAsync(cluster, task, backup, cancel);
         }
         else
         {
-            code = await fleet.BearAsync(cluster, task, cancel).ConfigureAwait(false);
+            code = await fleet.BearAsync(cluster, task, cancel);
         }
 
         log.HsmMade(task.Hsm, cluster.Cluster);
@@ -97,7 +97,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
 
     private async Task RemoveAsync(ClusterEntry cluster, HsmTask task, CancellationToken cancel)
     {
-        var sight = await fleet.LookAsync(cluster.Cluster, cancel).ConfigureAwait(false);
+        var sight = await fleet.LookAsync(cluster.Cluster, cancel);
         var leaving = sight.Hsms.FirstOrDefault(hsm => hsm.Hsm == task.Hsm);
         if (
             leaving is not null
@@ -107,7 +107,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
         )
         {
             // This backup is enough for all deletions that were requested before it was started.
-            var made = await backups.MakeAsync(cluster, cancel).ConfigureAwait(false);
+            var made = await backups.MakeAsync(cluster, cancel);
             Change(cluster, entry =>
                 entry with
                 {
@@ -120,7 +120,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
         var isLast = sight.Hsms.All(hsm => hsm.Hsm == task.Hsm);
         try
         {
-            await fleet.RemoveAsync(cluster, task.Hsm, task.IsLast, cancel).ConfigureAwait(false);
+            await fleet.RemoveAsync(cluster, task.Hsm, task.IsLast, cancel);
         }
         catch (ControlPlaneException refusal) when (refusal.Problem == Problem.LastHsm)
         {

@@ -32,7 +32,7 @@ internal sealed class DeadHsms(ApiFile records, IHsmFleet fleet, TimeProvider ti
     private async Task LookAsync(ClusterEntry cluster, CancellationToken cancel)
     {
         _looked[cluster.Cluster] = time.GetTimestamp();
-        var sight = await fleet.LookAsync(cluster.Cluster, cancel).ConfigureAwait(false);
+        var sight = await fleet.LookAsync(cluster.Cluster, cancel);
         foreach (var hsm in sight.Hsms.Where(hsm => hsm.State is not (null or HsmState.Failed)))
         {
             _dead.TryRemove(hsm.Hsm, out _);
@@ -44,7 +44,7 @@ internal sealed class DeadHsms(ApiFile records, IHsmFleet fleet, TimeProvider ti
             && !cluster.Replaced.Contains(hsm.Hsm)
             && time.GetElapsedTime(_dead.GetOrAdd(hsm.Hsm, _ => time.GetTimestamp())) >= Patience
         );
-        if (dead is null || !sight.Hsms.Any(hsm => hsm.IsServing) || !await MayReplaceAsync(cluster, dead, cancel).ConfigureAwait(false))
+        if (dead is null || !sight.Hsms.Any(hsm => hsm.IsServing) || !await MayReplaceAsync(cluster, dead, cancel))
         {
             return;
         }
@@ -69,7 +69,7 @@ internal sealed class DeadHsms(ApiFile records, IHsmFleet fleet, TimeProvider ti
     {
         try
         {
-            await fleet.CheckNewAsync(cluster, dead.Zone, address: null, cancel).ConfigureAwait(false);
+            await fleet.CheckNewAsync(cluster, dead.Zone, address: null, cancel);
             return true;
         }
         catch (ControlPlaneException)

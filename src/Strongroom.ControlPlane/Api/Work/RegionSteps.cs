@@ -39,7 +39,7 @@ internal sealed class RegionSteps(ApiFile records, IHsmFleet fleet, string accou
         RegionSight sight;
         try
         {
-            sight = await fleet.StoreAsync(region, known, cancel).ConfigureAwait(false);
+            sight = await fleet.StoreAsync(region, known, cancel);
         }
         catch (Exception error) when (!cancel.IsCancellationRequested)
         {

@@ -32,7 +32,7 @@ internal static class LogCopies
             await using var client = hsm.Connect(admin);
             try
             {
-                ends.Add((id, false, await DownloadAsync(client, FolderOf(id, false), cancel).ConfigureAwait(false)));
+                ends.Add((id, false, await DownloadAsync(client, FolderOf(id, false), cancel)));
             }
             catch (Exception error) when (error is HsmUnreachableException or HsmRefusedException or HsmNotTrustedException)
             {
@@ -68,23 +68,23 @@ internal static class LogCopies
 
     private static async Task<AuditHead> DownloadAsync(HsmClient hsm, string folder, CancellationToken cancel)
     {
-        var listed = await hsm.ListAuditAsync(cancel).ConfigureAwait(false);
+        var listed = await hsm.ListAuditAsync(cancel);
         foreach (var segment in listed.Segments)
         {
             try
             {
-                await DownloadAsync(hsm, segment, folder, cancel).ConfigureAwait(false);
+                await DownloadAsync(hsm, segment, folder, cancel);
             }
             catch (HsmRefusedException refused) when (refused.Rv == Ckr.ObjectHandleInvalid && !segment.Compressed)
             {
                 // The HSM has compressed the segment after it was listed.
                 File.Delete(Path.Combine(folder, LogFiles.NameOf((uint)segment.Number, compressed: false)));
-                await DownloadAsync(hsm, segment with { Compressed = true, Finished = true }, folder, cancel).ConfigureAwait(false);
+                await DownloadAsync(hsm, segment with { Compressed = true, Finished = true }, folder, cancel);
             }
         }
 
-        await File.WriteAllTextAsync(Path.Combine(folder, LogFiles.Certificates), listed.Certificates, cancel).ConfigureAwait(false);
-        await File.WriteAllTextAsync(Path.Combine(folder, LogFiles.End), listed.Head + "\n", cancel).ConfigureAwait(false);
+        await File.WriteAllTextAsync(Path.Combine(folder, LogFiles.Certificates), listed.Certificates, cancel);
+        await File.WriteAllTextAsync(Path.Combine(folder, LogFiles.End), listed.Head + "\n", cancel);
         return AuditHead.FromJson(listed.Head);
     }
 
@@ -95,13 +95,13 @@ internal static class LogCopies
         var end = segment.Finished ? long.MaxValue : (long)segment.Bytes;
         while (file.Position < end)
         {
-            var part = await hsm.ReadAuditAsync(segment.Number, segment.Compressed, (ulong)file.Position, cancel).ConfigureAwait(false);
+            var part = await hsm.ReadAuditAsync(segment.Number, segment.Compressed, (ulong)file.Position, cancel);
             if (part.Data.IsEmpty)
             {
                 return;
             }
 
-            await file.WriteAsync(part.Data[..(int)Math.Min(part.Data.Length, end - file.Position)], cancel).ConfigureAwait(false);
+            await file.WriteAsync(part.Data[..(int)Math.Min(part.Data.Length, end - file.Position)], cancel);
         }
     }
 

@@ -35,9 +35,9 @@ internal sealed record PresentState
     public static async Task<PresentState> ReadAsync(HsmClient admin, string cluster, KmsAccess? kms, List<string> gaps, CancellationToken cancel)
     {
         var hsms = new List<ObservedHsm>();
-        foreach (var place in (await admin.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel).ConfigureAwait(false)).Hsms)
+        foreach (var place in (await admin.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms)
         {
-            hsms.Add(await ObserveAsync(admin, place, gaps, cancel).ConfigureAwait(false));
+            hsms.Add(await ObserveAsync(admin, place, gaps, cancel));
         }
 
         using var connection = kms is null ? null : new KmsConnection(kms);
@@ -45,13 +45,13 @@ internal sealed record PresentState
         {
             Cluster = cluster,
             Hsms = hsms,
-            Users = await admin.ListUsersAsync(cancel).ConfigureAwait(false),
-            Quorum = await admin.GetQuorumSettingsAsync(cancel).ConfigureAwait(false),
-            Settings = await admin.ListSettingsAsync(cancel).ConfigureAwait(false),
-            RequiresClientCertificates = await admin.GetMtlsEnforcementAsync(cancel).ConfigureAwait(false),
-            Keys = await ClusterKeyList.ReadAsync(admin, cluster, cancel).ConfigureAwait(false),
+            Users = await admin.ListUsersAsync(cancel),
+            Quorum = await admin.GetQuorumSettingsAsync(cancel),
+            Settings = await admin.ListSettingsAsync(cancel),
+            RequiresClientCertificates = await admin.GetMtlsEnforcementAsync(cancel),
+            Keys = await ClusterKeyList.ReadAsync(admin, cluster, cancel),
             KmsRegion = kms?.Region,
-            KmsKeys = connection is null ? [] : await KmsKeyList.ReadAsync(connection, cancel).ConfigureAwait(false),
+            KmsKeys = connection is null ? [] : await KmsKeyList.ReadAsync(connection, cancel),
             Time = DateTimeOffset.UtcNow,
         };
     }
@@ -62,9 +62,9 @@ internal sealed record PresentState
         await using var client = silent.Connect(admin);
         try
         {
-            var info = await client.GetClusterInfoAsync(cancel).ConfigureAwait(false);
+            var info = await client.GetClusterInfoAsync(cancel);
             var asked = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
-            var token = await client.CallAsync<GetTokenInfoRequest, GetTokenInfoReply>(new(), cancel).ConfigureAwait(false);
+            var token = await client.CallAsync<GetTokenInfoRequest, GetTokenInfoReply>(new(), cancel);
             var answered = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
             var clock = DateTimeOffset
                 .ParseExact(token.UtcTime, "yyyyMMddHHmmss'00'", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal)

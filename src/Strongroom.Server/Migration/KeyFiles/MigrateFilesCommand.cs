@@ -32,8 +32,7 @@ internal static class MigrateFilesCommand
                     {
                         new FileMigration(token, report).Run(contents);
                         return Task.CompletedTask;
-                    })
-                    .ConfigureAwait(false);
+                    });
             },
             PassphraseFile
         );

@@ -26,16 +26,16 @@ internal sealed class Counterparts
     public static async Task<Counterparts> FindAsync(KmsCalls target)
     {
         var found = new Counterparts();
-        foreach (var listed in await target.ListAsync("Keys").ConfigureAwait(false))
+        foreach (var listed in await target.ListAsync("Keys"))
         {
             var arn = listed.Field("KeyArn");
             try
             {
-                var tags = await target.TagsAsync(arn).ConfigureAwait(false);
+                var tags = await target.TagsAsync(arn);
                 if (tags.Find(tag => tag.Field("TagKey") == OriginTag) is { } origin)
                 {
                     var isWaiting = tags.Exists(tag => tag.Field("TagKey") == WaitingTag);
-                    found.Add(origin.Field("TagValue"), await target.DescribeAsync(arn).ConfigureAwait(false), isWaiting);
+                    found.Add(origin.Field("TagValue"), await target.DescribeAsync(arn), isWaiting);
                 }
             }
             catch (KmsClientException refused) when (refused.Message.Contains("AccessDenied", StringComparison.Ordinal))

@@ -51,7 +51,7 @@ internal sealed class ImportedMaterial(KmsCalls source, KmsCalls target, JsonObj
             return null;
         }
 
-        var answer = await AskAsync(source, key).ConfigureAwait(false);
+        var answer = await AskAsync(source, key);
         var material = File.ReadAllBytes(FilePath);
         var isSame = MaterialCheck.Gives(SpecOf(key), material, _challenge, answer);
         CryptographicOperations.ZeroMemory(material);
@@ -85,19 +85,19 @@ internal sealed class ImportedMaterial(KmsCalls source, KmsCalls target, JsonObj
 
         if (isAwaited && !isDryRun)
         {
-            await target.UntagAsync(copy!.Field("KeyId"), [Counterparts.WaitingTag]).ConfigureAwait(false);
+            await target.UntagAsync(copy!.Field("KeyId"), [Counterparts.WaitingTag]);
         }
 
         if (isMissing && !isDryRun)
         {
-            await ImportAsync(copy!.Field("KeyId")).ConfigureAwait(false);
+            await ImportAsync(copy!.Field("KeyId"));
         }
 
         var outcome = isMissing ? MoveOutcome.Moved : MoveOutcome.Present;
         return (WhyIncomparable ?? (copy?.Field("KeyState") == "Disabled" ? "the copy is not enabled" : null)) is { } reason
                 ? new(outcome, $"{where}not verified, because {reason}", NeedsOriginal: true)
             : isMissing && isDryRun ? new(outcome, "")
-            : await VerifyAsync(copy!, isDryRun).ConfigureAwait(false) ? new(outcome, $"{where}verified by {(IsSecretKey ? "a MAC" : "its public key")}")
+            : await VerifyAsync(copy!, isDryRun) ? new(outcome, $"{where}verified by {(IsSecretKey ? "a MAC" : "its public key")}")
             : MoveResult.Failed(
                 $"{where}the copy has other material{(isDryRun ? "" : ", so it was disabled")}; schedule its deletion, correct {FileName}, and add --loosen"
             );
@@ -110,7 +110,7 @@ internal sealed class ImportedMaterial(KmsCalls source, KmsCalls target, JsonObj
         var material = File.ReadAllBytes(FilePath);
         try
         {
-            await target.ImportAsync(copyId, material, IsSecretKey, key.Pick("ValidTo")).ConfigureAwait(false);
+            await target.ImportAsync(copyId, material, IsSecretKey, key.Pick("ValidTo"));
         }
         catch (Exception error) when (error is CryptographicException or FormatException)
         {
@@ -125,11 +125,11 @@ internal sealed class ImportedMaterial(KmsCalls source, KmsCalls target, JsonObj
     // A copy that differs is disabled, because it may already have the original's aliases.
     private async Task<bool> VerifyAsync(JsonObject copy, bool isDryRun)
     {
-        var (expected, found) = (await AskAsync(source, key).ConfigureAwait(false), await AskAsync(target, copy).ConfigureAwait(false));
+        var (expected, found) = (await AskAsync(source, key), await AskAsync(target, copy));
         var isSame = expected is not [] && expected.SequenceEqual(found);
         if (!isSame && !isDryRun)
         {
-            await target.CallAsync("DisableKey", copy.Field("KeyId")).ConfigureAwait(false);
+            await target.CallAsync("DisableKey", copy.Field("KeyId"));
         }
 
         return isSame;

@@ -24,13 +24,13 @@ internal sealed class KeyAttachments(KmsCalls source, KmsCalls target, Migration
         var copyId = copy?.Field("KeyId") ?? "";
         foreach (var alias in aliases)
         {
-            report.Add("alias", alias, await CopyAliasAsync(alias, copyId, mayLoosen).ConfigureAwait(false));
+            report.Add("alias", alias, await CopyAliasAsync(alias, copyId, mayLoosen));
         }
 
         // A failure here must not keep the caller from disabling the copy.
         try
         {
-            await CopyGrantsAsync(key, copyId, mayLoosen).ConfigureAwait(false);
+            await CopyGrantsAsync(key, copyId, mayLoosen);
         }
         catch (KmsClientException refused)
         {
@@ -40,8 +40,8 @@ internal sealed class KeyAttachments(KmsCalls source, KmsCalls target, Migration
 
     private async Task CopyGrantsAsync(JsonObject key, string copyId, bool mayLoosen)
     {
-        var present = copyId is "" ? [] : await target.GrantsAsync(copyId).ConfigureAwait(false);
-        foreach (var grant in await source.GrantsAsync(key.Field("Arn")).ConfigureAwait(false))
+        var present = copyId is "" ? [] : await target.GrantsAsync(copyId);
+        foreach (var grant in await source.GrantsAsync(key.Field("Arn")))
         {
             var (terms, same) = (TermsOf(grant), present.Find(other => JsonNode.DeepEquals(TermsOf(other), TermsOf(grant))));
             var result =
@@ -49,7 +49,7 @@ internal sealed class KeyAttachments(KmsCalls source, KmsCalls target, Migration
                 : grant.Field("GranteePrincipal") is "" || grant.Field("GranteePrincipal").EndsWith(".amazonaws.com", StringComparison.Ordinal)
                     ? MoveResult.Stays("its grantee is an AWS service")
                 : !mayLoosen ? Loosening.Refuse("only the source has this grant", "copies it")
-                : await ChangeAsync(() => target.CallAsync("CreateGrant", copyId, terms)).ConfigureAwait(false);
+                : await ChangeAsync(() => target.CallAsync("CreateGrant", copyId, terms));
             report.Add("grant", NameOf(key, grant), result);
         }
 
@@ -78,14 +78,14 @@ internal sealed class KeyAttachments(KmsCalls source, KmsCalls target, Migration
         return now == copyId ? new(MoveOutcome.Present, "")
             : now is not null && !counterparts.Contains(now) ? MoveResult.Failed($"in the target, it names the key {now}, which was not migrated")
             : !mayLoosen ? Loosening.Refuse(now is null ? "only the source has this alias" : $"in the target, it names the key {now}", "copies it")
-            : await ChangeAsync(() => target.CallAsync(now is null ? "CreateAlias" : "UpdateAlias", request)).ConfigureAwait(false);
+            : await ChangeAsync(() => target.CallAsync(now is null ? "CreateAlias" : "UpdateAlias", request));
     }
 
     private async Task<MoveResult> ChangeAsync(Func<Task> change)
     {
         try
         {
-            await (report.IsDryRun ? Task.CompletedTask : change()).ConfigureAwait(false);
+            await (report.IsDryRun ? Task.CompletedTask : change());
             return new(MoveOutcome.Moved, "");
         }
         catch (KmsClientException refused)

@@ -27,30 +27,30 @@ internal sealed class KeySettings(KmsCalls source, KmsCalls target, MigrationRep
 
     public async Task CopyAsync()
     {
-        await ApplyAsync("description", CompareDescriptionAsync).ConfigureAwait(false);
-        await ApplyAsync("tags", CompareTagsAsync).ConfigureAwait(false);
-        await ApplyAsync("rotation", CompareRotationAsync).ConfigureAwait(false);
+        await ApplyAsync("description", CompareDescriptionAsync);
+        await ApplyAsync("tags", CompareTagsAsync);
+        await ApplyAsync("rotation", CompareRotationAsync);
         if (key.Field("KeyState") != "Enabled")
         {
-            await ApplyAsync("state", CompareStateAsync).ConfigureAwait(false);
+            await ApplyAsync("state", CompareStateAsync);
         }
 
         // The policy comes last, because it may take the rights for the other changes away.
-        await ApplyAsync("policy", ComparePolicyAsync).ConfigureAwait(false);
+        await ApplyAsync("policy", ComparePolicyAsync);
     }
 
     private async Task ApplyAsync(string name, Func<Task<Change?>> compare)
     {
         try
         {
-            var change = await compare().ConfigureAwait(false);
+            var change = await compare();
             if (change is { CanLoosen: true } && !mayLoosen)
             {
                 report.Add(name, Arn, Loosening.Refuse(change.Difference, $"copies the {name}"));
             }
             else if (change is not null)
             {
-                await (report.IsDryRun ? Task.CompletedTask : change.Apply()).ConfigureAwait(false);
+                await (report.IsDryRun ? Task.CompletedTask : change.Apply());
                 if (!isNew)
                 {
                     report.Add(name, Arn, new(MoveOutcome.Moved, change.Difference));
@@ -63,16 +63,16 @@ internal sealed class KeySettings(KmsCalls source, KmsCalls target, MigrationRep
         }
     }
 
-    private async Task<string> ReadCopyAsync(string member) => (await target.DescribeAsync(copyId).ConfigureAwait(false)).Field(member);
+    private async Task<string> ReadCopyAsync(string member) => (await target.DescribeAsync(copyId)).Field(member);
 
     private async Task<Change?> CompareDescriptionAsync() =>
-        key.Field("Description") is var wanted && wanted != await ReadCopyAsync("Description").ConfigureAwait(false)
+        key.Field("Description") is var wanted && wanted != await ReadCopyAsync("Description")
             ? new("the descriptions differ", false, () => target.CallAsync("UpdateKeyDescription", copyId, new() { ["Description"] = wanted }))
             : null;
 
     // An original without material can't be used either.
     private async Task<Change?> CompareStateAsync() =>
-        (key.Field("KeyState"), await ReadCopyAsync("KeyState").ConfigureAwait(false)) switch
+        (key.Field("KeyState"), await ReadCopyAsync("KeyState")) switch
         {
             ("Enabled", "Disabled") => new("the original is enabled, and the copy is disabled", true, () => target.CallAsync("EnableKey", copyId)),
             ("Disabled" or "PendingImport", "Enabled") => new("the original is not enabled", false, () => target.CallAsync("DisableKey", copyId)),
@@ -81,7 +81,7 @@ internal sealed class KeySettings(KmsCalls source, KmsCalls target, MigrationRep
 
     private async Task<Change?> ComparePolicyAsync()
     {
-        var (wanted, present) = (await source.PolicyAsync(Arn).ConfigureAwait(false), await target.PolicyAsync(copyId).ConfigureAwait(false));
+        var (wanted, present) = (await source.PolicyAsync(Arn), await target.PolicyAsync(copyId));
         var canLoosen = !PolicyOrder.IsWithin(wanted, present);
         return !canLoosen && PolicyOrder.IsWithin(present, wanted)
             ? null
@@ -93,8 +93,8 @@ internal sealed class KeySettings(KmsCalls source, KmsCalls target, MigrationRep
     // Policies can allow and deny by tags, so both adding and removing a tag can give access.
     private async Task<Change?> CompareTagsAsync()
     {
-        var wanted = (await source.TagsAsync(Arn).ConfigureAwait(false)).FindAll(IsCopied);
-        var present = (await target.TagsAsync(copyId).ConfigureAwait(false)).FindAll(IsCopied);
+        var wanted = (await source.TagsAsync(Arn)).FindAll(IsCopied);
+        var present = (await target.TagsAsync(copyId)).FindAll(IsCopied);
         var surplus = present.Select(tag => tag.Field("TagKey")).Except(wanted.Select(tag => tag.Field("TagKey"))).ToList();
         var missing = wanted.FindAll(tag => !present.Exists(other => JsonNode.DeepEquals(tag, other)));
         var names = string.Join(", ", missing.Select(tag => tag.Field("TagKey")).Concat(surplus));
@@ -104,14 +104,13 @@ internal sealed class KeySettings(KmsCalls source, KmsCalls target, MigrationRep
         {
             if (surplus is not [])
             {
-                await target.UntagAsync(copyId, surplus).ConfigureAwait(false);
+                await target.UntagAsync(copyId, surplus);
             }
 
             if (missing is not [])
             {
                 await target
-                    .CallAsync("TagResource", copyId, new() { ["Tags"] = new JsonArray([.. missing.Select(tag => tag.DeepClone())]) })
-                    .ConfigureAwait(false);
+                    .CallAsync("TagResource", copyId, new() { ["Tags"] = new JsonArray([.. missing.Select(tag => tag.DeepClone())]) });
             }
         }
     }
@@ -123,14 +122,14 @@ internal sealed class KeySettings(KmsCalls source, KmsCalls target, MigrationRep
         if (
             ImportedMaterial.SpecOf(key) != ImportedMaterial.Symmetric
             || key.Field("Origin") == ImportedMaterial.Imported
-            || await ReadCopyAsync("KeyState").ConfigureAwait(false) != "Enabled"
+            || await ReadCopyAsync("KeyState") != "Enabled"
         )
         {
             return null;
         }
 
-        var wanted = await source.CallAsync("GetKeyRotationStatus", Arn).ConfigureAwait(false);
-        var present = await target.CallAsync("GetKeyRotationStatus", copyId).ConfigureAwait(false);
+        var wanted = await source.CallAsync("GetKeyRotationStatus", Arn);
+        var present = await target.CallAsync("GetKeyRotationStatus", copyId);
         var (rotates, copyRotates) = (wanted.Field(Enabled) == "true", present.Field(Enabled) == "true");
         return rotates != copyRotates || (rotates && wanted.Field(Period) is { Length: > 0 } days && days != present.Field(Period))
             ? new(rotates ? "the original rotates on another schedule" : "the original does not rotate", copyRotates, () =>

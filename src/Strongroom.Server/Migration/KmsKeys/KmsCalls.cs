@@ -20,12 +20,12 @@ internal sealed class KmsCalls(KmsAccess access, CancellationToken cancel) : IDi
         {
             try
             {
-                var answer = await _connection.CallAsync(operation, input, cancel).ConfigureAwait(false);
+                var answer = await _connection.CallAsync(operation, input, cancel);
                 return answer is [] ? [] : JsonNode.Parse(answer) as JsonObject ?? [];
             }
             catch (KmsClientException refused) when (attempt < Attempts && refused.Message.Contains("ThrottlingException", StringComparison.Ordinal))
             {
-                await Task.Delay(pause.Length, cancel).ConfigureAwait(false);
+                await Task.Delay(pause.Length, cancel);
             }
             catch (JsonException)
             {
@@ -52,7 +52,7 @@ internal sealed class KmsCalls(KmsAccess access, CancellationToken cancel) : IDi
             {
                 var withId = (JsonObject)request.DeepClone();
                 withId["NewKeyId"] = id;
-                return (await CallAsync("CreateKeyWithId", withId).ConfigureAwait(false))["KeyMetadata"] as JsonObject ?? [];
+                return (await CallAsync("CreateKeyWithId", withId))["KeyMetadata"] as JsonObject ?? [];
             }
         }
         catch (KmsClientException refused)
@@ -62,7 +62,7 @@ internal sealed class KmsCalls(KmsAccess access, CancellationToken cancel) : IDi
             // The report names the new ARN.
         }
 
-        return (await CallAsync("CreateKey", request).ConfigureAwait(false))["KeyMetadata"] as JsonObject ?? [];
+        return (await CallAsync("CreateKey", request))["KeyMetadata"] as JsonObject ?? [];
     }
 
     /// <summary>Wraps material for a key whose origin is EXTERNAL, and imports it.</summary>
@@ -77,20 +77,20 @@ internal sealed class KmsCalls(KmsAccess access, CancellationToken cancel) : IDi
             ["WrappingAlgorithm"] = isSecretKey ? "RSAES_OAEP_SHA_256" : "RSA_AES_KEY_WRAP_SHA_256",
             ["WrappingKeySpec"] = "RSA_3072",
         };
-        var parameters = await CallAsync("GetParametersForImport", key, wanted).ConfigureAwait(false);
+        var parameters = await CallAsync("GetParametersForImport", key, wanted);
         using var recipient = RSA.Create();
         recipient.ImportSubjectPublicKeyInfo(Convert.FromBase64String(parameters.Field("PublicKey")), out _);
         var wrapped = isSecretKey ? recipient.Encrypt(material, RSAEncryptionPadding.OaepSHA256) : RsaAesWrapping.Wrap(recipient, material);
         expiry["ExpirationModel"] = expiry.Count > 0 ? "KEY_MATERIAL_EXPIRES" : "KEY_MATERIAL_DOES_NOT_EXPIRE";
         expiry["ImportToken"] = parameters.Field("ImportToken");
         expiry["EncryptedKeyMaterial"] = Convert.ToBase64String(wrapped);
-        await CallAsync("ImportKeyMaterial", key, expiry).ConfigureAwait(false);
+        await CallAsync("ImportKeyMaterial", key, expiry);
     }
 
     /// <summary>Returns a key's metadata. moto leaves out the usage if the key was created without one.</summary>
     public async Task<JsonObject> DescribeAsync(string key)
     {
-        var metadata = (await CallAsync("DescribeKey", key).ConfigureAwait(false))["KeyMetadata"] as JsonObject ?? [];
+        var metadata = (await CallAsync("DescribeKey", key))["KeyMetadata"] as JsonObject ?? [];
         metadata["KeyUsage"] ??= "ENCRYPT_DECRYPT";
         return metadata;
     }
@@ -102,7 +102,7 @@ internal sealed class KmsCalls(KmsAccess access, CancellationToken cancel) : IDi
         List<JsonObject> items = [];
         while (true)
         {
-            var page = await CallAsync(operation ?? $"List{member}", input).ConfigureAwait(false);
+            var page = await CallAsync(operation ?? $"List{member}", input);
             items.AddRange((page[member] as JsonArray ?? []).OfType<JsonObject>());
             if (page.Field("NextMarker") is not { Length: > 0 } next || next == input.Field("Marker"))
             {
@@ -118,7 +118,7 @@ internal sealed class KmsCalls(KmsAccess access, CancellationToken cancel) : IDi
     {
         try
         {
-            return await ListAsync("Grants", key).ConfigureAwait(false);
+            return await ListAsync("Grants", key);
         }
         catch (KmsClientException refused)
             when (refused.Message.Contains("HTTP status 501", StringComparison.Ordinal)
@@ -135,7 +135,7 @@ internal sealed class KmsCalls(KmsAccess access, CancellationToken cancel) : IDi
         CallAsync("UntagResource", key, new() { ["TagKeys"] = new JsonArray([.. names.Select(name => JsonValue.Create(name))]) });
 
     public async Task<string> PolicyAsync(string key) =>
-        (await CallAsync("GetKeyPolicy", key, new() { ["PolicyName"] = "default" }).ConfigureAwait(false)).Field("Policy");
+        (await CallAsync("GetKeyPolicy", key, new() { ["PolicyName"] = "default" })).Field("Policy");
 
     public void Dispose() => _connection.Dispose();
 }

@@ -8,16 +8,16 @@ internal sealed class KmsMigration(KmsCalls source, KmsCalls target, MigrationRe
 {
     public async Task RunAsync()
     {
-        var keys = await source.ListAsync("Keys").ConfigureAwait(false);
-        var aliases = (await source.ListAsync("Aliases").ConfigureAwait(false)).ToLookup(alias => alias.TargetKeyId(), alias => alias.Field("AliasName"));
-        var counterparts = await Counterparts.FindAsync(target).ConfigureAwait(false);
-        var attachments = new KeyAttachments(source, target, report, await target.ListAsync("Aliases").ConfigureAwait(false), counterparts);
+        var keys = await source.ListAsync("Keys");
+        var aliases = (await source.ListAsync("Aliases")).ToLookup(alias => alias.TargetKeyId(), alias => alias.Field("AliasName"));
+        var counterparts = await Counterparts.FindAsync(target);
+        var attachments = new KeyAttachments(source, target, report, await target.ListAsync("Aliases"), counterparts);
         foreach (var arn in keys.Select(listed => listed.Field("KeyArn")))
         {
             try
             {
-                var key = await source.DescribeAsync(arn).ConfigureAwait(false);
-                await MoveAsync(key, [.. aliases[key.Field("KeyId")]], counterparts, attachments).ConfigureAwait(false);
+                var key = await source.DescribeAsync(arn);
+                await MoveAsync(key, [.. aliases[key.Field("KeyId")]], counterparts, attachments);
             }
             catch (KmsClientException refused)
             {
@@ -63,7 +63,7 @@ internal sealed class KmsMigration(KmsCalls source, KmsCalls target, MigrationRe
         );
         var withdrawal = earlier is null && !loosens ? counterparts.WithdrawalOf(arn, attachments.TargetsOf(aliases).Append(key.Field("KeyId"))) : null;
         var obstacle = ObstacleOf(key, earlier)
-            ?? (withdrawal is null ? await material.CheckAsync(earlier, loosens).ConfigureAwait(false) : Loosening.Refuse(withdrawal, "creates a new copy"));
+            ?? (withdrawal is null ? await material.CheckAsync(earlier, loosens) : Loosening.Refuse(withdrawal, "creates a new copy"));
         if (obstacle is not null)
         {
             report.Add("key", arn, obstacle.Value);
@@ -73,11 +73,11 @@ internal sealed class KmsMigration(KmsCalls source, KmsCalls target, MigrationRe
         var copy = earlier;
         if (copy is null && !report.IsDryRun)
         {
-            copy = await CreateAsync(key, material.LacksFile).ConfigureAwait(false);
+            copy = await CreateAsync(key, material.LacksFile);
             counterparts.Add(arn, copy);
         }
 
-        var result = await material.MoveAsync(copy, report.IsDryRun).ConfigureAwait(false);
+        var result = await material.MoveAsync(copy, report.IsDryRun);
         report.Add("key", arn, result);
         if (result.Outcome == MoveOutcome.Failed)
         {
@@ -86,9 +86,9 @@ internal sealed class KmsMigration(KmsCalls source, KmsCalls target, MigrationRe
 
         var mayLoosen = earlier is null || loosens;
         var settings = copy is null ? null : new KeySettings(source, target, report, key, copy.Field("KeyId"), isNew: earlier is null, mayLoosen);
-        await (settings?.EnableAsync() ?? Task.CompletedTask).ConfigureAwait(false);
-        await attachments.CopyAsync(key, copy, aliases, mayLoosen).ConfigureAwait(false);
-        await (settings?.CopyAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+        await (settings?.EnableAsync() ?? Task.CompletedTask);
+        await attachments.CopyAsync(key, copy, aliases, mayLoosen);
+        await (settings?.CopyAsync() ?? Task.CompletedTask);
     }
 
     // Policy and tag are part of the creation. So the key is never open to more users than its original, and an interrupted run finds it again.
@@ -97,12 +97,12 @@ internal sealed class KmsMigration(KmsCalls source, KmsCalls target, MigrationRe
         var arn = key.Field("Arn");
         var request = key.Pick("Description", "KeyUsage", "Origin", "MultiRegion");
         request["KeySpec"] = ImportedMaterial.SpecOf(key);
-        request["Policy"] = await source.PolicyAsync(arn).ConfigureAwait(false);
+        request["Policy"] = await source.PolicyAsync(arn);
         string[] marks = awaitsMaterial ? [Counterparts.OriginTag, Counterparts.WaitingTag] : [Counterparts.OriginTag];
         request["Tags"] = new JsonArray([
-            .. (await source.TagsAsync(arn).ConfigureAwait(false)).Where(KeySettings.IsCopied).Select(tag => tag.DeepClone()),
+            .. (await source.TagsAsync(arn)).Where(KeySettings.IsCopied).Select(tag => tag.DeepClone()),
             .. marks.Select(mark => new JsonObject { ["TagKey"] = mark, ["TagValue"] = arn }),
         ]);
-        return await target.CreateKeyAsync(request, keepsIds ? key.Field("KeyId") : null).ConfigureAwait(false);
+        return await target.CreateKeyAsync(request, keepsIds ? key.Field("KeyId") : null);
     }
 }

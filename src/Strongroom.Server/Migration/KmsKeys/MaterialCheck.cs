@@ -21,7 +21,7 @@ internal static class MaterialCheck
             ["Message"] = Convert.ToBase64String(message),
             ["MacAlgorithm"] = spec.Replace("HMAC_", "HMAC_SHA_", StringComparison.Ordinal),
         };
-        var answer = await (IsHmac(spec) ? kms.CallAsync("GenerateMac", key, request) : kms.CallAsync("GetPublicKey", key)).ConfigureAwait(false);
+        var answer = await (IsHmac(spec) ? kms.CallAsync("GenerateMac", key, request) : kms.CallAsync("GetPublicKey", key));
         return Convert.FromBase64String(answer.Field(IsHmac(spec) ? "Mac" : "PublicKey"));
     }
 

@@ -49,8 +49,7 @@ internal static class MigrateKmsCommand
             keepsIds: !parsed.GetValue(MigrateCommand.Out),
             parsed.GetValue(Loosening.Option)
         )
-            .RunAsync()
-            .ConfigureAwait(false);
+            .RunAsync();
     }
 
     private static KmsAccess OtherAccess()

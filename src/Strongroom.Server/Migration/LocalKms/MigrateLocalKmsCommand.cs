@@ -38,8 +38,8 @@ internal static class MigrateLocalKmsCommand
         using var kms = new KmsCalls(access, cancel);
         try
         {
-            var seed = YamlTree.Parse(await SavedText.ReadFileAsync(path, cancel).ConfigureAwait(false)) as JsonObject ?? [];
-            await new SeedMigration(kms, report, parsed.GetValue(Loosening.Option)).RunAsync(seed).ConfigureAwait(false);
+            var seed = YamlTree.Parse(await SavedText.ReadFileAsync(path, cancel)) as JsonObject ?? [];
+            await new SeedMigration(kms, report, parsed.GetValue(Loosening.Option)).RunAsync(seed);
         }
         catch (FormatException wrong)
         {

@@ -14,7 +14,7 @@ internal sealed class SeedMigration(KmsCalls kms, MigrationReport report, bool l
         HashSet<string> usable = [];
         foreach (var entry in SeedEntry.AllOf(seed) is [_, ..] entries ? entries : throw new FormatException("it has no keys"))
         {
-            var result = await TryAsync(() => MoveKeyAsync(entry)).ConfigureAwait(false);
+            var result = await TryAsync(() => MoveKeyAsync(entry));
             if (result.Outcome is MoveOutcome.Moved or MoveOutcome.Present)
             {
                 usable.Add(entry.Id);
@@ -31,7 +31,7 @@ internal sealed class SeedMigration(KmsCalls kms, MigrationReport report, bool l
             }
         }
 
-        var present = await kms.ListAsync("Aliases").ConfigureAwait(false);
+        var present = await kms.ListAsync("Aliases");
         foreach (var alias in (seed["Aliases"] as JsonArray ?? []).OfType<JsonObject>())
         {
             var (name, id) = (alias.Field("AliasName"), alias.TargetKeyId());
@@ -39,7 +39,7 @@ internal sealed class SeedMigration(KmsCalls kms, MigrationReport report, bool l
             var other = present.Find(one => one.Field("AliasName") == name)?.TargetKeyId();
             var result =
                 !usable.Contains(id) ? MoveResult.Stays("its key was not moved")
-                : other is null ? await TryAsync(() => CreateAliasAsync(name, id)).ConfigureAwait(false)
+                : other is null ? await TryAsync(() => CreateAliasAsync(name, id))
                 : other == id ? new(MoveOutcome.Present, "")
                 : MoveResult.Failed($"the KMS has this alias for the key {other}");
             report.Add("alias", name, result);
@@ -50,7 +50,7 @@ internal sealed class SeedMigration(KmsCalls kms, MigrationReport report, bool l
     {
         try
         {
-            return await move().ConfigureAwait(false);
+            return await move();
         }
         catch (Exception refused) when (refused is KmsClientException or FormatException or CryptographicException)
         {
@@ -62,7 +62,7 @@ internal sealed class SeedMigration(KmsCalls kms, MigrationReport report, bool l
     {
         if (!report.IsDryRun)
         {
-            await kms.CallAsync("CreateAlias", new JsonObject { ["AliasName"] = name, ["TargetKeyId"] = id }).ConfigureAwait(false);
+            await kms.CallAsync("CreateAlias", new JsonObject { ["AliasName"] = name, ["TargetKeyId"] = id });
         }
 
         return new(MoveOutcome.Moved, "");
@@ -78,7 +78,7 @@ internal sealed class SeedMigration(KmsCalls kms, MigrationReport report, bool l
         try
         {
             var id = entry.Id is { Length: > 0 } named ? named : throw new FormatException("it has no KeyId");
-            var copy = await FindAsync(id).ConfigureAwait(false);
+            var copy = await FindAsync(id);
             if (copy is not null && (copy.Field("KeySpec"), copy.Field("KeyUsage"), copy.Field("Origin")) != (key.Spec, key.Usage, ImportedMaterial.Imported))
             {
                 return MoveResult.Failed("the KMS has another kind of key with this id");
@@ -102,19 +102,19 @@ internal sealed class SeedMigration(KmsCalls kms, MigrationReport report, bool l
             {
                 var request = entry.Metadata.Pick("Description");
                 (request["NewKeyId"], request["KeySpec"], request["KeyUsage"], request["Origin"]) = (id, key.Spec, key.Usage, ImportedMaterial.Imported);
-                await kms.CallAsync("CreateKeyWithId", request).ConfigureAwait(false);
+                await kms.CallAsync("CreateKeyWithId", request);
             }
 
             // A KMS accepts a repeated import only of the same material. That verifies the keys whose results .NET can't compute.
             var isComparable = key.PublicKey is not null || key.Spec is "HMAC_256" or "HMAC_384" or "HMAC_512";
             if (isMissing || !isComparable)
             {
-                await kms.ImportAsync(id, key.Material, key.IsSecretKey, isMissing ? [] : copy!.Pick("ValidTo")).ConfigureAwait(false);
+                await kms.ImportAsync(id, key.Material, key.IsSecretKey, isMissing ? [] : copy!.Pick("ValidTo"));
             }
 
             return symmetric is not null ? symmetric.Value
                 : !isComparable ? new(outcome, "")
-                : await IsSameAsync(id, key).ConfigureAwait(false) ? new(outcome, $"verified by {(key.PublicKey is null ? "a MAC" : "its public key")}")
+                : await IsSameAsync(id, key) ? new(outcome, $"verified by {(key.PublicKey is null ? "a MAC" : "its public key")}")
                 : MoveResult.Failed("the KMS has other material under this id");
         }
         finally
@@ -127,7 +127,7 @@ internal sealed class SeedMigration(KmsCalls kms, MigrationReport report, bool l
     {
         try
         {
-            return await kms.DescribeAsync(id).ConfigureAwait(false);
+            return await kms.DescribeAsync(id);
         }
         catch (KmsClientException missing) when (missing.Message.Contains("NotFoundException", StringComparison.Ordinal))
         {
@@ -139,12 +139,12 @@ internal sealed class SeedMigration(KmsCalls kms, MigrationReport report, bool l
     {
         if (key.PublicKey is not null)
         {
-            return (await kms.CallAsync("GetPublicKey", id).ConfigureAwait(false)).Field("PublicKey") == Convert.ToBase64String(key.PublicKey);
+            return (await kms.CallAsync("GetPublicKey", id)).Field("PublicKey") == Convert.ToBase64String(key.PublicKey);
         }
 
         var (message, bits) = (Challenge.Create(), 8 * key.Material.Length);
         var request = new JsonObject { ["Message"] = Convert.ToBase64String(message), ["MacAlgorithm"] = $"HMAC_SHA_{bits}" };
-        var mac = Convert.FromBase64String((await kms.CallAsync("GenerateMac", id, request).ConfigureAwait(false)).Field("Mac"));
+        var mac = Convert.FromBase64String((await kms.CallAsync("GenerateMac", id, request)).Field("Mac"));
         return mac.AsSpan().SequenceEqual(CryptographicOperations.HmacData(new HashAlgorithmName($"SHA{bits}"), key.Material, message));
     }
 }

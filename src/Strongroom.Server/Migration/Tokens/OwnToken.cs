@@ -21,7 +21,7 @@ internal static class OwnToken
         using var alone = MigrateCommand.Lock($"{Variable("STRONGROOM_PKCS11_CONFIG")} {pin.Split(':')[0]}");
         using var token = Pkcs11Token.Open(Module, Variable("STRONGROOM_TOKEN_LABEL"));
         token.LogIn(Encoding.UTF8.GetBytes(pin));
-        await work(token).ConfigureAwait(false);
+        await work(token);
     }
 
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;

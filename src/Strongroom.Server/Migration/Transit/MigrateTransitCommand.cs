@@ -21,7 +21,7 @@ internal static class MigrateTransitCommand
             async (parsed, report, cancel) =>
             {
                 using var vault = new TransitClient(parsed.GetValue(Mount)!, cancel);
-                await OwnToken.UseAsync(token => new TransitMigration(vault, token, report).RunAsync()).ConfigureAwait(false);
+                await OwnToken.UseAsync(token => new TransitMigration(vault, token, report).RunAsync());
             },
             Mount
         );

@@ -46,8 +46,8 @@ internal sealed class TransitClient : IDisposable
         using var request = new HttpRequestMessage(method, path) { Content = input is null ? null : new ByteArrayContent(JsonText.Bytes(input)) };
         try
         {
-            using var response = await _http.SendAsync(request, _cancel).ConfigureAwait(false);
-            var body = await response.Content.ReadAsByteArrayAsync(_cancel).ConfigureAwait(false);
+            using var response = await _http.SendAsync(request, _cancel);
+            var body = await response.Content.ReadAsByteArrayAsync(_cancel);
             var answer = body is [] ? [] : JsonNode.Parse(body) as JsonObject ?? throw new JsonException("The answer is not an object.");
             var errors = answer["errors"] as JsonArray;
 

@@ -17,20 +17,20 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
 
     public async Task RunAsync()
     {
-        var names = (await vault.CallAsync(HttpMethod.Get, "keys?list=true").ConfigureAwait(false))["keys"] as JsonArray ?? [];
+        var names = (await vault.CallAsync(HttpMethod.Get, "keys?list=true"))["keys"] as JsonArray ?? [];
         try
         {
             foreach (var name in names.Select(name => $"{name}").Where(name => !IsRecipient(name)))
             {
-                await MoveAsync(name).ConfigureAwait(false);
+                await MoveAsync(name);
             }
         }
         finally
         {
             if (_import is not null)
             {
-                await vault.CallAsync(HttpMethod.Post, $"keys/{_recipient}/config", new() { ["deletion_allowed"] = true }).ConfigureAwait(false);
-                await vault.CallAsync(HttpMethod.Delete, $"keys/{_recipient}").ConfigureAwait(false);
+                await vault.CallAsync(HttpMethod.Post, $"keys/{_recipient}/config", new() { ["deletion_allowed"] = true });
+                await vault.CallAsync(HttpMethod.Delete, $"keys/{_recipient}");
             }
         }
     }
@@ -56,7 +56,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
 
     private async Task MoveAsync(string name)
     {
-        var key = await vault.CallAsync(HttpMethod.Get, $"keys/{Uri.EscapeDataString(name)}").ConfigureAwait(false);
+        var key = await vault.CallAsync(HttpMethod.Get, $"keys/{Uri.EscapeDataString(name)}");
         var type = $"{key["type"]}";
         int Number(string member) => int.TryParse($"{key[member]}", out var number) ? number : 0;
         var obstacle =
@@ -80,8 +80,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
                 var result =
                     version < Number("min_decryption_version")
                         ? DescribeArchived(template)
-                        : await MoveAsync(Uri.EscapeDataString(name), version, template, isRetired: version < Number("min_encryption_version"))
-                            .ConfigureAwait(false);
+                        : await MoveAsync(Uri.EscapeDataString(name), version, template, isRetired: version < Number("min_encryption_version"));
                 report.Add($"{type} key", label, result);
             }
             catch (Exception refused) when (refused is Pkcs11Exception { IsTokenLost: false } or RefusalException { InnerException: null } or FormatException)
@@ -115,14 +114,14 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
             return new(MoveOutcome.Moved, "");
         }
 
-        var handle = same is [var found, ..] ? found : await ImportAsync(name, version, template.Allow(Token).Set(use, !isRetired)).ConfigureAwait(false);
+        var handle = same is [var found, ..] ? found : await ImportAsync(name, version, template.Allow(Token).Set(use, !isRetired));
         var canWrite = token.Read(handle, use).Is(use);
         if (!canWrite && report.IsDryRun)
         {
             return new(MoveOutcome.Present, "not verified in a dry run", NeedsOriginal: true);
         }
 
-        if (!await (canWrite ? IsAcceptedAsync(name, version, template.KeyType, handle) : IsSameAsync(name, version, template, handle)).ConfigureAwait(false))
+        if (!await (canWrite ? IsAcceptedAsync(name, version, template.KeyType, handle) : IsSameAsync(name, version, template, handle)))
         {
             return MoveResult.Failed("the HSM has another key with this label; rename or delete it");
         }
@@ -149,12 +148,12 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
     // Vault can't check a key that may not encrypt or sign. So Vault checks a temporary copy, and the HSM compares the two.
     private async Task<bool> IsSameAsync(string name, int version, ObjectAttributes template, ulong key)
     {
-        var twin = await ImportAsync(name, version, template.Set(Token, false).Allow(WritingUseOf(template))).ConfigureAwait(false);
+        var twin = await ImportAsync(name, version, template.Set(Token, false).Allow(WritingUseOf(template)));
         try
         {
             var challenge = Challenge.Create();
             bool Equal(Ck.Attribute part) => token.Read(twin, part)[part] is [_, ..] value && value.SequenceEqual(token.Read(key, part)[part]);
-            return await IsAcceptedAsync(name, version, template.KeyType, twin).ConfigureAwait(false)
+            return await IsAcceptedAsync(name, version, template.KeyType, twin)
                 && template.KeyType switch
                 {
                     Ck.KeyType.Aes => token.Decrypt(Ck.Mechanism.AesEcb, key, token.Encrypt(Ck.Mechanism.AesEcb, twin, challenge)).SequenceEqual(challenge),
@@ -175,11 +174,11 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
             var pair = new ImportKeyPair(token);
             using var rsa = ImportKeyPair.ToRsa(pair.PublicKey);
             var recipient = new JsonObject { ["type"] = $"rsa-{ImportKeyPair.Bits}", ["public_key"] = rsa.ExportSubjectPublicKeyInfoPem() };
-            await vault.CallAsync(HttpMethod.Post, $"keys/{_recipient}/import", recipient).ConfigureAwait(false);
+            await vault.CallAsync(HttpMethod.Post, $"keys/{_recipient}/import", recipient);
             _import = pair;
         }
 
-        var exported = await vault.CallAsync(HttpMethod.Get, $"byok-export/{_recipient}/{name}/{version}?hash=SHA256").ConfigureAwait(false);
+        var exported = await vault.CallAsync(HttpMethod.Get, $"byok-export/{_recipient}/{name}/{version}?hash=SHA256");
         return _import.Import(Convert.FromBase64String($"{(exported["keys"] as JsonObject)?[$"{version}"]}"), template);
     }
 
@@ -191,7 +190,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
         if (type == Ck.KeyType.Aes)
         {
             var item = new JsonObject { ["ciphertext"] = Marked(token.Encrypt(Pkcs11Mechanism.GcmWithIvFirst, key, challenge)) };
-            var opened = await vault.CallAsync(HttpMethod.Post, $"decrypt/{name}", new() { ["batch_input"] = new JsonArray(item) }).ConfigureAwait(false);
+            var opened = await vault.CallAsync(HttpMethod.Post, $"decrypt/{name}", new() { ["batch_input"] = new JsonArray(item) });
             return opened["batch_results"] is JsonArray and [JsonObject result] && $"{result["plaintext"]}" == Convert.ToBase64String(challenge);
         }
 
@@ -209,6 +208,6 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
             ["signature_algorithm"] = "pkcs1v15",
             ["marshaling_algorithm"] = type == Ck.KeyType.Ec ? "jws" : "asn1",
         };
-        return $"{(await vault.CallAsync(HttpMethod.Post, $"verify/{name}", request).ConfigureAwait(false))["valid"]}" == "true";
+        return $"{(await vault.CallAsync(HttpMethod.Post, $"verify/{name}", request))["valid"]}" == "true";
     }
 }
