@@ -3,7 +3,7 @@
 # For another processor: make CC=aarch64-linux-gnu-gcc OUT=FOLDER LIBRARY=FOLDER/libstrongroom_pkcs11.so
 CC ?= gcc
 OUT ?= build
-LIBRARY ?= ../pkcs11/build/libstrongroom_pkcs11.so
+LIBRARY ?= ../native/build/libstrongroom_pkcs11.so
 VERSION ?= $(shell sed -n 's:.*<Version>\(.*\)</Version>.*:\1:p' ../Directory.Build.props)
 JDK ?= $(patsubst %/bin/javac,%,$(realpath $(shell command -v javac)))
 SOURCE_DATE_EPOCH ?= 946684800
@@ -24,10 +24,10 @@ JAVAC := $(JDK)/bin/javac $(QUICK) --release 8 -encoding UTF-8 -Xlint:all,-optio
 
 all: $(JAR) $(MAVEN).jar
 
-../pkcs11/build/libstrongroom_pkcs11.so: $(wildcard ../pkcs11/src/* ../pkcs11/include/*)
-	$(MAKE) -C ../pkcs11 build/libstrongroom_pkcs11.so
+../native/build/libstrongroom_pkcs11.so: $(wildcard ../native/pkcs11/* ../native/include/*)
+	$(MAKE) -C ../native build/libstrongroom_pkcs11.so
 
-$(CONSTANTS): $(wildcard ../pkcs11/include/*.h)
+$(CONSTANTS): $(wildcard ../native/include/*.h)
 	@mkdir -p $(@D)
 	{ echo 'package strongroom.jce.library; public final class Pkcs11 { private Pkcs11() {}'; \
 	  sed -nE 's/^#define (CK[AKMOR]_\w+) (0x[0-9A-Fa-f]+|[0-9]+)UL.*/public static final long \1 = \2L;/p' $(sort $^); echo '}'; } >$@
@@ -38,11 +38,11 @@ $(OUT)/compiled: $(SOURCES) $(shell find src -type d) $(CONSTANTS) Makefile
 	@$(JAVAC) -d $(OUT)/classes -h $(OUT)/generated $(SOURCES) $(CONSTANTS)
 	touch $@
 
-# The stub of libdl beside the library keeps the bridge usable with an old glibc (pkcs11/glibc/glibc.mk).
-$(NATIVE)/bridge.so: $(wildcard bridge/*) ../pkcs11/src/json.c $(OUT)/compiled $(LIBRARY)
+# The stub of libdl beside the library keeps the bridge usable with an old glibc (native/glibc/glibc.mk).
+$(NATIVE)/bridge.so: $(wildcard bridge/*) ../native/pkcs11/json.c $(OUT)/compiled $(LIBRARY)
 	@mkdir -p $(@D)
 	$(CC) -std=c11 -D_GNU_SOURCE -Wall -Wextra -Werror -Wshadow -fvisibility=hidden -fPIC -fstack-protector-strong $(CFLAGS) \
-	  -I../pkcs11/include -I../pkcs11/src -I$(OUT)/generated -isystem $(JDK)/include -isystem $(JDK)/include/linux \
+	  -I../native/include -I../native/pkcs11 -I$(OUT)/generated -isystem $(JDK)/include -isystem $(JDK)/include/linux \
 	  -shared -s -Wl,-z,relro,-z,now,-z,defs -o $@ $(sort $(filter %.c,$^)) $(wildcard $(dir $(LIBRARY))glibc/libdl.so.2) -ldl
 
 $(NATIVE)/pkcs11.so: $(LIBRARY)

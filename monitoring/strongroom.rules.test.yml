@@ -57,7 +57,7 @@ tests:
           - exp_labels: { member: etcd-c, severity: warning }
             exp_annotations:
               summary: etcd-c of etcd answers no HSM
-              description: Changes go on while most members answer. Start or replace it (docs/etcd.md).
+              description: Changes go on while most members answer. Start or replace it (docs/operate/etcd.md).
       - alertname: HsmBehind
         eval_time: 7m
       - alertname: HsmBehind
@@ -93,7 +93,7 @@ tests:
           - exp_labels: { job: strongroom, instance: a, severity: warning }
             exp_annotations:
               summary: "a: 81% of the audit log's room is taken"
-              description: Export it and set audit.keepDays, or give it more room, before keys can't be used any more (docs/audit.md).
+              description: Export it and set audit.keepDays, or give it more room, before keys can't be used any more (docs/operate/audit.md).
       - alertname: AuditLogNearlyFull
         eval_time: 5m
       - alertname: AuditLogStopped

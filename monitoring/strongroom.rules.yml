@@ -61,7 +61,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.member }} of etcd answers no HSM"
-          description: Changes go on while most members answer. Start or replace it (docs/etcd.md).
+          description: Changes go on while most members answer. Start or replace it (docs/operate/etcd.md).
       - alert: HsmBehind
         expr: >
           strongroom_sequence * on (job, instance) group_left (cluster, hsm) strongroom_info
@@ -142,7 +142,7 @@ groups:
         labels: { severity: warning }
         annotations: &room
           summary: "{{ $labels.instance }}: {{ $value | humanizePercentage }} of the audit log's room is taken"
-          description: Export it and set audit.keepDays, or give it more room, before keys can't be used any more (docs/audit.md).
+          description: Export it and set audit.keepDays, or give it more room, before keys can't be used any more (docs/operate/audit.md).
       - alert: AuditLogNearlyFull
         expr: strongroom_audit_used_bytes / strongroom_audit_capacity_bytes > 0.95
         labels: { severity: critical }

@@ -61,7 +61,7 @@ check "the quickstart" "$strongroom" quickstart --dir "$dir"
 password=$dir/customer/admin.password
 
 # These tests count themselves.
-STRONGROOM_ADMIN_PIN="admin:$(<"$password")" make -s -C "$root/pkcs11" live || check "the library's tests against the HSM" false
+STRONGROOM_ADMIN_PIN="admin:$(<"$password")" make -s -C "$root/native" live || check "the library's tests against the HSM" false
 check "a key pair is generated" make_key
 check "it signs" signs
 check "it decrypts" decrypts

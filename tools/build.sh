@@ -32,7 +32,7 @@ require_sdk() {
 # the benchmarks set Ahead=true to get them.
 compiled=$([ "${Ahead:-false}" = true ] && echo ahead || echo just-in-time)
 
-sources=(src pkcs11/{src,keys,engine,provider,include,glibc,Makefile} tools/{build.sh,Programs.proj} Directory.{Build.props,Build.targets,Packages.props} global.json)
+sources=(src native/{pkcs11,openssl-{keys,engine,provider},include,glibc,Makefile} tools/{build.sh,Programs.proj} Directory.{Build.props,Build.targets,Packages.props} global.json)
 
 is_built() {
     [ -e "$programs/.built" ] || return 1
@@ -61,7 +61,7 @@ msbuild_programs() {
 publish_ahead() {
     local name compiler compilers=() code=0
     msbuild_programs -p:Ahead=true -restore -m -t:Build || return
-    for name in Server Node Cli; do
+    for name in AdminCli HsmHost CloudHsmCli; do
         msbuild_programs -p:Ahead=true "-p:Only=$name" -p:BuildProjectReferences=false &
         compilers+=($!)
     done
@@ -80,7 +80,7 @@ publish() {
 
 # Copies the programs and the C libraries into one folder, as they are installed.
 collect_programs() { # FOLDER FOLDER-OF-A-PROGRAM…
-    local folder=$1 libraries=$root/pkcs11/build program
+    local folder=$1 libraries=$root/native/build program
     mkdir -p "$folder"/{engines,providers} || return
     for program in "${@:2}"; do cp -r "$program/." "$folder" || return; done
     cp "$libraries/libstrongroom_pkcs11.so" "$folder" &&
@@ -109,7 +109,7 @@ build_programs() {
     say "building; the first time this takes $([ "$compiled" = ahead ] && echo "a few minutes" || echo "about a minute")"
 
     # The two builds run at the same time, because MSBuild leaves a core idle while it restores the packages.
-    build_log=$root/artifacts/build-c.log step "built the PKCS#11 library, the OpenSSL engine and provider" make -j2 -C "$root/pkcs11" &
+    build_log=$root/artifacts/build-c.log step "built the PKCS#11 library, the OpenSSL engine and provider" make -j2 -C "$root/native" &
     library=$!
     (step "built the programs" publish) || { wait "$library"; exit 1; }
     wait "$library" || exit 1

@@ -23,7 +23,7 @@ internal sealed record AuditCost(double With, double Without, double Durable, do
     public static AuditCost Measure(string root, string directory, LoadGenerator load, Plan plan)
     {
         var programs = Path.Combine(root, "artifacts/strongroom");
-        string[] build = [Path.Combine(root, "artifacts/bin/Strongroom.Server/release"), Path.Combine(root, "artifacts/bin/Strongroom.Node/release")];
+        string[] build = [Path.Combine(root, "artifacts/bin/Strongroom.AdminCli/release"), Path.Combine(root, "artifacts/bin/Strongroom.HsmHost/release")];
         using var with = Deployment.Create(Copy(programs, build, Path.Combine(directory, "log"), hasLog: true), Path.Combine(directory, "with"), []);
         using var without = Deployment.Create(Copy(programs, build, Path.Combine(directory, "no-log"), hasLog: false), Path.Combine(directory, "without"), []);
         using var durable = Deployment.Create(programs, Path.Combine(directory, "durable"), new JsonObject { ["mode"] = "durable" });

@@ -33,8 +33,7 @@ internal static class Visibility
         for (var change = 0; change < Changes; change++)
         {
             WireAttribute[] wanted = [new(Cka.Label, Encoding.UTF8.GetBytes($"seen-{change}"))];
-            var handle = await writes
-                .CreateObjectAsync([new(Cka.Class, BitConverter.GetBytes(Cko.Data)), new(Cka.Token, new byte[] { 1 }), .. wanted]);
+            var handle = await writes.CreateObjectAsync([new(Cka.Class, BitConverter.GetBytes(Cko.Data)), new(Cka.Token, new byte[] { 1 }), .. wanted]);
             created.Add(await UntilAsync(reads, wanted, there: true));
             await writes.DestroyObjectAsync(handle);
             deleted.Add(await UntilAsync(reads, wanted, there: false));

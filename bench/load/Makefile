@@ -6,7 +6,7 @@ STRICT = -std=c11 -D_GNU_SOURCE -Wall -Wextra -Werror
 all: load kms
 
 load: load.c work.c fill.c provider.c session.c histogram.c provider.h work.h fill.h session.h histogram.h
-	$(CC) $(STRICT) $(CFLAGS) -I../../pkcs11/include -o $@ load.c work.c fill.c provider.c session.c histogram.c -lcrypto -ldl -lpthread
+	$(CC) $(STRICT) $(CFLAGS) -I../../native/include -o $@ load.c work.c fill.c provider.c session.c histogram.c -lcrypto -ldl -lpthread
 
 kms: kms.c https.c signature.c histogram.c https.h signature.h histogram.h
 	$(CC) $(STRICT) $(CFLAGS) -o $@ kms.c https.c signature.c histogram.c -lssl -lcrypto -lpthread

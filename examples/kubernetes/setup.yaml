@@ -1,4 +1,4 @@
-# The volume, and a pod in which you set up the cluster once. docs/kubernetes.md has the steps.
+# The volume, and a pod in which you set up the cluster once. docs/operate/kubernetes.md has the steps.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

@@ -1,4 +1,4 @@
-# One HSM and the KMS. Set up the volume first: docs/kubernetes.md.
+# One HSM and the KMS. Set up the volume first: docs/operate/kubernetes.md.
 apiVersion: v1
 kind: Service
 metadata:

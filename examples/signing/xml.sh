@@ -14,7 +14,7 @@ cat >template.xml <<END
   <KeyInfo><X509Data/></KeyInfo>
 </Signature></invoice>
 END
-# xmlsec 1.2 does not recognize the private keys of a provider, so it uses the engine (docs/openssl.md).
+# xmlsec 1.2 does not recognize the private keys of a provider, so it uses the engine (docs/use/openssl.md).
 OPENSSL_ENGINES=$(dirname "$STRONGROOM_PKCS11_MODULE")/engines \
     xmlsec1 --sign --privkey-openssl-engine "cloudhsm;signer.key,signer.pem" --output invoice.xml template.xml
 shows OK xmlsec1 --verify --enabled-key-data x509 --trusted-pem ca.pem invoice.xml

@@ -3,10 +3,10 @@ using Strongroom.Audit;
 
 namespace Strongroom.Architecture.Tests;
 
-/// <summary>Programs that read the audit log's files find every operation in docs/audit-format.md.</summary>
+/// <summary>Programs that read the audit log's files find every operation in docs/reference/audit-format.md.</summary>
 public sealed class AuditOperationsTests
 {
-    private static readonly string Page = File.ReadAllText(Path.Combine(Repository.Folder, "docs", "audit-format.md"));
+    private static readonly string Page = File.ReadAllText(Path.Combine(Repository.Folder, "docs", "reference/audit-format.md"));
 
     [Fact]
     public void Manual_lists_every_operation_of_the_audit_log() =>

@@ -5,7 +5,7 @@ namespace Strongroom.Architecture.Tests;
 /// <summary>The folders of the HSM module build on each other in one direction.</summary>
 public sealed partial class ModuleFolderTests
 {
-    private static readonly string Module = Path.Combine(Repository.Folder, "src", "Strongroom.Hsm");
+    private static readonly string Module = Path.Combine(Repository.Folder, "src", "hsm", "Strongroom.Hsm");
 
     // Each folder uses only those before it. Add a new folder to this list. The files outside these folders assemble the module, and only Requests uses them.
     private static readonly string[] Order =

@@ -33,7 +33,7 @@ public sealed class ReferenceTests
         ],
         ["Strongroom.Client"] = ["Strongroom.Crypto", "Strongroom.Files", "Strongroom.Wire"],
         ["cloudhsm-cli"] = ["Strongroom.Audit", "Strongroom.Files", "Strongroom.Wire", "Strongroom.Client"],
-        ["Strongroom.ControlPlane"] = ["Strongroom.Aws", "Strongroom.Files", "Strongroom.Wire", "Strongroom.Client"],
+        ["Strongroom.Deployment"] = ["Strongroom.Aws", "Strongroom.Files", "Strongroom.Wire", "Strongroom.Client"],
         ["Strongroom.Kms"] = ["Strongroom.Aws", "Strongroom.Crypto", "Strongroom.Files", "Strongroom.Store", "Strongroom.Wire", "Strongroom.Client"],
         ["Strongroom.Vault"] = ["Strongroom.Aws", "Strongroom.Files"],
         ["Strongroom.Volumes"] = ["Strongroom.Aws", "Strongroom.Files"],
@@ -46,7 +46,7 @@ public sealed class ReferenceTests
             "Strongroom.Files",
             "Strongroom.Wire",
             "Strongroom.Client",
-            "Strongroom.ControlPlane",
+            "Strongroom.Deployment",
         ],
         ["strongroom"] =
         [
@@ -58,7 +58,7 @@ public sealed class ReferenceTests
             "Strongroom.Files",
             "Strongroom.Wire",
             "Strongroom.Client",
-            "Strongroom.ControlPlane",
+            "Strongroom.Deployment",
             "Strongroom.Kms",
             "Strongroom.Vault",
             "Strongroom.Volumes",
@@ -107,8 +107,8 @@ public sealed class ReferenceTests
     [Fact]
     public void Control_plane_references_no_command_line_library()
     {
-        Assert.DoesNotContain(References("Strongroom.ControlPlane"), name => name is "System.Console" or "System.CommandLine" or "Spectre.Console");
-        Assert.DoesNotContain(Calls("Strongroom.ControlPlane"), call => call is "Environment.GetEnvironmentVariable" or "Environment.GetEnvironmentVariables");
+        Assert.DoesNotContain(References("Strongroom.Deployment"), name => name is "System.Console" or "System.CommandLine" or "Spectre.Console");
+        Assert.DoesNotContain(Calls("Strongroom.Deployment"), call => call is "Environment.GetEnvironmentVariable" or "Environment.GetEnvironmentVariables");
     }
 
     [Fact]

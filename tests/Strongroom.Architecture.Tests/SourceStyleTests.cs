@@ -26,7 +26,7 @@ public sealed class SourceStyleTests
     [Fact]
     public void A_project_has_one_class_of_log_messages() =>
         Assert.Empty(
-            from project in Directory.EnumerateDirectories(Path.Combine(Repository.Folder, "src"))
+            from project in Directory.EnumerateDirectories(Path.Combine(Repository.Folder, "src")).SelectMany(Directory.EnumerateDirectories)
             let classes = Directory
                 .EnumerateFiles(project, "*.cs", SearchOption.AllDirectories)
                 .Where(source => File.ReadAllText(source).Contains("[LoggerMessage(", StringComparison.Ordinal))

@@ -8,14 +8,23 @@ public sealed class SuiteTableTests
     private static string Tests => Path.Combine(Repository.Folder, "tests");
 
     public static TheoryData<string> Projects =>
-        [.. Directory.GetDirectories(Tests, "Strongroom.*.Tests").Select(folder => Path.GetFileName(folder).Split('.')[1]).Order(StringComparer.Ordinal)];
+        [
+            .. Directory
+                .GetDirectories(Tests, "Strongroom.*.Tests", SearchOption.AllDirectories)
+                .Select(folder => Path.GetFileName(folder).Split('.')[1])
+                .Order(StringComparer.Ordinal),
+        ];
 
     [Theory]
     [MemberData(nameof(Projects))]
     public void Project_has_a_suite_in_each_tier_in_which_it_has_tests(string project)
     {
         var lines = Directory
-            .EnumerateFiles(Path.Combine(Tests, $"Strongroom.{project}.Tests"), "*.cs", SearchOption.AllDirectories)
+            .EnumerateFiles(
+                Directory.GetDirectories(Tests, $"Strongroom.{project}.Tests", SearchOption.AllDirectories).Single(),
+                "*.cs",
+                SearchOption.AllDirectories
+            )
             .SelectMany(File.ReadLines)
             .Select(line => line.TrimStart())
             .ToArray();

@@ -2,14 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace Strongroom.Architecture.Tests;
 
-/// <summary>docs/troubleshooting.md explains messages; each must still be one that a program prints.</summary>
+/// <summary>docs/operate/troubleshooting.md explains messages; each must still be one that a program prints.</summary>
 public sealed partial class TroubleshootingTests
 {
     private static readonly Lazy<string> Sources = new(() =>
         string.Concat(
             from file in Directory
                 .EnumerateFiles(Path.Combine(Repository.Folder, "src"), "*.cs", SearchOption.AllDirectories)
-                .Concat(Directory.EnumerateFiles(Path.Combine(Repository.Folder, "pkcs11"), "*.c", SearchOption.AllDirectories))
+                .Concat(Directory.EnumerateFiles(Path.Combine(Repository.Folder, "native"), "*.c", SearchOption.AllDirectories))
                 .Concat(Directory.EnumerateFiles(Path.Combine(Repository.Folder, "tools"), "*.sh"))
             select File.ReadAllText(file)
         )
@@ -17,7 +17,7 @@ public sealed partial class TroubleshootingTests
 
     public static TheoryData<string> Messages =>
         [
-            .. File.ReadLines(Path.Combine(Repository.Folder, "docs", "troubleshooting.md"))
+            .. File.ReadLines(Path.Combine(Repository.Folder, "docs", "operate/troubleshooting.md"))
                 .Select(line => FirstColumn().Match(line))
                 .Where(row => row.Success)
                 .Select(row => row.Groups[1].Value),

@@ -5,10 +5,10 @@ repository=$1
 . "$repository/tests/debian/check.sh"
 
 build() {
-    mkdir /tmp/build && tar c -C "$repository" --exclude=pkcs11/build pkcs11 | tar x -C /tmp/build && make -s -j2 -C /tmp/build/pkcs11 &&
+    mkdir /tmp/build && tar c -C "$repository" --exclude=native/build native | tar x -C /tmp/build && make -s -j2 -C /tmp/build/native &&
         cp -r "$repository/artifacts/strongroom" /tmp/strongroom &&
-        cp /tmp/build/pkcs11/build/libstrongroom_pkcs11.so /tmp/strongroom/ && cp /tmp/build/pkcs11/build/cloudhsm.so /tmp/strongroom/engines/ &&
-        cp /tmp/build/pkcs11/build/provider/cloudhsm.so /tmp/strongroom/providers/
+        cp /tmp/build/native/build/libstrongroom_pkcs11.so /tmp/strongroom/ && cp /tmp/build/native/build/cloudhsm.so /tmp/strongroom/engines/ &&
+        cp /tmp/build/native/build/provider/cloudhsm.so /tmp/strongroom/providers/
 }
 
 token() { pkcs11-tool --module "$STRONGROOM_PKCS11_MODULE" --login --pin "$STRONGROOM_PIN" "$@"; }

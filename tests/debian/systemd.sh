@@ -1,4 +1,4 @@
-# Sourced by boot.sh: installs the packages, follows docs/installing.md and docs/upgrading.md, and tries what happens to a service.
+# Sourced by boot.sh: installs the packages, follows docs/start/installing.md and docs/operate/upgrading.md, and tries what happens to a service.
 . "$root/tests/debian/check.sh"
 made=$root/artifacts/packages
 dir=/var/lib/strongroom

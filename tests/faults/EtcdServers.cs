@@ -156,7 +156,7 @@ internal sealed class EtcdServers : IAsyncDisposable
         while ((await ControlAsync(["--endpoints", string.Join(',', Addresses), "put", Filler], value)).Code == 0) { }
     }
 
-    /// <summary>Makes room again, with the commands of docs/etcd.md.</summary>
+    /// <summary>Makes room again, with the commands of docs/operate/etcd.md.</summary>
     public async Task MakeRoomAsync()
     {
         await EtcdctlAsync("del", Filler);

@@ -42,7 +42,7 @@ internal static class HostProgram
         );
         compiler.WaitForExit();
         Assert.Equal(0, compiler.ExitCode);
-        return [output, Path.Combine(Repository.Folder, "artifacts", "bin", "Strongroom.Node", "release", "strongroom-hsm.dll")];
+        return [output, Path.Combine(Repository.Folder, "artifacts", "bin", "Strongroom.HsmHost", "release", "strongroom-hsm.dll")];
     }
 
     private static string Define(string name, string value) => $"-D{name}=\"{value}\"";

@@ -61,7 +61,9 @@ internal sealed class CSharpCodec(Schema schema)
         Line("/// <summary>Tells which requests a client may send again if the reply was lost.</summary>");
         Line("public static class ProtocolRepeats");
         Line("{");
-        Line("    /// <summary>False if repeating the request would fail or take effect twice. docs/protocol.md gives the reason for each function.</summary>");
+        Line(
+            "    /// <summary>False if repeating the request would fail or take effect twice. docs/reference/protocol.md gives the reason for each function.</summary>"
+        );
         Line("    public static bool MayRepeat(Function function) => function switch");
         Line("    {");
         foreach (var function in schema.Functions.Where(f => !f.MayRepeat))

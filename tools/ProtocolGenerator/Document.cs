@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Strongroom.ProtocolGenerator;
 
-/// <summary>Writes docs/protocol.md.</summary>
+/// <summary>Writes docs/reference/protocol.md.</summary>
 internal static class Document
 {
     public static string Generate(Schema schema)
@@ -21,7 +21,7 @@ internal static class Document
 
         Line("# The protocol");
         Line("");
-        Line("Generated from `src/Strongroom.Wire/protocol.json` by `tools/ProtocolGenerator`, like the codecs on both sides.");
+        Line("Generated from `src/shared/Strongroom.Wire/protocol.json` by `tools/ProtocolGenerator`, like the codecs on both sides.");
         Line("");
         Line("A frame is a 4-byte big-endian length and one CBOR array (RFC 8949) of definite length.");
         Line("");

@@ -6,7 +6,7 @@ namespace Strongroom.ProtocolGenerator;
 /// <summary>Generates C# constants and names from the numbers in the library's C headers, which are the only place where they are typed.</summary>
 internal sealed partial class Pkcs11Numbers(string folder)
 {
-    private const string Head = "// Generated from pkcs11/include by tools/ProtocolGenerator. Do not edit.\n";
+    private const string Head = "// Generated from native/include by tools/ProtocolGenerator. Do not edit.\n";
     private const ulong ArrayAttribute = 0x40000000;
 
     private static readonly (string Prefix, string Meaning)[] Kinds =
@@ -38,7 +38,7 @@ internal sealed partial class Pkcs11Numbers(string folder)
         $"{Head}namespace Strongroom.Pkcs11;\n"
         + string.Concat(
             Kinds.Select(kind =>
-                $"\n/// <summary>{kind.Meaning} ({kind.Prefix}_).</summary>\ninternal static class {Pascal(kind.Prefix)}\n{{\n"
+                $"\n/// <summary>{kind.Meaning} ({kind.Prefix}_).</summary>\npublic static class {Pascal(kind.Prefix)}\n{{\n"
                 + string.Concat(Of(kind.Prefix).Select(number => $"    public const ulong {Pascal(number.Name[4..])} = 0x{number.Value:X};\n"))
                 + "}\n"
             )

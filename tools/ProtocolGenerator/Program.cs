@@ -1,7 +1,7 @@
 using Strongroom.ProtocolGenerator;
 
 // Usage: ProtocolGenerator ROOT [--check | --samples FOLDER]
-// Writes the codecs and the document from ROOT/src/Strongroom.Wire/protocol.json, and the PKCS#11 numbers for C# from ROOT/pkcs11/include.
+// Writes the codecs and the document from ROOT/src/shared/Strongroom.Wire/protocol.json, and the PKCS#11 numbers for C# from ROOT/native/include.
 // With --check it writes nothing, and fails if a generated file is outdated.
 // --samples writes sample replies, with which the C fuzzer starts.
 if (args is not ([_] or [_, "--check"] or [_, "--samples", _]))
@@ -11,8 +11,8 @@ if (args is not ([_] or [_, "--check"] or [_, "--samples", _]))
 }
 
 var root = args[0];
-var schema = Schema.Load(Path.Combine(root, "src/Strongroom.Wire/protocol.json"));
-var broken = Released.Broken(Schema.Load(Path.Combine(root, "src/Strongroom.Wire/protocol.released.json")), schema).ToArray();
+var schema = Schema.Load(Path.Combine(root, "src/shared/Strongroom.Wire/protocol.json"));
+var broken = Released.Broken(Schema.Load(Path.Combine(root, "src/shared/Strongroom.Wire/protocol.released.json")), schema).ToArray();
 if (broken.Length > 0)
 {
     Console.Error.WriteLine(
@@ -33,15 +33,15 @@ if (args is [_, _, var folder])
 }
 
 var c = new CCodec(schema);
-var numbers = new Pkcs11Numbers(Path.Combine(root, "pkcs11/include"));
+var numbers = new Pkcs11Numbers(Path.Combine(root, "native/include"));
 var files = new (string Path, string Text)[]
 {
-    ("src/Strongroom.Wire/Protocol.g.cs", new CSharpCodec(schema).Generate()),
-    ("pkcs11/src/protocol.g.h", c.Header()),
-    ("pkcs11/src/protocol.g.c", c.Source()),
-    ("src/Pkcs11Numbers.g.cs", numbers.Constants()),
-    ("src/Strongroom.Audit/Exports/Pkcs11Names.g.cs", numbers.Names()),
-    ("docs/protocol.md", Document.Generate(schema)),
+    ("src/shared/Strongroom.Wire/Protocol.g.cs", new CSharpCodec(schema).Generate()),
+    ("native/pkcs11/protocol.g.h", c.Header()),
+    ("native/pkcs11/protocol.g.c", c.Source()),
+    ("src/shared/Strongroom.Pkcs11/Pkcs11Numbers.g.cs", numbers.Constants()),
+    ("src/shared/Strongroom.Audit/Exports/Pkcs11Names.g.cs", numbers.Names()),
+    ("docs/reference/protocol.md", Document.Generate(schema)),
 };
 var stale = 0;
 foreach (var (name, text) in files)
@@ -55,7 +55,7 @@ foreach (var (name, text) in files)
     stale++;
     if (args.Length == 2)
     {
-        Console.Error.WriteLine($"{name} is not what protocol.json and pkcs11/include generate; run: dotnet run --project tools/ProtocolGenerator -- .");
+        Console.Error.WriteLine($"{name} is not what protocol.json and native/include generate; run: dotnet run --project tools/ProtocolGenerator -- .");
         continue;
     }
 

@@ -35,14 +35,14 @@ lint_scripts() {
 
 # The test programs of the C library mostly wait, so they run beside each other.
 library_tests() { # [VARIABLE=VALUE…]
-    make -s -j2 -C pkcs11 "$@" tests && make -s -j6 --keep-going --output-sync -C pkcs11 "$@" test
+    make -s -j2 -C native "$@" tests && make -s -j6 --keep-going --output-sync -C native "$@" test
 }
 
 # Copies the programs that are already built into one folder, and passes it to the command.
 with_own_programs() { # COMMAND…
     local folder=$logs/programs
     rm -rf "$folder"
-    collect_programs "$folder" artifacts/bin/Strongroom.{Server,Node,Cli}/release && "$@" "$folder"
+    collect_programs "$folder" artifacts/bin/Strongroom.{AdminCli,HsmHost,CloudHsmCli}/release && "$@" "$folder"
 }
 
 # Starts a deployment, and passes its folder to the command.

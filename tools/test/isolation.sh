@@ -37,7 +37,7 @@ return_output_to_owner() {
     local entry
     [ ! -O "$root" ] || return 0
     chown --reference="$root" artifacts
-    for entry in artifacts/* pkcs11/build java/build; do
+    for entry in artifacts/* native/build java/build; do
         [[ $entry == artifacts/system || -d $entry/root ]] || chown --recursive --no-dereference --from=root --reference="$root" "$entry"
     done
 }

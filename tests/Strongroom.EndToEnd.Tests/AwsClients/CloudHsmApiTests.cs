@@ -2,7 +2,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.AwsClients;
 
-/// <summary>The AWS CLI makes a cluster from nothing, with the commands of docs/cloudhsm-api.md.</summary>
+/// <summary>The AWS CLI makes a cluster from nothing, with the commands of docs/use/cloudhsm-api.md.</summary>
 public sealed class CloudHsmApiTests : IDisposable
 {
     // Requests for any other host go to a closed port of this machine.
@@ -41,7 +41,7 @@ public sealed class CloudHsmApiTests : IDisposable
         await State DELETED
         """;
 
-    private readonly Deployment _deployment = new();
+    private readonly TestDeployment _deployment = new();
     private readonly Scratch _scratch = new();
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class CloudHsmApiTests : IDisposable
     {
         _deployment.Strongroom("endpoint", "create").MustSucceed();
         var manual = string.Concat(
-            ManualPage.Examples("cloudhsm-api.md", "Create a cluster").Where(example => example.Language == "sh").Select(example => example.Text)
+            ManualPage.Examples("use/cloudhsm-api.md", "Create a cluster").Where(example => example.Language == "sh").Select(example => example.Text)
         );
         var script = (Loopback + ShellFunctions.Await + manual + Rest).Replace("/srv/strongroom", _deployment.Dir, StringComparison.Ordinal);
         Programs.Run("bash", ["-e", "-o", "pipefail", "-c", script], within: TimeSpan.FromMinutes(20), folder: _scratch.Folder).MustSucceed();

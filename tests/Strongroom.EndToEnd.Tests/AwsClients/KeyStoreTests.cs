@@ -2,7 +2,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.AwsClients;
 
-/// <summary>The examples of docs/key-stores.md: a custom key store in a cluster of its own, and the external key store proxy.</summary>
+/// <summary>The examples of docs/use/key-stores.md: a custom key store in a cluster of its own, and the external key store proxy.</summary>
 [Collection(typeof(SharedDeployment))]
 public sealed class KeyStoreTests(QuickstartDeployment deployment) : IDisposable
 {
@@ -27,7 +27,7 @@ public sealed class KeyStoreTests(QuickstartDeployment deployment) : IDisposable
     public void The_proxy_answers_requests_that_are_signed_as_AWS_signs_them()
     {
         var address = $"127.0.0.1:{Ports.Free()}";
-        var manual = string.Concat(ManualPage.Examples("key-stores.md", "Use your keys in AWS KMS").Select(example => example.Text))
+        var manual = string.Concat(ManualPage.Examples("use/key-stores.md", "Use your keys in AWS KMS").Select(example => example.Text))
             .Replace("127.0.0.1:8443", address, StringComparison.Ordinal);
 
         // The supervisor checks once a second whether there is something to serve.

@@ -2,7 +2,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.AwsClients;
 
-/// <summary>The examples of docs/kms.md, and the same with boto3, both from Debian's packages.</summary>
+/// <summary>The examples of docs/use/kms.md, and the same with boto3, both from Debian's packages.</summary>
 [Collection(typeof(SharedDeployment))]
 public sealed class KmsTests(QuickstartDeployment deployment) : IDisposable
 {
@@ -34,7 +34,7 @@ public sealed class KmsTests(QuickstartDeployment deployment) : IDisposable
     [Fact]
     public void AWS_CLI_runs_the_commands_of_the_manual_and_the_call_log_verifies()
     {
-        var manual = string.Concat(ManualPage.Examples("kms.md", "From a key to a data key").Select(example => example.Text))
+        var manual = string.Concat(ManualPage.Examples("use/kms.md", "From a key to a data key").Select(example => example.Text))
             .Replace(". .strongroom/env\n", "", StringComparison.Ordinal);
         var output = Run(manual).MustSucceed().Output;
         Assert.Contains("hello\n", output, StringComparison.Ordinal);

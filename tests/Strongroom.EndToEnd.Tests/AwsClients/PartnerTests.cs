@@ -4,7 +4,7 @@ using Strongroom.EndToEnd.Tests.Releases;
 namespace Strongroom.EndToEnd.Tests.AwsClients;
 
 /// <summary>
-/// A multi-Region key goes to another deployment, by the commands of docs/kms.md. An earlier release created that deployment, with a key from a third
+/// A multi-Region key goes to another deployment, by the commands of docs/use/kms.md. An earlier release created that deployment, with a key from a third
 /// deployment.
 /// </summary>
 [Collection(typeof(SharedDeployment))]

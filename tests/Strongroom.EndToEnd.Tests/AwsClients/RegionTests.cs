@@ -3,7 +3,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.AwsClients;
 
-/// <summary>A cluster is restored on another machine by the commands of docs/cloudhsm-api.md, using only a shared folder and the region's key.</summary>
+/// <summary>A cluster is restored on another machine by the commands of docs/use/cloudhsm-api.md, using only a shared folder and the region's key.</summary>
 [Collection(typeof(SharedDeployment))]
 public sealed class RegionTests(QuickstartDeployment lost) : IDisposable
 {
@@ -23,14 +23,14 @@ public sealed class RegionTests(QuickstartDeployment lost) : IDisposable
         cloudhsm-cli user delete --username late --role crypto-user
         """;
 
-    private readonly Deployment _spare = new();
+    private readonly TestDeployment _spare = new();
     private readonly Scratch _scratch = new();
 
     [Fact]
     public void Commands_of_the_manual_restore_a_cluster_on_another_machine()
     {
         var commands = ManualPage
-            .Examples("cloudhsm-api.md", "Restore a cluster after the loss")
+            .Examples("use/cloudhsm-api.md", "Restore a cluster after the loss")
             .Select(example =>
                 example
                     .Text.Replace("/srv/strongroom", lost.Dir, StringComparison.Ordinal)

@@ -9,7 +9,7 @@ namespace Strongroom.EndToEnd.Tests.Backups;
 public sealed class DrillTests : IDisposable
 {
     private readonly QuickstartDeployment _old = new();
-    private readonly Deployment _new = new();
+    private readonly TestDeployment _new = new();
     private readonly Scratch _safe = new();
 
     [Fact]

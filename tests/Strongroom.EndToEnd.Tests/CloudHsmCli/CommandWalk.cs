@@ -2,8 +2,8 @@ using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Text;
 using System.Text.Json;
-using Strongroom.Cli.Shell;
-using Strongroom.Cli.Terminal;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.CloudHsmCli.Terminal;
 using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.CloudHsmCli;

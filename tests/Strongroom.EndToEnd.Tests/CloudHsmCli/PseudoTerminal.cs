@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Strongroom.EndToEnd.Tests.Machine;
+using Strongroom.Files;
 
 namespace Strongroom.EndToEnd.Tests.CloudHsmCli;
 

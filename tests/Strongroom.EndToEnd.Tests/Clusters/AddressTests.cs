@@ -6,7 +6,7 @@ namespace Strongroom.EndToEnd.Tests.Clusters;
 public sealed class AddressTests : IDisposable
 {
     private readonly string _address = LoopbackAddress.Draw();
-    private readonly Deployment _deployment = new();
+    private readonly TestDeployment _deployment = new();
     private readonly Scratch _scratch = new();
 
     public void Dispose()

@@ -2,10 +2,10 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Clusters;
 
-/// <summary><c>strongroom apply</c> with the file of docs/operating.md.</summary>
+/// <summary><c>strongroom apply</c> with the file of docs/operate/hsms.md.</summary>
 public sealed class ApplyTests : IDisposable
 {
-    private readonly Deployment _deployment = new();
+    private readonly TestDeployment _deployment = new();
     private readonly Scratch _scratch = new();
 
     [Fact]
@@ -13,7 +13,7 @@ public sealed class ApplyTests : IDisposable
     {
         var file = _scratch["deployment.json"];
         Directory.CreateDirectory(_scratch["backups"]);
-        var manual = ManualPage.Examples("operating.md", "Describe a deployment").Single().Text;
+        var manual = ManualPage.Examples("operate/hsms.md", "Describe a deployment").Single().Text;
         File.WriteAllText(file, manual.Replace("/mnt/backups", "backups", StringComparison.Ordinal));
 
         var asked = _deployment.Strongroom("apply", file);

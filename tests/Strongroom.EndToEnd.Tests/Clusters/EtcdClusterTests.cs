@@ -113,7 +113,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
     [Fact]
     public void Cluster_uses_an_external_etcd_and_an_outage_only_delays_it()
     {
-        using var other = new Deployment();
+        using var other = new TestDeployment();
         using var scratch = new Scratch();
         Programs.Run(Path.Combine(Programs.Repository, "strongroom"), ["ceremony", "create", "--no-passphrase", "--out", scratch["roots"]]).MustSucceed();
         string[] create = ["cluster", "create", "--ceremony", scratch["roots"]];
@@ -135,7 +135,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
     [Fact(Explicit = true)]
     public void Init_keeps_the_etcd_when_it_is_continued_without_the_options()
     {
-        using var other = new Deployment();
+        using var other = new TestDeployment();
         using var scratch = new Scratch();
         var answers = scratch.Write(
             "answers.json",
@@ -159,8 +159,8 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
     [Fact]
     public void A_backup_is_not_restored_over_the_records_of_its_cluster_but_into_another_store()
     {
-        using var other = new Deployment();
-        using var restored = new Deployment();
+        using var other = new TestDeployment();
+        using var restored = new TestDeployment();
         using var scratch = new Scratch();
         own.Strongroom("backup", "--out", scratch["cluster.backup"]).MustSucceed();
         var rootKey = Path.Combine(own.Dir, "hsms", own.OnlyHsm().GetProperty("hsm").GetString()!, "root.key");
@@ -180,7 +180,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
     [Fact]
     public void HSM_on_its_own_machine_joins_with_two_files_and_leaves()
     {
-        using var other = new Deployment();
+        using var other = new TestDeployment();
         using var scratch = new Scratch();
         var (application, admission) = (scratch["new.application"], scratch["new.admission"]);
         var address = LoopbackAddress.Draw();
@@ -286,7 +286,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
     [Fact]
     public void CloudHSM_API_creates_and_deletes_an_HSM_on_another_machine()
     {
-        using var other = new Deployment();
+        using var other = new TestDeployment();
         using var scratch = new Scratch();
         var run = Programs
             .Run(

@@ -9,7 +9,7 @@ namespace Strongroom.EndToEnd.Tests.Clusters;
 public sealed class ExpiryTests : IDisposable
 {
     private readonly QuickstartDeployment _old = new();
-    private readonly Deployment _new = new();
+    private readonly TestDeployment _new = new();
     private readonly Scratch _scratch = new();
 
     private string Roots => Path.Combine(_old.Dir, "ceremony");
@@ -68,7 +68,7 @@ public sealed class ExpiryTests : IDisposable
         _scratch.Dispose();
     }
 
-    private static string[] Ending(Deployment deployment) =>
+    private static string[] Ending(TestDeployment deployment) =>
         [
             .. JsonDocument
                 .Parse(deployment.Strongroom("certificate", "list", "--json").MustSucceed().Output)
@@ -78,7 +78,7 @@ public sealed class ExpiryTests : IDisposable
         ];
 
     // Runs the openssl commands that `certificate request` prints.
-    private void Sign(Deployment deployment)
+    private void Sign(TestDeployment deployment)
     {
         File.Copy($"{Ca}.crt", _scratch["customerCA.crt"], overwrite: true);
         File.Copy($"{Ca}.key", _scratch["customerCA.key"], overwrite: true);

@@ -8,7 +8,7 @@ namespace Strongroom.EndToEnd.Tests.Clusters;
 /// <summary><c>strongroom init</c>, and how admins and applications use the cluster that it created.</summary>
 public sealed class InitTests : IDisposable
 {
-    private readonly Deployment _deployment = new();
+    private readonly TestDeployment _deployment = new();
     private readonly Scratch _scratch = new();
 
     public void Dispose()
@@ -21,7 +21,9 @@ public sealed class InitTests : IDisposable
     [Fact]
     public void Init_sets_up_a_cluster_from_the_answers_of_the_manual()
     {
-        var answers = JsonNode.Parse(ManualPage.Examples("clusters.md", "Set up a production").Single(block => block.Language == "json").Text)!.AsObject();
+        var answers = JsonNode
+            .Parse(ManualPage.Examples("start/production.md", "Set up a production").Single(block => block.Language == "json").Text)!
+            .AsObject();
         foreach (
             var (name, secret) in ((string, string)[])
                 [("roots", "roots-passphrase"), ("hsm", "hsm-passphrase"), ("admin", "admin-password"), ("alice", "alice-password"), ("bob", "bob-password")]

@@ -12,7 +12,7 @@ public sealed class PrintedCommandsTests : IDisposable
     private const string Passphrase = "correct horse battery staple";
     private const string OtherPassphrase = "a passphrase for the new machine";
     private static readonly string Script = Path.Combine(Programs.Repository, "strongroom");
-    private readonly Deployment _deployment = new();
+    private readonly TestDeployment _deployment = new();
     private readonly Scratch _scratch = new();
 
     private string Restored => _deployment.Dir + "-restored";
@@ -77,9 +77,9 @@ public sealed class PrintedCommandsTests : IDisposable
         var environmentOfNew = Only(Run(accept, "admin-password"));
         Assert.Contains("kept", Run(environmentOfNew + AsUser + "list").MustSucceed().Output, StringComparison.Ordinal);
 
-        // docs/backups.md describes how to bring back one deleted key from the restored HSM.
+        // docs/operate/backups.md describes how to bring back one deleted key from the restored HSM.
         Run(environment + AsUser + "delete --filter attr.label=kept").MustSucceed();
-        var rescue = Assert.Single(ManualPage.Examples("backups.md", "Restore one deleted key")).Text;
+        var rescue = Assert.Single(ManualPage.Examples("operate/backups.md", "Restore one deleted key")).Text;
         rescue = rescue
             .Replace("app:PASSWORD", "app:user-password", StringComparison.Ordinal)
             .Replace("/srv/strongroom", _deployment.Dir, StringComparison.Ordinal)

@@ -43,7 +43,7 @@ public sealed class ReplacedHsmTests(ReplacedHsmTests.Own own) : IClassFixture<R
 
         Waiting.Until(() => Hsms().Count(hsm => Text(hsm, "state") == "active") == 2, "the new HSM serves");
         var added = Hsms().Single(hsm => Text(hsm, "hsm") != Text(first, "hsm"));
-        Assert.Equal(777L << 20, Deployment.MetricOf(Text(added, "address"), "strongroom_audit_capacity_bytes"));
+        Assert.Equal(777L << 20, TestDeployment.MetricOf(Text(added, "address"), "strongroom_audit_capacity_bytes"));
 
         Run(remove, added);
 

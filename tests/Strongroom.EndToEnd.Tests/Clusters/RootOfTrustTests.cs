@@ -3,13 +3,13 @@ using Strongroom.Faults;
 
 namespace Strongroom.EndToEnd.Tests.Clusters;
 
-/// <summary>The commands of docs/roots-of-trust.md, on a cluster that begins with a key in a file.</summary>
+/// <summary>The commands of docs/operate/roots-of-trust.md, on a cluster that begins with a key in a file.</summary>
 public sealed class RootOfTrustTests : IDisposable
 {
     private readonly SimulatedTpm _tpm = new();
     private readonly Scratch _scratch = new();
     private readonly QuickstartDeployment _deployment = new();
-    private readonly Deployment _restored = new();
+    private readonly TestDeployment _restored = new();
 
     [Fact]
     public void Cluster_moves_to_a_tpm_grows_recovers_is_restored_and_is_zeroized()
@@ -60,14 +60,14 @@ public sealed class RootOfTrustTests : IDisposable
         _tpm.Dispose();
     }
 
-    private static string[] States(Deployment deployment) =>
+    private static string[] States(TestDeployment deployment) =>
         [.. deployment.Status().GetProperty("hsms").EnumerateArray().Select(hsm => $"{hsm.GetProperty("root_of_trust")} {hsm.GetProperty("state")}")];
 
     private void QuoteVerifiesOnlyIfTheCeremonyHasCertifiedTheTpm(string older)
     {
         var newer = _deployment.Status().GetProperty("hsms").EnumerateArray().Select(hsm => hsm.GetProperty("hsm").GetString()!).Single(hsm => hsm != older);
         File.Copy(Path.Combine(_deployment.Dir, "ceremony", "owner-root.crt"), _scratch["owner-root.crt"]);
-        var page = File.ReadAllText(Path.Combine(Programs.Repository, "docs", "roots-of-trust.md"));
+        var page = File.ReadAllText(Path.Combine(Programs.Repository, "docs", "operate/roots-of-trust.md"));
         var commands = string.Concat(page.Split("\n```sh\n").Skip(1).Select(block => block.Split("\n```")[0] + "\n"));
         _tpm.Extend(4);
         var measured = _tpm.Run("pcrread", "sha256:4").Split("0x")[1].Trim();

@@ -9,7 +9,7 @@ namespace Strongroom.EndToEnd.Tests.Clusters;
 public sealed class SealedHsmTests : IDisposable
 {
     private const string Passphrase = "correct horse battery staple";
-    private readonly Deployment _deployment = new();
+    private readonly TestDeployment _deployment = new();
     private readonly Scratch _scratch = new();
     private string _first = "";
 

@@ -7,12 +7,12 @@ namespace Strongroom.EndToEnd.Tests.CommandLine;
 /// <summary>Quickstart ends after the HSM has created the cluster, and before the activation code is stored.</summary>
 public sealed class InterruptedCreationTests : IDisposable
 {
-    private readonly Deployment _deployment = new();
+    private readonly TestDeployment _deployment = new();
 
     public void Dispose() => _deployment.Dispose();
 
     /// <summary>Runs a command that can't store the code, because a folder has the file's name. It leaves the same state as a command that is killed.</summary>
-    internal static void LoseCode(Deployment deployment, params string[] command)
+    internal static void LoseCode(TestDeployment deployment, params string[] command)
     {
         var obstacle = Directory.CreateDirectory(Path.Combine(deployment.Dir, "customer", "activation-code"));
         deployment.Strongroom(command).MustFail("activation-code");

@@ -8,7 +8,7 @@ namespace Strongroom.EndToEnd.Tests.Durability;
 
 /// <summary>
 /// The real HSM is unavailable when the library is initialised, dies during calls, comes back later, or has moved. The library returns the standard's codes,
-/// logs the cause and recovers in the same application. pkcs11/tests/outage_test.c has the finer cases.
+/// logs the cause and recovers in the same application. native/tests/outage_test.c has the finer cases.
 /// </summary>
 [Collection(typeof(SavedDeployments))]
 public sealed class OutageTests : IDisposable

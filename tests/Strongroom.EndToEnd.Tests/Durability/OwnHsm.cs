@@ -10,7 +10,7 @@ namespace Strongroom.EndToEnd.Tests.Durability;
 /// </summary>
 internal sealed class OwnHsm : IDisposable
 {
-    private readonly Deployment _deployment;
+    private readonly TestDeployment _deployment;
     private readonly string[] _command;
     private readonly StringBuilder _log = new();
     private Process? _process;
@@ -18,7 +18,7 @@ internal sealed class OwnHsm : IDisposable
     /// <summary>Starts the HSM.</summary>
     /// <param name="deployment">stopped; it stays so</param>
     /// <param name="program">what runs the HSM: its own program if none is given; the arguments of the HSM come after these words</param>
-    public OwnHsm(Deployment deployment, params string[] program)
+    public OwnHsm(TestDeployment deployment, params string[] program)
     {
         _deployment = deployment;
         State = Assert.Single(Directory.GetDirectories(Path.Combine(deployment.Dir, "hsms")));

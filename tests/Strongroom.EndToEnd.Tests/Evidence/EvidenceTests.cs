@@ -9,7 +9,9 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
     [Fact]
     public void Auditor_verifies_the_folder_and_asks_questions_as_the_manual_says()
     {
-        var manual = ManualPage.Examples("evidence.md", "Verify the folder offline").Concat(ManualPage.Examples("evidence.md", "Answer questions with jq"));
+        var manual = ManualPage
+            .Examples("security/evidence.md", "Verify the folder offline")
+            .Concat(ManualPage.Examples("security/evidence.md", "Answer questions with jq"));
         var output = deployment.RunOffline("cd evidence\n" + string.Concat(manual.Select(example => example.Text))).MustSucceed().Output;
 
         Assert.Contains("Verified: the admin admin of cluster-", output, StringComparison.Ordinal);
@@ -112,7 +114,7 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
     [Fact]
     public void Restore_test_is_proved_by_the_log_of_the_restored_cluster()
     {
-        using var test = new Deployment();
+        using var test = new TestDeployment();
         deployment
             .Run(
                 $"""

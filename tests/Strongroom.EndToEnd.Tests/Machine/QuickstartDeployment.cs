@@ -1,7 +1,7 @@
 namespace Strongroom.EndToEnd.Tests.Machine;
 
 /// <summary>A DIR that <c>./strongroom quickstart</c> made.</summary>
-public class QuickstartDeployment : Deployment
+public class QuickstartDeployment : TestDeployment
 {
     public QuickstartDeployment()
         : this([]) { }

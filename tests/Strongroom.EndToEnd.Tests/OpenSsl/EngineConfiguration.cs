@@ -4,7 +4,7 @@ namespace Strongroom.EndToEnd.Tests.OpenSsl;
 
 /// <summary>
 /// An openssl.cnf that loads Debian's PKCS#11 engine (libp11) with our module. The token has one key of each kind, but libp11 0.4.12 works only if it sees no
-/// kind that it doesn't know (docs/openssl.md).
+/// kind that it doesn't know (docs/use/openssl.md).
 /// </summary>
 internal static class EngineConfiguration
 {

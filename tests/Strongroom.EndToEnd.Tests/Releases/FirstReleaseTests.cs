@@ -140,7 +140,7 @@ public sealed class FirstReleaseTests(ReleasedDeployment deployment) : IClassFix
     [Fact]
     public void Current_programs_restore_a_backup_of_the_first_release()
     {
-        using var restored = new Deployment();
+        using var restored = new TestDeployment();
         var rootKey = Directory.GetFiles(Path.Combine(deployment.Dir, "hsms"), "root.key", SearchOption.AllDirectories).Single();
         restored
             .Strongroom("restore", "--backup", deployment.Made("cluster.backup"), "--ceremony", Path.Combine(deployment.Dir, "ceremony"), "--root-key", rootKey)

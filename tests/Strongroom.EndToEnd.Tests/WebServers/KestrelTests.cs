@@ -3,7 +3,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.WebServers;
 
-/// <summary>The example of docs/dotnet.md: .NET's own web server with a key in the HSM.</summary>
+/// <summary>The example of docs/use/dotnet.md: .NET's own web server with a key in the HSM.</summary>
 [Collection(typeof(SharedDeployment))]
 public sealed class KestrelTests(QuickstartDeployment deployment) : IDisposable
 {

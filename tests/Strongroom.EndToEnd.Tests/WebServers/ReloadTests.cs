@@ -57,7 +57,7 @@ public sealed class ReloadTests(QuickstartDeployment deployment)
     {
         var before = deployment.Signatures();
         var address = deployment.Address();
-        long Signed() => Deployment.MetricOf(address, "strongroom_operations_total", "use=\"sign\"", "result=\"ok\"");
+        long Signed() => TestDeployment.MetricOf(address, "strongroom_operations_total", "use=\"sign\"", "result=\"ok\"");
         using var end = new CancellationTokenSource();
 
         var loads = Task.WhenAll(

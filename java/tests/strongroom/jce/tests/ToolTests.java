@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 
-/** keytool and jarsigner, configured as in docs/jce.md, and logged in by the environment. */
+/** keytool and jarsigner, configured as in docs/use/java.md, and logged in by the environment. */
 final class ToolTests {
     private static final String STORE = " -storetype CLOUDHSM -keystore tools.store -storepass changeit ";
 

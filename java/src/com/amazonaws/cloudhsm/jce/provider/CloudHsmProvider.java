@@ -16,7 +16,7 @@ import strongroom.jce.keys.Keys;
 import strongroom.jce.library.Connection;
 import strongroom.jce.services.Services;
 
-/** The JCE provider for one cluster and one user. See docs/jce.md. */
+/** The JCE provider for one cluster and one user. See docs/use/java.md. */
 public final class CloudHsmProvider extends AuthProvider {
     public static final String PROVIDER_NAME = "CloudHSM";
     public static final String CLOUDHSM_KEYSTORE_TYPE = "CloudHSM";

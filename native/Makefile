@@ -1,0 +1,90 @@
+# make            build/libstrongroom_pkcs11.so, build/cloudhsm.so, the OpenSSL engine, and
+#                 build/provider/cloudhsm.so, the OpenSSL provider
+# make test       its tests against mock servers; with STRONGROOM_SYSTEM_TESTS=1 also those that need real time
+# make live       its tests against the HSM that $STRONGROOM_PKCS11_CONFIG names
+# make SAN=address,undefined test (or thread)   the same under sanitizers, in build/SAN
+# make CC=aarch64-linux-gnu-gcc OPENSSL_ROOT=FOLDER OUT=FOLDER   for another processor; OPENSSL_ROOT has its unpacked libssl-dev
+# make valgrind   those of them that run under valgrind in a minute
+CC ?= gcc
+SAN ?=
+OUT := build$(if $(SAN),/$(SAN))
+CFLAGS ?= -O2 -g
+MACHINE := $(shell $(CC) -dumpmachine)
+OBJCOPY := $(shell $(CC) -print-prog-name=objcopy)
+OPENSSL_HEADERS := $(if $(OPENSSL_ROOT),-isystem "$(OPENSSL_ROOT)/usr/include" -isystem "$(OPENSSL_ROOT)/usr/include/$(MACHINE)")
+OPENSSL_FOLDER := $(if $(OPENSSL_ROOT),$(OPENSSL_ROOT)/usr/lib/$(MACHINE)/,$(dir $(shell $(CC) -print-file-name=libcrypto.a)))
+# char is signed on x86-64 and unsigned on ARM. With -fsigned-char, the sanitizers and the fuzzer check the code that runs on both.
+STRICT := -std=c11 -D_GNU_SOURCE -Wall -Wextra -Werror -Wshadow -Wstrict-prototypes -fvisibility=hidden -fPIC \
+  -fsigned-char -fstack-protector-strong -fno-plt -MMD -MP
+SANITIZE := $(if $(SAN),-fsanitize=$(SAN) -fno-sanitize-recover=all -fno-omit-frame-pointer -O1)
+# The library is the same whatever folder it is built in.
+ALL_CFLAGS := $(STRICT) -ffile-prefix-map="$(CURDIR)"=/strongroom/native $(CFLAGS) $(SANITIZE) -Iinclude -Ipkcs11 $(OPENSSL_HEADERS)
+
+SOURCES := $(wildcard pkcs11/*.c)
+OBJECTS := $(SOURCES:pkcs11/%.c=$(OUT)/%.o)
+LIBRARY := $(OUT)/libstrongroom_pkcs11.so
+
+# OpenSSL is linked statically and hidden. --exclude-libs removes its symbols from the exports, and -Bsymbolic binds the
+# library's calls to its own functions. So the library never uses the application's OpenSSL or another PKCS#11 module.
+# nodelete: OpenSSL registers destructors for thread-local data. After dlclose, these would jump to unmapped memory.
+LINK := -shared -Wl,--version-script=pkcs11/exports.map -Wl,--exclude-libs,ALL -Wl,-Bsymbolic -Wl,-z,nodelete \
+  -Wl,-z,relro,-z,now -Wl,--gc-sections $(if $(SAN),,-Wl,-z,defs)
+
+# libcrypto.a may need further archives. Debian 13's needs zlib and zstd for compression. The file libcrypto.pc next to
+# it lists them.
+OPENSSL_NEEDS := $(shell sed -n 's/^Libs.private: //p' "$(OPENSSL_FOLDER)pkgconfig/libcrypto.pc" 2>/dev/null)
+ARCHIVES := -L"$(OPENSSL_FOLDER)" -l:libssl.a -l:libcrypto.a $(patsubst -l%,-l:lib%.a,$(filter-out -ldl -lpthread -pthread,$(OPENSSL_NEEDS)))
+OPENSSL := $(ARCHIVES) -ldl -lpthread
+
+# The engine is linked to the host's libcrypto, which has the same symbol names as the copy inside the core. So the core
+# is first linked into one object in which all names are local, except those that the engine calls.
+ENGINE := $(OUT)/cloudhsm.so
+KEYS_OBJECTS := $(patsubst openssl-keys/%.c,$(OUT)/keys_%.o,$(wildcard openssl-keys/*.c))
+ENGINE_OBJECTS := $(patsubst openssl-engine/%.c,$(OUT)/engine_%.o,$(wildcard openssl-engine/*.c)) $(KEYS_OBJECTS)
+CORE_NAMES := C_* sr_text_* sr_log sr_refuse sr_last_cause sr_rv_name sr_pbkdf2
+
+# The provider is linked to no libcrypto but the core's: it finds the host's when it is loaded (openssl-provider/host.h). So one
+# module is right for every OpenSSL from 3.0.
+PROVIDER := $(OUT)/provider/cloudhsm.so
+PROVIDER_OBJECTS := $(patsubst openssl-provider/%.c,$(OUT)/provider_%.o,$(wildcard openssl-provider/*.c)) $(KEYS_OBJECTS)
+
+all: $(LIBRARY) $(ENGINE) $(PROVIDER)
+
+include glibc/glibc.mk
+
+$(LIBRARY): $(OBJECTS) $(if $(SAN),,$(OLD_GLIBC)) pkcs11/exports.map
+	$(CC) $(SANITIZE) $(LINK) -o $@ $(OBJECTS) $(ARCHIVES) $(LINK_OLD_GLIBC) -ldl -lpthread
+
+$(OUT)/core.o: $(filter-out $(OUT)/usual_config.o,$(OBJECTS))
+	$(CC) -r -nostdlib -o $@ $^ $(ARCHIVES)
+	$(OBJCOPY) --wildcard $(CORE_NAMES:%=--keep-global-symbol='%') $@
+
+$(ENGINE): $(ENGINE_OBJECTS) $(OUT)/core.o $(if $(SAN),,$(OLD_GLIBC)) openssl-engine/exports.map
+	$(CC) $(SANITIZE) $(subst pkcs11/exports.map,openssl-engine/exports.map,$(LINK)) -o $@ $(ENGINE_OBJECTS) $(OUT)/core.o $(LINK_OLD_GLIBC) -L"$(OPENSSL_FOLDER)" -lcrypto -ldl -lpthread
+
+$(PROVIDER): $(PROVIDER_OBJECTS) $(OUT)/core.o $(if $(SAN),,$(OLD_GLIBC)) openssl-provider/exports.map
+	mkdir -p $(@D)
+	$(CC) $(SANITIZE) $(subst pkcs11/exports.map,openssl-provider/exports.map,$(LINK)) -o $@ $(PROVIDER_OBJECTS) $(OUT)/core.o $(LINK_OLD_GLIBC) -ldl -lpthread
+
+$(OUT)/keys_%.o: openssl-keys/%.c | $(OUT)
+	$(CC) $(ALL_CFLAGS) -Iopenssl-keys -c -o $@ $<
+
+$(OUT)/engine_%.o: openssl-engine/%.c | $(OUT)
+	$(CC) $(ALL_CFLAGS) -DOPENSSL_SUPPRESS_DEPRECATED -Iopenssl-keys -Iopenssl-engine -c -o $@ $<
+
+$(OUT)/provider_%.o: openssl-provider/%.c | $(OUT)
+	$(CC) $(ALL_CFLAGS) -Iopenssl-keys -Iopenssl-provider -c -o $@ $<
+
+$(OUT)/%.o: pkcs11/%.c | $(OUT)
+	$(CC) $(ALL_CFLAGS) -c -o $@ $<
+
+$(OUT):
+	mkdir -p $@
+
+include tests/tests.mk
+
+clean:
+	rm -rf build
+
+.PHONY: all clean test
+-include $(wildcard $(OUT)/*.d)

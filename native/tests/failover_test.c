@@ -1,0 +1,201 @@
+// An HSM of a cluster fails. The library must continue with another one, and the application must notice as little as
+// possible.
+#include <pthread.h>
+#include <unistd.h>
+
+#include "check.h"
+#include "instance.h"
+#include "protocol.g.h"
+#include "three_hsms.h"
+
+static uint64_t all_logins(void) {
+  uint64_t logins = 0;
+  for (int i = 0; i < HSMS; i++) logins += atomic_load(&hsms[i].control->logins);
+  return logins;
+}
+
+// Without another HSM, the library would wait 15 seconds for the reply.
+static void Call_to_a_stopped_HSM_succeeds_at_another_one_within_seconds(void) {
+  initialize_cluster();
+  CK_SESSION_HANDLE h = open_and_log_in();
+  uint64_t logins = all_logins();
+  int stopped = home_of(h);
+  pause_hsm(stopped);
+  uint64_t begun = sr_now();
+  CHECK_EQUAL(sign(h, 1), CKR_OK);
+  CHECK(sr_now() - begun < 14000);  // 15 s if the library had waited for the stopped HSM
+  int next = home_of(h);
+  CHECK(next != stopped);
+  CHECK_EQUAL(all_logins(), logins);  // the other HSM has accepted the ticket
+  CHECK(atomic_load(&hsms[next].control->attached_with_ticket) > 0);
+  finalize();
+  resume_hsm(stopped);
+}
+
+static void Lost_HSM_is_not_tried_by_every_call(void) {
+  initialize_cluster();
+  CK_SESSION_HANDLE h = open_and_log_in();
+  int refusing = home_of(h);
+  atomic_store(&hsms[refusing].control->refuse, 1);
+  atomic_store(&hsms[refusing].control->fault_function, SR_FUNCTION_PERFORM);
+  atomic_store(&hsms[refusing].control->fault, MOCK_CLOSE);
+  CHECK_EQUAL(sign(h, 1), CKR_OK);
+  uint64_t tries = atomic_load(&hsms[refusing].control->connections);
+  int next = home_of(h);
+  CHECK(next != refusing);
+  atomic_store(&hsms[next].control->fault_function, SR_FUNCTION_PERFORM);
+  // Every second request ends its connection, so that new ones are made.
+  atomic_store(&hsms[next].control->fault_every, 2);
+  atomic_store(&hsms[next].control->fault, MOCK_CLOSE);
+  for (int i = 0; i < 50; i++) CHECK_EQUAL(sign(h, 1), CKR_OK);
+  CHECK(atomic_load(&hsms[refusing].control->connections) - tries <
+        5);  // a few attempts are allowed, because the lost HSM may be due again if this takes long
+  finalize();
+}
+
+// The HSM creates the key and stops before it replies.
+static void Repeated_creation_at_another_HSM_makes_one_key(void) {
+  initialize_cluster();
+  CK_SESSION_HANDLE h = open_and_log_in();
+  int home = home_of(h);
+  uint64_t creations = atomic_load(&hsms[0].control->creations);
+  CK_OBJECT_HANDLE key = 0;
+  atomic_store(&hsms[home].control->fault_function, SR_FUNCTION_GENERATE_KEY);
+  atomic_store(&hsms[home].control->fault, MOCK_STOP);
+  CHECK_EQUAL(C_GenerateKey(h, &generate_aes, NULL, 0, &key), CKR_OK);
+  CHECK_EQUAL(key, 1000 + creations);
+  CHECK_EQUAL(atomic_load(&hsms[0].control->creations), creations + 1);
+  CHECK(home_of(h) != home);
+  resume_hsm(home);
+  finalize();
+}
+
+// The cluster recognises a repeated change by its id. Making it again could undo a later change by another client.
+static void Repeated_change_at_another_HSM_keeps_its_id(void) {
+  initialize_cluster();
+  CK_SESSION_HANDLE h = open_and_log_in();
+  int home = home_of(h);
+  uint64_t repeated = atomic_load(&hsms[0].control->repeated);
+  CK_ATTRIBUTE label = {CKA_LABEL, "new", 3};
+  atomic_store(&hsms[home].control->fault_function, SR_FUNCTION_SET_ATTRIBUTES);
+  atomic_store(&hsms[home].control->fault, MOCK_STOP);
+  CHECK_EQUAL(C_SetAttributeValue(h, 1, &label, 1), CKR_OK);
+  CHECK_EQUAL(atomic_load(&hsms[0].control->repeated), repeated + 1);
+  CHECK(home_of(h) != home);
+  resume_hsm(home);
+  finalize();
+}
+
+// The cluster recognises a repeated login by its id, and counts a wrong password only once.
+static void Repeated_login_keeps_its_id_when_the_reply_was_lost(void) {
+  initialize_cluster();
+  CK_SESSION_HANDLE h;
+  CHECK_EQUAL(C_OpenSession(slot, CKF_SERIAL_SESSION, NULL, NULL, &h), CKR_OK);
+  int home = home_of(h);
+  uint64_t repeated = atomic_load(&hsms[0].control->repeated);
+  atomic_store(&hsms[home].control->fault_function, SR_FUNCTION_LOGIN);
+  atomic_store(&hsms[home].control->fault, MOCK_LATE_CLOSE);
+  CHECK_EQUAL(C_Login(h, CKU_USER, (CK_UTF8CHAR_PTR) "user:wrong", 10), CKR_PIN_INCORRECT);
+  CHECK_EQUAL(atomic_load(&hsms[0].control->repeated), repeated + 1);
+  finalize();
+}
+
+// Everything that existed only in the lost HSM is gone. The return values are those in docs/reference/pkcs11.md. The session
+// still works.
+static void Session_keys_and_multi_part_operations_end_with_their_HSM(void) {
+  initialize_cluster();
+  CK_SESSION_HANDLE h = open_and_log_in(), other;
+  CHECK_EQUAL(C_OpenSession(slot, CKF_SERIAL_SESSION, NULL, NULL, &other), CKR_OK);
+  int home = home_of(h);
+  CK_OBJECT_HANDLE session_key = 1ul << 62 | (CK_OBJECT_HANDLE)hsms[home].port;
+  CK_BYTE data[100000] = {0}, out[64];
+  CK_ULONG length = sizeof out;
+  CHECK_EQUAL(sign(h, session_key), CKR_OK);
+  CHECK_EQUAL(C_SignInit(h, &ecdsa, session_key), CKR_OK);
+  CHECK_EQUAL(C_DigestInit(h, &sha256), CKR_OK);
+  CHECK_EQUAL(C_DigestUpdate(h, data, sizeof data), CKR_OK);
+  CHECK_EQUAL(C_DigestInit(other, &sha256), CKR_OK);
+  CHECK_EQUAL(C_DigestUpdate(other, data, sizeof data), CKR_OK);
+  pause_hsm(home);
+  CHECK_EQUAL(C_DigestUpdate(h, data, sizeof data), CKR_OPERATION_NOT_INITIALIZED);  // the reply was lost
+  CHECK_EQUAL(C_DigestFinal(other, out, &length),
+              CKR_OPERATION_NOT_INITIALIZED);  // the next HSM does not know the operation
+  CHECK_EQUAL(C_Sign(h, data, 32, out, &length), CKR_OPERATION_NOT_INITIALIZED);
+  CHECK_EQUAL(C_SignInit(h, &ecdsa, session_key), CKR_KEY_HANDLE_INVALID);
+  CHECK_EQUAL(sign(h, 1), CKR_OK);
+  CHECK_EQUAL(C_DigestInit(other, &sha256), CKR_OK);
+  CHECK_EQUAL(C_DigestUpdate(other, data, sizeof data), CKR_OK);
+  CHECK_EQUAL(C_DigestFinal(other, out, &length), CKR_OK);
+  finalize();
+  resume_hsm(home);
+}
+
+// The first HSM may still have sessions of this instance, and a login of a user who has since logged out at the other
+// HSM. So the library must close all sessions there before it uses that HSM again.
+static void Former_home_HSM_has_no_open_sessions_when_the_client_returns_to_it(void) {
+  initialize_cluster();
+  list((const struct mock_hsm *const[]){&hsms[0], &hsms[1]}, 2);
+  CK_SESSION_HANDLE h = open_and_log_in();
+  int first = home_of(h), second = 1 - first;
+  uint64_t closed = count(first, SR_FUNCTION_CLOSE_ALL_SESSIONS);
+  pause_hsm(first);
+  CHECK_EQUAL(home_of(h), second);
+  CHECK_EQUAL(count(second, SR_FUNCTION_CLOSE_ALL_SESSIONS), 0);
+  resume_hsm(first);
+  pause_hsm(second);
+  CHECK_EQUAL(home_of(h), first);
+  CHECK(count(first, SR_FUNCTION_CLOSE_ALL_SESSIONS) > closed);  // the library repeats the request if the reply is late
+  resume_hsm(second);
+  finalize();
+}
+
+static _Atomic int over;
+static _Atomic uint64_t failed, signatures;
+
+static void *sign_until_it_is_over(void *unused) {
+  (void)unused;
+  CK_SESSION_HANDLE h;
+  if (C_OpenSession(slot, CKF_SERIAL_SESSION, NULL, NULL, &h) != CKR_OK) atomic_fetch_add(&failed, 1);
+  while (!atomic_load(&over)) {
+    if (sign(h, 1) != CKR_OK) atomic_fetch_add(&failed, 1);
+    atomic_fetch_add(&signatures, 1);
+  }
+  return NULL;
+}
+
+static void wait_for_signatures(uint64_t more) {
+  uint64_t wanted = atomic_load(&signatures) + more;
+  while (atomic_load(&signatures) < wanted && atomic_load(&failed) == 0) usleep(1000);
+}
+
+static void No_call_of_many_threads_fails_while_HSMs_stop_in_turn(void) {
+  enum { THREADS = 16 };
+  pthread_t threads[THREADS];
+  initialize_cluster();
+  open_and_log_in();
+  for (int i = 0; i < THREADS; i++) pthread_create(&threads[i], NULL, sign_until_it_is_over, NULL);
+  for (int turn = 0; turn < 2 * HSMS; turn++) {
+    wait_for_signatures(200);
+    pause_hsm(turn % HSMS);
+    wait_for_signatures(200);
+    resume_hsm(turn % HSMS);
+  }
+  atomic_store(&over, 1);
+  for (int i = 0; i < THREADS; i++) pthread_join(threads[i], NULL);
+  CHECK_EQUAL(atomic_load(&failed), 0);
+  finalize();
+}
+
+int main(void) {
+  start_hsms();
+  RUN_IN_REAL_TIME(Call_to_a_stopped_HSM_succeeds_at_another_one_within_seconds);
+  RUN_IN_REAL_TIME(Lost_HSM_is_not_tried_by_every_call);
+  RUN_IN_REAL_TIME(Repeated_creation_at_another_HSM_makes_one_key);
+  RUN_IN_REAL_TIME(Repeated_change_at_another_HSM_keeps_its_id);
+  RUN_IN_REAL_TIME(Repeated_login_keeps_its_id_when_the_reply_was_lost);
+  RUN_IN_REAL_TIME(Session_keys_and_multi_part_operations_end_with_their_HSM);
+  RUN_IN_REAL_TIME(Former_home_HSM_has_no_open_sessions_when_the_client_returns_to_it);
+  RUN(No_call_of_many_threads_fails_while_HSMs_stop_in_turn);
+  stop_hsms();
+  return CHECK_END();
+}

@@ -1,7 +1,0 @@
-namespace Strongroom.Cli.Keys;
-
-/// <summary>Formats a key's handle as CloudHSM prints it: 64 bits as 16 hexadecimal digits.</summary>
-internal static class KeyReference
-{
-    public static string Text(ulong handle) => $"0x{handle:x16}";
-}

@@ -1,7 +1,0 @@
-namespace Strongroom.ControlPlane.Api.Records;
-
-/// <summary>The last attempt to use a region's store has failed.</summary>
-/// <param name="Region">The region.</param>
-/// <param name="Cause">The error.</param>
-/// <param name="Waiting">The ids of the backups that are still in DIR after this attempt.</param>
-internal sealed record StoreFault(string Region, string Cause, string[] Waiting);

@@ -1,4 +1,0 @@
-namespace Strongroom.Node.CommandLine;
-
-/// <summary>The command line is invalid. The message says why.</summary>
-public sealed class UsageException(string message) : Exception(message);

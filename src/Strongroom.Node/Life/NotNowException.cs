@@ -1,4 +1,0 @@
-namespace Strongroom.Node.Life;
-
-/// <summary>The request is not possible in the current state of the HSM.</summary>
-public sealed class NotNowException(string message) : Exception(message);

@@ -1,6 +1,0 @@
-namespace Strongroom.Server.Apply;
-
-/// <summary>One step of <c>strongroom apply</c>.</summary>
-/// <param name="Text">What the step does, in words for the user.</param>
-/// <param name="RunAsync">Executes the step.</param>
-internal sealed record PlannedStep(string Text, Func<CancellationToken, Task> RunAsync);

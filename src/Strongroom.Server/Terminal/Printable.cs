@@ -1,8 +1,0 @@
-namespace Strongroom.Server.Terminal;
-
-/// <summary>Makes text from other people safe to show on a terminal.</summary>
-internal static class Printable
-{
-    /// <summary>Replaces control characters and letters outside ASCII. They could hide or change text that a person has to check.</summary>
-    public static string Text(string text) => string.Concat(text.Select(letter => char.IsBetween(letter, ' ', '~') ? letter : '?'));
-}

@@ -1,0 +1,208 @@
+using Strongroom.Audit;
+using Strongroom.Audit.Following;
+using Strongroom.Audit.Records;
+using Strongroom.Client;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.AuditClient;
+
+/// <summary>
+/// Reads the audit log of an HSM. An admin must be logged in. The HSM sends the stored bytes of the log, and this program decodes them.
+/// </summary>
+public sealed class AuditSource(HsmClient client) : IAuditFeed
+{
+    private const int Attempts = 5;
+
+    /// <summary>Returns the segments of the log, its newest signed head, and the HSM's certificates.</summary>
+    public Task<ListAuditReply> ListAsync(CancellationToken cancel) => client.ListAuditAsync(cancel);
+
+    /// <summary>Returns all entries from a number and a time on, in order.</summary>
+    /// <param name="first">The number of the first entry to return.</param>
+    /// <param name="since">The time of the first entry to return. Null: no limit.</param>
+    public async IAsyncEnumerable<AuditEntry> EntriesAsync(
+        ulong first,
+        DateTimeOffset? since,
+        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel
+    )
+    {
+        var listed = await ListAsync(cancel);
+        foreach (var segment in Wanted(listed.Segments, first, since))
+        {
+            await foreach (var entry in EntriesAsync(segment, cancel))
+            {
+                if (entry.Event.Sequence >= first && (since is null || entry.Event.Time >= since))
+                {
+                    yield return entry;
+                }
+            }
+        }
+    }
+
+    /// <summary>Returns the newest entries that match, in order.</summary>
+    /// <param name="count">The maximum number of entries.</param>
+    /// <param name="first">The number of the first entry to search.</param>
+    /// <param name="filter">Selects the entries.</param>
+    public async IAsyncEnumerable<AuditEntry> NewestAsync(
+        int count,
+        ulong first,
+        EntryFilter filter,
+        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel
+    )
+    {
+        var listed = await ListAsync(cancel);
+        var wanted = Wanted(listed.Segments, first, filter.From).ToList();
+        foreach (
+            var entry in await NewestEntries.FindAsync(
+                wanted,
+                segment => EntriesAsync(segment, cancel),
+                entry => entry.Event.Sequence >= first && filter.Takes(entry),
+                count
+            )
+        )
+        {
+            yield return entry;
+        }
+    }
+
+    /// <summary>Copies a segment, as far as it is written, into a file that has no name.</summary>
+    /// <returns>The file, positioned at its start.</returns>
+    public async Task<FileStream> FetchAsync(WireAuditSegment segment, CancellationToken cancel)
+    {
+        var file = NamelessFile();
+        try
+        {
+            await CopyAsync(segment, file, cancel);
+            return file;
+        }
+        catch
+        {
+            await file.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Copies a segment. If the HSM compresses the segment in the meantime, copying starts again. If the HSM still writes to the segment,
+    /// only the part that existed when the segment was listed is copied. This part ends with a signed head.
+    /// </summary>
+    /// <param name="segment">The segment as the HSM listed it.</param>
+    /// <param name="to">The file to overwrite. Afterwards it is positioned at its start.</param>
+    /// <returns>Whether the copy is compressed.</returns>
+    public async Task<bool> CopyAsync(WireAuditSegment segment, FileStream to, CancellationToken cancel)
+    {
+        var compressed = segment.Compressed;
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                await CopyAsync(segment, compressed, to, cancel);
+                to.Position = 0;
+                return compressed;
+            }
+            catch (HsmRefusedException e) when (e.Rv == Ckr.ObjectHandleInvalid && attempt < Attempts)
+            {
+                compressed = !compressed;
+            }
+        }
+    }
+
+    /// <summary>Creates a temporary file for data that may be too large for memory.</summary>
+    public static FileStream NamelessFile()
+    {
+        var path = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
+        var file = new FileStream(
+            path,
+            new FileStreamOptions
+            {
+                Mode = FileMode.CreateNew,
+                Access = FileAccess.ReadWrite,
+                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+            }
+        );
+        File.Delete(path);
+        return file;
+    }
+
+    /// <summary>Returns the segments that may contain entries from the given number and time on.</summary>
+    public static IEnumerable<WireAuditSegment> Wanted(WireAuditSegment[] segments, ulong first, DateTimeOffset? since) =>
+        segments.Where((_, i) => !EndsBefore(segments, i, first, since));
+
+    public async ValueTask<AuditPart?> ReadAsync(uint segment, long offset, CancellationToken cancel)
+    {
+        try
+        {
+            var part = await client.ReadAuditAsync(segment, compressed: false, (ulong)offset, cancel);
+            return new AuditPart(part.Data, part.Finished);
+        }
+        catch (HsmRefusedException e) when (e.Rv == Ckr.ObjectHandleInvalid)
+        {
+            return null;
+        }
+    }
+
+    public async ValueTask<SegmentReader?> OpenAsync(uint segment, CancellationToken cancel)
+    {
+        try
+        {
+            return SegmentReader.Of(await FetchAsync(new WireAuditSegment(segment, 0, Compressed: true, Finished: true, 0, 0), cancel));
+        }
+        catch (HsmRefusedException e) when (e.Rv == Ckr.ObjectHandleInvalid)
+        {
+            return null;
+        }
+    }
+
+    public async ValueTask<uint?> NextAsync(uint segment, CancellationToken cancel)
+    {
+        var next = (await ListAsync(cancel)).Segments.FirstOrDefault(s => s.Number > segment);
+        return next.Number == 0 ? null : (uint)next.Number;
+    }
+
+    /// <summary>Returns the entries of a segment.</summary>
+    public static IEnumerable<AuditEntry> Entries(FileStream file)
+    {
+        using var reader = SegmentReader.Of(file);
+        var segment = new SegmentEntries();
+        while (reader.Next() == SegmentStep.Record)
+        {
+            if (segment.Take(RecordReader.Read(reader.Record)) is { } entry)
+            {
+                yield return entry;
+            }
+        }
+    }
+
+    private async IAsyncEnumerable<AuditEntry> EntriesAsync(
+        WireAuditSegment segment,
+        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel
+    )
+    {
+        using var file = await FetchAsync(segment, cancel);
+        foreach (var entry in Entries(file))
+        {
+            yield return entry;
+        }
+    }
+
+    private async Task CopyAsync(WireAuditSegment segment, bool compressed, FileStream to, CancellationToken cancel)
+    {
+        to.SetLength(0);
+        ReadAuditReply part;
+        do
+        {
+            part = await client.ReadAuditAsync(segment.Number, compressed, (ulong)to.Length, cancel);
+            await to.WriteAsync(part.Data, cancel);
+            if (!segment.Finished && !part.Finished && (ulong)to.Length >= segment.Bytes)
+            {
+                to.SetLength((long)segment.Bytes);
+                return;
+            }
+        } while (part.Data.Length > 0);
+    }
+
+    // Whether the next segment begins before the requested entries. Then this segment can be skipped.
+    private static bool EndsBefore(WireAuditSegment[] segments, int index, ulong first, DateTimeOffset? since) =>
+        index + 1 < segments.Length
+        && (segments[index + 1].FirstSequence <= first || (since is { } time && AuditTime.FromMicroseconds((long)segments[index + 1].Opened) <= time));
+}

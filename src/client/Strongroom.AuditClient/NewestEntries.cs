@@ -1,0 +1,44 @@
+using Strongroom.Audit;
+
+namespace Strongroom.AuditClient;
+
+/// <summary>
+/// Finds the newest matching entries of a log that consists of segments. It reads from the newest segment backwards, and reads no more
+/// segments than necessary.
+/// </summary>
+public static class NewestEntries
+{
+    /// <param name="segments">The segments, oldest first.</param>
+    /// <param name="read">Returns the entries of a segment, in order.</param>
+    /// <param name="takes">Whether an entry matches.</param>
+    /// <param name="count">The maximum number of entries.</param>
+    /// <returns>The newest matching entries, oldest first.</returns>
+    public static async Task<IReadOnlyList<AuditEntry>> FindAsync<T>(
+        IReadOnlyList<T> segments,
+        Func<T, IAsyncEnumerable<AuditEntry>> read,
+        Func<AuditEntry, bool> takes,
+        int count
+    )
+    {
+        var found = new List<AuditEntry>();
+        for (var i = segments.Count - 1; i >= 0 && found.Count < count; i--)
+        {
+            var newest = new Queue<AuditEntry>();
+            await foreach (var entry in read(segments[i]))
+            {
+                if (takes(entry))
+                {
+                    newest.Enqueue(entry);
+                    if (newest.Count > count - found.Count)
+                    {
+                        newest.Dequeue();
+                    }
+                }
+            }
+
+            found.InsertRange(0, newest);
+        }
+
+        return found;
+    }
+}

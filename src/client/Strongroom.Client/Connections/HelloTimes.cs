@@ -1,0 +1,43 @@
+namespace Strongroom.Client.Connections;
+
+/// <summary>
+/// Remembers how long HSMs recently took to answer a Hello on a new connection. On a busy machine all HSMs are slow, and changing to
+/// another one would not help. So an HSM is considered lost only after several times the longest recent answer time. The PKCS#11 library
+/// uses the same rule (sr_patience in native/pkcs11/failover.c).
+/// </summary>
+internal sealed class HelloTimes(TimeProvider clock)
+{
+    private const int Slower = 4;
+    private static readonly TimeSpan HalfLife = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Longest = TimeSpan.FromSeconds(4);
+
+    // Guards both fields.
+    private readonly Lock _lock = new();
+    private TimeSpan _slowest;
+    private long _slowestAt = clock.GetTimestamp();
+
+    /// <summary>How long to wait for an HSM: <paramref name="least"/>, or longer if HSMs were slow recently.</summary>
+    public TimeSpan PollTimer(TimeSpan least)
+    {
+        lock (_lock)
+        {
+            var patience = Slower * Slowest;
+            patience = patience < Longest ? patience : Longest;
+            return patience > least ? patience : least;
+        }
+    }
+
+    /// <summary>Records how long an HSM took to answer, measured from the start of the connection.</summary>
+    public void Note(TimeSpan took)
+    {
+        lock (_lock)
+        {
+            if (took >= Slowest)
+            {
+                (_slowest, _slowestAt) = (took, clock.GetTimestamp());
+            }
+        }
+    }
+
+    private TimeSpan Slowest => _slowest * Math.Pow(0.5, Math.Floor(clock.GetElapsedTime(_slowestAt) / HalfLife));
+}

@@ -1,0 +1,358 @@
+using System.Globalization;
+using Strongroom.Audit;
+using Strongroom.Audit.Following;
+using Strongroom.Audit.Records;
+using Strongroom.Crypto;
+using Strongroom.Files;
+using Strongroom.Hsm.Identifiers;
+
+namespace Strongroom.Hsm.Audit;
+
+/// <summary>
+/// The HSM's audit log. Each operation appends an event when its result is known. Before any reply is sent, the events are written. So if
+/// the HSM is killed, no client has seen the result of an operation that is not in the log.
+/// All replies to one read share one write(2). A background loop signs heads, fsyncs the log, and compresses and deletes finished segments.
+/// </summary>
+public sealed class AuditLog : IAsyncDisposable
+{
+    // Lower than the threshold of the first alarm in RoomAlarms and in the rules of monitoring/.
+    private const double MostTaken = 0.75;
+
+    private readonly AuditOptions _options;
+    private readonly SegmentDirectory _directory;
+    private readonly LogDamage _damage;
+    private readonly LogWriter _writer;
+    private readonly LogHeads _heads;
+    private readonly LogReader _reader;
+    private readonly RoomAlarms _alarms;
+    private readonly GroupSync _sync;
+    private readonly PassedTime _passed;
+    private readonly SemaphoreSlim _wake = new(0);
+    private readonly CancellationTokenSource _stop = new();
+    private readonly Task _keeping;
+    private readonly Lazy<Task<IReadOnlyDictionary<ulong, DateTimeOffset>>> _earlierGcmKeys;
+    private Task _storing = Task.CompletedTask;
+    private long _refused;
+
+    private AuditLog(AuditOptions options, IAuditSigner signer, IAuditHeadKeeper keeper, SegmentDirectory directory)
+    {
+        (_options, _directory, _damage) = (options, directory, new LogDamage(options.Notice));
+        _passed = options.Passed ?? new PassedTime(null, options.Clock, BootClock.System);
+        var known = keeper.Newest;
+        var found = LogRecovery.Read(options.Directory, known);
+        if (!found.StoppedCleanly)
+        {
+            directory.WriteNewestAgain();
+        }
+
+        directory.TakeStock();
+        _writer = new LogWriter(options, signer, directory, _damage, found, known, () => _wake.Release());
+        _heads = new LogHeads(options, signer, keeper, _writer);
+        _reader = new LogReader(options.Directory, _writer);
+        _alarms = new RoomAlarms(options, _writer);
+        _sync = new GroupSync(_writer.MakeDurable);
+        _earlierGcmKeys = new(() => Task.Run(() => EarlierGcmKeys.Read(options.Directory, _stop.Token)));
+        LogFindings(found, known);
+        _keeping = Task.Run(KeepAsync);
+    }
+
+    /// <summary>Opens the log of an HSM: recovers the log of the previous run, and starts a new segment.</summary>
+    /// <exception cref="AuditFailedException">The log can't be opened; the HSM must not serve.</exception>
+    public static async Task<AuditLog> OpenAsync(AuditOptions options, IAuditSigner signer, IAuditHeadKeeper keeper)
+    {
+        var directory = new SegmentDirectory(options);
+        try
+        {
+            var log = new AuditLog(options, signer, keeper, directory);
+            await log.RecordAsync(
+                new AuditEvent
+                {
+                    Operation = AuditOperation.Start,
+                    Subject = AuditSubject.Hsm,
+                    Detail = options.Version.Length > 0 ? $"version {options.Version}" : null,
+                }
+            );
+            return log;
+        }
+        catch
+        {
+            directory.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Number of the last event.</summary>
+    public ulong LastSequence => _writer.LastSequence;
+
+    /// <summary>
+    /// Whether operations are allowed. Check this before each use of a key. If it is false, call <see cref="CountRefusal"/> and refuse the
+    /// operation.
+    /// </summary>
+    public bool Admits => _writer.Admits;
+
+    /// <summary>
+    /// The keys that an earlier release used to encrypt with CKM_AES_GCM, with the time of the last use. The log is read for this once, at
+    /// the first call.
+    /// </summary>
+    public Task<IReadOnlyDictionary<ulong, DateTimeOffset>> FindEarlierGcmKeysAsync() => _earlierGcmKeys.Value;
+
+    /// <summary>
+    /// Completes if the open log file was moved or truncated, or an fsync failed. The result is the cause. The HSM must then stop, because
+    /// its further events would be lost.
+    /// </summary>
+    public Task<Exception> Broken => _damage.Found;
+
+    /// <summary>Computes the SHA-256 of signed or verified data, for <see cref="AuditEvent.Digest"/>.</summary>
+    /// <param name="digest">32 bytes.</param>
+    public static void DigestOf(ReadOnlySpan<byte> data, Span<byte> digest) => Digest.Compute(DigestAlgorithm.Sha256, data, digest);
+
+    /// <summary>Counts an operation that was refused because <see cref="Admits"/> is false. The count is logged when there is space again.</summary>
+    public void CountRefusal() => Interlocked.Increment(ref _refused);
+
+    /// <summary>Appends an event. It is logged when <see cref="SettleAsync()"/> has completed.</summary>
+    /// <exception cref="AuditFailedException">There is no space, not even in the reserve. The reply to the operation must not be
+    /// sent.</exception>
+    public void Append(in AuditEvent e) => _writer.Append(e);
+
+    /// <summary>Appends an event that is not the use of a key.</summary>
+    /// <returns>The value to pass to <see cref="SettleAsync(long)"/> before the reply is sent.</returns>
+    /// <exception cref="AuditFailedException">See <see cref="Append"/>.</exception>
+    public long AppendManagement(in AuditEvent e) => _writer.Append(e);
+
+    /// <summary>Appends an event that is not the use of a key, and completes when it is durable.</summary>
+    public ValueTask RecordAsync(in AuditEvent e) => _sync.WaitAsync(_writer.Append(e));
+
+    /// <summary>
+    /// Call this before any reply is sent. When it completes, all appended events are in the kernel, or durable in
+    /// <see cref="AuditMode.Durable"/>. If there is nothing to do, it completes at once.
+    /// </summary>
+    /// <exception cref="AuditFailedException">The log can't be written. No reply may be sent.</exception>
+    public ValueTask SettleAsync()
+    {
+        if (_options.Mode == AuditMode.Durable)
+        {
+            return _sync.WaitAsync(_writer.Appended);
+        }
+
+        Flush();
+        return ValueTask.CompletedTask;
+    }
+
+    /// <summary>Like <see cref="SettleAsync()"/>, and also makes the events of <see cref="AppendManagement"/> durable up to a position.</summary>
+    /// <param name="durable">The value from <see cref="AppendManagement"/>; 0 if there was no such event.</param>
+    /// <exception cref="AuditFailedException">The log can't be written. No reply may be sent.</exception>
+    public ValueTask SettleAsync(long durable)
+    {
+        var settled = SettleAsync();
+        return durable == 0 || _options.Mode == AuditMode.Durable ? settled : _sync.WaitAsync(durable);
+    }
+
+    /// <summary>Writes all appended events to the kernel.</summary>
+    /// <exception cref="AuditFailedException">The log can't be written.</exception>
+    public void Flush() => _writer.Flush();
+
+    /// <summary>Returns the state of the log.</summary>
+    public AuditStatus ReadStatus()
+    {
+        var usage = _writer.ReadUsage();
+        return new AuditStatus(
+            usage.Sequence,
+            _writer.Reboot,
+            usage.Segment,
+            usage.Used,
+            _options.Capacity,
+            usage.Fraction,
+            usage.IsFull,
+            Interlocked.Read(ref _refused),
+            usage.Unlogged,
+            usage.Writes,
+            _sync.Rounds,
+            _heads.Newest,
+            _heads.Kept,
+            usage.Failure
+        );
+    }
+
+    /// <summary>Signs everything that was logged so far.</summary>
+    /// <returns>The newest head. This is the previous head if no event was logged since.</returns>
+    public Task<AuditHead?> SignHeadAsync(CancellationToken cancel) => _heads.SignAsync(cancel);
+
+    /// <summary>Signs a head that covers all events until now, and lists the segments.</summary>
+    /// <param name="after">0, or the last number of the previous page.</param>
+    public async Task<AuditListing> ListAsync(uint after, CancellationToken cancel)
+    {
+        var newest = await SignHeadAsync(cancel) ?? throw new AuditFailedException("the log has no head");
+        return await _reader.ListAsync(newest, after, cancel);
+    }
+
+    /// <summary>Reads a part of a segment. For the open segment, it returns what is already in the kernel.</summary>
+    /// <param name="number">Number of the segment.</param>
+    /// <param name="compressed">Whether to read the compressed file or the plain one.</param>
+    /// <param name="offset">Offset in the file, in bytes.</param>
+    /// <returns>At most 256 KiB. Null if the segment does not exist, or not in this form.</returns>
+    public AuditPart? Read(uint number, bool compressed, long offset) => _reader.Read(number, compressed, offset);
+
+    /// <summary>Closes the log: writes a last head and a closing record, and calls fsync.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (_stop.IsCancellationRequested)
+        {
+            return;
+        }
+
+        await _stop.CancelAsync();
+        await _keeping;
+        try
+        {
+            _writer.Append(new AuditEvent { Operation = AuditOperation.Stop, Subject = AuditSubject.Hsm });
+            await SignHeadAsync(CancellationToken.None);
+            await _sync.WaitAsync(
+                _writer.Append(new ClosingRecord(Stopped: true, _options.Clock.GetUtcNow()), (to, at, _, r) => RecordWriter.Closing(to.AsSpan(at), r))
+            );
+            await _heads.KeepAsync(CancellationToken.None);
+        }
+        catch (AuditFailedException e)
+        {
+            _options.Notice($"audit: the log could not be ended properly: {e.Message}"); // the next start will find and report this
+        }
+
+        _sync.Dispose();
+        _writer.Dispose();
+        _directory.Dispose();
+        _stop.Dispose();
+        _heads.Dispose();
+        _wake.Dispose();
+    }
+
+    // If the previous run did not end cleanly, the first records of the new segment say so.
+    private void LogFindings(LogRecovery found, AuditHead? known)
+    {
+        var lost = (known?.Sequence ?? 0) > found.Sequence;
+        if (found.StoppedCleanly && !lost)
+        {
+            return;
+        }
+
+        var hostRestarted = found.HostBoot != _options.HostBoot && found.HostBoot != Guid.Empty;
+        var record = new RecoveryRecord(
+            found.Sequence,
+            known?.Sequence ?? 0,
+            known?.Chain ?? default,
+            found.TornBytes,
+            hostRestarted,
+            _options.Clock.GetUtcNow()
+        );
+        _writer.Append(record, (to, at, _, r) => RecordWriter.Recovery(to.AsSpan(at), r));
+        var text =
+            lost
+                ? string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"events {found.Sequence + 1} to {known!.Sequence} are lost: they are recorded in the cluster's store, but not on the disk"
+                )
+            : known is not null && !found.HoldsKnown
+                ? string.Create(CultureInfo.InvariantCulture, $"recovered up to {found.Sequence}; but this log does not match the head in the cluster's store")
+            : string.Create(CultureInfo.InvariantCulture, $"recovered up to {found.Sequence}, the following {found.TornBytes} bytes are unreadable");
+        _writer.Append(
+            new AuditEvent
+            {
+                Operation = AuditOperation.AuditRecovery,
+                Subject = AuditSubject.Hsm,
+                Detail = text,
+            }
+        );
+        _options.Notice($"audit: the HSM was not stopped cleanly: {text}");
+    }
+
+    private async Task KeepAsync()
+    {
+        while (!_stop.IsCancellationRequested)
+        {
+            try
+            {
+                await _wake.WaitAsync(_options.HeadInterval, _stop.Token);
+                await TickAsync();
+            }
+            catch (OperationCanceledException) when (_stop.IsCancellationRequested)
+            {
+                return;
+            }
+            catch (SyncFailedException e)
+            {
+                _damage.Report(e.Message);
+            }
+#pragma warning disable CA1031 // This loop must not end before the log closes. Otherwise the log would no longer be signed, and would fill up.
+            catch (Exception e)
+            {
+                _options.Notice($"audit: {e.Message}");
+            }
+#pragma warning restore CA1031
+        }
+    }
+
+    private async Task TickAsync()
+    {
+        _writer.CheckFile();
+        _writer.Flush(); // also writes what an earlier attempt could not write
+        _directory.Look();
+        _writer.PrepareNext();
+        await MakeRoomAsync();
+        await SignHeadAsync(_stop.Token);
+        if (_storing.IsCompleted)
+        {
+            _storing = _heads.KeepAsync(_stop.Token);
+        }
+
+        await _sync.WaitAsync(_writer.Appended);
+        _alarms.Raise();
+        _alarms.LogRefusals(Interlocked.Read(ref _refused));
+        await CutExpiredAsync();
+        while (_options.Compress && !_stop.IsCancellationRequested && _directory.CompressOne()) { }
+    }
+
+    private async Task CutExpiredAsync()
+    {
+        if (_options.Keep is { } keep && _directory.Expired(newest => _passed.IsOver(newest + keep, keep), _options.Clock.GetUtcNow()) is { } cut)
+        {
+            await CutAsync(cut);
+        }
+    }
+
+    // Events that a receiver still has to read are deleted only if there is no other space, in the log or on the disk.
+    private async Task MakeRoomAsync()
+    {
+        if (!_options.RemovesOldest)
+        {
+            return;
+        }
+
+        var tooMuch = _writer.ReadUsage().Used - (long)(_options.Capacity * MostTaken);
+        if (tooMuch > 0 && _directory.Oldest(tooMuch, _options.Forwarded(), _options.Clock.GetUtcNow()) is { } read)
+        {
+            await CutAsync(read);
+            _writer.PrepareNext();
+        }
+
+        while (_writer.LacksNext && _directory.Oldest(1, ulong.MaxValue, _options.Clock.GetUtcNow()) is { } oldest)
+        {
+            await CutAsync(oldest);
+            _writer.PrepareNext();
+        }
+    }
+
+    // The record about the deletion is durable and signed before anything is deleted. So a log with a gap always contains the reason.
+    private async Task CutAsync(CutRecord cut)
+    {
+        _writer.Append(cut, (to, at, _, r) => RecordWriter.Cut(to.AsSpan(at), r));
+        _writer.Append(
+            new AuditEvent
+            {
+                Operation = AuditOperation.AuditCut,
+                Subject = AuditSubject.Hsm,
+                Detail = string.Create(CultureInfo.InvariantCulture, $"up to {cut.Through}: {cut.Reason}"),
+            }
+        );
+        await SignHeadAsync(_stop.Token);
+        await _sync.WaitAsync(_writer.Appended);
+        _directory.Remove(cut.Segment);
+    }
+}

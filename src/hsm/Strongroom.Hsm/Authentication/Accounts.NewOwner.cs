@@ -1,0 +1,136 @@
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Users;
+using Strongroom.Store;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.Authentication;
+
+// Deleting a user whose keys get another owner.
+internal sealed partial class Accounts
+{
+    // One change of the transaction is left for the user's own record, and some bytes for the overhead of encrypting the records.
+    private const int MostObjectsAtOnce = Committer.ChangesPerProposal - 1;
+    private const int MostBytesAtOnce = StoreLimits.TransactionBytes / 2;
+
+    /// <summary>
+    /// Deletes a crypto-user and gives its objects to another one, in one transaction. If there are too many objects for one transaction, the others change
+    /// owner in earlier transactions. The user's logins end first, so that the user can't create more.
+    /// </summary>
+    /// <returns>How many objects the new owner got.</returns>
+    public async ValueTask<Outcome<int>> DeleteAsync(Mandate mandate, string name, string newOwner, CancellationToken cancel)
+    {
+        (Outcome<string> from, Outcome<string> to) = (UserNames.Normalize(name), UserNames.Normalize(newOwner));
+        if (!from.IsOk || _users.Find(Role.CryptoUser, from.Value) is not { } user)
+        {
+            return Refusals.UserUnknown;
+        }
+
+        if (!to.IsOk || _users.Find(Role.CryptoUser, to.Value) is not { } heir || heir.Id == user.Id)
+        {
+            return Refusals.NewOwnerUnknown;
+        }
+
+        // If one of the keys can't be handed over, refuse before anything has changed.
+        foreach (ObjectHandle handle in _objects.HandlesOf(user.Id))
+        {
+            if (_objects.TryGet(handle, out HsmObject? item) && HandOver(item, heir) is { IsOk: false } refusal)
+            {
+                return refusal.Cause;
+            }
+        }
+
+        Outcome<UserRecord> closed = await committer.TryAsync(
+            mandate,
+            view =>
+                Current(user) is not { } current ? Refuse(Refusals.UserUnknown)
+                : NeededForQuorum(view, current) is { } needed ? Refuse(needed)
+                : Write(current with { Generation = Draw() }),
+            cancel
+        );
+        if (!closed.IsOk)
+        {
+            return closed.Cause;
+        }
+
+        int given = 0;
+        for (bool isDeleted = false; !isDeleted; )
+        {
+            ObjectHandle[] handles = [.. _objects.HandlesOf(user.Id)];
+            Outcome<(int Given, bool IsDeleted)> step = await committer.TryAsync(mandate, view => ProposeNewOwner(view, user, heir, handles), cancel);
+            if (!step.IsOk)
+            {
+                return step.Cause;
+            }
+
+            given += step.Value.Given;
+            isDeleted = step.Value.IsDeleted;
+        }
+
+        return given;
+    }
+
+    private Proposal<Outcome<(int Given, bool IsDeleted)>> ProposeNewOwner(ISealedView view, UserRecord user, UserRecord heir, ObjectHandle[] handles)
+    {
+        // The new owner must not be deleted at the same time.
+        view.Version(heir.Path);
+        if (Current(user) is not { } current)
+        {
+            return Proposal.Refuse<Outcome<(int, bool)>>(Refusals.UserUnknown);
+        }
+
+        if (Current(heir) is null)
+        {
+            return Proposal.Refuse<Outcome<(int, bool)>>(Refusals.NewOwnerUnknown);
+        }
+
+        if (NeededForQuorum(view, current) is { } needed)
+        {
+            return Proposal.Refuse<Outcome<(int, bool)>>(needed);
+        }
+
+        var changes = new List<Change>();
+        int bytes = 0;
+        foreach (ObjectHandle handle in handles)
+        {
+            if (!_objects.TryGet(handle, out HsmObject? item) || item.Owner != user.Id)
+            {
+                continue;
+            }
+
+            Outcome<HsmObject> given = HandOver(item, heir);
+            if (!given.IsOk)
+            {
+                return Proposal.Refuse<Outcome<(int, bool)>>(given.Cause);
+            }
+
+            byte[] record = ObjectRecord.Write(given.Value);
+            bytes += record.Length;
+            if (changes.Count == MostObjectsAtOnce || (changes.Count > 0 && bytes > MostBytesAtOnce))
+            {
+                break;
+            }
+
+            changes.Add(Change.Put(ObjectRecord.PathOf(handle), record));
+        }
+
+        int count = changes.Count;
+        bool isLast = count == _objects.OwnedBy(user.Id);
+        if (isLast)
+        {
+            changes.Add(Change.Delete(current.Path));
+        }
+
+        // Without changes, something was created meanwhile, so the caller looks again.
+        return changes.Count > 0 ? Proposal.Write<Outcome<(int, bool)>>((count, isLast), changes) : Proposal.Refuse<Outcome<(int, bool)>>((0, false));
+    }
+
+    // Returns the object with its new owner, whose share is no longer needed. As many users as before must be able to approve its use.
+    private Outcome<HsmObject> HandOver(HsmObject item, UserRecord heir)
+    {
+        HsmObject given = item with { Owner = heir.Id, SharedWith = [.. item.SharedWith.Where(other => other != heir.Id && _users.Find(other) is not null)] };
+        return Math.Max(given.ManageQuorum, given.UseQuorum) is >= 2 and var needed && Approvers.Of(given, _users) < needed ? Refusals.QuorumNeedsUser : given;
+    }
+}

@@ -1,0 +1,72 @@
+using System.Text;
+using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Users;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.Authentication;
+
+/// <summary>
+/// Checks approvals of several admins in one request. Each admin gives a password and, if one is registered, a second factor. A wrong
+/// password counts like a wrong password of a login.
+/// </summary>
+internal sealed class AdminWords(Accounts accounts, ClusterView state)
+{
+    /// <summary>Returns a permission if enough different admins approve a statement: as many as changes of the cluster need.</summary>
+    /// <param name="words">The admins' credentials.</param>
+    /// <param name="statement">The statement in one line. A second factor signs its SHA-256.</param>
+    public async ValueTask<Outcome<Mandate>> ProveAsync(IReadOnlyList<AdminWord> words, string statement, CancellationToken cancel)
+    {
+        byte[] said = new byte[SignerKey.ValueSize];
+        Digest.Compute(DigestAlgorithm.Sha256, Encoding.UTF8.GetBytes(statement), said);
+        var admins = new Dictionary<UserId, UserRecord>();
+        foreach (AdminWord word in words)
+        {
+            Outcome<string> name = UserNames.Normalize(word.Name);
+            if (!name.IsOk)
+            {
+                return Refusals.NoSuchAdmin;
+            }
+
+            SecondFactor factor = word.Signature.IsEmpty ? SecondFactor.NotShown : SecondFactor.Of(said, word.Signature);
+            Outcome<UserRecord> proven = await accounts.AuthenticateAsync(Role.Admin, name.Value, word.Password, factor, attempt: 0, cancel);
+            if (!proven.IsOk)
+            {
+                return proven.Cause == Refusals.MfaNeeded
+                    ? new Cause(proven.Rv, $"{name.Value} has a second factor: also sign the SHA-256 of '{statement}' with its key")
+                    : proven.Cause;
+            }
+
+            admins[proven.Value.Id] = proven.Value;
+        }
+
+        return TooFew(admins.Count) is { } refusal ? refusal : new Mandate(Judge);
+
+        // Checked again in the transaction, because an admin may have been deleted, or may have got a new password.
+        Cause? Judge(ISealedView view)
+        {
+            view.Version(QuorumRecord.Path);
+            foreach (UserRecord admin in admins.Values)
+            {
+                view.Version(admin.Path);
+            }
+
+            return TooFew(
+                admins.Values.Count(admin =>
+                    state.Users.Find(admin.Id) is { Locked: false } now && now.Role == admin.Role && now.Generation == admin.Generation
+                )
+            );
+        }
+    }
+
+    /// <summary>Returns the admins' names for the audit log. An unknown name is not logged, because it may be a mistyped password.</summary>
+    public string NamesForAudit(IReadOnlyList<AdminWord> words) =>
+        string.Join(", ", words.Select(word => state.Users.NameForAudit(word.Name, Role.Admin) ?? "?"));
+
+    private Cause? TooFew(int admins) =>
+        admins >= state.Quorum.Cluster ? null : new Cause(Rv.FunctionRejected, $"approval by {state.Quorum.Cluster} different admin(s) is needed");
+}

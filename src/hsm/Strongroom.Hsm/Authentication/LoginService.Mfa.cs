@@ -1,0 +1,125 @@
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Users;
+
+namespace Strongroom.Hsm.Authentication;
+
+// Multi-factor logins, which need a password and a signature.
+internal sealed partial class LoginService
+{
+    /// <summary>Returns a challenge for a login of this user. It accepts any name, so that it does not reveal which users exist.</summary>
+    public Outcome<ReadOnlyMemory<byte>> BeginMfaLogin(CallingInstance caller, LoginType type, string name)
+    {
+        Outcome<string> normal = UserNames.Normalize(name);
+        return !normal.IsOk ? normal.Cause
+            : RoleOf(type) is not { } role ? Refusals.UserTypeWrong
+            : (ReadOnlyMemory<byte>)caller.Challenges.Draw(ChallengePurpose.MfaLogin, UserRecord.PathOf(role, normal.Value), clock.Now.SinceBoot);
+    }
+
+    /// <summary>
+    /// Logs an instance in with "user:password" and a signature over a challenge of this instance. The challenge is valid only once, even
+    /// if the login fails.
+    /// </summary>
+    public async ValueTask<Outcome<Ticket>> LoginWithMfaAsync(
+        CallingInstance caller,
+        LoginType type,
+        ReadOnlyMemory<byte> pin,
+        ReadOnlyMemory<byte> challenge,
+        ReadOnlyMemory<byte> signature,
+        CancellationToken cancel
+    )
+    {
+        if (RoleOf(type) is not { } role)
+        {
+            return Refusals.UserTypeWrong;
+        }
+
+        if (!users.IsActive)
+        {
+            return Refusals.NotActive;
+        }
+
+        Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = UserNames.SplitPin(pin);
+        if (!split.IsOk)
+        {
+            return split.Cause;
+        }
+
+        await caller.LoginGate.WaitAsync(cancel);
+        try
+        {
+            bool isLive = caller.Challenges.Take(ChallengePurpose.MfaLogin, UserRecord.PathOf(role, split.Value.Name), challenge.Span, clock.Now.SinceBoot);
+            return await FreshAsync(caller, role, pin, SecondFactor.Of(isLive ? challenge : default, signature), request: 0, cancel);
+        }
+        finally
+        {
+            caller.LoginGate.Release();
+        }
+    }
+
+    /// <summary>Returns a challenge for registering a key as a user's second factor.</summary>
+    public Outcome<ReadOnlyMemory<byte>> BeginMfaRegistration(CallingInstance caller, string name, Role role)
+    {
+        Login? login = logins.Current(caller);
+        return Permissions.CheckRole(login, Changing(login, name, role)) is { IsOk: false } refusal ? refusal.Cause
+            : accounts.Named(name, role) is not { } user ? Refusals.UserUnknown
+            : (ReadOnlyMemory<byte>)caller.Challenges.Draw(ChallengePurpose.MfaKey, user.Path, clock.Now.SinceBoot);
+    }
+
+    /// <summary>Turns a second factor on or off. All logins of the user end, except for the caller's own.</summary>
+    public async ValueTask<Outcome> ChangeMfaAsync(CallingInstance caller, string name, Role role, MfaChange change, CancellationToken cancel)
+    {
+        Login? login = logins.Current(caller);
+        Permission permission = Changing(login, name, role);
+        if (Permissions.CheckRole(login, permission) is { IsOk: false } refusal)
+        {
+            return refusal;
+        }
+
+        if (accounts.Named(name, role) is not { } user)
+        {
+            return Refusals.UserUnknown;
+        }
+
+        if (change.Key is { } key)
+        {
+            bool isLive = caller.Challenges.Take(ChallengePurpose.MfaKey, user.Path, change.Challenge.Span, clock.Now.SinceBoot);
+            if (!SignerKey.IsOne(key))
+            {
+                return Refusals.TokenKeyWrong;
+            }
+
+            if (!isLive || !SignerKey.Verify(key, change.Challenge.Span, change.Signature.Span))
+            {
+                return Refusals.ChallengeWrong;
+            }
+        }
+
+        Login? keeps = login!.User == user.Id ? login : null;
+        Outcome<UserRecord> changed = await gate.RunAsync(caller, permission, mandate =>
+            accounts.ChangeMfaAsync(mandate, name, role, change.Key, change.ChangeQuorum, change.Password, keeps, cancel)
+        );
+
+        // If the caller has logged out meanwhile, it stays logged out.
+        _ =
+            changed.IsOk
+            && keeps is not null
+            && Logins.Begin(caller, new Login(keeps.User, keeps.Name, keeps.Role, changed.Value.Generation, keeps.PasswordGiven), before: keeps);
+        return changed.WithoutValue();
+    }
+
+    private static Permission Changing(Login? login, string name, Role role) =>
+        login is { Role: Role.CryptoUser } && role == Role.CryptoUser && string.Equals(login.Name, name, StringComparison.OrdinalIgnoreCase)
+            ? Permission.ChangeOwnMfa
+            : Permission.ChangeMfa;
+
+    private static Role? RoleOf(LoginType type) =>
+        type switch
+        {
+            LoginType.User => Role.CryptoUser,
+            LoginType.SecurityOfficer => Role.Admin,
+            _ => null,
+        };
+}

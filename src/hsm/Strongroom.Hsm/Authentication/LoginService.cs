@@ -1,0 +1,296 @@
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Time;
+using Strongroom.Hsm.Users;
+
+namespace Strongroom.Hsm.Authentication;
+
+/// <summary>C_Login, C_Logout, C_SetPIN and tickets.</summary>
+internal sealed partial class LoginService(
+    Logins logins,
+    Accounts accounts,
+    LoginThrottle sources,
+    LoginAttempts attempts,
+    UserTable users,
+    QuorumGate gate,
+    Tickets tickets,
+    Clock clock
+)
+{
+    /// <summary>Logs an instance in with "user:password".</summary>
+    /// <param name="request">The number of the request in its instance. A repeated request has the same number. 0: it has none.</param>
+    public async ValueTask<Outcome<Ticket>> LoginAsync(
+        CallingInstance caller,
+        LoginType type,
+        ReadOnlyMemory<byte> pin,
+        ulong request,
+        CancellationToken cancel
+    )
+    {
+        if (type is not (LoginType.User or LoginType.SecurityOfficer or LoginType.ContextSpecific))
+        {
+            return Refusals.UserTypeWrong;
+        }
+
+        if (!users.IsActive)
+        {
+            return Refusals.NotActive;
+        }
+
+        await caller.LoginGate.WaitAsync(cancel);
+        try
+        {
+            return type == LoginType.ContextSpecific
+                ? await AgainAsync(caller, pin, request, cancel)
+                : await FreshAsync(caller, type == LoginType.User ? Role.CryptoUser : Role.Admin, pin, SecondFactor.NotShown, request, cancel);
+        }
+        finally
+        {
+            caller.LoginGate.Release();
+        }
+    }
+
+    /// <summary>C_Logout. It does not wait for other requests, so a login in progress takes effect after it.</summary>
+    public Outcome Logout(CallingInstance caller)
+    {
+        if (logins.Current(caller) is null)
+        {
+            return Refusals.NotLoggedIn;
+        }
+
+        logins.End(caller);
+        return Outcome.Ok;
+    }
+
+    /// <summary>Returns a new ticket for the present login.</summary>
+    public Outcome<Ticket> Renew(CallingInstance caller) => logins.Current(caller) is { } login ? tickets.Issue(caller.Instance, login) : Refusals.NotLoggedIn;
+
+    /// <summary>Accepts a ticket on a new connection.</summary>
+    /// <returns>Success if the instance is logged in now; else why the ticket is no longer valid.</returns>
+    public Outcome Show(CallingInstance caller, ReadOnlySpan<byte> ticket)
+    {
+        Outcome<Login> login = tickets.Accept(caller.Instance, ticket);
+        if (!login.IsOk)
+        {
+            return login.WithoutValue();
+        }
+
+        return logins.Current(caller) is not { } present ? logins.Resume(caller, login.Value)
+            : present.User == login.Value.User ? Outcome.Ok
+            : Refusals.OtherLoggedIn;
+    }
+
+    /// <summary>
+    /// C_SetPIN. Changes the password of the logged-in user. If nobody is logged in, it changes the password of the crypto-user that the
+    /// old PIN names (PKCS#11 3.2, 5.5.9: R/W public sessions).
+    /// This instance stays logged in. All other logins of the user end.
+    /// </summary>
+    public async ValueTask<Outcome> SetPinAsync(CallingInstance caller, ReadOnlyMemory<byte> oldPin, ReadOnlyMemory<byte> newPin, CancellationToken cancel)
+    {
+        await caller.LoginGate.WaitAsync(cancel);
+        try
+        {
+            return await SetOwnPinAsync(caller, oldPin, newPin, cancel);
+        }
+        finally
+        {
+            caller.LoginGate.Release();
+        }
+    }
+
+    private async ValueTask<Outcome> SetOwnPinAsync(CallingInstance caller, ReadOnlyMemory<byte> oldPin, ReadOnlyMemory<byte> newPin, CancellationToken cancel)
+    {
+        if (logins.Current(caller) is not { } login)
+        {
+            return await SetPinOfAsync(caller, oldPin, newPin, cancel);
+        }
+
+        Outcome<ReadOnlyMemory<byte>> oldPassword = PasswordOf(oldPin, login);
+        Outcome<ReadOnlyMemory<byte>> newPassword = PasswordOf(newPin, login);
+        if (!oldPassword.IsOk || !newPassword.IsOk)
+        {
+            return (oldPassword.Cause ?? newPassword.Cause)!;
+        }
+
+        Outcome<UserRecord> proven = await AuthenticateAsync(caller, login.Role, login.Name, oldPassword.Value, SecondFactor.NotAsked, request: 0, cancel);
+        if (!proven.IsOk)
+        {
+            return proven.WithoutValue();
+        }
+
+        Outcome<UserRecord> changed = await gate.RunAsync(
+            caller,
+            login.Role == Role.Admin ? Permission.ChangePasswords : Permission.ChangeOwnPassword,
+            mandate => accounts.ChangePasswordAsync(mandate, login.Name, login.Role, newPassword.Value, KeyServices.None, keeps: login, cancel)
+        );
+
+        // If the caller has logged out meanwhile, it stays logged out.
+        _ = changed.IsOk && Logins.Begin(caller, new Login(login.User, login.Name, login.Role, changed.Value.Generation, clock.Now), before: login);
+        return changed.WithoutValue();
+    }
+
+    private async ValueTask<Outcome> SetPinOfAsync(CallingInstance caller, ReadOnlyMemory<byte> oldPin, ReadOnlyMemory<byte> newPin, CancellationToken cancel)
+    {
+        if (!users.IsActive)
+        {
+            return Refusals.NotActive;
+        }
+
+        Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = UserNames.SplitPin(oldPin);
+        if (!split.IsOk)
+        {
+            return split.WithoutValue();
+        }
+
+        Outcome<UserRecord> proven = await AuthenticateAsync(
+            caller,
+            Role.CryptoUser,
+            split.Value.Name,
+            split.Value.Password,
+            SecondFactor.NotShown,
+            request: 0,
+            cancel
+        );
+        if (!proven.IsOk)
+        {
+            return proven.WithoutValue();
+        }
+
+        var user = new Login(proven.Value.Id, proven.Value.Name, Role.CryptoUser, proven.Value.Generation, clock.Now);
+        Outcome permitted = Permissions.Check(user, Permission.ChangeOwnPassword);
+        Outcome<ReadOnlyMemory<byte>> newPassword = PasswordOf(newPin, user);
+        return !permitted.IsOk ? permitted
+            : !newPassword.IsOk ? newPassword.WithoutValue()
+            : (
+                await accounts.ChangePasswordAsync(gate.Admit(user), user.Name, user.Role, newPassword.Value, KeyServices.None, keeps: null, cancel)
+            ).WithoutValue();
+    }
+
+    // Accepts "user:password" of this user, or only the password, which can't contain a colon.
+    private static Outcome<ReadOnlyMemory<byte>> PasswordOf(ReadOnlyMemory<byte> pin, Login login)
+    {
+        if (!pin.Span.Contains((byte)':'))
+        {
+            return pin;
+        }
+
+        Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = UserNames.SplitPin(pin);
+        return split.IsOk && split.Value.Name == login.Name ? split.Value.Password : Refusals.PinForm;
+    }
+
+    private ValueTask<Outcome<UserRecord>> AuthenticateAsync(
+        CallingInstance caller,
+        Role role,
+        string name,
+        ReadOnlyMemory<byte> password,
+        SecondFactor factor,
+        ulong request,
+        CancellationToken cancel
+    )
+    {
+        string path = UserRecord.PathOf(role, name);
+        ulong attempt = attempts.TagOf(caller.Instance, request, path, password.Span);
+        return sources.TryAsync(caller.Address, path, () => accounts.AuthenticateAsync(role, name, password, factor, attempt, cancel), cancel);
+    }
+
+    private async ValueTask<Outcome<Ticket>> FreshAsync(
+        CallingInstance caller,
+        Role role,
+        ReadOnlyMemory<byte> pin,
+        SecondFactor factor,
+        ulong request,
+        CancellationToken cancel
+    )
+    {
+        Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = UserNames.SplitPin(pin);
+        if (!split.IsOk)
+        {
+            return split.Cause;
+        }
+
+        if (logins.Current(caller) is { } present)
+        {
+            return present.Role == role && present.Name == split.Value.Name ? Refusals.AlreadyLoggedIn : Refusals.OtherLoggedIn;
+        }
+
+        if (role == Role.Admin && caller.Sessions.Keys.Any(session => !session.IsReadWrite))
+        {
+            return Refusals.ReadOnlySessionsOpen;
+        }
+
+        Outcome<UserRecord> user = await AuthenticateAsync(caller, role, split.Value.Name, split.Value.Password, factor, request, cancel);
+        if (!user.IsOk)
+        {
+            return user.Cause;
+        }
+
+        var login = new Login(user.Value.Id, user.Value.Name, role, user.Value.Generation, clock.Now);
+        return Logins.Begin(caller, login) ? tickets.Issue(caller.Instance, login) : (Outcome<Ticket>)Refusals.OtherLoggedIn;
+    }
+
+    /// <summary>CKU_CONTEXT_SPECIFIC: the logged-in user confirms the operation that was started in a session with the PIN.</summary>
+    /// <param name="use">The use of the operation; null: the next single call (C_UnwrapKey and similar functions).</param>
+    public async ValueTask<Outcome> ConfirmAsync(
+        CallingInstance caller,
+        Session session,
+        Use? use,
+        ObjectHandle key,
+        ReadOnlyMemory<byte> pin,
+        ulong request,
+        CancellationToken cancel
+    )
+    {
+        await caller.LoginGate.WaitAsync(cancel);
+        try
+        {
+            Outcome<Login> proven = await ProveAgainAsync(caller, pin, request, cancel);
+            if (proven.IsOk && use is { } begun)
+            {
+                session.ContextLogins.Grant(begun, key);
+            }
+            else if (proven.IsOk)
+            {
+                caller.GrantContextLogin(ofAnyKind: false);
+            }
+
+            return proven.WithoutValue();
+        }
+        finally
+        {
+            caller.LoginGate.Release();
+        }
+    }
+
+    // Like ConfirmAsync, for programs of earlier releases, which do not say which operation they confirm.
+    private async ValueTask<Outcome<Ticket>> AgainAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, ulong request, CancellationToken cancel)
+    {
+        Outcome<Login> proven = await ProveAgainAsync(caller, pin, request, cancel);
+        if (!proven.IsOk)
+        {
+            return proven.Cause;
+        }
+
+        caller.GrantContextLogin(ofAnyKind: true);
+        return tickets.Issue(caller.Instance, proven.Value);
+    }
+
+    private async ValueTask<Outcome<Login>> ProveAgainAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, ulong request, CancellationToken cancel)
+    {
+        if (logins.Current(caller) is not { } login)
+        {
+            return Refusals.NotLoggedIn;
+        }
+
+        Outcome<ReadOnlyMemory<byte>> password = PasswordOf(pin, login);
+        if (!password.IsOk)
+        {
+            return password.Cause;
+        }
+
+        Outcome<UserRecord> user = await AuthenticateAsync(caller, login.Role, login.Name, password.Value, SecondFactor.NotAsked, request, cancel);
+        return user.IsOk ? login : user.Cause;
+    }
+}

@@ -1,0 +1,62 @@
+using Strongroom.Store;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.Membership;
+
+/// <summary>
+/// Starts a new epoch in a store that admins have accepted. This is the first commit of the HSM. Its head is encrypted under the new key,
+/// and the same commit contains that key for the other members. The record with the key is encrypted under the epoch of the previous head,
+/// whose key all members have.
+/// </summary>
+internal static class EpochStart
+{
+    /// <param name="committer">The committer of a store that no module serves yet.</param>
+    /// <param name="membership">The membership records in the store.</param>
+    /// <param name="key">The new epoch's key. This HSM already encrypts under it.</param>
+    /// <param name="members">The cluster's HSMs from now on.</param>
+    /// <param name="deleted">Records to delete, such as damaged ones that the admins agreed to give up.</param>
+    /// <exception cref="StoreException">The store did not report whether the commit succeeded, or another HSM has begun the epoch.</exception>
+    public static async Task CommitAsync(
+        Committer committer,
+        MembershipView membership,
+        EpochKey key,
+        IReadOnlyList<Member> members,
+        IReadOnlyList<string> deleted,
+        CancellationToken cancel
+    )
+    {
+        CommitResult<bool> begun = await committer.CommitAsync(
+            view =>
+                Proposal.Write(
+                    true,
+                    [
+                        Change.Put(EpochRecord.PathOf(key.Epoch), EpochRecord.Write(key)) with
+                        {
+                            Epoch = view.Position.Epoch,
+                        },
+                        .. Replace(membership, members, view.Position.Epoch),
+                        .. deleted.Except(members.Select(member => MemberRecord.PathOf(member.Hsm))).Select(Change.Delete),
+                    ]
+                ),
+            cancel
+        );
+        if (begun.Status == ChangeStatus.Unknown)
+        {
+            throw new StoreAwayException("The store did not confirm that the new epoch has started");
+        }
+    }
+
+    // Members are written under the previous epoch, because other HSMs need them to verify the new key.
+    private static IEnumerable<Change> Replace(MembershipView stored, IReadOnlyList<Member> members, ulong epoch) =>
+        [
+            .. members
+                .Where(member =>
+                    !(stored.Members.TryGetValue(member.Hsm, out Member? old) && MemberRecord.Write(old).SequenceEqual(MemberRecord.Write(member)))
+                )
+                .Select(member => Change.Put(MemberRecord.PathOf(member.Hsm), MemberRecord.Write(member)) with { Epoch = epoch }),
+            .. members.Min(member => member.RecordForm) is var form && form > stored.WrittenForm
+                ? [Change.Put(FormRecord.Path, new FormRecord(form).Write())]
+                : (Change[])[],
+            .. stored.Members.Keys.Except(members.Select(member => member.Hsm)).Select(other => Change.Delete(MemberRecord.PathOf(other))),
+        ];
+}

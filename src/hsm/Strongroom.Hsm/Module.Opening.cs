@@ -1,0 +1,152 @@
+using System.Text;
+using Strongroom.Audit;
+using Strongroom.Crypto;
+using Strongroom.Files;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.KeyTokens;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Time;
+using Strongroom.Hsm.Users;
+using Strongroom.Store;
+using Strongroom.Store.Commits;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.Hsm;
+
+// Opens the module: for a new cluster, for an existing cluster, or for a store that admins must accept first.
+public sealed partial class Module
+{
+    /// <summary>Opens the store. The store passes its records to the consumer.</summary>
+    public delegate Task<SealedStore> OpenStore(IRecordConsumer consumer, CancellationToken cancel);
+
+    /// <summary>Generates the key of the epoch that starts because admins have accepted the store. Returns null if none starts.</summary>
+    /// <param name="members">The cluster's HSMs according to the store.</param>
+    /// <returns>The key, encrypted for the members. Also the cluster's HSMs from now on.</returns>
+    public delegate (EpochKey Key, IReadOnlyList<Member> Members)? BeginEpoch(IReadOnlyList<Member> members);
+
+    /// <summary>Creates a cluster: writes its first records into a store that contains only its first head.</summary>
+    /// <param name="options">Identifies this HSM.</param>
+    /// <param name="mode">The cluster's mode, which can't be changed later.</param>
+    /// <param name="openStore">See <see cref="OpenAsync"/>.</param>
+    /// <param name="keys">See <see cref="OpenAsync"/>.</param>
+    /// <exception cref="InvalidOperationException">The store already contains a cluster.</exception>
+    public static async Task<ClusterBirth> CreateAsync(ModuleOptions options, ClusterMode mode, OpenStore openStore, ClusterKeys keys, CancellationToken cancel)
+    {
+        var live = new LiveKeys(options.LiveKeys);
+        var clock = new Clock(options.Clock, options.BootClock);
+        var state = new ClusterView(clock) { Membership = { TakeKey = options.TakeEpochKey } };
+        SealedStore store = await openStore(new RecordFollower(state, live, clock), cancel);
+        (IReadOnlyList<Change> changes, string code) = await ClusterBirth.DrawAsync(mode, options.Clock.GetUtcNow(), cancel);
+        CommitResult<bool> born = await store.Committer.CommitAsync(
+            _ => state.Cluster is null ? Proposal.Write(true, changes) : Proposal.Refuse(false),
+            cancel
+        );
+        if (born is not { Status: ChangeStatus.Committed, Value: true })
+        {
+            throw new InvalidOperationException("The store already contains a cluster, or did not confirm that the new one was created.");
+        }
+
+        Module module = await ServeAsync(options, store, keys, state, live);
+        await module.Audit.RecordAsync(AuditOperation.CreateCluster, null);
+        return new ClusterBirth(module, code);
+    }
+
+    /// <summary>Opens the module for an existing cluster.</summary>
+    /// <param name="options">Identifies this HSM.</param>
+    /// <param name="openStore">Opens the cluster's store. The caller must dispose the store after the module.</param>
+    /// <param name="keys">The cluster's keys. The caller still owns them.</param>
+    /// <param name="begin">Called when the store is open and nothing has been written yet.</param>
+    /// <exception cref="StoreException">The store is damaged or was rolled back.</exception>
+    public static async Task<Module> OpenAsync(ModuleOptions options, OpenStore openStore, ClusterKeys keys, CancellationToken cancel, BeginEpoch? begin = null)
+    {
+        var live = new LiveKeys(options.LiveKeys);
+        var clock = new Clock(options.Clock, options.BootClock);
+        var state = new ClusterView(clock) { Membership = { TakeKey = options.TakeEpochKey } };
+        SealedStore store = await openStore(new RecordFollower(state, live, clock), cancel);
+        if (begin?.Invoke([.. state.Membership.Members.Values]) is var (key, members))
+        {
+            string[] deleted = [.. store.Damaged, .. AcceptedKmsRecords.Reports(state.Kms)];
+            await EpochStart.CommitAsync(store.Committer, state.Membership, key, members, deleted, cancel);
+            await AcceptedKmsRecords.RestartPeriodsAsync(store.Committer, state, options.Clock.GetUtcNow(), cancel);
+        }
+
+        return await ServeAsync(options, store, keys, state, live);
+    }
+
+    /// <summary>
+    /// Checks whether enough admins approve a statement, for a store that no module uses yet. As many different admins are needed as for
+    /// changes of the quorum values. Each needs the password and, if one is registered, the second factor.
+    /// </summary>
+    /// <remarks>Nothing is written, so wrong passwords are not counted. The caller must limit the number of attempts.</remarks>
+    /// <param name="openStore">See <see cref="OpenAsync"/>. The store is closed before this method returns.</param>
+    /// <param name="words">The admins' credentials.</param>
+    /// <param name="statement">The statement in one line. A second factor signs its SHA-256.</param>
+    /// <param name="clock">The wall clock.</param>
+    public static async Task<Outcome> ProveAdminsAsync(
+        OpenStore openStore,
+        IReadOnlyList<AdminWord> words,
+        string statement,
+        TimeProvider clock,
+        CancellationToken cancel
+    )
+    {
+        using var live = new LiveKeys(1);
+        var clocks = new Clock(clock, BootClock.System);
+        var state = new ClusterView(clocks);
+        SealedStore store = await openStore(new RecordFollower(state, live, clocks), cancel);
+        await using (store)
+        {
+            byte[] said = new byte[SignerKey.ValueSize];
+            Digest.Compute(DigestAlgorithm.Sha256, Encoding.UTF8.GetBytes(statement), said);
+            var admins = new HashSet<string>(StringComparer.Ordinal);
+            foreach (AdminWord word in words)
+            {
+                Outcome<string> normal = UserNames.Normalize(word.Name);
+                if (!normal.IsOk || state.Users.Find(Role.Admin, normal.Value) is not { Locked: false } admin)
+                {
+                    return Refusals.NoSuchAdmin;
+                }
+
+                SecondFactor factor = word.Signature.IsEmpty ? SecondFactor.NotShown : SecondFactor.Of(said, word.Signature);
+                if (factor.Refusal(admin) is { } refusal)
+                {
+                    return refusal == Refusals.MfaNeeded
+                        ? new Cause(refusal.Rv, $"{admin.Name} has a second factor: also sign the SHA-256 of '{statement}' with its key")
+                        : refusal;
+                }
+
+                if (!await PasswordHash.VerifyAsync(word.Password, admin.PasswordHash, cancel) || !factor.Holds(admin))
+                {
+                    return Refusals.NoSuchAdmin;
+                }
+
+                admins.Add(admin.Name);
+            }
+
+            return admins.Count >= state.Quorum.Quorum
+                ? Outcome.Ok
+                : new Cause(Rv.FunctionRejected, $"the cluster's quorum requires approvals from {state.Quorum.Quorum} different admins");
+        }
+    }
+
+    private static async Task<Module> ServeAsync(ModuleOptions options, SealedStore store, ClusterKeys keys, ClusterView state, LiveKeys live)
+    {
+        state.IsOpen = true;
+        AuditLog? log = options.Audit is { } audit
+            ? await AuditLog.OpenAsync(
+                audit.Options with
+                {
+                    ServesKms = () => !state.Kms.Servers.IsEmpty,
+                },
+                audit.Signer,
+                new ClusterHeadKeeper(state, store.Committer, options.Hsm)
+            )
+            : null;
+        return new Module(new ModuleParts(options, store.Committer, keys, state, live, log), store);
+    }
+}

@@ -1,0 +1,173 @@
+using Strongroom.Audit;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Users;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.Requests;
+
+/// <summary>The cluster's description, settings and certificate.</summary>
+public sealed class ClusterRequests
+{
+    private readonly ModuleOptions _options;
+    private readonly ClusterMode _mode;
+    private readonly ClusterView _state;
+    private readonly UserTable _users;
+    private readonly Committer _committer;
+    private readonly Journal _journal;
+    private readonly Logins _logins;
+    private readonly QuorumGate _gate;
+
+    internal ClusterRequests(ModuleOptions options, ClusterMode mode, ClusterView state, Committer committer, Journal journal, Logins logins, QuorumGate gate)
+    {
+        _options = options;
+        _mode = mode;
+        _state = state;
+        _users = state.Users;
+        _committer = committer;
+        _journal = journal;
+        _logins = logins;
+        _gate = gate;
+    }
+
+    public ClusterInfo GetInfo() => new(_options.Cluster, _options.Hsm, _users.IsActive, _mode, _options.FipsProvider);
+
+    /// <summary>Returns the settings that admins can change. For logged-in users.</summary>
+    public Outcome<ClusterSettings> GetSettings(CallingInstance caller)
+    {
+        Outcome permitted = Permissions.Check(_logins.Current(caller), Permission.ReadSettings);
+        return permitted.IsOk ? _state.Settings : permitted.Cause;
+    }
+
+    /// <summary>Returns the public settings by name.</summary>
+    public IReadOnlyList<(string Name, string Value)> ListOpenSettings() =>
+        [.. ClusterSetting.All.Where(setting => setting.IsOpen).Select(setting => (setting.Name, setting.Show(_state.Settings)))];
+
+    /// <summary>Returns the settings by name: all for logged-in users, only the public ones for others.</summary>
+    public Outcome<IReadOnlyList<(string Name, string Value)>> ListSettings(CallingInstance caller)
+    {
+        Login? login = _logins.Current(caller);
+        Outcome permitted = Permissions.Check(login, Permission.ReadClusterInfo);
+        bool all = Permissions.Check(login, Permission.ReadSettings).IsOk;
+        return permitted.IsOk
+            ? ClusterSetting.All.Where(setting => all || setting.IsOpen).Select(setting => (setting.Name, setting.Show(_state.Settings))).ToArray()
+            : permitted.Cause;
+    }
+
+    /// <summary>
+    /// Changes the named settings, either all of them or none. Other settings do not change. For admins, with the approvals that changes of
+    /// the cluster need.
+    /// </summary>
+    public async ValueTask<Outcome> ChangeSettingsAsync(CallingInstance caller, IReadOnlyList<(string Name, string Value)> changes, CancellationToken cancel)
+    {
+        AuditSubject who = caller.Subject;
+        Outcome<ClusterSettings> wanted = Changed(ClusterSettings.AtBirth, changes);
+        Outcome done = await _gate.RunAsync(caller, Permission.ChangeSettings, async mandate =>
+            !wanted.IsOk
+                ? wanted.WithoutValue()
+                : await _committer.TryAsync(
+                    mandate,
+                    _ => Proposal.Write(Outcome.Ok, Change.Put(ClusterSettings.Path, Changed(_state.Settings, changes).Value.Write())),
+                    cancel
+                )
+        );
+
+        // Log only known names and values, not other text that the user has typed.
+        string? detail = wanted.IsOk
+            ? string.Join(
+                ' ',
+                ClusterSetting
+                    .All.Where(setting => changes.Any(change => change.Name == setting.Name))
+                    .Select(setting => $"{setting.Name}={setting.Show(wanted.Value)}")
+            )
+            : null;
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = AuditOperation.ChangeSetting,
+                Subject = who,
+                Detail = detail,
+                Result = done.Rv,
+            }
+        );
+        return done;
+    }
+
+    /// <summary>Turns auto-join on in a cluster that has no admin yet. The creator of the cluster can do this.</summary>
+    public async ValueTask<Outcome> LetHsmsJoinAsync(CancellationToken cancel)
+    {
+        Outcome done = await _committer.TryAsync(
+            _ =>
+                _users.IsActive
+                    ? Proposal.Refuse<Outcome>(Refusals.AdminsDecide)
+                    : Proposal.Write(Outcome.Ok, Change.Put(ClusterSettings.Path, (_state.Settings with { AutoJoin = true }).Write())),
+            cancel
+        );
+        await _journal.RecordAsync(AuditOperation.ChangeSetting, "auto-join=on", done.Rv);
+        return done;
+    }
+
+    /// <summary>Whether the caller may request a new certificate for the cluster. Only admins may.</summary>
+    public Outcome MayRequestCertificate(CallingInstance caller) => Permissions.Check(_logins.Current(caller), Permission.RequestCertificate);
+
+    /// <summary>Generates the cluster's next TLS key. For admins.</summary>
+    /// <param name="generate">Stores the key with the permission (<see cref="MembershipRequests"/>).</param>
+    public ValueTask<Outcome> RequestNextKeyAsync(CallingInstance caller, Func<Mandate, ValueTask<Outcome>> generate) =>
+        ChangeCertificateAsync(caller, Permission.RequestCertificate, "request for the next key", generate);
+
+    /// <summary>Whether the caller may check the certificate of this HSM's TPM. Only admins may.</summary>
+    public Outcome MayCheckTpm(CallingInstance caller) => Permissions.Check(_logins.Current(caller), Permission.CheckTpm);
+
+    /// <summary>Replaces the cluster's certificate. For admins, with the approvals that changes of the cluster need.</summary>
+    /// <param name="renew">Replaces the certificate, or returns why it can't. It must pass the permission on to the code that writes the
+    /// change (<see cref="MembershipRequests"/>).</param>
+    public ValueTask<Outcome> RenewCertificateAsync(CallingInstance caller, Func<Mandate, ValueTask<Outcome>> renew) =>
+        ChangeCertificateAsync(caller, Permission.RenewCertificate, null, renew);
+
+    private async ValueTask<Outcome> ChangeCertificateAsync(
+        CallingInstance caller,
+        Permission permission,
+        string? detail,
+        Func<Mandate, ValueTask<Outcome>> change
+    )
+    {
+        AuditSubject who = caller.Subject;
+        Outcome done = await _gate.RunAsync(caller, permission, change);
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = AuditOperation.RenewCertificate,
+                Subject = who,
+                Detail = detail,
+                Result = done.Rv,
+            }
+        );
+        return done;
+    }
+
+    private static Outcome<ClusterSettings> Changed(ClusterSettings settings, IReadOnlyList<(string Name, string Value)> changes)
+    {
+        foreach ((string name, string value) in changes)
+        {
+            if (ClusterSetting.Find(name) is not { } setting)
+            {
+                return Refusals.SettingUnknown;
+            }
+
+            if (setting.Change(settings, value) is not { } changed)
+            {
+                return Refusals.SettingValue;
+            }
+
+            settings = changed;
+        }
+
+        return settings;
+    }
+}

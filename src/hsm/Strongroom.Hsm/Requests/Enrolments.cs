@@ -1,0 +1,65 @@
+using System.Text.RegularExpressions;
+using Strongroom.Audit;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Sessions;
+
+namespace Strongroom.Hsm.Requests;
+
+/// <summary>Enrols and withdraws KMS servers and partner clusters. This needs approvals and is logged.</summary>
+internal sealed partial class Enrolments(QuorumGate gate, Journal journal)
+{
+    /// <param name="caller">The caller of the request.</param>
+    /// <param name="operation">The operation, for the log.</param>
+    /// <param name="name">The name of the server or cluster.</param>
+    /// <param name="badName">The refusal for an invalid name.</param>
+    /// <param name="detail">Details for the log, if it succeeds.</param>
+    /// <param name="change">Makes the change.</param>
+    public async ValueTask<Outcome> ChangeAsync(
+        CallingInstance caller,
+        AuditOperation operation,
+        string name,
+        Cause badName,
+        string detail,
+        Func<Mandate, ValueTask<Outcome>> change
+    )
+    {
+        AuditSubject who = caller.Subject;
+        Outcome done = await gate.RunAsync(
+            caller,
+            Permission.ManageKmsServers,
+            async mandate => IsName(name) ? await change(mandate) : badName,
+            new NamedOperation(Approved(operation), name, Role.None)
+        );
+        journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = operation,
+                Subject = who,
+                Detail = done.IsOk ? detail : null,
+                Result = done.Rv,
+            }
+        );
+        return done;
+    }
+
+    /// <summary>Whether a server or cluster may have this name.</summary>
+    public static bool IsName(string name) => NameForm().IsMatch(name);
+
+    private static ApprovedOperation Approved(AuditOperation operation) =>
+        operation switch
+        {
+            AuditOperation.EnrolKmsServer => ApprovedOperation.EnrolKmsServer,
+            AuditOperation.WithdrawKmsServer => ApprovedOperation.WithdrawKmsServer,
+            AuditOperation.EnrolKeyPartner => ApprovedOperation.EnrolKeyPartner,
+            AuditOperation.WithdrawKeyPartner => ApprovedOperation.WithdrawKeyPartner,
+            _ => throw new ArgumentOutOfRangeException(nameof(operation), operation, null),
+        };
+
+    [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._-]{0,63}\z")]
+    private static partial Regex NameForm();
+}

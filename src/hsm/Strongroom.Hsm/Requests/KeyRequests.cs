@@ -1,0 +1,285 @@
+using Strongroom.Audit;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Lifecycle;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Operations;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Users;
+
+namespace Strongroom.Hsm.Requests;
+
+/// <summary>Generates, wraps, shares and attests keys. <see cref="CryptoRequests"/> encrypts and signs with them.</summary>
+public sealed class KeyRequests
+{
+    private readonly ModuleOptions _options;
+    private readonly ClusterMode _mode;
+    private readonly UserTable _users;
+    private readonly Journal _journal;
+    private readonly AuditedCreations _creations;
+    private readonly SessionTable _sessions;
+    private readonly KeySharing _sharing;
+    private readonly KeyMaker _maker;
+    private readonly KeyStatements _statements;
+    private readonly KeyOperations _operations;
+
+    internal KeyRequests(
+        ModuleOptions options,
+        ClusterMode mode,
+        ClusterView state,
+        Journal journal,
+        AuditedCreations creations,
+        SessionTable sessions,
+        KeySharing sharing,
+        KeyMaker maker,
+        KeyStatements statements,
+        KeyOperations operations
+    )
+    {
+        _options = options;
+        _mode = mode;
+        _users = state.Users;
+        _journal = journal;
+        _creations = creations;
+        _sessions = sessions;
+        _sharing = sharing;
+        _maker = maker;
+        _statements = statements;
+        _operations = operations;
+    }
+
+    /// <summary>C_GenerateKey. Only the owner can use the key, and no approvals are needed.</summary>
+    public ValueTask<Outcome<ObjectHandle>> GenerateAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        MechanismCall mechanism,
+        RawAttribute[] template,
+        CancellationToken cancel
+    ) => GenerateAsync(caller, session, creation, mechanism, template, KeyTerms.None, cancel);
+
+    public ValueTask<Outcome<ObjectHandle>> GenerateAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        MechanismCall mechanism,
+        RawAttribute[] template,
+        KeyTerms terms,
+        CancellationToken cancel
+    ) =>
+        _creations.MakeAsync(caller, session, AuditOperation.GenerateKey, mechanism.Number, ObjectHandle.None, () =>
+            _maker.GenerateAsync(caller, session, creation, mechanism, template, terms, cancel)
+        );
+
+    /// <summary>C_GenerateKeyPair. Only the owner can use the private key, and no approvals are needed.</summary>
+    public ValueTask<Outcome<KeyPairHandles>> GeneratePairAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        MechanismCall mechanism,
+        RawAttribute[] publicTemplate,
+        RawAttribute[] privateTemplate,
+        CancellationToken cancel
+    ) => GeneratePairAsync(caller, session, creation, mechanism, publicTemplate, privateTemplate, KeyTerms.None, cancel);
+
+    public async ValueTask<Outcome<KeyPairHandles>> GeneratePairAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        MechanismCall mechanism,
+        RawAttribute[] publicTemplate,
+        RawAttribute[] privateTemplate,
+        KeyTerms terms,
+        CancellationToken cancel
+    )
+    {
+        AuditSubject who = caller.Subject;
+        Outcome<KeyPairHandles> made = await _creations.RunAsync(caller, session, () =>
+            _maker.GeneratePairAsync(caller, session, creation, mechanism, publicTemplate, privateTemplate, terms, cancel)
+        );
+        KeyPairHandles pair = made.IsOk ? made.Value : default;
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = AuditOperation.GenerateKeyPair,
+                Subject = who,
+                Session = session,
+                Mechanism = mechanism.Number,
+                Key = pair.Private,
+                SecondKey = pair.Public,
+                Result = made.Rv,
+            }
+        );
+        return made;
+    }
+
+    public Outcome<WrappedKey> Wrap(CallingInstance caller, SessionId session, in MechanismCall mechanism, ObjectHandle wrappingKey, ObjectHandle key)
+    {
+        Outcome<Session> known = _sessions.Require(caller, session);
+        return known.IsOk ? _operations.Wrap(caller, session, mechanism, wrappingKey, key) : known.Cause;
+    }
+
+    /// <summary>C_UnwrapKey. Only the owner can use the key, and no approvals are needed.</summary>
+    public ValueTask<Outcome<ObjectHandle>> UnwrapAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        MechanismCall mechanism,
+        ObjectHandle unwrappingKey,
+        ReadOnlyMemory<byte> wrapped,
+        RawAttribute[] template,
+        CancellationToken cancel
+    ) => UnwrapAsync(caller, session, creation, mechanism, unwrappingKey, wrapped, template, KeyTerms.None, cancel);
+
+    public ValueTask<Outcome<ObjectHandle>> UnwrapAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        MechanismCall mechanism,
+        ObjectHandle unwrappingKey,
+        ReadOnlyMemory<byte> wrapped,
+        RawAttribute[] template,
+        KeyTerms terms,
+        CancellationToken cancel
+    ) =>
+        _creations.MakeAsync(caller, session, AuditOperation.UnwrapKey, mechanism.Number, unwrappingKey, () =>
+            _maker.UnwrapAsync(caller, session, creation, mechanism, unwrappingKey, wrapped, template, terms, cancel)
+        );
+
+    public ValueTask<Outcome<ObjectHandle>> DeriveAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        MechanismCall mechanism,
+        ObjectHandle baseKey,
+        RawAttribute[] template,
+        CancellationToken cancel
+    ) =>
+        _creations.MakeAsync(
+            caller,
+            session,
+            AuditOperation.DeriveKey,
+            mechanism.Number,
+            baseKey,
+            () => _maker.DeriveAsync(caller, session, creation, mechanism, baseKey, template, cancel),
+            MechanismCatalog.Find(mechanism.Number, Use.Derive)?.OtherKeyOf(mechanism)
+        );
+
+    /// <summary>
+    /// C_EncapsulateKey. Generates a shared secret. Returns it as a key, together with the ciphertext from which the other party recovers
+    /// it.
+    /// </summary>
+    public async ValueTask<Outcome<Encapsulation>> EncapsulateAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        MechanismCall mechanism,
+        ObjectHandle publicKey,
+        RawAttribute[] template,
+        CancellationToken cancel
+    )
+    {
+        AuditSubject who = caller.Subject;
+        Outcome<Encapsulation> made = await _creations.RunAsync(caller, session, () =>
+            _maker.EncapsulateAsync(caller, session, creation, mechanism, publicKey, template, cancel)
+        );
+        ObjectHandle key = made.IsOk ? made.Value.Key : default;
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = AuditOperation.EncapsulateKey,
+                Subject = who,
+                Session = session,
+                Mechanism = mechanism.Number,
+                Key = publicKey,
+                SecondKey = key,
+                Result = made.Rv,
+            }
+        );
+        return made;
+    }
+
+    public ValueTask<Outcome<ObjectHandle>> DecapsulateAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        MechanismCall mechanism,
+        ObjectHandle privateKey,
+        ReadOnlyMemory<byte> ciphertext,
+        RawAttribute[] template,
+        CancellationToken cancel
+    ) =>
+        _creations.MakeAsync(caller, session, AuditOperation.DecapsulateKey, mechanism.Number, privateKey, () =>
+            _maker.DecapsulateAsync(caller, session, creation, mechanism, privateKey, ciphertext, template, cancel)
+        );
+
+    /// <summary>Lets a crypto-user use a key. For the key's owner.</summary>
+    public async ValueTask<Outcome> ShareAsync(CallingInstance caller, ObjectHandle key, string user, CancellationToken cancel)
+    {
+        AuditSubject who = caller.Subject;
+        return NoteShare(caller, who, AuditOperation.ShareKey, key, user, await _sharing.ShareAsync(caller, key, user, cancel));
+    }
+
+    /// <summary>Ends a crypto-user's right to use a key. For the key's owner. The user's next request is refused, even in an open session.</summary>
+    public async ValueTask<Outcome> UnshareAsync(CallingInstance caller, ObjectHandle key, string user, CancellationToken cancel)
+    {
+        AuditSubject who = caller.Subject;
+        return NoteShare(caller, who, AuditOperation.UnshareKey, key, user, await _sharing.UnshareAsync(caller, key, user, cancel));
+    }
+
+    /// <summary>Returns who owns and who may use a key. For every user who can see the key.</summary>
+    public Outcome<KeyInfo> GetInfo(CallingInstance caller, ObjectHandle key) => _sharing.Describe(caller, key);
+
+    /// <summary>Returns a description of a key that the caller can see. It is JSON, to be signed.</summary>
+    /// <param name="session">The session of the request.</param>
+    /// <param name="handle">Handle of the key.</param>
+    /// <param name="nonce">Chosen by the caller; may be empty.</param>
+    /// <param name="version">Version of the software.</param>
+    public Outcome<byte[]> WriteStatement(CallingInstance caller, SessionId session, ObjectHandle handle, ReadOnlySpan<byte> nonce, string version)
+    {
+        Outcome<Session> known = _sessions.Require(caller, session);
+        Outcome<byte[]> statement = known.IsOk
+            ? _statements.Write(
+                caller,
+                handle,
+                new KeyStatements.Setting(_options.Cluster, _options.Hsm, _mode, _options.FipsProvider, version, _options.Clock.GetUtcNow()),
+                nonce
+            )
+            : known.Cause;
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = AuditOperation.AttestKey,
+                Subject = caller.Subject,
+                Session = session,
+                Key = handle,
+                Result = statement.Rv,
+            }
+        );
+        return statement;
+    }
+
+    private Outcome NoteShare(CallingInstance caller, AuditSubject who, AuditOperation operation, ObjectHandle key, string user, Outcome done)
+    {
+        string? known = _users.NameForAudit(user, Role.CryptoUser);
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = operation,
+                Subject = who,
+                Key = key,
+                TargetUser = known,
+                TargetRole = known is null ? Role.None : Role.CryptoUser,
+                Result = done.Rv,
+            }
+        );
+        return done;
+    }
+}

@@ -1,0 +1,160 @@
+using Strongroom.Audit;
+using Strongroom.Audit.Records;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.KeyTokens;
+using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Store.Commits;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.Hsm.Requests;
+
+/// <summary>Enrols and withdraws the KMS servers that may use key tokens. For admins.</summary>
+public sealed class KmsServerRequests
+{
+    private const int MaxServers = 64;
+
+    private readonly ClusterView _state;
+    private readonly Committer _committer;
+    private readonly Logins _logins;
+    private readonly Journal _journal;
+    private readonly AdminWords _words;
+    private readonly KeyTokenRequests _tokens;
+    private readonly Enrolments _enrolments;
+    private readonly KeyTokenSecrets _secrets;
+    private readonly TokenEpochs _epochs;
+
+    internal KmsServerRequests(
+        ClusterView state,
+        Committer committer,
+        Logins logins,
+        Journal journal,
+        AdminWords adminWords,
+        QuorumGate gate,
+        KeyTokenSecrets tokenSecrets,
+        TokenEpochs tokenEpochs,
+        KeyTokenRequests tokens
+    ) =>
+        (_state, _committer, _logins, _journal, _words, _tokens, _enrolments, _secrets, _epochs) = (
+            state,
+            committer,
+            logins,
+            journal,
+            adminWords,
+            tokens,
+            new Enrolments(gate, journal),
+            tokenSecrets,
+            tokenEpochs
+        );
+
+    /// <summary>Returns the enrolled servers by name. For admins.</summary>
+    public Outcome<IReadOnlyList<EnrolledKmsServer>> List(CallingInstance caller)
+    {
+        Outcome permitted = Permissions.Check(_logins.Current(caller), Permission.ListKmsServers);
+        return permitted.IsOk ? _state.Kms.Servers.Values.OrderBy(server => server.Name, StringComparer.Ordinal).ToArray() : permitted.Cause;
+    }
+
+    /// <summary>Returns the epochs of key tokens, oldest first. For admins.</summary>
+    public Outcome<IReadOnlyList<TokenEpochInfo>> ListEpochs(CallingInstance caller)
+    {
+        Outcome permitted = Permissions.Check(_logins.Current(caller), Permission.ListKmsServers);
+        return permitted.IsOk
+            ? _state
+                .Kms.Epochs.Values.OrderBy(epoch => epoch.Number)
+                .Select(epoch => new TokenEpochInfo(epoch.Number, epoch.Begun, _epochs.DueOf(epoch), _epochs.WaitsFor(epoch)))
+                .ToArray()
+            : permitted.Cause;
+    }
+
+    /// <summary>Whether the KMS's keys would be lost if an HSM were removed, although the cluster has other HSMs.</summary>
+    public bool IsOnlyHolder(string hsm) => _epochs.IsOnlyHolder(hsm);
+
+    /// <summary>Lets a KMS server use key tokens from its next request on.</summary>
+    public async ValueTask<Outcome> EnrolAsync(CallingInstance caller, EnrolledKmsServer server, CancellationToken cancel)
+    {
+        Outcome done = await _enrolments.ChangeAsync(caller, AuditOperation.EnrolKmsServer, server.Name, Refusals.KmsServerName, server.Name, mandate =>
+            WriteAsync(mandate, server, cancel)
+        );
+        if (done.IsOk)
+        {
+            // Starts the first epoch now, so that the first server can use it at once.
+            await _epochs.FollowAsync(cancel);
+        }
+
+        return done;
+    }
+
+    /// <summary>Withdraws a KMS server. Every HSM refuses its next request.</summary>
+    public ValueTask<Outcome> WithdrawAsync(CallingInstance caller, string name, CancellationToken cancel) =>
+        _enrolments.ChangeAsync(caller, AuditOperation.WithdrawKmsServer, name, Refusals.KmsServerName, name, mandate =>
+            _committer.TryAsync(
+                mandate,
+                view =>
+                    view.Version(KmsRecords.PathOfServer(name)) is null
+                        ? Proposal.Refuse<Outcome>(Refusals.KmsServerUnknown)
+                        : Proposal.Write(
+                            Outcome.Ok,
+                            [
+                                Change.Delete(KmsRecords.PathOfServer(name)),
+                                .. view.Version(KmsRecords.PathOfRenewal(name)) is null ? [] : (Change[])[Change.Delete(KmsRecords.PathOfRenewal(name))],
+                            ]
+                        ),
+                cancel
+            )
+        );
+
+    /// <summary>
+    /// Approves a repair of the KMS that no caller of its API may make. This needs as many admins as changes of the cluster do. The audit log contains the
+    /// whole statement.
+    /// </summary>
+    /// <param name="statement">What is approved, in one line.</param>
+    /// <param name="words">The admins' credentials.</param>
+    /// <returns>The proof of the approval for the KMS.</returns>
+    public async ValueTask<Outcome<ReadOnlyMemory<byte>>> ApproveRepairAsync(string statement, IReadOnlyList<AdminWord> words, CancellationToken cancel)
+    {
+        using ClusterKeys? keys = _tokens.OwnRecordKeys();
+        if (keys is null)
+        {
+            return Refusals.KmsNone;
+        }
+
+        Outcome<Mandate> permitted = await _words.ProveAsync(words, statement, cancel);
+
+        // Nothing is written, but the permission must be valid in the newest state.
+        Outcome done = permitted.IsOk ? await _committer.TryAsync(permitted.Value, _ => Proposal.Refuse(Outcome.Ok), cancel) : permitted.Cause;
+        string admins = string.Join(", ", words.Select(word => _state.Users.NameForAudit(word.Name, Role.Admin) ?? "?").Distinct());
+        foreach (string part in $"{statement}, by {admins}".Chunk(RecordLayout.LongestText).Select(part => new string(part)))
+        {
+            // A long statement is split into several events, because the text of an event has a maximum length.
+            await _journal.RecordAsync(AuditOperation.ApproveRepair, part, done.Rv);
+        }
+
+        return done.IsOk ? (ReadOnlyMemory<byte>)RepairApproval.Make(keys, statement) : done.Cause;
+    }
+
+    private ValueTask<Outcome> WriteAsync(Mandate mandate, EnrolledKmsServer server, CancellationToken cancel) =>
+        _committer.TryAsync(
+            mandate,
+            view =>
+            {
+                view.Version(KmsRecords.PathOfSecret(0));
+                Change[] changes =
+                [
+                    Change.Put(KmsRecords.PathOfServer(server.Name), KmsRecords.Write(server)),
+                    .. _secrets.Draw(withEpoch: _state.Membership.WrittenForm < KmsRecords.FormOfKeptEpochs),
+                ];
+                return _state.Membership.WrittenForm < KmsRecords.Form ? Proposal.Refuse<Outcome>(Refusals.KmsHsmsTooOld)
+                    : _state.Kms.Servers.Values.Contains(server) ? Proposal.Refuse(Outcome.Ok)
+                    : _state.Kms.Servers.Values.Any(other => other.Name == server.Name || other.Key == server.Key)
+                        ? Proposal.Refuse<Outcome>(Refusals.KmsServerThere)
+                    : _state.Kms.Servers.Count >= MaxServers ? Proposal.Refuse<Outcome>(Refusals.TooManyKmsServers)
+                    : Proposal.Write(Outcome.Ok, changes);
+            },
+            cancel
+        );
+}

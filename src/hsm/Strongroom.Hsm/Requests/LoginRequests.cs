@@ -1,0 +1,231 @@
+using System.Text;
+using Strongroom.Audit;
+using Strongroom.Crypto;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Users;
+using Strongroom.Metrics;
+
+namespace Strongroom.Hsm.Requests;
+
+/// <summary>Instances of the client library, and their logins.</summary>
+public sealed class LoginRequests
+{
+    private readonly ModuleOptions _options;
+    private readonly UserTable _users;
+    private readonly Journal _journal;
+    private readonly Instances _instances;
+    private readonly Logins _logins;
+    private readonly LoginService _loginService;
+    private readonly SessionTable _sessions;
+    private long _loginsDone;
+    private long _loginsRefused;
+
+    internal LoginRequests(
+        ModuleOptions options,
+        ClusterView state,
+        Journal journal,
+        Instances instances,
+        Logins logins,
+        LoginService loginService,
+        SessionTable sessions
+    )
+    {
+        _options = options;
+        _users = state.Users;
+        _journal = journal;
+        _instances = instances;
+        _logins = logins;
+        _loginService = loginService;
+        _sessions = sessions;
+    }
+
+    /// <summary>
+    /// Attaches an instance on a new connection. The instance proves its key with an Ed25519 signature over "strongroom attach v1", 0, the
+    /// challenge, the cluster id, 0, the HSM id.
+    /// </summary>
+    /// <param name="instance">The instance's public key.</param>
+    /// <param name="challenge">The challenge that this HSM has generated for this connection; valid only once.</param>
+    /// <param name="signature">64 bytes.</param>
+    /// <param name="ticket">The ticket from an earlier login of the instance; empty if there is none.</param>
+    /// <param name="address">The address of the client without the port, for the audit log.</param>
+    public Outcome<Attachment> Attach(
+        InstanceKey instance,
+        ReadOnlySpan<byte> challenge,
+        ReadOnlySpan<byte> signature,
+        ReadOnlySpan<byte> ticket,
+        string address = ""
+    )
+    {
+        byte[] proven = [.. "strongroom attach v1\0"u8, .. challenge, .. Encoding.UTF8.GetBytes(_options.Cluster), 0, .. Encoding.UTF8.GetBytes(_options.Hsm)];
+        if (!Ed25519.Verify(instance.ToArray(), proven, signature))
+        {
+            return Refusals.BadInstanceProof;
+        }
+
+        Outcome<CallingInstance> caller = _instances.Attach(instance);
+        if (!caller.IsOk)
+        {
+            return caller.Cause;
+        }
+
+        caller.Value.Address = address;
+        Outcome shown = ticket.IsEmpty ? Outcome.Ok : Resume(caller.Value, ticket);
+        return new Attachment(caller.Value, _logins.Current(caller.Value) is not null, shown.Cause);
+    }
+
+    /// <summary>Reports that a connection of the instance has ended. After the last one, the instance's state is kept for a minute.</summary>
+    public void Detach(CallingInstance caller) => _instances.Detach(caller);
+
+    /// <summary>C_Login with "user:password". The password hash takes tens of milliseconds by design.</summary>
+    public ValueTask<Outcome<Ticket>> LoginAsync(CallingInstance caller, LoginType type, ReadOnlyMemory<byte> pin, CancellationToken cancel) =>
+        LoginAsync(caller, type, pin, 0, cancel);
+
+    /// <summary>C_Login for a request with a number.</summary>
+    /// <param name="request">The number of the request in its instance. If a client does not get the answer, it repeats the request with
+    /// the same number. A wrong password is then counted only once.</param>
+    public async ValueTask<Outcome<Ticket>> LoginAsync(
+        CallingInstance caller,
+        LoginType type,
+        ReadOnlyMemory<byte> pin,
+        ulong request,
+        CancellationToken cancel
+    )
+    {
+        Outcome<Ticket> done = await _loginService.LoginAsync(caller, type, pin, request, cancel);
+        NoteLogin(caller, type, pin, done.Rv);
+        return done;
+    }
+
+    /// <summary>C_Login with CKU_CONTEXT_SPECIFIC, for the operation that was started in a session.</summary>
+    /// <param name="use">The use of the operation; null: the next single call (C_UnwrapKey and similar functions).</param>
+    /// <param name="key">The key of the operation.</param>
+    /// <param name="request">See <see cref="LoginAsync(Caller, LoginType, ReadOnlyMemory{byte}, ulong, CancellationToken)"/>.</param>
+    public async ValueTask<Outcome> ConfirmUseAsync(
+        CallingInstance caller,
+        SessionId session,
+        Use? use,
+        ObjectHandle key,
+        ReadOnlyMemory<byte> pin,
+        ulong request,
+        CancellationToken cancel
+    )
+    {
+        Outcome<Session> known = use is { } named && UseRules.Of(named) is null ? Refusals.UseUnknown : _sessions.Require(caller, session);
+        Outcome done = known.IsOk ? await _loginService.ConfirmAsync(caller, known.Value, use, key, pin, request, cancel) : known.WithoutValue();
+        NoteLogin(caller, LoginType.ContextSpecific, pin, done.Rv);
+        return done;
+    }
+
+    /// <summary>
+    /// Returns a challenge of 32 bytes that a user signs to log in. It accepts any name, so that it does not reveal which users exist.
+    /// </summary>
+    public Outcome<ReadOnlyMemory<byte>> BeginMfaLogin(CallingInstance caller, LoginType type, string name) => _loginService.BeginMfaLogin(caller, type, name);
+
+    /// <summary>Logs in with "user:password" and a signature over a challenge of this instance.</summary>
+    public async ValueTask<Outcome<Ticket>> LoginWithMfaAsync(
+        CallingInstance caller,
+        LoginType type,
+        ReadOnlyMemory<byte> pin,
+        ReadOnlyMemory<byte> challenge,
+        ReadOnlyMemory<byte> signature,
+        CancellationToken cancel
+    )
+    {
+        Outcome<Ticket> done = await _loginService.LoginWithMfaAsync(caller, type, pin, challenge, signature, cancel);
+        NoteLogin(caller, type, pin, done.Rv);
+        return done;
+    }
+
+    public Outcome Logout(CallingInstance caller)
+    {
+        AuditSubject who = caller.Subject;
+        Outcome done = _loginService.Logout(caller);
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = AuditOperation.Logout,
+                Subject = who,
+                Result = done.Rv,
+            }
+        );
+        return done;
+    }
+
+    public Outcome<Ticket> RenewTicket(CallingInstance caller) => _loginService.Renew(caller);
+
+    /// <summary>
+    /// Returns the cause to show for a refusal. If the refusal only says that nobody is logged in, this returns what ended the login.
+    /// </summary>
+    public Cause Explain(CallingInstance caller, Cause refusal) =>
+        refusal == Refusals.NotLoggedIn || refusal == Refusals.LoginEnded ? _logins.WhatEnded(caller) ?? refusal : refusal;
+
+    /// <summary>C_SetPIN. Changes the logged-in user's own password. Other logins of the user end. This login needs a new ticket.</summary>
+    public async ValueTask<Outcome> SetPinAsync(
+        CallingInstance caller,
+        SessionId session,
+        ReadOnlyMemory<byte> oldPin,
+        ReadOnlyMemory<byte> newPin,
+        CancellationToken cancel
+    )
+    {
+        AuditSubject who = caller.Subject;
+        Outcome done = session.IsReadWrite ? await _loginService.SetPinAsync(caller, oldPin, newPin, cancel) : Refusals.SessionReadOnly;
+        (string target, Role role) =
+            who.User.Length == 0 && UserNames.SplitPin(oldPin) is { IsOk: true } named && _users.NameForAudit(named.Value.Name, Role.CryptoUser) is { } known
+                ? (known, Role.CryptoUser)
+                : (who.User, who.Role);
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = AuditOperation.ChangePassword,
+                Subject = who,
+                Session = session,
+                TargetUser = target,
+                TargetRole = role,
+                Result = done.Rv,
+            }
+        );
+        return done;
+    }
+
+    internal IEnumerable<Counter> ReadCounters() =>
+        [
+            new Counter("strongroom_logins_total{result=\"ok\"}", (ulong)Interlocked.Read(ref _loginsDone)),
+            new Counter("strongroom_logins_total{result=\"refused\"}", (ulong)Interlocked.Read(ref _loginsRefused)),
+        ];
+
+    private Outcome Resume(CallingInstance caller, ReadOnlySpan<byte> ticket)
+    {
+        Outcome shown = _loginService.Show(caller, ticket);
+        _journal.Session(caller.Subject, AuditOperation.ResumeLogin, default, shown.Rv);
+        return shown;
+    }
+
+    private void NoteLogin(CallingInstance caller, LoginType type, ReadOnlyMemory<byte> pin, Rv result)
+    {
+        Interlocked.Increment(ref result == Rv.Ok ? ref _loginsDone : ref _loginsRefused);
+        Role role = type == LoginType.SecurityOfficer ? Role.Admin : Role.CryptoUser;
+        Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = UserNames.SplitPin(pin);
+        string? user = type == LoginType.ContextSpecific || !split.IsOk ? null : _users.NameForAudit(split.Value.Name, role);
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = AuditOperation.Login,
+                Subject = caller.Subject,
+                TargetUser = user,
+                TargetRole = user is null ? Role.None : role,
+                Result = result,
+            }
+        );
+    }
+}

@@ -1,0 +1,76 @@
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.Requests;
+
+// The cluster's certificate and its next TLS key.
+public sealed partial class MembershipRequests
+{
+    /// <summary>The certificate that all HSMs present to clients. Null in the same case in which <see cref="Members"/> is empty.</summary>
+    public ClusterCertificate? Certificate => _membership.Certificate;
+
+    /// <summary>The cluster's next TLS key, encrypted like <see cref="ClusterCertificate.SealedKey"/>; null if none was generated.</summary>
+    public ReadOnlyMemory<byte>? NextKey => _membership.NextKey?.SealedKey;
+
+    /// <summary>Stores a new key pair as the cluster's next TLS key, unless there is already one.</summary>
+    /// <returns>The stored key.</returns>
+    public async ValueTask<Outcome<ReadOnlyMemory<byte>>> KeepNextKeyAsync(Mandate mandate, ReadOnlyMemory<byte> drawn, CancellationToken cancel)
+    {
+        Outcome done = await _committer.TryAsync(
+            mandate,
+            _ =>
+                _membership.NextKey is null
+                    ? Proposal.Write(Outcome.Ok, Change.Put(NextKeyRecord.Path, new NextKeyRecord(drawn).Write()))
+                    : Proposal.Refuse(Outcome.Ok),
+            cancel
+        );
+        if (!done.IsOk)
+        {
+            return done.Cause;
+        }
+
+        return NextKey is { } kept ? kept : (Outcome<ReadOnlyMemory<byte>>)Refusals.HsmsChanged;
+    }
+
+    /// <summary>Replaces the certificate of all HSMs.</summary>
+    /// <param name="mandate">Permission for this change. Null while the cluster is being initialized and has no admin yet.</param>
+    /// <param name="certificate">PEM.</param>
+    /// <param name="customerCa">PEM of the CA that signed it.</param>
+    /// <param name="nextKey">The cluster's next key, if the certificate is for that key. It then replaces the present key.</param>
+    public async ValueTask<Outcome> ReplaceCertificateAsync(
+        Mandate? mandate,
+        string certificate,
+        string customerCa,
+        ReadOnlyMemory<byte>? nextKey,
+        CancellationToken cancel
+    ) =>
+        await _committer.TryAsync(
+            mandate ?? new Mandate(_ => _state.Users.IsActive ? Refusals.AdminsDecide : null),
+            _ =>
+            {
+                ClusterCertificate present = _membership.Certificate!;
+                if (nextKey is not { } next)
+                {
+                    return Proposal.Write(
+                        Outcome.Ok,
+                        Change.Put(CertificateRecord.Path, CertificateRecord.Write(present with { Certificate = certificate, CustomerCa = customerCa }))
+                    );
+                }
+
+                return _membership.NextKey is { } kept && kept.SealedKey.Span.SequenceEqual(next.Span)
+                    ? Proposal.Write(
+                        Outcome.Ok,
+                        [
+                            Change.Put(CertificateRecord.Path, CertificateRecord.Write(new ClusterCertificate(next, certificate, customerCa))),
+                            Change.Delete(NextKeyRecord.Path),
+                        ]
+                    )
+                    : Proposal.Refuse<Outcome>(Refusals.HsmsChanged);
+            },
+            cancel
+        );
+
+    // Deletes the next TLS key, because an HSM that left without being erased also knows it.
+    private Change[] DropNextKey() => _membership.NextKey is null ? [] : [Change.Delete(NextKeyRecord.Path)];
+}

@@ -1,0 +1,184 @@
+using System.Security.Cryptography;
+using Strongroom.Audit;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Store;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.Requests;
+
+/// <summary>
+/// The HSMs of the cluster, its certificate and its epoch keys. They are records in the store, so every HSM gets them. This class decides
+/// who can join. The caller must verify the identity of an HSM.
+/// </summary>
+public sealed partial class MembershipRequests
+{
+    /// <summary>Maximum number of HSMs of a cluster. This is CloudHSM's limit.</summary>
+    public const int MaxMembers = 28;
+
+    // For changes that an HSM makes to its own record, which need no permission.
+    private static readonly Mandate Nobody = new(_ => null);
+
+    private readonly ModuleOptions _options;
+    private readonly ClusterView _state;
+    private readonly MembershipView _membership;
+    private readonly Committer _committer;
+    private readonly AdminWords _words;
+    private readonly Journal _journal;
+
+    internal MembershipRequests(ModuleOptions options, ClusterView state, Committer committer, AdminWords adminWords, Journal journal)
+    {
+        _options = options;
+        _state = state;
+        _membership = state.Membership;
+        _committer = committer;
+        _words = adminWords;
+        _journal = journal;
+    }
+
+    /// <summary>Raised after the members or the certificate have changed, on the thread that applies commits.</summary>
+    public event Action Changed
+    {
+        add => _membership.Changed += value;
+        remove => _membership.Changed -= value;
+    }
+
+    /// <summary>
+    /// The cluster's HSMs, ordered by id. Empty for a store of the first release that its HSM has not opened with this version yet.
+    /// </summary>
+    public IReadOnlyList<Member> Members => [.. _membership.Members.Values.OrderBy(member => member.Hsm, StringComparer.Ordinal)];
+
+    /// <summary>
+    /// HSMs that were removed from the cluster without proof that they were erased, with the time of their removal. They may still have the
+    /// keys of that time.
+    /// </summary>
+    public IReadOnlyList<(string Hsm, DateTimeOffset At)> Unerased => [.. _membership.Unerased.Select(lost => (lost.Hsm, lost.At)).OrderBy(lost => lost.At)];
+
+    /// <summary>The newest record format that the cluster writes. All its HSMs can read it.</summary>
+    public int WrittenForm => _membership.WrittenForm;
+
+    /// <summary>Writes the first member and the cluster's certificate, if there are none.</summary>
+    public async ValueTask FoundAsync(Member first, ClusterCertificate certificate) =>
+        Require(
+            await _committer.CommitAsync(_ =>
+                _membership.Certificate is null
+                    ? Proposal.Write(
+                        true,
+                        [
+                            Change.Put(CertificateRecord.Path, CertificateRecord.Write(certificate)),
+                            .. _membership.Members.IsEmpty ? (Change[])[Put(first), .. RaiseForm([first])] : [],
+                        ]
+                    )
+                    : Proposal.Refuse(true)
+            )
+        );
+
+    /// <summary>Writes the present address of a member, and the newest record format that its program can read.</summary>
+    public async ValueTask MoveAsync(string hsm, string address, int port) =>
+        Require(
+            await _committer.CommitAsync(_ =>
+            {
+                if (!_membership.Members.TryGetValue(hsm, out Member? known))
+                {
+                    return Proposal.Refuse(true);
+                }
+
+                Member now = known with { Address = address, Port = port, RecordForm = Member.NewestForm };
+                Change[] changes = [.. known == now ? [] : (Change[])[Put(now)], .. RaiseForm([now, .. Others(hsm)])];
+                return changes.Length > 0 ? Proposal.Write(true, changes) : Proposal.Refuse(true);
+            })
+        );
+
+    /// <summary>
+    /// Admits an HSM. Admins must approve this, unless the setting auto-join is on. An HSM that is already a member can be admitted again,
+    /// so that an interrupted joining can continue.
+    /// </summary>
+    /// <param name="wanted">The HSM. Its identity must be verified.</param>
+    /// <param name="words">The admins' credentials.</param>
+    public async ValueTask<Outcome> AdmitAsync(Member wanted, IReadOnlyList<AdminWord> words, CancellationToken cancel)
+    {
+        string identity = Convert.ToHexStringLower(SHA256.HashData(wanted.IdentityKey.Span));
+        Outcome<Mandate> allowed = await PermitAsync(words, isSilent: true, $"admit {wanted.Hsm} with the identity {identity} to {_options.Cluster}", cancel);
+        Outcome done = !allowed.IsOk
+            ? allowed.Cause
+            : await DecideAsync(
+                allowed.Value,
+                _ =>
+                    Judge(wanted) is { } refusal ? Proposal.Refuse<Outcome>(refusal)
+                    : _membership.Members.ContainsKey(wanted.Hsm) ? Proposal.Refuse(Outcome.Ok)
+                    : Proposal.Write(Outcome.Ok, Put(wanted)),
+                cancel
+            );
+        await RecordAsync(AuditOperation.AdmitHsm, wanted.Hsm, words, done);
+        return done;
+    }
+
+    private Cause? Judge(Member wanted)
+    {
+        if (_membership.IsWithdrawn(wanted.IdentityKey))
+        {
+            return Refusals.HsmWithdrawn;
+        }
+
+        if (_membership.Members.TryGetValue(wanted.Hsm, out Member? known))
+        {
+            return known.IdentityKey.Span.SequenceEqual(wanted.IdentityKey.Span) && known.WrappingKey.Span.SequenceEqual(wanted.WrappingKey.Span)
+                ? null
+                : Refusals.HsmIdTaken;
+        }
+
+        return _membership.Members.Values.Any(other => other.IdentityKey.Span.SequenceEqual(wanted.IdentityKey.Span)) ? Refusals.HsmIdTaken
+            : _membership.Members.Count >= MaxMembers ? Refusals.TooManyHsms
+            : wanted.RecordForm < _membership.WrittenForm ? Refusals.HsmTooOld
+            : null;
+    }
+
+    // Reads the latest state before the decision. A refusal writes nothing, so the store would not notice that it is based on outdated
+    // data.
+    private async ValueTask<Outcome> DecideAsync(Mandate mandate, Func<ISealedView, Proposal<Outcome>> change, CancellationToken cancel) =>
+        await _committer.TryLookAsync(cancel) is { IsOk: false } away ? away : await _committer.TryAsync(mandate, change, cancel);
+
+    // Checks the admins' approvals. Needs none if they are optional and the setting auto-join is on.
+    private async ValueTask<Outcome<Mandate>> PermitAsync(IReadOnlyList<AdminWord> words, bool isSilent, string statement, CancellationToken cancel) =>
+        isSilent && words.Count == 0 && _state.Settings.AutoJoin
+            ? new Mandate(view =>
+            {
+                view.Version(ClusterSettings.Path);
+                return _state.Settings.AutoJoin ? null : Refusals.AdminsDecide;
+            })
+            : await _words.ProveAsync(words, statement, cancel);
+
+    private async ValueTask RecordAsync(AuditOperation operation, string hsm, IReadOnlyList<AdminWord> words, Outcome done)
+    {
+        string by = words.Count == 0 ? "auto-join" : _words.NamesForAudit(words);
+        await _journal.RecordAsync(operation, $"{hsm}, by {by}", done.Rv);
+    }
+
+    private IEnumerable<Member> Others(string hsm) => _membership.Members.Values.Where(member => member.Hsm != hsm);
+
+    // When all members can read a newer record format, the next commit states that it will be written from then on. HSMs with older
+    // programs are then refused.
+    private Change[] RaiseForm(IEnumerable<Member> members) =>
+        members.Min(member => member.RecordForm) is var common && common > _membership.WrittenForm
+            ? [Change.Put(FormRecord.Path, new FormRecord(common).Write())]
+            : [];
+
+    private static Change Put(Member member) => Change.Put(MemberRecord.PathOf(member.Hsm), MemberRecord.Write(member));
+
+    private static Change Put(EpochKey key, ulong sealedUnder) =>
+        Change.Put(EpochRecord.PathOf(key.Epoch), EpochRecord.Write(key)) with
+        {
+            Epoch = sealedUnder,
+        };
+
+    private static void Require(CommitResult<bool> result)
+    {
+        if (result.Status == ChangeStatus.Unknown)
+        {
+            throw new StoreException("the store did not confirm the change to the cluster's HSMs");
+        }
+    }
+}

@@ -1,0 +1,143 @@
+using Strongroom.Audit;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Mtls;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Users;
+
+namespace Strongroom.Hsm.Requests;
+
+/// <summary>
+/// Decides which clients may connect. If the cluster enforces mTLS, clients need a certificate from a CA that is registered as trust
+/// anchor. The listener checks the certificates and closes connections.
+/// </summary>
+public sealed class MtlsRequests
+{
+    /// <summary>Maximum number of bytes of a trust anchor's certificates.</summary>
+    public const int MaxAnchorLength = MtlsKeeper.MaxLength;
+
+    private readonly ClusterView _state;
+    private readonly Journal _journal;
+    private readonly Logins _logins;
+    private readonly QuorumGate _gate;
+    private readonly MtlsKeeper _mtls;
+
+    internal MtlsRequests(ClusterView state, Journal journal, Logins logins, QuorumGate gate, MtlsKeeper mtls)
+    {
+        _state = state;
+        _journal = journal;
+        _logins = logins;
+        _gate = gate;
+        _mtls = mtls;
+    }
+
+    /// <summary>Raised after every change of the trust anchors or of their enforcement, by any HSM. The handler must not block.</summary>
+    public event Action? Changed
+    {
+        add => _state.MtlsChanged += value;
+        remove => _state.MtlsChanged -= value;
+    }
+
+    /// <summary>The registered trust anchors, by reference. No login needed.</summary>
+    public IReadOnlyList<ClientTrustAnchor> Anchors => [.. _state.Anchors.Values.OrderBy(anchor => anchor.Reference)];
+
+    /// <summary>Whether there are registered trust anchors.</summary>
+    public bool HasAnchors => !_state.Anchors.IsEmpty;
+
+    /// <summary>Whether clients need a certificate.</summary>
+    public bool IsEnforced => _state.IsMtlsEnforced;
+
+    /// <summary>Returns whether clients need a certificate. For logged-in users.</summary>
+    public Outcome<bool> GetEnforcement(CallingInstance caller)
+    {
+        Outcome permitted = Permissions.Check(_logins.Current(caller), Permission.ReadMtlsEnforcement);
+        return permitted.IsOk ? _state.IsMtlsEnforced : permitted.Cause;
+    }
+
+    /// <summary>Registers a trust anchor.</summary>
+    /// <param name="read">Reads and checks its certificates. Called only if the caller may register them. PEM; issuing CA first, root
+    /// last.</param>
+    public async ValueTask<Outcome<ClientTrustAnchor>> RegisterAnchorAsync(CallingInstance caller, Func<Outcome<string>> read, CancellationToken cancel)
+    {
+        AuditSubject who = caller.Subject;
+        Outcome<ClientTrustAnchor> done = await _gate.RunAsync(caller, Permission.ChangeTrustAnchors, RegisterAsync);
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = AuditOperation.RegisterTrustAnchor,
+                Subject = who,
+                Detail = done.IsOk ? $"anchor {done.Value.Reference}" : null,
+                Result = done.Rv,
+            }
+        );
+        return done;
+
+        async ValueTask<Outcome<ClientTrustAnchor>> RegisterAsync(Mandate mandate)
+        {
+            Outcome<string> certificates = read();
+            return certificates.IsOk ? await _mtls.RegisterAsync(mandate, certificates.Value, cancel) : certificates.Cause;
+        }
+    }
+
+    /// <summary>Removes a trust anchor. Connections whose certificate depends on it end.</summary>
+    public async ValueTask<Outcome> DeregisterAnchorAsync(CallingInstance caller, int reference, CancellationToken cancel)
+    {
+        AuditSubject who = caller.Subject;
+        Outcome done = await _gate.RunAsync(caller, Permission.ChangeTrustAnchors, mandate => _mtls.DeregisterAsync(mandate, reference, cancel));
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = AuditOperation.DeregisterTrustAnchor,
+                Subject = who,
+                Detail = done.IsOk ? $"anchor {reference}" : null,
+                Result = done.Rv,
+            }
+        );
+        return done;
+    }
+
+    /// <summary>
+    /// Sets whether clients need a certificate. Connections without one then end. As in CloudHSM, only the user "admin" can do this, over a
+    /// connection with a client certificate.
+    /// </summary>
+    /// <param name="isEnforced">Whether clients need a certificate.</param>
+    /// <param name="shown">The trust anchor of the caller's certificate; null if the connection has none.</param>
+    public async ValueTask<Outcome> SetEnforcementAsync(CallingInstance caller, bool isEnforced, ClientTrustAnchor? shown, CancellationToken cancel)
+    {
+        AuditSubject who = caller.Subject;
+        Outcome done = await SetAsync();
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = AuditOperation.SetMtlsEnforcement,
+                Subject = who,
+                Detail = done.IsOk
+                    ? isEnforced
+                        ? "cluster"
+                        : "none"
+                    : null,
+                Result = done.Rv,
+            }
+        );
+        return done;
+
+        async ValueTask<Outcome> SetAsync()
+        {
+            Login? login = _logins.Current(caller);
+            Outcome permitted =
+                Permissions.CheckRole(login, Permission.SetMtlsEnforcement) is { IsOk: false } refusal ? refusal
+                : login!.Name != UserNames.FirstAdmin ? Refusals.MtlsByAdminOnly
+                : shown is null ? Refusals.MtlsOverMtlsOnly
+                : Outcome.Ok;
+            return permitted.IsOk
+                ? await _gate.RunAsync(caller, Permission.SetMtlsEnforcement, mandate => _mtls.EnforceAsync(mandate, isEnforced, shown!, cancel))
+                : permitted;
+        }
+    }
+}

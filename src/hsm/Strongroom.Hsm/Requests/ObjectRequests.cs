@@ -1,0 +1,189 @@
+using System.Diagnostics;
+using Strongroom.Audit;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Lifecycle;
+using Strongroom.Hsm.Lookup;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Operations;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Metrics;
+
+namespace Strongroom.Hsm.Requests;
+
+/// <summary>Objects and their attributes: keys, certificates and data.</summary>
+public sealed class ObjectRequests
+{
+    private readonly Journal _journal;
+    private readonly AuditedCreations _creations;
+    private readonly SessionTable _sessions;
+    private readonly ObjectKeeper _keeper;
+    private readonly KeyMaker _maker;
+    private readonly Finder _finder;
+    private readonly AttributeReader _reader;
+    private readonly KeySearch _search;
+    private readonly Latencies _finds = new(Buckets.OfOperations);
+
+    internal ObjectRequests(
+        Journal journal,
+        AuditedCreations creations,
+        SessionTable sessions,
+        ObjectKeeper keeper,
+        KeyMaker maker,
+        Finder finder,
+        AttributeReader reader,
+        KeySearch search
+    )
+    {
+        _journal = journal;
+        _creations = creations;
+        _sessions = sessions;
+        _keeper = keeper;
+        _maker = maker;
+        _finder = finder;
+        _reader = reader;
+        _search = search;
+    }
+
+    public ValueTask<Outcome<ObjectHandle>> CreateAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        RawAttribute[] template,
+        CancellationToken cancel
+    ) =>
+        _creations.MakeAsync(caller, session, AuditOperation.CreateObject, null, ObjectHandle.None, () =>
+            _maker.CreateAsync(caller, session, creation, template, cancel)
+        );
+
+    public ValueTask<Outcome<ObjectHandle>> CopyAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        ObjectHandle source,
+        RawAttribute[] template,
+        CancellationToken cancel
+    ) =>
+        _creations.MakeAsync(caller, session, AuditOperation.CopyObject, null, source, () =>
+            _maker.CopyAsync(caller, session, creation, source, template, cancel)
+        );
+
+    public async ValueTask<Outcome> DestroyAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        ObjectHandle handle,
+        CancellationToken cancel
+    )
+    {
+        AuditSubject who = caller.Subject;
+        Outcome<Session> known = _sessions.Require(caller, session);
+        Outcome done = known.IsOk ? await _keeper.DestroyAsync(caller, session, creation, handle, cancel) : known.WithoutValue();
+        AuditOperation operation = handle.IsSession ? AuditOperation.DestroySessionObject : AuditOperation.DestroyObject;
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = operation,
+                Subject = who,
+                Session = session,
+                Key = handle,
+                Result = done.Rv,
+            }
+        );
+        return done;
+    }
+
+    public Outcome<AttributeReading[]> GetAttributes(CallingInstance caller, SessionId session, ObjectHandle handle, ReadOnlySpan<AttributeType> types)
+    {
+        Outcome<Session> known = _sessions.Require(caller, session);
+        return known.IsOk ? _reader.Read(caller, handle, types) : known.Cause;
+    }
+
+    public ValueTask<Outcome> SetAttributesAsync(
+        CallingInstance caller,
+        SessionId session,
+        ObjectHandle handle,
+        RawAttribute[] template,
+        CancellationToken cancel
+    ) => SetAttributesAsync(caller, session, handle, template, 0, cancel);
+
+    /// <summary>Sets attributes, for a request with a number.</summary>
+    /// <param name="request">The number of the request in its instance. With it, a repeated request is recognised and not carried out
+    /// again. 0: it has none.</param>
+    public async ValueTask<Outcome> SetAttributesAsync(
+        CallingInstance caller,
+        SessionId session,
+        ObjectHandle handle,
+        RawAttribute[] template,
+        ulong request,
+        CancellationToken cancel
+    )
+    {
+        Outcome<Session> known = _sessions.Require(caller, session);
+        AuditSubject who = caller.Subject;
+        Outcome<Template> decoded = known.IsOk ? Template.Decode(template) : known.Cause;
+        Outcome done = decoded.IsOk
+            ? await _keeper.ChangeAsync(caller, session, request == 0 ? null : CreationNumber.OfChange(request), handle, decoded.Value, cancel)
+            : decoded.WithoutValue();
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = AuditOperation.ModifyObject,
+                Subject = who,
+                Session = session,
+                Key = handle,
+                Result = done.Rv,
+            }
+        );
+        return done;
+    }
+
+    /// <returns>The size in bytes.</returns>
+    public Outcome<ulong> GetSize(CallingInstance caller, SessionId session, ObjectHandle handle)
+    {
+        Outcome<Session> known = _sessions.Require(caller, session);
+        return known.IsOk ? _reader.SizeOf(caller, handle) : known.Cause;
+    }
+
+    /// <summary>Returns one page of the matching objects.</summary>
+    /// <param name="after"><see cref="ObjectHandle.None"/>, or the last handle of the previous page.</param>
+    /// <param name="limit">At most 4096.</param>
+    /// <param name="keyTypes">Only keys of these types are returned; null: all types.</param>
+    public Outcome<FindPage> Find(CallingInstance caller, SessionId session, RawAttribute[] template, ObjectHandle after, int limit, KeyType[]? keyTypes = null)
+    {
+        long began = Stopwatch.GetTimestamp();
+        Outcome<Session> known = _sessions.Require(caller, session);
+        Outcome<Template> query = known.IsOk ? Template.Decode(template) : known.Cause;
+        Outcome<FindPage> found = query.IsOk ? _finder.Find(caller, query.Value, after, limit, keyTypes) : query.Cause;
+        _finds.Observe(began);
+        return found;
+    }
+
+    /// <summary>Returns keys that match a query, with attributes.</summary>
+    /// <param name="query">A program in reverse Polish notation. Empty: all keys.</param>
+    /// <param name="after"><see cref="ObjectHandle.None"/>, or the last handle of the previous page.</param>
+    /// <param name="skip">Number of matches to skip.</param>
+    /// <param name="limit">At most 4096.</param>
+    /// <param name="count">Whether to count all matches.</param>
+    /// <param name="types">The attributes to read of each key.</param>
+    public Outcome<KeySearchPage> SearchKeys(
+        CallingInstance caller,
+        SessionId session,
+        ReadOnlySpan<QueryTerm> query,
+        ObjectHandle after,
+        int skip,
+        int limit,
+        bool count,
+        ReadOnlySpan<AttributeType> types
+    )
+    {
+        Outcome<Session> known = _sessions.Require(caller, session);
+        Outcome<KeyQuery> program = known.IsOk ? KeyQuery.Decode(query) : known.Cause;
+        return program.IsOk ? _search.Search(caller, program.Value, after, skip, limit, count, types) : program.Cause;
+    }
+
+    internal Histogram ReadLatencies() => _finds.Read("strongroom_find_seconds", "");
+}

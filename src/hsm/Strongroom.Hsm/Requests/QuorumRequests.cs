@@ -1,0 +1,295 @@
+using Strongroom.Audit;
+using Strongroom.Crypto;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Users;
+
+namespace Strongroom.Hsm.Requests;
+
+/// <summary>Approvals by several users (M of N).</summary>
+public sealed class QuorumRequests
+{
+    private readonly ModuleOptions _options;
+    private readonly ClusterView _state;
+    private readonly Journal _journal;
+    private readonly Logins _logins;
+    private readonly Accounts _accounts;
+    private readonly QuorumGate _gate;
+    private readonly KeyRing _ring;
+    private readonly QuorumTokens _tokens;
+    private readonly QuorumKeeper _quorum;
+
+    internal QuorumRequests(
+        ModuleOptions options,
+        ClusterView state,
+        Journal journal,
+        Logins logins,
+        Accounts accounts,
+        QuorumGate gate,
+        KeyRing ring,
+        QuorumTokens quorumTokens,
+        QuorumKeeper quorum
+    )
+    {
+        _options = options;
+        _state = state;
+        _journal = journal;
+        _logins = logins;
+        _accounts = accounts;
+        _gate = gate;
+        _ring = ring;
+        _tokens = quorumTokens;
+        _quorum = quorum;
+    }
+
+    /// <summary>How many approvals the admins' services need, and how long tokens are valid. No login needed.</summary>
+    public QuorumSettings Settings => _state.Quorum;
+
+    /// <summary>
+    /// Generates a token that is valid only in this login. An admin can have one for each service. For keys there can be any number.
+    /// </summary>
+    /// <param name="key">The key, for services that concern a key; else None.</param>
+    /// <returns>The approval data. Its SHA-256 is the token, which the approvers sign.</returns>
+    public Outcome<ReadOnlyMemory<byte>> GenerateToken(CallingInstance caller, QuorumService service, ObjectHandle key)
+    {
+        AuditSubject who = caller.Subject;
+        Outcome<ReadOnlyMemory<byte>> done = service switch
+        {
+            QuorumService.KeyUsage or QuorumService.KeyManagement => _ring.Approvable(key, caller) is { IsOk: true } found
+                ? _gate.Generate(caller, service, found.Value)
+                : _ring.Approvable(key, caller).Cause!,
+            QuorumService.User or QuorumService.Quorum or QuorumService.Cluster => _gate.Generate(caller, service, null),
+            _ => Refusals.QuorumServiceWrong,
+        };
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = AuditOperation.GetToken,
+                Subject = who,
+                Key = key,
+                Detail = service.ToString(),
+                Result = done.Rv,
+            }
+        );
+        return done;
+    }
+
+    /// <summary>Generates a token for one operation, which its approvers see before they sign.</summary>
+    /// <returns>The approval data: its SHA-256 is the token.</returns>
+    public Outcome<ReadOnlyMemory<byte>> GenerateToken(CallingInstance caller, NamedOperation operation)
+    {
+        AuditSubject who = caller.Subject;
+        Outcome<ReadOnlyMemory<byte>> done = operation.Operation switch
+        {
+            ApprovedOperation.CreateUser or ApprovedOperation.DeleteUser or ApprovedOperation.ChangePassword => UserNames.Normalize(operation.Target)
+                is { IsOk: true, Value: var name }
+                ? _gate.Generate(caller, QuorumService.User, null, operation with { Target = name })
+                : Refusals.UserNameInvalid,
+            ApprovedOperation.DeleteKeyOwner => operation.Target.Split(' ') is [var owner, var heir]
+            && UserNames.Normalize(owner).IsOk
+            && UserNames.Normalize(heir).IsOk
+                ? _gate.Generate(caller, QuorumService.User, null, NamedOperation.OnKeyOwner(owner, heir))
+                : Refusals.UserNameInvalid,
+            ApprovedOperation.EnrolKmsServer
+            or ApprovedOperation.WithdrawKmsServer
+            or ApprovedOperation.EnrolKeyPartner
+            or ApprovedOperation.WithdrawKeyPartner => Enrolments.IsName(operation.Target)
+                ? _gate.Generate(caller, QuorumService.Cluster, null, operation with { Role = Role.None })
+                : Refusals.KmsServerName,
+            _ => Refusals.QuorumServiceWrong,
+        };
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = AuditOperation.GetToken,
+                Subject = who,
+                Detail = done.IsOk ? $"{operation.Operation} {operation.Target}" : operation.Operation.ToString(),
+                Result = done.Rv,
+            }
+        );
+        return done;
+    }
+
+    /// <summary>Submits the approvers' signatures over a token. Once there are enough, this login may do the operation once.</summary>
+    public Outcome ApproveToken(CallingInstance caller, ReadOnlyMemory<byte> approvalData, IReadOnlyList<ApprovalSignature> signatures)
+    {
+        AuditSubject who = caller.Subject;
+        Outcome<IReadOnlyList<string>> done = _gate.Approve(caller, approvalData, signatures);
+        string? by = done.IsOk ? "by " + string.Join(", ", done.Value) : null;
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = AuditOperation.ApproveToken,
+                Subject = who,
+                Detail = by,
+                Result = done.Rv,
+            }
+        );
+        return done.WithoutValue();
+    }
+
+    /// <summary>Returns all valid tokens of this HSM.</summary>
+    public Outcome<IReadOnlyList<QuorumTokenInfo>> ListTokens(CallingInstance caller)
+    {
+        if (Permissions.Check(_logins.Current(caller), Permission.ListTokens) is { IsOk: false } refusal)
+        {
+            return refusal.Cause;
+        }
+
+        return _tokens
+            .List()
+            .Select(one => new QuorumTokenInfo(
+                one.Token.Login.Name,
+                one.Token.Login.Role,
+                one.Token.Service,
+                one.Token.Key,
+                RequiredFor(one.Token),
+                one.Signers,
+                one.Left
+            ))
+            .ToArray();
+    }
+
+    /// <summary>Deletes tokens. For admins.</summary>
+    /// <param name="all">True: the tokens of all users. False: only the admin's own.</param>
+    public Outcome DeleteTokens(CallingInstance caller, bool all)
+    {
+        AuditSubject who = caller.Subject;
+        Login? login = _logins.Current(caller);
+        Outcome permitted = Permissions.Check(login, Permission.DeleteTokens);
+        if (permitted.IsOk)
+        {
+            _tokens.Delete(all ? null : login!.User);
+        }
+
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = AuditOperation.DeleteToken,
+                Subject = who,
+                Detail = all ? "all" : "own",
+                Result = permitted.Rv,
+            }
+        );
+        return permitted;
+    }
+
+    /// <summary>Sets how many approvals a service of the admins needs; 1: none.</summary>
+    public async ValueTask<Outcome> SetValueAsync(CallingInstance caller, QuorumService service, int value, CancellationToken cancel)
+    {
+        AuditSubject who = caller.Subject;
+        Outcome done = await _gate.RunAsync(caller, Permission.SetQuorumValues, mandate => _quorum.SetValueAsync(mandate, service, value, cancel));
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = AuditOperation.SetQuorum,
+                Subject = who,
+                Detail = done.IsOk ? $"{service} {value}" : null,
+                Result = done.Rv,
+            }
+        );
+        return done;
+    }
+
+    /// <summary>Sets the time limits of quorum tokens; null means no change.</summary>
+    public async ValueTask<Outcome> SetTimeoutsAsync(CallingInstance caller, TimeSpan? generated, TimeSpan? approved, CancellationToken cancel)
+    {
+        AuditSubject who = caller.Subject;
+        Outcome done = await _gate.RunAsync(caller, Permission.SetQuorumTimeouts, mandate => _quorum.SetTimeoutsAsync(mandate, generated, approved, cancel));
+        string? detail = done.IsOk ? $"token timeouts {_state.Quorum.GeneratedFor.TotalSeconds} s, {_state.Quorum.ApprovedFor.TotalSeconds} s" : null;
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = AuditOperation.ChangeSetting,
+                Subject = who,
+                Detail = detail,
+                Result = done.Rv,
+            }
+        );
+        return done;
+    }
+
+    /// <summary>Starts the registration of a key for approvals.</summary>
+    /// <returns>32 bytes. The user signs their SHA-256.</returns>
+    public Outcome<ReadOnlyMemory<byte>> BeginKeyRegistration(CallingInstance caller)
+    {
+        Login? login = _logins.Current(caller);
+        Outcome permitted = Permissions.Check(login, Permission.RegisterQuorumKey);
+        return permitted.IsOk
+            ? (ReadOnlyMemory<byte>)caller.Challenges.Draw(ChallengePurpose.QuorumKey, UserRecord.PathOf(login!.Role, login.Name), _options.BootClock.Now)
+            : permitted.Cause;
+    }
+
+    /// <summary>Registers the user's own key for approvals.</summary>
+    /// <param name="key">SubjectPublicKeyInfo.</param>
+    /// <param name="challenge">From <see cref="BeginKeyRegistration"/>.</param>
+    /// <param name="signature">Over the SHA-256 of the challenge, by the new key.</param>
+    public async ValueTask<Outcome> RegisterKeyAsync(
+        CallingInstance caller,
+        ReadOnlyMemory<byte> key,
+        ReadOnlyMemory<byte> challenge,
+        ReadOnlyMemory<byte> signature,
+        CancellationToken cancel
+    )
+    {
+        AuditSubject who = caller.Subject;
+        Outcome done = await RegisterAsync();
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = AuditOperation.RegisterApprovalKey,
+                Subject = who,
+                TargetUser = who.User,
+                TargetRole = who.Role,
+                Result = done.Rv,
+            }
+        );
+        return done;
+
+        async ValueTask<Outcome> RegisterAsync()
+        {
+            Login? login = _logins.Current(caller);
+            if (Permissions.Check(login, Permission.RegisterQuorumKey) is { IsOk: false } refusal)
+            {
+                return refusal;
+            }
+
+            if (!SignerKey.IsOne(key))
+            {
+                return Refusals.TokenKeyWrong;
+            }
+
+            byte[] value = new byte[SignerKey.ValueSize];
+            Digest.Compute(DigestAlgorithm.Sha256, challenge.Span, value);
+            bool isLive = caller.Challenges.Take(
+                ChallengePurpose.QuorumKey,
+                UserRecord.PathOf(login!.Role, login.Name),
+                challenge.Span,
+                _options.BootClock.Now
+            );
+            return isLive && SignerKey.Verify(key, value, signature.Span)
+                ? await _accounts.RegisterQuorumKeyAsync(login, key, cancel)
+                : Refusals.ChallengeWrong;
+        }
+    }
+
+    private int RequiredFor(QuorumToken token)
+    {
+        HsmObject? key = null;
+        return token.Key != ObjectHandle.None && !_state.Objects.TryGet(token.Key, out key) ? 0 : _gate.Required(token.Service, key);
+    }
+}

@@ -1,0 +1,194 @@
+using System.Globalization;
+using Strongroom.Audit;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Users;
+
+namespace Strongroom.Hsm.Requests;
+
+/// <summary>The cluster's users: their passwords and second factors.</summary>
+public sealed class UserRequests
+{
+    private const int UsersPerPage = 256;
+
+    private readonly UserTable _users;
+    private readonly Journal _journal;
+    private readonly SessionTable _sessions;
+    private readonly Logins _logins;
+    private readonly LoginService _loginService;
+    private readonly Accounts _accounts;
+    private readonly QuorumGate _gate;
+
+    internal UserRequests(
+        ClusterView state,
+        Journal journal,
+        SessionTable sessions,
+        Logins logins,
+        LoginService loginService,
+        Accounts accounts,
+        QuorumGate gate
+    )
+    {
+        _users = state.Users;
+        _journal = journal;
+        _sessions = sessions;
+        _logins = logins;
+        _loginService = loginService;
+        _accounts = accounts;
+        _gate = gate;
+    }
+
+    /// <summary>Sets the first admin's password. This needs the one-time code that was shown when the cluster was created.</summary>
+    public async ValueTask<Outcome> ActivateAsync(CallingInstance caller, ReadOnlyMemory<byte> code, ReadOnlyMemory<byte> password, CancellationToken cancel) =>
+        NoteUser(caller, caller.Subject, AuditOperation.Activate, null, Role.None, await _accounts.ActivateAsync(code, password, cancel));
+
+    public async ValueTask<Outcome> CreateAsync(CallingInstance caller, string name, Role role, ReadOnlyMemory<byte> password, CancellationToken cancel)
+    {
+        AuditSubject who = caller.Subject;
+        Outcome done = await _gate.RunAsync(
+            caller,
+            Permission.CreateUsers,
+            mandate => _accounts.CreateAsync(mandate, name, role, password, cancel),
+            NamedOperation.OnUser(ApprovedOperation.CreateUser, name, role)
+        );
+        return NoteUser(caller, who, AuditOperation.CreateUser, _users.NameForAudit(name, role), role, done);
+    }
+
+    /// <summary>Deletes a user. Refused while the user owns keys, and for the last admin who could log in.</summary>
+    public async ValueTask<Outcome> DeleteAsync(CallingInstance caller, string name, Role role, CancellationToken cancel)
+    {
+        (AuditSubject who, string? known) = (caller.Subject, _users.NameForAudit(name, role));
+        Outcome done = await _gate.RunAsync(
+            caller,
+            Permission.DeleteUsers,
+            mandate => _accounts.DeleteAsync(mandate, name, role, cancel),
+            NamedOperation.OnUser(ApprovedOperation.DeleteUser, name, role)
+        );
+        return NoteUser(caller, who, AuditOperation.DeleteUser, known, role, done);
+    }
+
+    /// <summary>Deletes a crypto-user and gives its keys and other objects to another one.</summary>
+    /// <returns>How many objects the new owner got.</returns>
+    public async ValueTask<Outcome<int>> DeleteAsync(CallingInstance caller, string name, string newOwner, CancellationToken cancel)
+    {
+        (AuditSubject who, string? known, string? heir) = (
+            caller.Subject,
+            _users.NameForAudit(name, Role.CryptoUser),
+            _users.NameForAudit(newOwner, Role.CryptoUser)
+        );
+        Outcome<int> done = await _gate.RunAsync(
+            caller,
+            Permission.DeleteUsers,
+            mandate => _accounts.DeleteAsync(mandate, name, newOwner, cancel),
+            NamedOperation.OnKeyOwner(name, newOwner)
+        );
+        string detail = string.Create(CultureInfo.InvariantCulture, $"{(done.IsOk ? done.Value : 0)} objects to {heir}");
+        NoteUser(caller, who, AuditOperation.DeleteUser, known, Role.CryptoUser, done.WithoutValue(), done.IsOk ? detail : null);
+        return done;
+    }
+
+    /// <summary>Changes a password. For the user and for admins. Ends all logins of that user, including the caller's own, and unlocks the user.</summary>
+    public ValueTask<Outcome> ChangePasswordAsync(CallingInstance caller, string name, Role role, ReadOnlyMemory<byte> password, CancellationToken cancel) =>
+        ChangePasswordAsync(caller, name, role, password, KeyServices.None, cancel);
+
+    /// <summary>Changes a password, and ends the use of the user's public key for the named functions.</summary>
+    public async ValueTask<Outcome> ChangePasswordAsync(
+        CallingInstance caller,
+        string name,
+        Role role,
+        ReadOnlyMemory<byte> password,
+        KeyServices withdrawn,
+        CancellationToken cancel
+    )
+    {
+        (AuditSubject who, string? known) = (caller.Subject, _users.NameForAudit(name, role));
+        Login? login = _logins.Current(caller);
+        bool own = login is not null && login.Role == role && role != Role.Admin && string.Equals(login.Name, name, StringComparison.OrdinalIgnoreCase);
+        Outcome done = (
+            await _gate.RunAsync(
+                caller,
+                own ? Permission.ChangeOwnPassword : Permission.ChangePasswords,
+                mandate => _accounts.ChangePasswordAsync(mandate, name, role, password, withdrawn, keeps: null, cancel),
+                NamedOperation.OnUser(ApprovedOperation.ChangePassword, name, role)
+            )
+        ).WithoutValue();
+        return NoteUser(caller, who, AuditOperation.ChangePassword, known, role, done);
+    }
+
+    /// <summary>
+    /// C_InitPIN, for admins, with "user:password". Creates this crypto-user. If the user exists, sets this password and unlocks the user.
+    /// </summary>
+    public ValueTask<Outcome> InitPinAsync(CallingInstance caller, SessionId session, ReadOnlyMemory<byte> pin, CancellationToken cancel)
+    {
+        Outcome<Session> known = _sessions.Require(caller, session);
+        if (!known.IsOk)
+        {
+            return ValueTask.FromResult(known.WithoutValue());
+        }
+
+        // First check the caller, so that callers who are not admins learn nothing about the PIN.
+        Outcome permitted = Permissions.CheckRole(_logins.Current(caller), Permission.CreateUsers);
+        Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = UserNames.SplitPin(pin);
+        return !permitted.IsOk ? ValueTask.FromResult(permitted)
+            : !split.IsOk ? ValueTask.FromResult((Outcome)Refusals.NewPinForm)
+            : _users.Find(Role.CryptoUser, split.Value.Name) is null ? CreateAsync(caller, split.Value.Name, Role.CryptoUser, split.Value.Password, cancel)
+            : ChangePasswordAsync(caller, split.Value.Name, Role.CryptoUser, split.Value.Password, cancel);
+    }
+
+    /// <summary>Returns a challenge of 32 bytes that a user signs to register a key as second factor. For the user and for admins.</summary>
+    public Outcome<ReadOnlyMemory<byte>> BeginMfaRegistration(CallingInstance caller, string name, Role role) =>
+        _loginService.BeginMfaRegistration(caller, name, role);
+
+    /// <summary>
+    /// Turns a user's second factor on or off. For the user and for admins. All logins of the user end, except for the caller's own.
+    /// </summary>
+    public async ValueTask<Outcome> ChangeMfaAsync(CallingInstance caller, string name, Role role, MfaChange change, CancellationToken cancel)
+    {
+        (AuditSubject who, string? known) = (caller.Subject, _users.NameForAudit(name, role));
+        return NoteUser(caller, who, AuditOperation.ChangeMfa, known, role, await _loginService.ChangeMfaAsync(caller, name, role, change, cancel));
+    }
+
+    /// <summary>Returns a page of the users, ordered by name and role.</summary>
+    /// <param name="after">Empty, or the last name of the previous page. A page always contains all users with the same name.</param>
+    public UserPage List(string after)
+    {
+        List<UserSummary> users =
+        [
+            .. _users
+                .All.Where(user => string.CompareOrdinal(user.Name, after) > 0)
+                .OrderBy(user => user.Name, StringComparer.Ordinal)
+                .ThenBy(user => user.Role)
+                .Select(user => new UserSummary(user.Name, user.Role, user.Locked, user.MultiFactor, user.Approves)),
+        ];
+        int count = Math.Min(users.Count, UsersPerPage);
+        while (count < users.Count && count > 1 && users[count].Name == users[count - 1].Name)
+        {
+            count--;
+        }
+
+        return new UserPage(users.GetRange(0, count), count < users.Count);
+    }
+
+    private Outcome NoteUser(CallingInstance caller, AuditSubject who, AuditOperation operation, string? user, Role role, Outcome done, string? detail = null)
+    {
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = operation,
+                Subject = who,
+                TargetUser = user,
+                TargetRole = user is null ? Role.None : role,
+                Detail = detail,
+                Result = done.Rv,
+            }
+        );
+        return done;
+    }
+}

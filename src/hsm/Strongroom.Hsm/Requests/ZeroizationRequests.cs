@@ -1,0 +1,83 @@
+using Strongroom.Audit;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.Requests;
+
+/// <summary>Decides whether an admin may zeroize this HSM. The HSM's process then destroys the keys.</summary>
+public sealed class ZeroizationRequests
+{
+    private readonly ModuleOptions _options;
+    private readonly Committer _committer;
+    private readonly Journal _journal;
+    private readonly QuorumGate _gate;
+    private readonly MembershipRequests _membership;
+
+    internal ZeroizationRequests(ModuleOptions options, Committer committer, Journal journal, QuorumGate gate, MembershipRequests membership) =>
+        (_options, _committer, _journal, _gate, _membership) = (options, committer, journal, gate, membership);
+
+    /// <summary>Checks the caller's role and approvals, zeroizes the HSM if another HSM keeps the cluster's keys, and logs the result.</summary>
+    /// <param name="caller">The caller of the request.</param>
+    /// <param name="hsm">The id of this HSM, to confirm it.</param>
+    /// <param name="zeroize">Runs only for a permitted caller. It must call <see cref="ConfirmAsync"/> before it destroys anything.</param>
+    public async ValueTask<Outcome<T>> RunAsync<T>(CallingInstance caller, string hsm, Func<Mandate, Task<Outcome<T>>> zeroize)
+    {
+        AuditSubject who = caller.Subject;
+        Outcome<T> done = await _gate.RunAsync<T>(caller, Permission.ZeroizeHsm, async mandate =>
+            hsm == _options.Hsm ? await zeroize(mandate) : Refusals.AnotherHsm
+        );
+        if (!done.IsOk)
+        {
+            Record(caller, who, done.WithoutValue());
+        }
+
+        return done;
+    }
+
+    /// <summary>Makes the final decision. If the result is OK, its event is durable in the audit log, and the keys must be destroyed.</summary>
+    /// <param name="caller">The caller of the request.</param>
+    /// <param name="mandate">The permission from <see cref="RunAsync"/>.</param>
+    /// <param name="left">The result of the check that another HSM has the keys. If it is OK, no other HSM relies on this one any more.</param>
+    public async ValueTask<Outcome> ConfirmAsync(CallingInstance caller, Mandate mandate, Outcome left)
+    {
+        if (!left.IsOk)
+        {
+            return left.Cause == Refusals.LastHsm || left.Cause == Refusals.LastHolder || left.Cause == Refusals.NoHsmAnswers
+                ? Refusals.LastHsmNotZeroized
+                : left;
+        }
+
+        // The admin or an approver may have been deleted while the other HSMs were asked. So one transaction checks everything again.
+        AuditSubject who = caller.Subject;
+        Outcome done = await _committer.TryLookAsync(CancellationToken.None);
+        done = done.IsOk ? await _committer.TryAsync(mandate, RefuseIfLast, CancellationToken.None) : done;
+        if (!done.IsOk)
+        {
+            _ = await _membership.StayAsync(CancellationToken.None);
+            return done;
+        }
+
+        Record(caller, who, done);
+        await _journal.SettleAsync(caller);
+        return done;
+    }
+
+    private Proposal<Outcome> RefuseIfLast(ISealedView view) =>
+        _membership.JudgeLeaving(view, _options.Hsm) is null ? Proposal.Refuse(Outcome.Ok) : Proposal.Refuse<Outcome>(Refusals.LastHsmNotZeroized);
+
+    private void Record(CallingInstance caller, AuditSubject who, Outcome done) =>
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = AuditOperation.EraseHsm,
+                Subject = who,
+                Detail = $"request to zeroize {_options.Hsm}",
+                Result = done.Rv,
+            }
+        );
+}

@@ -1,0 +1,70 @@
+using System.Globalization;
+using System.Text;
+using Strongroom.HsmHost.State;
+
+namespace Strongroom.HsmHost.Backups;
+
+/// <summary>
+/// The first line of a backup, which people and programs can read: <c>strongroom-backup FORM CLUSTER HSM MODE ROOT-OF-TRUST TIME</c>.
+/// Everything after it is encrypted. The line is authenticated together with the encrypted data.
+/// </summary>
+/// <param name="Cluster">The cluster's id.</param>
+/// <param name="Hsm">The id of the HSM that made the backup. Only its root of trust can open the backup.</param>
+/// <param name="Mode">The cluster's mode: FIPS or NON_FIPS.</param>
+/// <param name="RootOfTrust">The backup's root of trust: "file", "passphrase" or "shares".</param>
+/// <param name="Made">When the backup was made, in UTC.</param>
+internal sealed record BackupHeader(string Cluster, string Hsm, string Mode, string RootOfTrust, DateTimeOffset Made)
+{
+    /// <summary>The maximum length of the line in bytes.</summary>
+    public const int Longest = 256;
+
+    private const string Name = "strongroom-backup";
+    private const int FirstForm = 1,
+        FormWithTokenKeys = 2,
+        FormWithKms = 3;
+    private const string Time = "yyyy-MM-ddTHH:mm:ssZ";
+
+    /// <summary>
+    /// Whether the backup has an item for the keys of the KMS's token epochs. If so, it has format 2 or later, otherwise format 1.
+    /// </summary>
+    public bool HasTokenKeys { get; init; }
+
+    /// <summary>
+    /// Whether the backup also contains the records and files of the KMS. If so, it has format 3, in which the item for token keys may be
+    /// empty.
+    /// </summary>
+    public bool HasKms { get; init; }
+
+    private int Form =>
+        HasKms ? FormWithKms
+        : HasTokenKeys ? FormWithTokenKeys
+        : FirstForm;
+
+    /// <summary>Reads the line, which must be given without its line feed.</summary>
+    /// <exception cref="StateException">The line is not such a header.</exception>
+    public static BackupHeader Parse(ReadOnlySpan<byte> line, string path)
+    {
+        var words = Encoding.ASCII.GetString(line).Split(' ');
+        return words switch
+        {
+            [Name, not ("1" or "2" or "3"), ..] => throw new StateException($"{path} is a backup of format {words[1]}, which this program does not know"),
+            [Name, var form, var cluster, var hsm, "FIPS" or "NON_FIPS", "file" or "passphrase" or "shares", var made]
+                when DateTimeOffset.TryParseExact(made, Time, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) => new(
+                cluster,
+                hsm,
+                words[4],
+                words[5],
+                time
+            )
+            {
+                HasTokenKeys = form != "1",
+                HasKms = form == "3",
+            },
+            _ => throw new StateException($"{path} is not a backup of Strongroom"),
+        };
+    }
+
+    /// <summary>Returns the line with its line feed.</summary>
+    public byte[] Encode() =>
+        Encoding.ASCII.GetBytes($"{Name} {Form} {Cluster} {Hsm} {Mode} {RootOfTrust} {Made.UtcDateTime.ToString(Time, CultureInfo.InvariantCulture)}\n");
+}

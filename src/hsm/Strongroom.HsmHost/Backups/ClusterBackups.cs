@@ -1,0 +1,183 @@
+using Strongroom.Audit;
+using Strongroom.Hsm.Cluster;
+using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.Lifecycle;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.Store;
+using Strongroom.Store.Backups;
+
+namespace Strongroom.HsmHost.Backups;
+
+/// <summary>Writes the backup file of a cluster, and restores a blank HSM from one. The caller must check that this is allowed.</summary>
+internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> trust, TimeProvider clock)
+{
+    private const int Attempts = 3;
+
+    // An empty file, whose modification time is the time of the last backup.
+    private const string LastItem = "last-backup";
+
+    private long _copied;
+
+    /// <summary>How many records the running or last backup has copied.</summary>
+    public ulong Copied => (ulong)Interlocked.Read(ref _copied);
+
+    /// <summary>Returns when this HSM made its last backup. If it has not made any, returns when the HSM was created.</summary>
+    public static DateTimeOffset LastMade(StateDirectory state) =>
+        File.GetLastWriteTimeUtc(state.File(state.Has(LastItem) ? LastItem : StateDirectory.HsmFileName));
+
+    /// <summary>Writes a backup, encrypted under this HSM's root of trust, and verifies it by reading it again.</summary>
+    /// <param name="root">The root key of this HSM.</param>
+    /// <param name="cluster">The cluster, which keeps serving.</param>
+    /// <param name="path">The path of the backup.</param>
+    /// <param name="kms">The KMS to include in the backup. Null: none.</param>
+    /// <returns>The state of the copied store, and the number of the KMS's records.</returns>
+    public async Task<(BackedUpStore Cluster, ulong KmsRecords)> WriteAsync(
+        RootKey root,
+        OpenCluster cluster,
+        string path,
+        KmsSource? kms,
+        CancellationToken cancel
+    )
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                var made = await TryWriteAsync(root, cluster, path, kms, cancel);
+                NoteTime();
+                return made;
+            }
+            catch (Exception e) when (attempt < Attempts && e is StoreException or StateException { InnerException: StoreException })
+            {
+                // The copied revision was compacted, because much was written in the meantime. Try again.
+            }
+        }
+    }
+
+    /// <summary>Restores the cluster's keys and its store from a backup.</summary>
+    /// <param name="path">The path of the backup.</param>
+    /// <param name="passphrase">The passphrase or the combined shares of the HSM that made the backup. Empty if its root of trust was a file.</param>
+    /// <param name="rootKeyFile">A copy of that HSM's root.key. Empty if its root of trust was a passphrase.</param>
+    /// <param name="kms">Where to restore the KMS. Null: do not restore it.</param>
+    /// <param name="root">The root key of this HSM.</param>
+    /// <param name="identity">The identity of this HSM.</param>
+    /// <returns>The restored store. Null if the passphrase or key file is wrong.</returns>
+    public async Task<BackedUpStore?> RestoreAsync(
+        string path,
+        ReadOnlyMemory<byte> passphrase,
+        string rootKeyFile,
+        KmsTarget? kms,
+        RootKey root,
+        HardwareIdentity identity,
+        CancellationToken cancel
+    )
+    {
+        using var reader = BackupReader.Open(path);
+        using var theirs = await RootOfTrust.OpenElsewhereAsync(reader.Header.RootOfTrust, reader.Opener, reader.Header.Hsm, passphrase, rootKeyFile, cancel);
+        using var seal = theirs is null ? null : reader.TryOpen(theirs);
+        if (seal is null)
+        {
+            return null;
+        }
+
+        if (kms is not null)
+        {
+            await kms.PrepareAsync(cancel);
+        }
+
+        ClusterIdentity.Discard(state);
+        state.WriteText(ClusterIdentity.RestoredItem, path); // Write this first. Otherwise an interrupted restore would look like a damaged cluster.
+        var cluster = new StoreClusterId(reader.Header.Cluster);
+        using var taken = ClusterIdentity.Import(state, root, identity, cluster, item => reader.Item(seal, item), clock.GetUtcNow());
+        if (reader.Header.HasTokenKeys)
+        {
+            using var tokenKeys = reader.Item(seal, BackupReader.TokenKeys);
+            if (tokenKeys.Length > 0)
+            {
+                new TokenKeyItem(state, root).Write(tokenKeys.Span);
+            }
+        }
+
+        var whole = await StoreCopy.VerifyAsync(reader.ReadAsync(seal, BackupSeal.Page, cancel), taken.Keys, cancel);
+        await OpenCluster.FillAsync(state, root, cluster, reader.ReadAsync(seal, BackupSeal.Page, cancel), whole.Position.Epoch, cancel);
+        if (kms is not null)
+        {
+            await kms.TakeAsync(reader, seal, cancel);
+        }
+
+        state.WriteText(ClusterIdentity.RestoredItem, $"backup by {reader.Header.Hsm} of {reader.Header.Made:u}, {whole.Records} records at {whole.Position}");
+        taken.Complete();
+        return whole;
+    }
+
+    private void NoteTime()
+    {
+        try
+        {
+            state.WriteText(LastItem, "");
+        }
+        catch (IOException)
+        {
+            // The backup itself is safe on another disk. The only effect is that the warning about an old backup comes too early.
+        }
+    }
+
+    private async Task<(BackedUpStore Cluster, ulong KmsRecords)> TryWriteAsync(
+        RootKey root,
+        OpenCluster cluster,
+        string path,
+        KmsSource? kms,
+        CancellationToken cancel
+    )
+    {
+        var mode = cluster.Module.Mode == ClusterMode.Fips ? "FIPS" : "NON_FIPS";
+        var tokenKeyItem = new TokenKeyItem(state, root);
+        using var tokenKeys = tokenKeyItem.Read();
+        var (openedBy, opener) = trust().Opener();
+        var header = new BackupHeader(cluster.Identity.Cluster.Value, state.Hsm.Hsm, mode, openedBy, clock.GetUtcNow())
+        {
+            HasTokenKeys = tokenKeys is not null || kms is { HasKms: true },
+            HasKms = kms is { HasKms: true },
+        };
+        using var seal = BackupSeal.Draw(root, header, opener, out var sealedKey);
+        using var writer = new BackupWriter(path, header, opener, sealedKey, seal);
+        ClusterIdentity.Export(state, root, writer.WriteItem);
+        if (header.HasTokenKeys)
+        {
+            writer.WriteItem(BackupReader.TokenKeys, tokenKeys is null ? [] : tokenKeys.Span);
+        }
+
+        // Copy the KMS before the cluster, so that the cluster's copy contains every token epoch that the KMS's records need.
+        if (kms is not null)
+        {
+            await kms.WriteAsync(writer, cancel);
+        }
+
+        await cluster.CopyAsync(
+            page =>
+            {
+                writer.WriteRecords(page, BackupSeal.Page);
+                Interlocked.Exchange(ref _copied, (long)writer.Records);
+                return Task.CompletedTask;
+            },
+            cancel
+        );
+        using var tokenKeysNow = tokenKeyItem.Read();
+        if (tokenKeysNow is not null && (tokenKeys is null || !tokenKeysNow.Span.SequenceEqual(tokenKeys.Span)))
+        {
+            throw new StoreException("an epoch of the KMS's tokens began or ended during the backup");
+        }
+
+        var draft = writer.Finish();
+
+        // Verify the file. This uses only the file itself and the root of trust.
+        using var reader = BackupReader.Open(draft);
+        using var again = reader.TryOpen(root) ?? throw new StateException($"{draft} can't be read back after it was written");
+        using var keys = EpochKeyItem.Read(reader.Item(again, BackupReader.ClusterKey), cluster.Identity.Cluster, draft);
+        var made = await StoreCopy.VerifyAsync(reader.ReadAsync(again, BackupSeal.Page, cancel), keys, cancel);
+        var kmsRecords = kms is not { HasKms: true } ? 0 : await KmsSource.VerifyAsync(reader, again, cluster.Module, cancel);
+        writer.Keep();
+        return (made, kmsRecords);
+    }
+}

@@ -1,0 +1,82 @@
+using System.Security.Cryptography;
+using Strongroom.Hsm;
+using Strongroom.HsmHost.Lifecycle;
+using Strongroom.HsmHost.State;
+using Strongroom.Store;
+using Strongroom.Store.Backups;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Backups;
+
+/// <summary>
+/// The KMS that is included in a backup of the cluster. Its keys are in this cluster. The KMS keeps serving during the backup.
+/// </summary>
+/// <param name="Location">The location of the KMS's records, in the same format as a store in hsm.json. Empty if the backup gets only files.</param>
+/// <param name="Files">The other files of the KMS, and the deployment's settings.</param>
+internal sealed record KmsSource(string Location, WireBackupFile[] Files)
+{
+    /// <summary>Whether the backup contains a KMS, and not only settings.</summary>
+    public bool HasKms => Location.Length > 0;
+
+    /// <exception cref="StateException">A file or the records can't be read.</exception>
+    public async Task WriteAsync(BackupWriter writer, CancellationToken cancel)
+    {
+        // Copy the files before the records. An anchor that is older than the records is accepted, because a crash can also cause this. An anchor that is newer
+        // than the records would cause them to be refused.
+        foreach (var file in Files)
+        {
+            var content = await File.ReadAllBytesAsync(file.Path, cancel);
+            writer.WriteFile(file.Name, content);
+            CryptographicOperations.ZeroMemory(content);
+        }
+
+        if (!HasKms)
+        {
+            return;
+        }
+
+        try
+        {
+            var place = new StoreLocation(Location);
+            if (!await place.ExistsAsync(cancel))
+            {
+                // A KMS without these files has not started to serve yet.
+                if (Files.Any(file => Path.GetFileName(file.Name) is "anchor" or "had-records.json"))
+                {
+                    throw new StateException($"the KMS's records are missing from {place.Name}");
+                }
+
+                return;
+            }
+
+            await using var store = await place.OpenAsync(cancel);
+            await StoreCopy.ReadAsync(store, page => Task.Run(() => writer.WriteRecords(page, BackupSeal.KmsPage), cancel), cancel);
+        }
+        catch (StoreException failed)
+        {
+            throw new StateException($"the KMS's records can't be copied: {failed.Message}", failed);
+        }
+    }
+
+    /// <summary>Decrypts every record of the KMS in the complete file, to verify it.</summary>
+    /// <returns>The number of records.</returns>
+    /// <exception cref="StateException">The KMS did not write these records.</exception>
+    public static async Task<ulong> VerifyAsync(BackupReader reader, BackupSeal seal, Module module, CancellationToken cancel)
+    {
+        using var keys = module.KeyTokens.OwnRecordKeys();
+        if (keys is null || !await reader.ReadAsync(seal, BackupSeal.KmsPage, cancel).AnyAsync(cancel))
+        {
+            return 0;
+        }
+
+        try
+        {
+            return (await StoreCopy.VerifyAsync(reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), keys, cancel)).Records;
+        }
+        catch (StoreException damaged)
+        {
+            // Leave out the inner exception: a StoreException there would mean that the copy can be tried again.
+            throw new StateException($"the KMS's records are damaged: {damaged.Message}");
+        }
+    }
+}

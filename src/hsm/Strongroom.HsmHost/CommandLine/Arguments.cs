@@ -1,0 +1,94 @@
+namespace Strongroom.HsmHost.CommandLine;
+
+/// <summary>A command of strongroom-hsm and its options. Each command accepts only its own options.</summary>
+internal sealed class Arguments
+{
+    private static readonly Dictionary<string, string[]> Values = new()
+    {
+        ["run"] = ["--state"],
+        ["create"] = ["--state", "--hsm", "--address", "--store", "--root-of-trust"],
+        ["unseal"] = ["--state"],
+        ["restore"] = ["--state", "--backup"],
+        ["create-shares"] = ["--out", "--holders", "--threshold"],
+        ["set-root-of-trust"] = ["--state"],
+        ["zeroize"] = ["--state", "--hsm"],
+        ["help"] = [],
+    };
+
+    private static readonly Dictionary<string, string[]> Optional = new()
+    {
+        ["create"] = ["--zone", "--share-set", "--tpm", "--pcrs", "--like", "--fips-module", "--fips-config", "--fips-certificate", "--fips-like"],
+        ["set-root-of-trust"] = ["--root-of-trust", "--share-set", "--tpm", "--pcrs"],
+        ["zeroize"] = ["--reason"],
+        ["restore"] = ["--root-key", "--kms-store", "--kms-files"],
+    };
+
+    private static readonly Dictionary<string, string[]> Switches = new()
+    {
+        ["run"] = ["--exit-with-parent"],
+        ["create"] = ["--passphrase-stdin", "--store-exists"],
+        ["unseal"] = ["--passphrase-stdin", "--shares", "--siblings", "--unattended"],
+        ["set-root-of-trust"] = ["--passphrase-stdin", "--shares"],
+        ["restore"] = ["--passphrase-stdin"],
+    };
+
+    private readonly Dictionary<string, string> _values = [];
+    private readonly HashSet<string> _switches = [];
+
+    private Arguments(string verb) => Verb = verb;
+
+    /// <summary>The command, for example run or create.</summary>
+    public string Verb { get; }
+
+    /// <summary>Reads a command line. The default command is "run".</summary>
+    /// <exception cref="UsageException">A command or option is unknown, missing or given twice.</exception>
+    public static Arguments Parse(string[] arguments)
+    {
+        var hasVerb = arguments.Length > 0 && !arguments[0].StartsWith('-');
+        var verb =
+            arguments is ["--help"] or ["-h"] ? "help"
+            : hasVerb ? arguments[0]
+            : "run";
+        if (!Values.TryGetValue(verb, out var values))
+        {
+            throw new UsageException($"there is no command {verb}");
+        }
+
+        var parsed = new Arguments(verb);
+        for (var i = hasVerb || verb == "help" ? 1 : 0; i < arguments.Length; i++)
+        {
+            var option = arguments[i];
+            if (Switches.GetValueOrDefault(verb, []).Contains(option))
+            {
+                parsed._switches.Add(option);
+            }
+            else if (!values.Contains(option) && !Optional.GetValueOrDefault(verb, []).Contains(option))
+            {
+                throw new UsageException($"{verb} has no option {option}");
+            }
+            else if (i + 1 == arguments.Length || !parsed._values.TryAdd(option, arguments[++i]))
+            {
+                throw new UsageException($"{option} needs one value, once");
+            }
+        }
+
+        foreach (var option in values)
+        {
+            if (!parsed._values.ContainsKey(option))
+            {
+                throw new UsageException($"{verb} needs {option}");
+            }
+        }
+
+        return parsed;
+    }
+
+    /// <summary>Returns the value of an option.</summary>
+    public string this[string option] => _values[option];
+
+    /// <summary>Returns the value of an optional option, or null if it was not given.</summary>
+    public string? Find(string option) => _values.GetValueOrDefault(option);
+
+    /// <summary>Whether a switch was given.</summary>
+    public bool Has(string name) => _switches.Contains(name);
+}

@@ -1,0 +1,147 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using Strongroom.Crypto;
+using Strongroom.HsmHost.Backups;
+using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.Lifecycle;
+using Strongroom.HsmHost.Start;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.HsmHost.Trust.Shares;
+using Strongroom.HsmHost.Trust.Tpm;
+using Strongroom.Store;
+
+namespace Strongroom.HsmHost.CommandLine;
+
+/// <summary>strongroom-hsm create: creates the state directory of a new HSM, with its root of trust and hardware identity.</summary>
+internal static class CreateCommand
+{
+    public static async Task<int> RunAsync(Arguments arguments)
+    {
+        ClosedStart.Require();
+        var fips = ReadFips(arguments);
+        fips?.Load();
+        SecretArena.Initialize();
+        SelfTests.Run();
+        var like = arguments.Find("--like") is { } other ? Like(other) : null;
+        var choice = ReadChoice(arguments, default, like);
+        var path = Path.GetFullPath(arguments["--state"]);
+        var hsm = new HsmFile(
+            arguments["--hsm"],
+            arguments["--address"],
+            choice.Kind,
+            arguments["--store"] is var store && store.Contains("://", StringComparison.Ordinal) ? store : Path.GetFullPath(store)
+        )
+        {
+            Zone = arguments.Find("--zone") ?? "a",
+            Fips = fips,
+        };
+
+        // Check this for a new cluster too, so that nothing is created if etcd can't be reached.
+        if (!await new StoreLocation(hsm.Store).ExistsAsync(CancellationToken.None) && arguments.Has("--store-exists"))
+        {
+            throw new StoreException($"There is no cluster at {new StoreLocation(hsm.Store).Name}. Check the cluster's id and the addresses of etcd.");
+        }
+
+        var passphrase = choice.Kind.HasPassphrase() ? PassphraseInput.ReadNew(hsm.Hsm, arguments.Has("--passphrase-stdin")) : default;
+        try
+        {
+            // Without a TPM, the new HSM does nothing until somebody has unsealed it. That shows that its passphrase or shares work.
+            if (choice.Kind.HasTpm() && choice.NeedsProofOfShares(like, arePresentSharesGiven: false))
+            {
+                RequireRecoveryShares(choice.Set!, hsm.Hsm, arguments.Has("--passphrase-stdin"));
+            }
+
+            using var state = StateDirectory.Create(path, hsm);
+            using var root = await RootOfTrust.CreateAsync(choice, path, hsm.Hsm, passphrase, CancellationToken.None);
+            using var identity = CreateIdentity(state, root);
+            if (choice.Set is not null)
+            {
+                await Console.Error.WriteLineAsync($"the root of trust of {hsm.Hsm} is {choice}");
+            }
+
+            if (RootOfTrust.Of(choice.Kind, path, hsm.Hsm).Banner is { } banner)
+            {
+                await Console.Error.WriteLineAsync(banner);
+            }
+
+            return 0;
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(passphrase.Span);
+        }
+    }
+
+    /// <summary>Reads the options that describe a root of trust.</summary>
+    /// <param name="arguments">The command line.</param>
+    /// <param name="usual">The type if --root-of-trust is not given.</param>
+    /// <param name="existing">Supplies the other options that are not given.</param>
+    public static RootChoice ReadChoice(Arguments arguments, RootOfTrustKind usual, RootFile? existing) =>
+        RootChoice.Of(
+            arguments.Find("--root-of-trust") is { } name
+                ? RootOfTrustKinds.Find(name) ?? throw new UsageException($"{name} is not a root of trust: {RootOfTrustKinds.Names}")
+                : usual,
+            arguments.Find("--share-set") is { } set ? ShareSet.Read(set) : null,
+            arguments.Find("--tpm"),
+            arguments.Find("--pcrs"),
+            existing
+        );
+
+    private static void RequireRecoveryShares(ShareSet set, string hsm, bool fromPipe)
+    {
+        Console.Error.WriteLine($"Only the recovery shares open {hsm} if its TPM fails, and only they open its backups. So they are checked now.");
+        var combined = ShareInput.ReadEnough(set, fromPipe, "to check the recovery shares");
+        try
+        {
+            ShareSlot.RequireWorking(set, combined.Span, hsm);
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(combined.Span);
+        }
+    }
+
+    // The caller deletes the directory of an unfinished HSM, and with it the only record of the HSM's entries in the TPM.
+    private static HardwareIdentity CreateIdentity(StateDirectory state, RootKey root)
+    {
+        try
+        {
+            return HardwareIdentity.Create(state, root);
+        }
+        catch (Exception failed) when (failed is TpmException or StateException)
+        {
+            _ = RootFile.Find(state.Path)?.Tpm?.TryRemove();
+            throw;
+        }
+    }
+
+    private static FipsSettings? ReadFips(Arguments arguments) =>
+        (arguments.Find("--fips-module"), arguments.Find("--fips-config"), arguments.Find("--fips-certificate")) switch
+        {
+            (null, null, null) => arguments.Find("--fips-like") is { } other ? HsmFile.Read(Path.Combine(other, StateDirectory.HsmFileName)).Fips : null,
+            ({ Length: > 0 } module, { Length: > 0 } config, var certificate) => new FipsSettings
+            {
+                Module = Path.GetFullPath(module),
+                Config = Path.GetFullPath(config),
+                Certificate =
+                    certificate is null ? null
+                    : int.TryParse(certificate, CultureInfo.InvariantCulture, out var number) ? number
+                    : 0,
+            },
+            _ => throw new StateException("a FIPS provider needs both --fips-module and --fips-config"),
+        };
+
+    // The path names the state directory of another HSM, or a backup.
+    private static RootFile? Like(string path)
+    {
+        if (!File.Exists(path))
+        {
+            return RootFile.Find(path);
+        }
+
+        using var backup = BackupReader.Open(path);
+        var shares = RootOfTrustKind.Shares.Name();
+        return backup.Header.RootOfTrust == shares ? new RootFile(1, shares, ShareSlot.Decode(backup.Opener), null, null, null, []) : null;
+    }
+}

@@ -1,0 +1,148 @@
+using System.Security.Cryptography;
+using System.Text;
+using Strongroom.Files;
+
+namespace Strongroom.HsmHost.CommandLine;
+
+/// <summary>
+/// Reads a passphrase from the terminal without showing it, or from a pipe. The passphrase is in pinned memory, which the caller must
+/// clear.
+/// </summary>
+internal static class PassphraseInput
+{
+    private const int Longest = 1024;
+
+    /// <summary>
+    /// Asks for a new passphrase twice, because a mistyped passphrase can't be recovered. Or reads the first line of standard input.
+    /// </summary>
+    /// <param name="hsm">The id of the HSM that gets the passphrase.</param>
+    /// <param name="fromPipe">Whether to read the first line of standard input instead.</param>
+    /// <exception cref="PassphraseException">There is no terminal, the passphrase is empty or has more than 1024 bytes, the two entries
+    /// differ, or the text is not secret.</exception>
+    public static Memory<byte> ReadNew(string hsm, bool fromPipe)
+    {
+        var passphrase = fromPipe ? FromPipe(isNew: true)[0] : AskTwice(hsm);
+        if (PublicText.Describe(passphrase.Span) is not { } what)
+        {
+            return passphrase;
+        }
+
+        CryptographicOperations.ZeroMemory(passphrase.Span);
+        throw new PassphraseException(
+            $"the new passphrase is refused, because it is {what}. "
+                + (fromPipe ? "Give only as many shares as are needed, and put the passphrase on a line of its own" : "Choose another one")
+        );
+    }
+
+    private static Memory<byte> AskTwice(string hsm)
+    {
+        Console.Error.WriteLine($"Choose a passphrase for {hsm}. It is needed after every start; without it the keys are lost.");
+        var first = FromTerminal("New passphrase: ");
+        var second = FromTerminal("The same again: ");
+        var isSame = CryptographicOperations.FixedTimeEquals(first.Span, second.Span);
+        CryptographicOperations.ZeroMemory(second.Span);
+        return isSame ? Forms(first.Span)[0] : throw new PassphraseException("the two passphrases differ");
+    }
+
+    /// <summary>
+    /// Asks for an existing passphrase, or reads it from standard input. Returns its normalised Unicode form first. Other forms can follow,
+    /// because earlier releases did not normalise passphrases: they used the text as it was typed. The first release used the exact bytes
+    /// of the line, including a byte-order mark and a carriage return.
+    /// </summary>
+    /// <param name="fromPipe">Whether to read the first line of standard input.</param>
+    /// <param name="prompt">The text to show on standard error.</param>
+    public static Memory<byte>[] ReadExisting(bool fromPipe, string prompt) => fromPipe ? FromPipe(isNew: false) : Forms(FromTerminal(prompt).Span);
+
+    /// <summary>Sends the forms of a passphrase until one is accepted, and clears them. Use it only where refusals are not counted.</summary>
+    /// <returns>Null if a form was accepted, otherwise the cause of the first refusal.</returns>
+    public static async Task<string?> SendEachAsync(Memory<byte>[] passphrases, Func<ReadOnlyMemory<byte>, Task<string?>> send)
+    {
+        try
+        {
+            var refused = await send(passphrases[0]);
+            foreach (var earlier in passphrases[1..])
+            {
+                refused = refused is null || await send(earlier) is null ? null : refused;
+            }
+
+            return refused;
+        }
+        finally
+        {
+            foreach (var passphrase in passphrases)
+            {
+                CryptographicOperations.ZeroMemory(passphrase.Span);
+            }
+        }
+    }
+
+    private static Memory<byte>[] FromPipe(bool isNew)
+    {
+        using var input = Console.OpenStandardInput();
+        using var line = SecretLine.Read(input, Longest) ?? throw new PassphraseException($"a passphrase can have at most {Longest} bytes");
+        return line.Text.IsEmpty ? throw new PassphraseException("no passphrase was given")
+            : isNew && SavedText.FaultOf(line.SavedBytes.Span) is { } fault ? throw new PassphraseException($"the passphrase can't be read: {fault}")
+            : line.Text.Span.SequenceEqual(line.SavedBytes.Span) ? Forms(line.Text.Span)
+            : [.. Forms(line.Text.Span), Pinned(line.SavedBytes.Span)];
+    }
+
+    // Returns the normalised Unicode form, which is used for new passphrases. If the text was typed in another form, returns this form too.
+    private static Memory<byte>[] Forms(ReadOnlySpan<byte> text) =>
+        TypedText.Normalize(text) is var composed && text.SequenceEqual(composed) ? [composed] : [composed, Pinned(text)];
+
+    /// <summary>Copies a secret into pinned memory, which the caller must clear.</summary>
+    public static Memory<byte> Pinned(ReadOnlySpan<byte> secret)
+    {
+        var copy = GC.AllocateUninitializedArray<byte>(secret.Length, pinned: true);
+        secret.CopyTo(copy);
+        return copy;
+    }
+
+    /// <summary>Reads a line from the terminal without showing it. The line can be empty.</summary>
+    /// <param name="prompt">The text to show on standard error.</param>
+    /// <param name="what">Names the secret in messages.</param>
+    public static Memory<byte> ReadHidden(string prompt, string what)
+    {
+        if (Console.IsInputRedirected)
+        {
+            throw new PassphraseException($"there is no terminal to ask for {what}; give it on standard input with --passphrase-stdin");
+        }
+
+        var bytes = GC.AllocateArray<byte>(Longest + 4, pinned: true);
+        var length = FromTerminal(bytes, prompt);
+        return length <= Longest ? bytes.AsMemory(0, length) : throw new PassphraseException($"a passphrase can have at most {Longest} bytes");
+    }
+
+    private static Memory<byte> FromTerminal(string prompt) =>
+        ReadHidden(prompt, "the passphrase") is { IsEmpty: false } typed ? typed : throw new PassphraseException("no passphrase was given");
+
+    private static int FromTerminal(byte[] bytes, string prompt)
+    {
+        Console.Error.Write(prompt);
+        var length = 0;
+        var starts = new Stack<int>();
+        Span<char> character = stackalloc char[1];
+        while (length <= Longest)
+        {
+            var key = Console.ReadKey(intercept: true);
+            if (key.Key == ConsoleKey.Enter)
+            {
+                break;
+            }
+
+            if (key.Key == ConsoleKey.Backspace)
+            {
+                length = starts.TryPop(out var start) ? start : 0;
+            }
+            else if (key.KeyChar != '\0')
+            {
+                starts.Push(length);
+                character[0] = key.KeyChar;
+                length += Encoding.UTF8.GetBytes(character, bytes.AsSpan(length));
+            }
+        }
+
+        Console.Error.WriteLine();
+        return length;
+    }
+}

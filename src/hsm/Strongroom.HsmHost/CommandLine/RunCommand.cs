@@ -1,0 +1,124 @@
+using System.Runtime.InteropServices;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Console;
+using Strongroom.HsmHost.Control;
+using Strongroom.HsmHost.Lifecycle;
+using Strongroom.HsmHost.Start;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+
+namespace Strongroom.HsmHost.CommandLine;
+
+/// <summary>strongroom-hsm run: serves until it is told to stop, its parent process ends, or it fails.</summary>
+internal static class RunCommand
+{
+    private const int FailedExitCode = 3;
+
+    // After a failure, the control socket stays open for this time, so that a status request can still get the cause.
+    private static readonly TimeSpan FailedLingers = TimeSpan.FromSeconds(5);
+
+    // After a zeroization, a clean stop overwrites the keys in memory. But a running step must not keep the process alive.
+    private static readonly TimeSpan AnswerLeavesWithin = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan CleanStopWithin = TimeSpan.FromSeconds(2);
+
+    public static async Task<int> RunAsync(Arguments arguments)
+    {
+        ClosedStart.Require();
+        FreedMemory.Overwrite();
+        using var loggers = LoggerFactory.Create(Configure);
+        var logger = loggers.CreateLogger("Strongroom.Life");
+        using var state = StateDirectory.Open(Path.GetFullPath(arguments["--state"]));
+        if (!Zeroization.HasBegun(state.Path))
+        {
+            state.Hsm.Fips?.Load();
+        }
+
+        using var starting = new CancellationTokenSource();
+        var stopCause = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal => StopBySignal(signal, "SIGTERM"));
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => StopBySignal(signal, "SIGINT"));
+        if (arguments.Has("--exit-with-parent"))
+        {
+            _ = Task.Run(() => WatchParent(Stop));
+        }
+
+        var life = new HsmLife(state, loggers, TimeProvider.System);
+        await using (life)
+        {
+            await using var control = ControlListener.Start(state.ControlSocket, life, loggers.CreateLogger("Strongroom.Control"));
+            try
+            {
+                await life.StartAsync(starting.Token);
+            }
+            catch (NotNowException)
+            {
+                // The HSM has failed. HsmLife has logged the cause and can still report it.
+            }
+            catch (OperationCanceledException) when (starting.IsCancellationRequested)
+            {
+                // The process was told to stop while it waited for the store.
+            }
+
+            if (await Task.WhenAny(stopCause.Task, life.Failed) == life.Failed)
+            {
+                await Task.WhenAny(stopCause.Task, Task.Delay(FailedLingers), life.Zeroized);
+                if (life.IsZeroizing)
+                {
+                    await life.Zeroized;
+                    await Task.Delay(AnswerLeavesWithin);
+                    _ = ExitAfterAsync(CleanStopWithin);
+                }
+
+                return FailedExitCode;
+            }
+
+            Log.Stopping(logger, await stopCause.Task);
+        }
+
+        return 0;
+
+        void StopBySignal(PosixSignalContext signal, string cause)
+        {
+            signal.Cancel = true; // The signal must not end the process. It ends by itself, after it has answered the running requests.
+            Stop(cause);
+        }
+
+        void Stop(string cause)
+        {
+            stopCause.TrySetResult(cause);
+            starting.Cancel();
+        }
+    }
+
+    private static async Task ExitAfterAsync(TimeSpan delay)
+    {
+        await Task.Delay(delay);
+        Environment.Exit(FailedExitCode);
+    }
+
+    // The supervisor has the other end of standard input. The kernel closes it when the supervisor ends, for whatever reason.
+    private static void WatchParent(Action<string> gone)
+    {
+        using var input = Console.OpenStandardInput();
+        Span<byte> ignored = stackalloc byte[256];
+        while (input.Read(ignored) > 0) { }
+
+        gone("the parent process is gone");
+    }
+
+    // Writes one line for each event to standard error. The supervisor writes them to hsm.log and limits its size.
+    private static void Configure(ILoggingBuilder logging)
+    {
+        logging.SetMinimumLevel(LogLevel.Information);
+        logging.AddFilter("Microsoft", LogLevel.Warning);
+        logging.AddSimpleConsole(console =>
+        {
+            console.SingleLine = true;
+            console.UseUtcTimestamp = true;
+            console.TimestampFormat = "yyyy-MM-ddTHH:mm:ss.fffZ ";
+            console.ColorBehavior = LoggerColorBehavior.Disabled;
+        });
+        logging.Services.Configure<ConsoleLoggerOptions>(console => console.LogToStandardErrorThreshold = LogLevel.Trace);
+    }
+}

@@ -1,0 +1,88 @@
+using System.Security.Cryptography;
+using Strongroom.HsmHost.Control;
+using Strongroom.HsmHost.Start;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.CommandLine;
+
+/// <summary>
+/// strongroom-hsm set-root-of-trust: changes the root of trust of a running HSM. It reads, in this order and only where they apply: the
+/// present passphrase or shares, the new passphrase, and shares of the new set.
+/// </summary>
+internal static class SetHsmRootCommand
+{
+    public static async Task<int> RunAsync(Arguments arguments)
+    {
+        Restart.WithCleanEnvironment();
+        ClosedStart.Require();
+        var (state, fromPipe) = (Path.GetFullPath(arguments["--state"]), arguments.Has("--passphrase-stdin"));
+        var hsm = HsmFile.Read(Path.Combine(state, StateDirectory.HsmFileName));
+        var present = RootOfTrust.Of(hsm.RootOfTrust, state, hsm.Hsm);
+        var choice = CreateCommand.ReadChoice(arguments, present.Kind, present.Described);
+        if (choice.Kind == RootOfTrustKind.File)
+        {
+            throw new StateException("the root of trust can't be changed to file. Add --root-of-trust with passphrase, shares, tpm2 or tpm2+passphrase");
+        }
+
+        var presentSet = present.Described?.Shares?.Set;
+        var usesShares = arguments.Has("--shares") || present.Kind == RootOfTrustKind.Shares;
+        if (usesShares && presentSet is null)
+        {
+            throw new StateException("this HSM has no shares. Leave out --shares");
+        }
+
+        var usesPassphrase = present.Kind.HasPassphrase() && !usesShares;
+        var keepsPassphrase = usesPassphrase && choice.Kind == present.Kind && (arguments.Find("--pcrs") ?? arguments.Find("--share-set")) is not null;
+        Memory<byte>[] passphrases = [default];
+        Memory<byte> shares = default,
+            newPassphrase = default,
+            newShares = default;
+        try
+        {
+            passphrases = usesPassphrase ? PassphraseInput.ReadExisting(fromPipe, "Present passphrase: ") : passphrases;
+            shares = usesShares ? ShareInput.ReadEnough(presentSet!, fromPipe, "to allow the change") : default;
+            newPassphrase = choice.Kind.HasPassphrase() && !keepsPassphrase ? PassphraseInput.ReadNew(hsm.Hsm, fromPipe) : default;
+            newShares = choice.NeedsProofOfShares(present.Described, usesShares)
+                ? ShareInput.ReadEnough(choice.Set!, fromPipe, "to check the new set")
+                : default;
+            var refused = await PassphraseInput.SendEachAsync(passphrases, SendAsync);
+            if (refused is not null)
+            {
+                await Console.Error.WriteLineAsync($"strongroom-hsm: {refused}");
+            }
+
+            return refused is null ? 0 : 1;
+        }
+        finally
+        {
+            Array.ForEach([.. passphrases, shares, newPassphrase, newShares], (Memory<byte> secret) => CryptographicOperations.ZeroMemory(secret.Span));
+        }
+
+        async Task<string?> SendAsync(ReadOnlyMemory<byte> passphrase)
+        {
+            var request = new SetRootOfTrustRequest(
+                choice.Kind.Name(),
+                arguments.Find("--share-set") is null ? null : choice.Set!.ToJson(),
+                arguments.Find("--tpm"),
+                arguments.Find("--pcrs"),
+                passphrase,
+                shares,
+                keepsPassphrase ? passphrase : newPassphrase,
+                newShares
+            );
+            var (reply, refused) = await OwnRequests.CallAsync<SetRootOfTrustRequest, SetRootOfTrustReply>(state, request);
+            if (refused is null)
+            {
+                await Console.Error.WriteLineAsync($"the root of trust is now {reply.Description}");
+                foreach (var warning in new[] { reply.Warning, RootOfTrust.Of(choice.Kind, state, hsm.Hsm).Banner }.Where(text => text is { Length: > 0 }))
+                {
+                    await Console.Error.WriteLineAsync($"warning: {warning}");
+                }
+            }
+
+            return refused;
+        }
+    }
+}

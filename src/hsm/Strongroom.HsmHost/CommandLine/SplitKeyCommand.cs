@@ -1,0 +1,127 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using Strongroom.Crypto;
+using Strongroom.Files;
+using Strongroom.HsmHost.Start;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.HsmHost.Trust.Shares;
+
+namespace Strongroom.HsmHost.CommandLine;
+
+/// <summary>strongroom-hsm create-shares: the share ceremony. It needs no running HSM, so it can be held on a machine without a network.</summary>
+internal static class SplitKeyCommand
+{
+    public static int Run(Arguments arguments)
+    {
+        Restart.WithCleanEnvironment();
+        ClosedStart.Require();
+        var holders = arguments["--holders"].Split(',', StringSplitOptions.TrimEntries).Select(ParseHolder).ToArray();
+        if (holders.Length > ShareSet.MostHolders || holders.DistinctBy(holder => holder.Name, StringComparer.OrdinalIgnoreCase).Count() < holders.Length)
+        {
+            throw new ShareException($"--holders takes up to {ShareSet.MostHolders} different names");
+        }
+
+        var keys = holders.Select(holder => holder.Card?.Sha256 ?? holder.Protection).Where(key => key is not (null or ShareFiles.ByPassword));
+        if (keys.CountBy(key => key!).Any(key => key.Value > 1))
+        {
+            throw new ShareException("two holders have the same age key or card, so one person would have two shares. Give each holder their own key");
+        }
+
+        if (!int.TryParse(arguments["--threshold"], CultureInfo.InvariantCulture, out var threshold) || threshold < 1 || threshold > holders.Length)
+        {
+            throw new ShareException($"--threshold must be a number from 1 to {holders.Length}, the number of holders");
+        }
+
+        var folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(arguments["--out"]));
+        if (Path.Exists(folder))
+        {
+            throw new ShareException($"{folder} exists already. Choose a new folder, so that no share is overwritten");
+        }
+
+        SecretArena.Initialize();
+        SelfTests.Run();
+        var (set, shares) = ShareSet.Generate([.. holders.Select(holder => holder.Name)], threshold);
+        try
+        {
+            Verify(set, shares);
+            Write(folder, set, shares.Zip(holders));
+        }
+        finally
+        {
+            Array.ForEach(shares, share => share.Dispose());
+        }
+
+        Console.Error.WriteLine($"created {set.Summary} in {folder}");
+        return 0;
+    }
+
+    private static Holder ParseHolder(string text) =>
+        text.Split('=', 2) switch
+        {
+            [var name, ..] when !ShareHolder.IsName(name) => throw new ShareException(
+                $"'{name}' is not a holder's name. Use up to 32 letters, digits, dots, hyphens and underscores"
+            ),
+            [var name] => new(name),
+            [var name, var key] when key.StartsWith(CardKey.Prefix, StringComparison.Ordinal) => new(
+                name,
+                Card: CardKey.Read(name, key[CardKey.Prefix.Length..])
+            ),
+            [var name, var key] when key == ShareFiles.ByPassword || (key.StartsWith("age1", StringComparison.Ordinal) && key.All(char.IsAsciiLetterOrDigit)) =>
+                new(name, key),
+            var parts => throw new ShareException(
+                $"the protection of {parts[0]} is unknown. Write {parts[0]}=password, {parts[0]}=card:FILE with the public key of a smart card, or {parts[0]}=age1… with a public key of age"
+            ),
+        };
+
+    // Each share is combined with the ones that follow it, and must open a trial key.
+    private static void Verify(ShareSet set, Share[] shares)
+    {
+        using var trial = RootKey.Generate("");
+        var slot = ShareSlot.Seal(set, trial, "");
+        for (var first = 0; first < shares.Length; first++)
+        {
+            using var combined = Shamir.Combine([.. shares.Concat(shares).Skip(first).Take(set.Threshold)]);
+            using var opened = slot.TryOpen(combined.Span, "") ?? throw new StateException("libgfshare made shares that do not work. Install it again");
+        }
+    }
+
+    // The folder gets its name only when it is complete, so that nobody uses a set of which some shares were never written.
+    private static void Write(string folder, ShareSet set, IEnumerable<(Share Share, Holder Holder)> shares)
+    {
+        var draft = $"{folder}.unfinished-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
+        try
+        {
+            Directory.CreateDirectory(draft, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            var files = new ShareFiles(draft, set, TimeProvider.System.GetUtcNow());
+            foreach (var (share, holder) in shares)
+            {
+                if (holder.Card is { } card)
+                {
+                    files.Write(share, card);
+                }
+                else
+                {
+                    files.Write(share, holder.Protection);
+                }
+            }
+
+            files.Finish();
+            Directory.Move(draft, folder);
+            DiskSync.DirectoryOf(folder);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new StateException($"{folder} can't be written: {e.Message}", e);
+        }
+        finally
+        {
+            if (Directory.Exists(draft))
+            {
+                Directory.Delete(draft, recursive: true);
+            }
+        }
+    }
+
+    private sealed record Holder(string Name, string? Protection = null, CardKey? Card = null);
+}

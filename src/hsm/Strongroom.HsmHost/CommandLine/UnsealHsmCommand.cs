@@ -1,0 +1,146 @@
+using System.Security.Cryptography;
+using Strongroom.Crypto;
+using Strongroom.Files;
+using Strongroom.HsmHost.Control;
+using Strongroom.HsmHost.Start;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.HsmHost.Trust.Shares;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.CommandLine;
+
+/// <summary>strongroom-hsm unseal: sends a passphrase or shares from the terminal directly to the running HSM. No other program sees them.</summary>
+internal static class UnsealHsmCommand
+{
+    public static async Task<int> RunAsync(Arguments arguments)
+    {
+        Restart.WithCleanEnvironment();
+        ClosedStart.Require();
+        var (state, fromPipe) = (Path.TrimEndingDirectorySeparator(Path.GetFullPath(arguments["--state"])), arguments.Has("--passphrase-stdin"));
+        if (RootFile.Find(state) is { Shares.Set: var set } file && (arguments.Has("--shares") || !file.Kind.HasPassphrase()))
+        {
+            return await GiveSharesAsync([state, .. arguments.Has("--siblings") ? Siblings(state, set) : []], set, fromPipe);
+        }
+
+        var refused = arguments.Has("--shares")
+            ? "this HSM has no shares. Leave out --shares"
+            : await GivePassphraseAsync(state, fromPipe, arguments.Has("--unattended"));
+        await Console.Error.WriteLineAsync(refused is null ? "unsealed" : $"strongroom-hsm: {refused}");
+        return refused is null ? 0 : 1;
+    }
+
+    // The HSM counts each wrong passphrase towards zeroizing, so it must get only a person's guess, and that only once. Everything else is
+    // tried here first. This gives nobody a new way to guess: a program that can read the state directory can always guess offline.
+    private static async Task<string?> GivePassphraseAsync(string state, bool fromPipe, bool isUnattended)
+    {
+        var forms = PassphraseInput.ReadExisting(fromPipe, "Passphrase: ");
+        try
+        {
+            var publicText = PublicText.Describe(forms[0].Span);
+            var isGuess = !isUnattended && publicText is null;
+            var right = isGuess && forms.Length == 1 ? null : await FindRightFormAsync(state, forms, isGuess);
+            return right is not null || isGuess ? await OwnRequests.SendAsync<UnsealRequest, UnsealReply>(state, new UnsealRequest(right ?? forms[0]))
+                : publicText is null ? "the stored passphrase is wrong, and was not sent to the HSM. Store the HSM's present passphrase"
+                : $"this HSM needs its passphrase, but the input is {publicText}. To use recovery shares, add --shares";
+        }
+        finally
+        {
+            Array.ForEach(forms, form => CryptographicOperations.ZeroMemory(form.Span));
+        }
+    }
+
+    private static async Task<Memory<byte>?> FindRightFormAsync(string state, Memory<byte>[] forms, bool isGuess)
+    {
+        var hsm = HsmFile.Read(Path.Combine(state, StateDirectory.HsmFileName));
+        var trust = RootOfTrust.Of(hsm.RootOfTrust, state, hsm.Hsm);
+        if (!trust.Kind.HasPassphrase())
+        {
+            throw new StateException($"this HSM has no passphrase: its root of trust is {trust.Name}");
+        }
+
+        hsm.Fips?.Load();
+        SecretArena.Initialize();
+
+        // A guess is sent in its first form if no other form is right.
+        foreach (var form in isGuess ? forms[1..] : forms)
+        {
+            if (await trust.IsPassphraseAsync(form, CancellationToken.None))
+            {
+                return form;
+            }
+        }
+
+        return null;
+    }
+
+    // Succeeds if the input ends after an accepted share, because each holder may run the command separately.
+    private static async Task<int> GiveSharesAsync(string[] states, ShareSet set, bool fromPipe)
+    {
+        var waiting = new List<string>();
+        foreach (var state in states)
+        {
+            if (state == states[0] || await IsSealedAsync(state))
+            {
+                waiting.Add(state);
+            }
+        }
+
+        var (isAnyAccepted, isLastRefused) = (false, false);
+        while (waiting.Count > 0 && !(fromPipe && isLastRefused))
+        {
+            using var text = ShareInput.Read(fromPipe, $"Share of {set.Summary}, or Enter to stop: ");
+            if (text is null)
+            {
+                break;
+            }
+
+            var share = PassphraseInput.Pinned(text.Span);
+            isLastRefused = false;
+            foreach (var state in waiting.ToArray())
+            {
+                var (reply, refused) = await OwnRequests.CallAsync<GiveShareRequest, GiveShareReply>(state, new(share));
+                (isAnyAccepted, isLastRefused) = (isAnyAccepted || refused is null, isLastRefused || refused is not null);
+                var isUnsealed = refused is null && reply.Given >= reply.Needed && waiting.Remove(state);
+                var result = refused ?? $"took the share of {reply.Holder}, {reply.Given} of {reply.Needed}{(isUnsealed ? "; unsealed" : "")}";
+                await Console.Error.WriteLineAsync($"{Path.GetFileName(state)}: {result}");
+            }
+
+            CryptographicOperations.ZeroMemory(share.Span);
+        }
+
+        if (!isAnyAccepted && !isLastRefused)
+        {
+            await Console.Error.WriteLineAsync("strongroom-hsm: no share was given");
+        }
+
+        return isAnyAccepted && !isLastRefused ? 0 : 1;
+    }
+
+    private static IEnumerable<string> Siblings(string state, ShareSet set) =>
+        Directory.GetDirectories(Path.GetDirectoryName(state)!).Order(StringComparer.Ordinal).Where(other => other != state && HasSet(other, set));
+
+    private static bool HasSet(string state, ShareSet set)
+    {
+        try
+        {
+            return RootFile.Find(state)?.Shares?.Set.Id == set.Id;
+        }
+        catch (StateException)
+        {
+            return false; // That HSM reports its damage itself.
+        }
+    }
+
+    private static async Task<bool> IsSealedAsync(string state)
+    {
+        try
+        {
+            return (await OwnRequests.CallAsync<DescribeHsmRequest, DescribeHsmReply>(state, new())).Reply.State == (ulong)HsmState.Sealed;
+        }
+        catch (StateException)
+        {
+            return false; // It does not run.
+        }
+    }
+}

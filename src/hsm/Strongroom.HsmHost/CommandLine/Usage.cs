@@ -1,0 +1,40 @@
+namespace Strongroom.HsmHost.CommandLine;
+
+/// <summary>The text of strongroom-hsm --help.</summary>
+internal static class Usage
+{
+    private const string Text = """
+        strongroom-hsm: one HSM of a Strongroom cluster, in one process. "strongroom up" starts it for you.
+
+        strongroom-hsm create --state DIRECTORY --hsm ID --address IP --store STORE --root-of-trust TYPE [--share-set FOLDER] [--tpm TPM] [--pcrs LIST] [--like PATH] [--zone ZONE] [--store-exists] [--passphrase-stdin]
+            Draws the identity of a new HSM. The passphrase is asked for on the terminal. With --store-exists it refuses if there is no store yet.
+            --fips-module FILE --fips-config FILE [--fips-certificate NUMBER] choose a FIPS provider. --fips-like DIRECTORY takes that of another HSM.
+            TYPE is file, passphrase, shares, tpm2 or tpm2+passphrase. --like takes the share set, TPM and PCRs from another HSM's directory, or the set from a backup.
+            With a TPM, it also asks for the recovery shares, unless --like names an HSM or backup with the same set.
+        strongroom-hsm run --state DIRECTORY [--exit-with-parent]
+            Serves. With --exit-with-parent it stops when its standard input ends. It starts with a cleared environment only.
+        strongroom-hsm unseal --state DIRECTORY [--shares] [--siblings] [--unattended] [--passphrase-stdin]
+            Gives the passphrase or shares to the HSM that runs on this directory. --shares uses recovery shares.
+            --siblings also gives each share to the sealed HSMs in the neighbouring directories that use the same set.
+            --unattended is for scripts and services: a wrong passphrase is not sent, so it does not count towards zeroizing.
+        strongroom-hsm create-shares --out FOLDER --holders NAME[=password|=card:FILE|=age1…],… --threshold NUMBER
+            Creates a set of shares and the transcript of the ceremony.
+        strongroom-hsm set-root-of-trust --state DIRECTORY [--root-of-trust TYPE] [--share-set FOLDER] [--tpm TPM] [--pcrs LIST] [--shares] [--passphrase-stdin]
+            Changes the root of trust of the HSM that runs on this directory. "strongroom hsm set-root-of-trust" calls it for you.
+        strongroom-hsm zeroize --state DIRECTORY --hsm ID [--reason TEXT]
+            Destroys the HSM's root key at once and without a question, also if the HSM is sealed or stopped.
+        strongroom-hsm restore --state DIRECTORY --backup FILE [--root-key FILE] [--kms-store STORE --kms-files DIRECTORY] [--passphrase-stdin]
+            Hands a backup, and what opens it, to the blank HSM that runs on this directory; with the last two, its KMS too. "strongroom restore" calls it for you.
+
+        Example:
+          strongroom-hsm unseal --state .strongroom/hsms/hsm-abcdefghijk
+        """;
+
+    /// <summary>Prints the text.</summary>
+    /// <returns>The exit status, 0.</returns>
+    public static int Print(TextWriter to)
+    {
+        to.WriteLine(Text);
+        return 0;
+    }
+}

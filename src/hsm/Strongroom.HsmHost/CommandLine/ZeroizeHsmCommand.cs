@@ -1,0 +1,65 @@
+using Strongroom.HsmHost.Control;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.CommandLine;
+
+/// <summary>
+/// strongroom-hsm zeroize: destroys an HSM's root key without a question. It reads no secret, so it accepts any environment. It does the work
+/// itself as well, because the HSM may be stopped or may hang.
+/// </summary>
+internal static class ZeroizeHsmCommand
+{
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(10);
+
+    public static async Task<int> RunAsync(Arguments arguments)
+    {
+        var (state, hsm) = (Path.TrimEndingDirectorySeparator(Path.GetFullPath(arguments["--state"])), arguments["--hsm"]);
+        var reason = arguments.Find("--reason") is { } given
+            ? $"because of: {string.Concat(given.Where(letter => !char.IsControl(letter)).Take(60))}"
+            : "by a command";
+
+        // A damaged hsm.json must not prevent this, if the directory has the HSM's name.
+        if (
+            !(Path.GetFileName(state) == hsm && Directory.Exists(state))
+            && HsmFile.Read(Path.Combine(state, StateDirectory.HsmFileName)).Hsm is var found
+            && found != hsm
+        )
+        {
+            throw new StateException($"{state} contains {found}, not {hsm}; nothing was zeroized");
+        }
+
+        var told = TellAsync(state, new ZeroizeRequest(hsm, reason));
+        string? trouble;
+        try
+        {
+            trouble = Zeroization.Run(state, reason, TimeProvider.System.GetUtcNow());
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            await Task.WhenAny(told, Task.Delay(AnswerWithin));
+            throw new StateException($"{hsm} was not completely zeroized: {failed.Message}", failed);
+        }
+
+        if (await Task.WhenAny(told, Task.Delay(AnswerWithin)) != told || await told is not null)
+        {
+            trouble = $"its process did not confirm it and may still have keys in memory. Kill that process{(trouble is null ? "" : $". Also, {trouble}")}";
+        }
+
+        await Console.Error.WriteLineAsync(trouble is null ? $"{hsm} is zeroized" : $"strongroom-hsm: the files of {hsm} are zeroized, but {trouble}");
+        return trouble is null ? 0 : 1;
+    }
+
+    private static async Task<string?> TellAsync(string state, ZeroizeRequest request)
+    {
+        try
+        {
+            return await OwnRequests.SendAsync<ZeroizeRequest, ZeroizeReply>(state, request);
+        }
+        catch (StateException)
+        {
+            return null; // No HSM runs, or it has ended before it could answer.
+        }
+    }
+}

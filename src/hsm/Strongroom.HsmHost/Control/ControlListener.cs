@@ -1,0 +1,147 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.Extensions.Logging;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.Lifecycle;
+using Strongroom.HsmHost.Protocol;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust.Shares;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Control;
+
+/// <summary>
+/// The HSM's own Unix socket, for the person who administers the host. It uses the same frames as port 2223, but without TLS. The socket
+/// has mode 0600 and is in a directory with mode 0700.
+/// </summary>
+internal sealed class ControlListener : IAsyncDisposable
+{
+    private const int LongestPath = 107; // The size of sun_path without the final zero byte, unix(7).
+    private const int MostConnections = 16;
+    private const int LargestRequest = 65536;
+    private static readonly Cause Unknown = new(Rv.FunctionNotSupported, "the control socket does not serve the function");
+
+    private readonly Socket _socket;
+    private readonly string _path;
+    private readonly HsmLife _life;
+    private readonly ILogger _logger;
+    private readonly AcceptLoop _connections;
+
+    private ControlListener(Socket socket, string path, HsmLife life, ILogger logger)
+    {
+        _socket = socket;
+        _path = path;
+        _life = life;
+        _logger = logger;
+        _connections = new AcceptLoop(socket.AcceptAsync, ServeAsync, MostConnections, logger);
+    }
+
+    /// <summary>
+    /// Starts to serve. The caller must hold the lock of the state directory. So an existing socket belongs to a process that has ended,
+    /// and is removed.
+    /// </summary>
+    /// <exception cref="StateException">The socket can't be created.</exception>
+    public static ControlListener Start(string path, HsmLife life, ILogger logger)
+    {
+        if (Encoding.UTF8.GetByteCount(path) > LongestPath)
+        {
+            throw new StateException(
+                $"{path} is too long for a Unix socket: {Encoding.UTF8.GetByteCount(path)} bytes, at most {LongestPath}. Choose a shorter --dir"
+            );
+        }
+
+        File.Delete(path);
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            socket.Bind(new UnixDomainSocketEndPoint(path));
+            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            socket.Listen(MostConnections);
+        }
+        catch (Exception e) when (e is SocketException or IOException or UnauthorizedAccessException)
+        {
+            socket.Dispose();
+            throw new StateException($"{path}: {e.Message}", e);
+        }
+
+        return new ControlListener(socket, path, life, logger);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _connections.DisposeAsync();
+        _socket.Dispose();
+        File.Delete(_path);
+    }
+
+    private async Task ServeAsync(Socket connection, CancellationToken stopping)
+    {
+        await using var stream = new NetworkStream(connection);
+        var input = PipeReader.Create(stream, new StreamPipeReaderOptions(CleanBlocks.Pool, CleanBlocks.Smallest, leaveOpen: true));
+        var reader = new FrameReader();
+        var writer = new FrameWriter();
+        var output = new FrameBuffer();
+        while (true)
+        {
+            var result = await input.ReadAsync(stopping);
+            var received = result.Buffer;
+            while (Frames.TryTake(ref received, out var frame, LargestRequest))
+            {
+                var copy = GC.AllocateUninitializedArray<byte>((int)frame.Length, pinned: true);
+                frame.CopyTo(copy);
+                await AnswerAsync(reader, writer, copy, output, stopping);
+                CryptographicOperations.ZeroMemory(copy); // The request may contain a passphrase.
+                await stream.WriteAsync(output.Written, stopping);
+                output.Wipe();
+            }
+
+            input.AdvanceTo(received.Start, received.End);
+            if (result.IsCompleted)
+            {
+                return;
+            }
+        }
+    }
+
+    private async Task AnswerAsync(FrameReader reader, FrameWriter writer, byte[] frame, FrameBuffer output, CancellationToken stopping)
+    {
+        var head = reader.Request(frame);
+        if (ControlFunctions.Find(head.Function) is not { } function)
+        {
+            Refuse(Unknown);
+            return;
+        }
+
+        try
+        {
+            await function.ServeAsync(_life, reader, writer, head.Id, output, stopping);
+            if (head.Function != Function.DescribeHsm)
+            {
+                Log.ControlDone(_logger, head.Function);
+            }
+        }
+        catch (NotNowException e)
+        {
+            Refuse(new Cause(Rv.ActionProhibited, e.Message));
+        }
+        catch (Exception e) when (e is BirthException or ShareException)
+        {
+            Refuse(new Cause(Rv.ArgumentsBad, e.Message));
+        }
+        catch (Exception e) when (e is not (WireFormatException or OperationCanceledException))
+        {
+            Log.ControlFailed(_logger, head.Function, e);
+            Refuse(new Cause(Rv.GeneralError, "the HSM failed while it served the request; its log has the cause"));
+        }
+
+        void Refuse(Cause cause)
+        {
+            Log.ControlRefused(_logger, head.Function, cause.Text);
+            writer.Refusal(output, head.Id, (ulong)cause.Rv, 0, 0, cause.Text);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using System.Net.Sockets;
+using Strongroom.HsmHost.State;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Control;
+
+/// <summary>Sends requests from strongroom-hsm itself to a running HSM. These are the requests that contain a passphrase or shares.</summary>
+internal static class OwnRequests
+{
+    /// <summary>Sends a request to the HSM that runs on a state directory, and waits for the answer.</summary>
+    /// <returns>Null if the HSM has done it, otherwise the cause of the refusal.</returns>
+    /// <exception cref="StateException">No HSM runs on this directory, or it did not answer.</exception>
+    public static async Task<string?> SendAsync<TRequest, TReply>(string state, TRequest request)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : struct, IWireFields<TReply> => (await CallAsync<TRequest, TReply>(state, request)).Refusal;
+
+    /// <summary>Like <see cref="SendAsync"/>, and also returns the reply if there is no refusal.</summary>
+    public static async Task<(TReply Reply, string? Refusal)> CallAsync<TRequest, TReply>(string state, TRequest request)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : struct, IWireFields<TReply>
+    {
+        var path = Path.Combine(Path.GetFullPath(state), StateDirectory.ControlSocketName);
+        using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path));
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException)
+        {
+            throw new StateException($"no HSM runs on {path}: {e.Message}", e);
+        }
+
+        await using var stream = new NetworkStream(socket);
+        try
+        {
+            return await ExchangeAsync<TRequest, TReply>(stream, request);
+        }
+        catch (Exception e) when (e is IOException or WireFormatException)
+        {
+            throw new StateException($"the HSM on {path} did not answer: {e.Message}", e);
+        }
+    }
+
+    private static async Task<(TReply, string?)> ExchangeAsync<TRequest, TReply>(Stream stream, TRequest fields)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : struct, IWireFields<TReply>
+    {
+        var request = new FrameBuffer();
+        new FrameWriter().Request<TRequest, TReply>(request, 1, 0, 0, fields);
+        await stream.WriteAsync(request.Written);
+        request.Wipe();
+        var input = PipeReader.Create(stream);
+        while (true)
+        {
+            var result = await input.ReadAsync();
+            var received = result.Buffer;
+            if (Frames.TryTake(ref received, out var frame))
+            {
+                var reader = new FrameReader();
+                var head = reader.Reply(frame.ToArray());
+                return head.Rv == 0 ? (reader.Fields<TReply>(), null) : (default, reader.Cause());
+            }
+
+            if (result.IsCompleted)
+            {
+                throw new IOException("the HSM closed the connection");
+            }
+
+            input.AdvanceTo(received.Start, received.End);
+        }
+    }
+}

@@ -1,0 +1,31 @@
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Files;
+
+namespace Strongroom.HsmHost.Forwarding;
+
+/// <summary>
+/// TLS options for connections to a receiver. They require TLS 1.2 or later, and a certificate that contains the receiver's name and is
+/// valid under the configured CA or those of the host.
+/// </summary>
+internal static class ReceiverTrust
+{
+    public static SslClientAuthenticationOptions Options(string? host, string? caFile)
+    {
+        var options = new SslClientAuthenticationOptions { TargetHost = host, EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13 };
+        if (caFile is not null)
+        {
+            var policy = new X509ChainPolicy
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                RevocationMode = X509RevocationMode.NoCheck,
+                DisableCertificateDownloads = true,
+            };
+            policy.CustomTrustStore.ImportFromPem(SavedText.ReadPemFile(caFile));
+            options.CertificateChainPolicy = policy;
+        }
+
+        return options;
+    }
+}

@@ -1,0 +1,48 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.Hsm;
+using Strongroom.HsmHost.State;
+using Strongroom.Metrics;
+
+namespace Strongroom.HsmHost.Forwarding;
+
+/// <summary>All receivers of an HSM's audit log. A slow receiver does not delay the others.</summary>
+internal sealed class Receivers : IAsyncDisposable
+{
+    private readonly IReadOnlyList<Forwarder> _forwarders;
+
+    /// <summary>Starts forwarding to every receiver in the settings.</summary>
+    public Receivers(StateDirectory state, string folder, Module module, ILoggerFactory loggers)
+    {
+        var logger = loggers.CreateLogger("Strongroom.Forwarding");
+        _forwarders =
+        [
+            .. state.Hsm.Audit.Forward.Select(settings => new Forwarder(
+                settings,
+                Connect(settings),
+                new LocalFeed(module, folder),
+                () => module.Audit.LastEvent,
+                ForwardPosition.FileOf(state, settings),
+                logger
+            )),
+        ];
+    }
+
+    /// <summary>Returns the metrics of all receivers.</summary>
+    public IEnumerable<Counter> Read() => _forwarders.SelectMany(forwarder => forwarder.Read());
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var forwarder in _forwarders)
+        {
+            await forwarder.DisposeAsync();
+        }
+    }
+
+    private static IReceiver Connect(ForwardSettings settings) =>
+        settings.Kind switch
+        {
+            ForwardKind.Syslog => new SyslogReceiver(settings.EndPoint, settings.Ca),
+            ForwardKind.Otlp => new OtlpReceiver(new Uri(settings.To), settings.Ca),
+            _ => throw new StateException($"there is no kind of receiver {settings.Kind}"),
+        };
+}

@@ -1,0 +1,34 @@
+using System.Security.Cryptography.X509Certificates;
+
+namespace Strongroom.HsmHost.Identity;
+
+/// <summary>A certificate that the HSM or its cluster needs, and when it expires.</summary>
+/// <param name="Name">The type of the certificate: cluster, customer-ca, hardware-owner, hardware-manufacturer or client-ca-….</param>
+/// <param name="Subject">The subject in the format of RFC 4514.</param>
+/// <param name="NotAfter">The last moment at which the certificate is valid.</param>
+internal sealed record CertificateLife(string Name, string Subject, DateTimeOffset NotAfter)
+{
+    private static readonly int[] WarningDays = [7, 30, 60, 90];
+
+    /// <summary>
+    /// Returns 7, 30, 60 or 90 if the certificate expires within that many days, and 7 if it has already expired. Otherwise returns 0.
+    /// </summary>
+    public int Warning(DateTimeOffset now) => WarningDays.FirstOrDefault(days => NotAfter - now < TimeSpan.FromDays(days));
+
+    /// <summary>Returns the certificates in a PEM text, which may be empty.</summary>
+    public static IEnumerable<CertificateLife> Of(string name, string pem)
+    {
+        if (pem.Length == 0)
+        {
+            yield break;
+        }
+
+        foreach (var certificate in Pem.Certificates(pem, name, CustomerCa.MostCertificates))
+        {
+            using (certificate)
+            {
+                yield return new CertificateLife(name, certificate.Subject, new DateTimeOffset(certificate.NotAfter.ToUniversalTime()));
+            }
+        }
+    }
+}

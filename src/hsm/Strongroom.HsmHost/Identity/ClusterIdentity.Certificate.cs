@@ -1,0 +1,213 @@
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Strongroom.Crypto;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.Store;
+
+namespace Strongroom.HsmHost.Identity;
+
+// Replaces the cluster's certificate and its key pair for TLS. The record in the store is authoritative. The files of this HSM are copies
+// of it.
+internal sealed partial class ClusterIdentity
+{
+    private const string RenewalItem = "cluster-renewal.sealed";
+
+    // Former keys. They are disposed only when this object is disposed, because another thread may still be signing with them. Guarded by
+    // the lock.
+    private readonly List<ClusterTlsKey> _replacedKeys = [];
+
+    /// <summary>
+    /// Installs a certificate that the customer's CA signed: the cluster's first certificate, a new one for the same key, or the first one
+    /// for the cluster's next key.
+    /// The new files are prepared before the record is written. So a full disk refuses the whole change. If the HSM crashes after some of
+    /// the files are written, it completes the change at its next start.
+    /// </summary>
+    /// <param name="certificatePem">The certificate.</param>
+    /// <param name="trustAnchorPem">The customer's CA.</param>
+    /// <param name="nextKey">The cluster's next key from <see cref="SealNextTlsKey"/>. Null if there is none.</param>
+    /// <param name="identity">The identity of this HSM.</param>
+    /// <param name="now">The current time, to check whether the certificates are valid.</param>
+    /// <param name="publish">Writes the record: the certificate, the customer's CA, and the next key if the certificate is for it.</param>
+    /// <exception cref="BirthException">A certificate breaks a rule. Nothing is changed.</exception>
+    public async ValueTask<Outcome> InstallAsync(
+        string certificatePem,
+        string trustAnchorPem,
+        ReadOnlyMemory<byte>? nextKey,
+        HardwareIdentity identity,
+        DateTimeOffset now,
+        Func<string, string, ReadOnlyMemory<byte>?, ValueTask<Outcome>> publish
+    )
+    {
+        using var certificate = Pem.OneCertificate(certificatePem, "the signed certificate");
+        var isForNextKey = !_tlsKey.IsKeyOf(certificate);
+        if (isForNextKey && (nextKey is not { } next || !IsFor(certificate, next)))
+        {
+            throw new BirthException("the signed certificate's public key is not the one of this cluster's CSR");
+        }
+
+        var anchors = CustomerCa.Read(trustAnchorPem);
+        CustomerCa.RequireHolds(certificate, anchors, now);
+        var taken = new ClusterCertificate(
+            isForNextKey ? nextKey!.Value : default,
+            Pem.Certificate(certificate),
+            string.Concat(anchors.Select(Pem.Certificate))
+        );
+        lock (_changing)
+        {
+            PrepareRenewal(taken, identity, now)?.Dispose();
+        }
+
+        var published = await publish(taken.Certificate, taken.CustomerCa, isForNextKey ? nextKey : null);
+        if (!published.IsOk)
+        {
+            lock (_changing)
+            {
+                _state.Remove(RenewalItem);
+            }
+
+            return published;
+        }
+
+        Fault.Point("renewal.written");
+        Take(taken, identity, now);
+        return published;
+    }
+
+    /// <summary>Takes over the certificate and the key from the store, if they differ from this HSM's copy.</summary>
+    /// <returns>Whether they differed.</returns>
+    public bool Take(ClusterCertificate stored, HardwareIdentity identity, DateTimeOffset now)
+    {
+        lock (_changing)
+        {
+            var isNew = stored.Certificate.Length > 0 && (stored.Certificate != Certificate || stored.CustomerCa != Anchor);
+            if (isNew)
+            {
+                var newKey = PrepareRenewal(stored, identity, now);
+                WriteRenewal(_state, _root);
+                if (newKey is not null)
+                {
+                    _replacedKeys.Add(_tlsKey);
+                    _tlsKey = newKey;
+                }
+
+                Complete();
+            }
+
+            _state.Remove(RenewalItem);
+            return isNew;
+        }
+    }
+
+    /// <summary>Encrypts the cluster's private key for TLS under the cluster key, for the store.</summary>
+    public byte[] SealTlsKey() => _tlsKey.Seal(Keys);
+
+    /// <summary>Generates the key pair that will replace the present one, and encrypts it in the same way.</summary>
+    public byte[] SealNextTlsKey()
+    {
+        using var drawn = ClusterTlsKey.DrawNext();
+        return drawn.Seal(Keys);
+    }
+
+    /// <summary>Creates a certificate request for an encrypted key.</summary>
+    /// <returns>The request in PEM, and the key's SHA-256, by which clients recognise the key.</returns>
+    public (string Request, string KeySha256) RequestFor(ReadOnlyMemory<byte> sealedKey)
+    {
+        using var key = ClusterTlsKey.OpenPair(Keys, sealedKey);
+        using var present = Pem.OneCertificate(Certificate, CertificateItem);
+        return (key.Request(present.SubjectName), key.Sha256);
+    }
+
+    /// <summary>Returns the certificate that the listener presents, with its private key as a libcrypto object.</summary>
+    /// <exception cref="StateException">cluster.crt is not for this cluster's key.</exception>
+    public X509Certificate2 TlsCertificate()
+    {
+        lock (_changing)
+        {
+            using var certificate = Pem.OneCertificate(Certificate, CertificateItem);
+            return _tlsKey.IsKeyOf(certificate)
+                ? _tlsKey.AttachTo(certificate)
+                : throw new StateException($"{_state.File(CertificateItem)} is not for this cluster's key");
+        }
+    }
+
+    private bool IsFor(X509Certificate2 certificate, ReadOnlyMemory<byte> sealedKey)
+    {
+        using var key = ClusterTlsKey.OpenPair(Keys, sealedKey);
+        return key.IsKeyOf(certificate);
+    }
+
+    // Writes everything that a renewal replaces into one item. This is the cluster's certificate, followed by the customer's CA. If the
+    // cluster gets a new key, the item also contains the request, the HSM's statement about the key, and the key. Then a zero byte ends
+    // each text before the key.
+    // Returns the new key, or null if the key stays the same.
+    private ClusterTlsKey? PrepareRenewal(ClusterCertificate stored, HardwareIdentity identity, DateTimeOffset now)
+    {
+        var certificates = Encoding.ASCII.GetBytes(stored.Certificate + stored.CustomerCa);
+        using var certificate = Pem.OneCertificate(stored.Certificate, CertificateItem);
+        if (_tlsKey.IsKeyOf(certificate))
+        {
+            _state.WriteSealed(_root, RenewalItem, certificates);
+            return null;
+        }
+
+        var key = ClusterTlsKey.OpenPair(Keys, stored.SealedKey);
+        if (!key.IsKeyOf(certificate))
+        {
+            key.Dispose();
+            throw new StoreDamagedException("the cluster's certificate", "it is not for the key beside it");
+        }
+
+        using var statement = identity.Certify(certificate.SubjectName, key.PublicKey, now);
+        byte[] texts =
+        [
+            .. certificates,
+            0,
+            .. Encoding.ASCII.GetBytes(key.Request(certificate.SubjectName)),
+            0,
+            .. Encoding.ASCII.GetBytes(Pem.Certificate(statement)),
+            0,
+        ];
+        using var encoded = key.Encode();
+        using var renewal = SecretBuffer.Allocate(texts.Length + encoded.Length);
+        texts.CopyTo(renewal.Span);
+        encoded.Span.CopyTo(renewal.Span[texts.Length..]);
+        _state.WriteSealed(_root, RenewalItem, renewal.Span);
+        return key;
+    }
+
+    // Completes a renewal. Returns the public files that it replaced, or none if there was no renewal. The caller removes the renewal item
+    // after it has updated the digests of the public files.
+    private static string[] WriteRenewal(StateDirectory state, RootKey root)
+    {
+        if (!state.Has(RenewalItem))
+        {
+            return [];
+        }
+
+        using var renewal = state.ReadSealed(root, RenewalItem);
+        var rest = renewal.Span;
+        var certificates = Pem.Certificates(NextText(ref rest), RenewalItem, 1 + CustomerCa.MostCertificates);
+        var hasKey = rest.Length > 0;
+        if (hasKey)
+        {
+            state.WriteText(CsrItem, NextText(ref rest));
+            state.WriteText(HsmCertificateItem, NextText(ref rest));
+            state.WriteSealed(root, ClusterTlsKey.Item, rest);
+        }
+
+        state.WriteText(AnchorItem, string.Concat(certificates.Skip(1).Select(Pem.Certificate)));
+        state.WriteText(CertificateItem, Pem.Certificate(certificates[0]));
+        return hasKey ? [CertificateItem, AnchorItem, CsrItem, HsmCertificateItem] : [CertificateItem, AnchorItem];
+
+        static string NextText(ref Span<byte> rest)
+        {
+            var end = rest.IndexOf((byte)0);
+            var text = Encoding.ASCII.GetString(end < 0 ? rest : rest[..end]);
+            rest = end < 0 ? default : rest[(end + 1)..];
+            return text;
+        }
+    }
+}

@@ -1,0 +1,262 @@
+using System.Security.Cryptography.X509Certificates;
+using System.Text.RegularExpressions;
+using Strongroom.Crypto;
+using Strongroom.HsmHost.Backups;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.Store;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.HsmHost.Identity;
+
+/// <summary>
+/// Everything that makes an HSM a member of a cluster: the cluster's id, its key pair for TLS, its certificate, and the cluster keys, under
+/// which everything is encrypted.
+/// </summary>
+internal sealed partial class ClusterIdentity : IDisposable
+{
+    /// <summary>The file with the cluster's certificate from the customer's CA. Public.</summary>
+    public const string CertificateItem = "cluster.crt";
+
+    /// <summary>The file with the request for this certificate. Public.</summary>
+    public const string CsrItem = "cluster.csr";
+
+    /// <summary>The file with this HSM's certificate for the cluster's key pair. Public.</summary>
+    public const string HsmCertificateItem = "hsm.crt";
+
+    /// <summary>The file with the customer's CA. Public.</summary>
+    public const string AnchorItem = "customerCA.crt";
+
+    /// <summary>This file names the backup from which the cluster was restored. It is removed when an admin has accepted the store.</summary>
+    public const string RestoredItem = "restored-from";
+
+    /// <summary>This file exists while the HSM is joining a cluster.</summary>
+    public const string JoiningItem = "joining";
+
+    private readonly StateDirectory _state;
+    private readonly RootKey _root;
+
+    // Guards changes of the TLS key and of the files with certificate, customer's CA and keys.
+    private readonly Lock _changing = new();
+
+    // Replaced only under the lock. Any thread can read it.
+    private volatile ClusterTlsKey _tlsKey;
+
+    private ClusterIdentity(StateDirectory state, RootKey root, StoreClusterId cluster, ClusterTlsKey tlsKey, ClusterKeys keys)
+    {
+        _state = state;
+        _root = root;
+        Cluster = cluster;
+        _tlsKey = tlsKey;
+        Keys = keys;
+    }
+
+    /// <summary>The cluster's id, cluster-….</summary>
+    public StoreClusterId Cluster { get; }
+
+    /// <summary>The cluster keys, one for each epoch.</summary>
+    public ClusterKeys Keys { get; }
+
+    /// <summary>The certificate request in PEM. Empty after the cluster is initialised.</summary>
+    public string Csr => IsInitialized ? "" : _state.ReadText(CsrItem);
+
+    /// <summary>This HSM's statement that it made or holds the cluster's key pair, in PEM.</summary>
+    public string HsmCertificate => _state.ReadText(HsmCertificateItem);
+
+    /// <summary>The certificate request for the cluster's key in PEM. Also available after the cluster is initialised.</summary>
+    public string Request => _state.ReadText(CsrItem);
+
+    /// <summary>The customer's CA in PEM, issuing CA first. Empty before the cluster is initialised.</summary>
+    public string Anchor => _state.ReadText(AnchorItem);
+
+    /// <summary>The cluster's certificate from the customer's CA, in PEM. Empty before the cluster is initialised.</summary>
+    public string Certificate => _state.ReadText(CertificateItem);
+
+    /// <summary>Whether the cluster has its certificate from the customer's CA.</summary>
+    public bool IsInitialized => _state.Has(CertificateItem) && _state.Has(AnchorItem);
+
+    /// <summary>Whether this state directory belongs to a cluster that was completely created.</summary>
+    /// <exception cref="StateException">The cluster was created, but its encrypted item is missing.</exception>
+    public static bool Exists(StateDirectory state) =>
+        state.Has(BirthItem.Name)
+        || (
+            !state.Has(CertificateItem) || state.Has(RestoredItem) || state.Has(JoiningItem)
+                ? false
+                : throw new StateException(
+                    $"{state.File(BirthItem.Name)} is missing, although there is a cluster's certificate beside it; put it back from a copy of the directory"
+                )
+        );
+
+    /// <summary>
+    /// Creates the keys and requests of a new cluster. They take effect when <see cref="Complete"/> is called. Until then,
+    /// <see cref="Discard"/> can remove them.
+    /// </summary>
+    /// <exception cref="BirthException">The cluster's id is not valid, or the HSM has no hardware certificates yet.</exception>
+    public static ClusterIdentity Draw(StateDirectory state, RootKey root, HardwareIdentity identity, string cluster, string mode, DateTimeOffset now)
+    {
+        if (!ClusterName().IsMatch(cluster))
+        {
+            throw new BirthException($"{cluster} is not a cluster id (cluster- and 11 to 16 of 2-7 and a-z)");
+        }
+
+        if (!identity.IsCertified)
+        {
+            throw new BirthException("this HSM has no hardware certificates yet; hold the ceremony first");
+        }
+
+        var tlsKey = ClusterTlsKey.Draw(state, root);
+        EpochKeyItem.Draw(state, root);
+
+        // The format of the subject is the same as in CloudHSM, but the organisation is our own.
+        var name = new X500DistinguishedNameBuilder();
+        name.AddCommonName($"HSM:{state.Hsm.Hsm}:PARTN:1, for {mode} mode");
+        name.AddOrganizationalUnitName(cluster);
+        name.AddOrganizationName("Strongroom");
+        CertifyAsHsm(state, identity, name.Build(), tlsKey, now);
+        return new ClusterIdentity(state, root, new StoreClusterId(cluster), tlsKey, EpochKeyItem.Read(state, root, new StoreClusterId(cluster)));
+    }
+
+    /// <summary>Completes the creation. From now on, the HSM opens the cluster when it starts.</summary>
+    public void Complete() => BirthItem.Write(_state, _root, Cluster);
+
+    /// <summary>Removes the files of an interrupted creation.</summary>
+    public static void Discard(StateDirectory state) =>
+        state.Remove(ClusterTlsKey.Item, EpochKeyItem.Name, TokenKeyItem.Name, CsrItem, HsmCertificateItem, CertificateItem, AnchorItem);
+
+    /// <summary>Opens a cluster that was completely created.</summary>
+    /// <exception cref="StateException">An item is missing or was changed.</exception>
+    public static ClusterIdentity Open(StateDirectory state, RootKey root)
+    {
+        var birth = BirthItem.Read(state, root);
+        string[] renewed = [.. WriteRenewal(state, root), .. IdentityRenewal.Finish(state, root)];
+        birth.RequireSameFiles(state, renewed);
+        var opened = new ClusterIdentity(state, root, birth.Cluster, ClusterTlsKey.Read(state, root), EpochKeyItem.Read(state, root, birth.Cluster));
+        if (renewed.Length > 0 || !birth.IsWhole || (!birth.IsClaimed && opened.IsInitialized))
+        {
+            opened.Complete(); // The item was written by an earlier version, or a change was interrupted before its end.
+            state.Remove(RenewalItem, IdentityRenewal.Item);
+        }
+
+        return opened;
+    }
+
+    /// <summary>Writes the items that a backup needs, in the order of <see cref="BackupReader.Items"/>.</summary>
+    public static void Export(StateDirectory state, RootKey root, Action<string, ReadOnlySpan<byte>> write)
+    {
+        using var tlsKey = state.ReadSealed(root, ClusterTlsKey.Item);
+        using var keys = state.ReadSealed(root, EpochKeyItem.Name);
+        write(BackupReader.TlsKey, tlsKey.Span);
+        write(BackupReader.ClusterKey, keys.Span);
+        write(BackupReader.Certificate, System.Text.Encoding.UTF8.GetBytes(state.ReadText(CertificateItem)));
+        write(BackupReader.TrustAnchor, System.Text.Encoding.UTF8.GetBytes(state.ReadText(AnchorItem)));
+    }
+
+    /// <summary>
+    /// Imports the items from <see cref="Export"/> into the state directory of another HSM. They take effect when <see cref="Complete"/> is
+    /// called.
+    /// </summary>
+    /// <param name="state">The state directory of the importing HSM.</param>
+    /// <param name="root">The root key of the importing HSM.</param>
+    /// <param name="identity">The identity of the importing HSM.</param>
+    /// <param name="cluster">The id of the cluster in the backup.</param>
+    /// <param name="read">Returns an item of the backup.</param>
+    /// <param name="now">The current time, at which the validity of the new certificate begins.</param>
+    public static ClusterIdentity Import(
+        StateDirectory state,
+        RootKey root,
+        HardwareIdentity identity,
+        StoreClusterId cluster,
+        Func<string, SecretBuffer> read,
+        DateTimeOffset now
+    )
+    {
+        if (!ClusterName().IsMatch(cluster.Value))
+        {
+            throw new StateException($"{cluster} is not a cluster id");
+        }
+
+        using var tlsKey = read(BackupReader.TlsKey);
+        using var keys = read(BackupReader.ClusterKey);
+        using var certificate = read(BackupReader.Certificate);
+        using var anchor = read(BackupReader.TrustAnchor);
+        var key = ClusterTlsKey.Import(state, root, tlsKey.Span);
+        state.WriteSealed(root, EpochKeyItem.Name, keys.Span);
+        state.WriteText(AnchorItem, System.Text.Encoding.UTF8.GetString(anchor.Span));
+        state.WriteText(CertificateItem, System.Text.Encoding.UTF8.GetString(certificate.Span));
+        using var claimed = Pem.OneCertificate(state.ReadText(CertificateItem), CertificateItem);
+        CertifyAsHsm(state, identity, claimed.SubjectName, key, now);
+        return new ClusterIdentity(state, root, cluster, key, EpochKeyItem.Read(state, root, cluster));
+    }
+
+    /// <summary>
+    /// Returns the cluster keys of all epochs, in the format that <see cref="EpochKeyItem.Read(SecretBuffer, ClusterId, string)"/> reads.
+    /// The caller must dispose them.
+    /// </summary>
+    public SecretBuffer CopyKeys() => _state.ReadSealed(_root, EpochKeyItem.Name);
+
+    /// <summary>Adds the key of a new epoch, which another HSM has begun.</summary>
+    public void AddEpoch(ulong epoch, ReadOnlySpan<byte> key)
+    {
+        lock (_changing)
+        {
+            if (Keys.Has(epoch))
+            {
+                return;
+            }
+
+            EpochKeyItem.Add(_state, _root, epoch, key);
+            Keys.Add(epoch, SecretBuffer.CopyOf(key));
+        }
+    }
+
+    /// <summary>Stores the key of an epoch that this HSM has begun, so that it is available after a restart.</summary>
+    public void KeepEpoch(ulong epoch, ReadOnlySpan<byte> key)
+    {
+        lock (_changing)
+        {
+            EpochKeyItem.Add(_state, _root, epoch, key);
+        }
+    }
+
+    /// <summary>Installs renewed hardware certificates, and a new statement of the HSM that it holds the cluster's key.</summary>
+    public void RenewHardware(HardwareIdentity identity, string owner, string manufacturer, DateTimeOffset now)
+    {
+        lock (_changing)
+        {
+            using var present = Pem.OneCertificate(HsmCertificate, HsmCertificateItem);
+            using var statement = identity.Certify(present.SubjectName, _tlsKey.PublicKey, owner, manufacturer, now);
+            IdentityRenewal.Begin(_state, _root, owner, manufacturer, Pem.Certificate(statement));
+            IdentityRenewal.Finish(_state, _root);
+            Complete();
+            _state.Remove(IdentityRenewal.Item);
+        }
+    }
+
+    /// <summary>Signs with the cluster's key: ECDSA with SHA-256, in DER.</summary>
+    public byte[] Sign(ReadOnlySpan<byte> data) => _tlsKey.Sign(data);
+
+    // Writes the request for the cluster's certificate, and this HSM's statement that it made or holds the key.
+    private static void CertifyAsHsm(StateDirectory state, HardwareIdentity identity, X500DistinguishedName subject, ClusterTlsKey key, DateTimeOffset now)
+    {
+        state.WriteText(CsrItem, key.Request(subject));
+        using var certificate = identity.Certify(subject, key.PublicKey, now);
+        state.WriteText(HsmCertificateItem, Pem.Certificate(certificate));
+    }
+
+    /// <summary>Returns the CAs between the certificate and the root, for clients that have only the root.</summary>
+    public X509Certificate2Collection Intermediates()
+    {
+        var anchors = CustomerCa.Read(_state.ReadText(AnchorItem));
+        return [.. anchors.Take(anchors.Count - 1)];
+    }
+
+    public void Dispose()
+    {
+        _tlsKey.Dispose();
+        _replacedKeys.ForEach(key => key.Dispose());
+        Keys.Dispose();
+    }
+
+    [GeneratedRegex("^cluster-[2-7a-zA-Z]{11,16}$", RegexOptions.CultureInvariant)]
+    private static partial Regex ClusterName();
+}

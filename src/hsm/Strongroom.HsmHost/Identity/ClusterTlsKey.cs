@@ -1,0 +1,113 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Crypto;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.Store;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.HsmHost.Identity;
+
+/// <summary>
+/// The key pair with which every HSM of a cluster proves to clients that it belongs to the cluster. It is on P-256, because a handshake
+/// then costs the HSM only a tenth of what it costs with RSA-2048, and every client with TLS 1.3 supports it.
+/// </summary>
+internal sealed class ClusterTlsKey : IDisposable
+{
+    /// <summary>The encrypted file in the state directory.</summary>
+    public const string Item = "cluster-tls-key.sealed";
+
+    private const string SealedName = "cluster-tls-key";
+    private const string SealingPurpose = "tls";
+
+    private readonly EvpKey _key;
+    private readonly KeySignatures _signatures;
+
+    private ClusterTlsKey(EvpKey key)
+    {
+        _key = key;
+        _signatures = new KeySignatures(key);
+    }
+
+    /// <summary>The public key in the format that .NET needs for certificates.</summary>
+    public PublicKey PublicKey => _signatures.PublicKey;
+
+    /// <summary>The SHA-256 of the SubjectPublicKeyInfo in lower-case hexadecimal. Clients recognise the key by it.</summary>
+    public string Sha256 => Convert.ToHexStringLower(SHA256.HashData(_key.SubjectPublicKeyInfo()));
+
+    /// <summary>Generates a key pair without storing it. Use <see cref="Seal"/> to encrypt it for the store.</summary>
+    public static ClusterTlsKey DrawNext() => new(EvpKey.GenerateEc(EcCurve.P256));
+
+    /// <summary>Generates and stores the key pair of a new cluster.</summary>
+    public static ClusterTlsKey Draw(StateDirectory state, RootKey root)
+    {
+        var key = EvpKey.GenerateEc(EcCurve.P256);
+        using var encoded = key.ToPkcs8();
+        state.WriteSealed(root, Item, encoded.Span);
+        return new ClusterTlsKey(key);
+    }
+
+    /// <summary>Stores a key pair from a backup or from another HSM.</summary>
+    /// <param name="state">The state directory of this HSM.</param>
+    /// <param name="root">The root key of this HSM.</param>
+    /// <param name="encoded">The key pair in PKCS#8.</param>
+    public static ClusterTlsKey Import(StateDirectory state, RootKey root, ReadOnlySpan<byte> encoded)
+    {
+        var key = EvpKey.FromPkcs8(encoded) ?? throw new StateException("the backup contains no key pair of the cluster");
+        state.WriteSealed(root, Item, encoded);
+        return new ClusterTlsKey(key);
+    }
+
+    /// <exception cref="StateException">The item is missing or was changed.</exception>
+    public static ClusterTlsKey Read(StateDirectory state, RootKey root)
+    {
+        using var encoded = state.ReadSealed(root, Item);
+        return new ClusterTlsKey(EvpKey.FromPkcs8(encoded.Span) ?? throw new StateException($"{state.File(Item)} holds no key"));
+    }
+
+    /// <summary>Encrypts the private key under the cluster key, for the store.</summary>
+    public byte[] Seal(ClusterKeys keys)
+    {
+        using var encoded = _key.ToPkcs8();
+        using var sealer = new Sealer(keys, SealingPurpose);
+        return sealer.Seal(SealedName, 0, encoded.Span);
+    }
+
+    /// <summary>Decrypts the result of <see cref="Seal"/>. Returns PKCS#8, which the caller must dispose.</summary>
+    public static SecretBuffer Open(ClusterKeys keys, ReadOnlyMemory<byte> sealedKey)
+    {
+        using var sealer = new Sealer(keys, SealingPurpose);
+        return sealer.OpenSecret(SealedName, sealedKey);
+    }
+
+    /// <summary>Returns the key pair that <see cref="Seal"/> encrypted.</summary>
+    /// <exception cref="StoreDamagedException">The data does not contain a key.</exception>
+    public static ClusterTlsKey OpenPair(ClusterKeys keys, ReadOnlyMemory<byte> sealedKey)
+    {
+        using var encoded = Open(keys, sealedKey);
+        return new ClusterTlsKey(EvpKey.FromPkcs8(encoded.Span) ?? throw new StoreDamagedException("the cluster's key for TLS", "it is not a key"));
+    }
+
+    /// <summary>Returns the key pair in PKCS#8. The caller must dispose it.</summary>
+    public SecretBuffer Encode() => _key.ToPkcs8();
+
+    /// <summary>Creates a certificate request in PEM.</summary>
+    public string Request(X500DistinguishedName subject) =>
+        Pem.Request(new CertificateRequest(subject, _signatures.PublicKey, _signatures.Hash).CreateSigningRequest(_signatures));
+
+    /// <summary>Signs with ECDSA and SHA-256. Returns DER.</summary>
+    public byte[] Sign(ReadOnlySpan<byte> data) => _signatures.SignData(data.ToArray(), _signatures.Hash);
+
+    /// <summary>Whether a certificate is for this key.</summary>
+    public bool IsKeyOf(X509Certificate2 certificate) => certificate.PublicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(_key.SubjectPublicKeyInfo());
+
+    /// <summary>Returns a copy of the key's certificate with the private key as a libcrypto object, for the listener.</summary>
+    public X509Certificate2 AttachTo(X509Certificate2 certificate)
+    {
+        using var handle = new SafeEvpPKeyHandle(_key.DangerousGetHandle(), ownsHandle: false);
+        using var key = new ECDsaOpenSsl(handle);
+        return certificate.CopyWithPrivateKey(key);
+    }
+
+    public void Dispose() => _key.Dispose();
+}

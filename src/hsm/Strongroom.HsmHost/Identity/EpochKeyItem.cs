@@ -1,0 +1,72 @@
+using System.Buffers.Binary;
+using Strongroom.Crypto;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.Store;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.HsmHost.Identity;
+
+/// <summary>
+/// The cluster keys in the format of an HSM's state directory and of backups. For each epoch, oldest first, it contains the epoch's number
+/// in 8 bytes and its key. The item is encrypted.
+/// </summary>
+internal static class EpochKeyItem
+{
+    public const string Name = "cluster-key.sealed";
+
+    private const ulong FirstEpoch = 1;
+    private const int EntrySize = sizeof(ulong) + ClusterKeys.KeyLength;
+
+    /// <summary>Generates the key of a new cluster's first epoch.</summary>
+    public static void Draw(StateDirectory state, RootKey root)
+    {
+        using var record = SecretBuffer.Random(EntrySize);
+        BinaryPrimitives.WriteUInt64BigEndian(record.Span, FirstEpoch);
+        state.WriteSealed(root, Name, record.Span);
+    }
+
+    /// <summary>Adds the key of a later epoch.</summary>
+    public static void Add(StateDirectory state, RootKey root, ulong epoch, ReadOnlySpan<byte> key)
+    {
+        using var before = state.ReadSealed(root, Name);
+        Append(state, root, before, epoch, key);
+    }
+
+    /// <summary>Reads the keys from a state directory.</summary>
+    /// <exception cref="StateException">The item is missing or was changed.</exception>
+    public static ClusterKeys Read(StateDirectory state, RootKey root, StoreClusterId cluster) => Read(state.ReadSealed(root, Name), cluster, state.File(Name));
+
+    /// <summary>Reads the keys from their stored format.</summary>
+    /// <param name="kept">The stored keys. This method disposes them.</param>
+    /// <param name="cluster">The id of the cluster.</param>
+    /// <param name="path">The path of the item, for error messages.</param>
+    public static ClusterKeys Read(SecretBuffer kept, StoreClusterId cluster, string path)
+    {
+        using var record = kept;
+        if (record.Length == 0 || record.Length % EntrySize != 0)
+        {
+            throw new StateException($"{path} has {record.Length} bytes, not a multiple of {EntrySize}");
+        }
+
+        var keys = new ClusterKeys(cluster);
+        for (var at = 0; at < record.Length; at += EntrySize)
+        {
+            keys.Add(
+                BinaryPrimitives.ReadUInt64BigEndian(record.Span[at..]),
+                SecretBuffer.CopyOf(record.Span.Slice(at + sizeof(ulong), ClusterKeys.KeyLength))
+            );
+        }
+
+        return keys;
+    }
+
+    private static void Append(StateDirectory state, RootKey root, SecretBuffer before, ulong epoch, ReadOnlySpan<byte> key)
+    {
+        using var with = SecretBuffer.Allocate(before.Length + EntrySize);
+        before.Span.CopyTo(with.Span);
+        BinaryPrimitives.WriteUInt64BigEndian(with.Span[before.Length..], epoch);
+        key.CopyTo(with.Span[(before.Length + sizeof(ulong))..]);
+        state.WriteSealed(root, Name, with.Span);
+    }
+}

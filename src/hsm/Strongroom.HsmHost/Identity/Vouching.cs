@@ -1,0 +1,80 @@
+using Strongroom.Hsm;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Outcomes;
+
+namespace Strongroom.HsmHost.Identity;
+
+/// <summary>Signs attestations with the HSM's and the cluster's keys, renews the cluster's certificate, and reports when certificates expire.</summary>
+/// <param name="identity">The identity of the HSM.</param>
+/// <param name="cluster">The identity of the cluster.</param>
+/// <param name="module">The module, which contains the trust anchors for clients.</param>
+/// <param name="clock">The clock, to check which certificates are valid.</param>
+/// <param name="present">Makes the listener present the current certificate to new connections.</param>
+internal sealed class Vouching(HardwareIdentity identity, ClusterIdentity cluster, Module module, TimeProvider clock, Action present)
+{
+    /// <summary>Both certificates of the HSM's identity, in PEM.</summary>
+    public string HsmCertificates => $"{identity.OwnerCertificate}{identity.ManufacturerCertificate}";
+
+    /// <summary>The cluster's certificate in PEM.</summary>
+    public string ClusterCertificate => cluster.Certificate;
+
+    /// <summary>The request for a new certificate of the cluster's key, in PEM.</summary>
+    public string Request => cluster.Request;
+
+    /// <summary>Signs with the HSM's identity key: ECDSA with SHA-384, in DER.</summary>
+    public byte[] SignAsHsm(ReadOnlySpan<byte> data) => identity.AuditSigner.Sign(data);
+
+    /// <summary>Signs with the cluster's key: ECDSA with SHA-256, in DER.</summary>
+    public byte[] SignAsCluster(ReadOnlySpan<byte> data) => cluster.Sign(data);
+
+    /// <summary>Returns the request for a certificate of the cluster's next key. The first call generates this key.</summary>
+    /// <param name="mandate">The permission to renew the certificate.</param>
+    /// <returns>The request in PEM, and the key's SHA-256 for the clients' configurations.</returns>
+    public async ValueTask<Outcome<(string Request, string KeySha256)>> RequestForNextKeyAsync(Mandate mandate, CancellationToken cancel)
+    {
+        if (module.Membership.NextKey is { } known)
+        {
+            return cluster.RequestFor(known);
+        }
+
+        var kept = await module.Membership.KeepNextKeyAsync(mandate, cluster.SealNextTlsKey(), cancel);
+        return kept.IsOk ? cluster.RequestFor(kept.Value) : kept.Cause;
+    }
+
+    /// <summary>Installs a new certificate for the cluster's present or next key, and presents it to new connections.</summary>
+    /// <exception cref="BirthException">The certificate breaks a rule. Nothing is changed.</exception>
+    public async ValueTask<Outcome> RenewAsync(Mandate mandate, string certificatePem, string trustAnchorPem, CancellationToken cancel)
+    {
+        var renewed = await cluster.InstallAsync(
+            certificatePem,
+            trustAnchorPem,
+            module.Membership.NextKey,
+            identity,
+            clock.GetUtcNow(),
+            (certificate, anchor, nextKey) => module.Membership.ReplaceCertificateAsync(mandate, certificate, anchor, nextKey, cancel)
+        );
+        if (renewed.IsOk)
+        {
+            present();
+        }
+
+        return renewed;
+    }
+
+    /// <summary>Returns every certificate with its expiry and warning level.</summary>
+    public IReadOnlyList<(CertificateLife Life, int Warning)> Lives()
+    {
+        var now = clock.GetUtcNow();
+        return [.. LivesOf(cluster, identity, module).Select(life => (life, life.Warning(now)))];
+    }
+
+    /// <summary>Returns every certificate that already exists, with its expiry.</summary>
+    public static IEnumerable<CertificateLife> LivesOf(ClusterIdentity? cluster, HardwareIdentity? identity, Module? module) =>
+        [
+            .. CertificateLife.Of("cluster", cluster?.Certificate ?? ""),
+            .. CertificateLife.Of("customer-ca", cluster?.Anchor ?? ""),
+            .. CertificateLife.Of("hardware-owner", identity?.OwnerCertificate ?? ""),
+            .. CertificateLife.Of("hardware-manufacturer", identity?.ManufacturerCertificate ?? ""),
+            .. (module?.Mtls.Anchors ?? []).SelectMany(anchor => CertificateLife.Of($"client-ca-{anchor.Reference}", anchor.Certificates)),
+        ];
+}

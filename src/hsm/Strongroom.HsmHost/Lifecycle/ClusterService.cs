@@ -1,0 +1,111 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.HsmHost.Forwarding;
+using Strongroom.HsmHost.Membership;
+using Strongroom.HsmHost.Protocol;
+using Strongroom.HsmHost.State;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>
+/// The services of an HSM for its open cluster: it serves applications, forwards audit events, and follows changes of the cluster's members
+/// and certificate.
+/// </summary>
+internal sealed class ClusterService : IAsyncDisposable
+{
+    private readonly OpenCluster _cluster;
+    private readonly ILoggerFactory _loggers;
+    private readonly ILogger _logger;
+    private readonly Action<Exception> _fail;
+    private readonly SemaphoreSlim _stopping = new(1);
+    private volatile DataListener? _listener;
+    private volatile HeadComparison? _heads;
+
+    /// <param name="cluster">The cluster. The caller must dispose it after this object.</param>
+    /// <param name="state">The state directory of the HSM.</param>
+    /// <param name="loggers">Creates the logs for receivers and the listener.</param>
+    /// <param name="logger">The log for the HSM's life cycle.</param>
+    /// <param name="fail">Called when the HSM must stop.</param>
+    public ClusterService(OpenCluster cluster, StateDirectory state, ILoggerFactory loggers, ILogger logger, Action<Exception> fail)
+    {
+        (_cluster, _loggers, _logger, _fail) = (cluster, loggers, logger, fail);
+        Receivers = new Receivers(state, cluster.AuditFolder, cluster.Module, loggers);
+        _ = WatchAsync();
+        cluster.Module.Membership.Changed += () => _ = Task.Run(FollowMembership);
+    }
+
+    /// <summary>The receivers to which audit events are forwarded.</summary>
+    public Receivers Receivers { get; }
+
+    /// <summary>Whether the HSM serves applications.</summary>
+    public bool IsListening => _listener is not null;
+
+    /// <summary>Starts to serve applications.</summary>
+    public async Task ListenAsync(ServingHsm hsm, System.Net.IPEndPoint endPoint, TimeProvider clock)
+    {
+        _heads = hsm.Heads;
+        _listener = await DataListener.StartAsync(endPoint, _cluster.Identity.TlsCertificate(), _cluster.Identity.Intermediates(), hsm, _loggers, clock);
+    }
+
+    /// <summary>Presents the cluster's current certificate to new connections.</summary>
+    public void PresentCertificate() => _listener?.Present(_cluster.Identity.TlsCertificate(), _cluster.Identity.Intermediates());
+
+    /// <summary>
+    /// Stops serving applications and comparing heads with other HSMs. An HSM that fails calls this when it fails, and again when it ends.
+    /// The second call waits until the first is complete.
+    /// </summary>
+    /// <param name="extraTime">How much longer than usual the running requests may take.</param>
+    public async Task StopListeningAsync(TimeSpan extraTime = default)
+    {
+        await _stopping.WaitAsync();
+        try
+        {
+            if (_listener is { } listener)
+            {
+                await listener.StopAsync(extraTime);
+                _listener = null;
+            }
+
+            if (_heads is { } heads)
+            {
+                await heads.DisposeAsync();
+                _heads = null;
+            }
+        }
+        finally
+        {
+            _stopping.Release();
+        }
+    }
+
+    /// <summary>Stops forwarding events. Applications must no longer be served at this point.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await Receivers.DisposeAsync();
+        _stopping.Dispose();
+    }
+
+    private async Task WatchAsync() => _fail(await _cluster.Broken);
+
+    // Runs in the background and not on the thread that applies commits, because it writes files.
+    private void FollowMembership()
+    {
+        try
+        {
+            if (_cluster.FollowMembership())
+            {
+                PresentCertificate();
+                Log.CertificateTaken(_logger, _cluster.Identity.Cluster.Value);
+            }
+        }
+        catch (StateException e) when (e.IsFullDisk)
+        {
+            Log.MembershipNotKept(_logger, e.Message);
+        }
+#pragma warning disable CA1031 // Nothing awaits this method. An HSM that can't follow changes of its members and certificate must fail visibly.
+        catch (Exception e)
+        {
+            _fail(e);
+        }
+#pragma warning restore CA1031
+    }
+}

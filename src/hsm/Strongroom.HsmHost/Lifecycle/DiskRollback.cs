@@ -1,0 +1,31 @@
+using Strongroom.Audit;
+using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.Store.Anchors;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>
+/// Recovery shares open an HSM without its TPM, but they don't approve an older disk. On such a disk the anchor is as old as the store, so
+/// the anchor would not notice the rollback.
+/// </summary>
+internal static class DiskRollback
+{
+    /// <summary>
+    /// If the TPM shows that the disk is an older copy, makes the HSM remember a head that only a new epoch can pass. The HSM then waits until
+    /// admins accept the store, also after a restart. Call this before the cluster is opened.
+    /// </summary>
+    public static void RequireAcceptanceIfFound(StateDirectory state, RootOfTrust trust, RootKey root)
+    {
+        if (trust.CounterOf(root) is not { } counter || !ClusterIdentity.Exists(state) || counter.FindRollback() is not var (cause, value))
+        {
+            return;
+        }
+
+        // `strongroom evidence` recognises this event by its beginning.
+        new PendingEvents(state, root).Add(AuditOperation.AuditRecovery, [$"the disk was rolled back: {cause}"]);
+        using var cluster = ClusterIdentity.Open(state, root);
+        counter.Write(value, (Acceptance.AfterRollbackOfDisk(cluster.Keys.CurrentEpoch), default));
+    }
+}

@@ -1,0 +1,86 @@
+using System.Formats.Cbor;
+using Strongroom.Hsm.Membership;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.Store.Heads;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>
+/// The member records that this HSM has seen last. When admins accept an older store, these records replace the ones in that store.
+/// CBOR: [1, epoch, sequence, then path and content of each record]. Epoch and sequence are the store's position when the members last changed.
+/// </summary>
+internal sealed class LastMembers(StateDirectory state, RootKey root)
+{
+    private const string Item = "last-members.sealed";
+    private const int Format = 1;
+    private const int FieldsBeforeRecords = 3;
+
+    /// <summary>Stores the members if they have changed. If the disk is full, the HSM continues, and the next start tries again.</summary>
+    public void Keep(IReadOnlyList<Member> members, HeadPosition position)
+    {
+        if (Read() is var (kept, at) && Encode(kept, at).AsSpan().SequenceEqual(Encode(members, at)))
+        {
+            return;
+        }
+
+        try
+        {
+            state.WriteSealed(root, Item, Encode(members, position));
+        }
+        catch (StateException failed) when (failed.IsFullDisk) { }
+    }
+
+    /// <summary>Returns the members if they have changed after a position of the store; otherwise null.</summary>
+    public IReadOnlyList<Member>? ReadIfNewer(HeadPosition than) => Read() is var (members, at) && at > than ? members : null;
+
+    private static byte[] Encode(IReadOnlyList<Member> members, HeadPosition position)
+    {
+        var writer = new CborWriter(CborConformanceMode.Canonical);
+        writer.WriteStartArray(FieldsBeforeRecords + (2 * members.Count));
+        writer.WriteInt32(Format);
+        writer.WriteUInt64(position.Epoch);
+        writer.WriteUInt64(position.Sequence);
+        foreach (var member in members)
+        {
+            writer.WriteTextString(MemberRecord.PathOf(member.Hsm));
+            writer.WriteByteString(MemberRecord.Write(member));
+        }
+
+        writer.WriteEndArray();
+        return writer.Encode();
+    }
+
+    // Returns null if the item is missing, damaged or of another format. Then the store's members apply.
+    private (IReadOnlyList<Member> Members, HeadPosition At)? Read()
+    {
+        if (!state.Has(Item))
+        {
+            return null;
+        }
+
+        try
+        {
+            using var item = state.ReadSealed(root, Item);
+            var reader = new CborReader(item.Span.ToArray(), CborConformanceMode.Canonical);
+            reader.ReadStartArray();
+            if (reader.ReadInt32() != Format)
+            {
+                return null;
+            }
+
+            var at = new HeadPosition(reader.ReadUInt64(), reader.ReadUInt64());
+            var members = new List<Member>();
+            while (reader.PeekState() != CborReaderState.EndArray)
+            {
+                members.Add(MemberRecord.Read(reader.ReadTextString(), reader.ReadByteString()));
+            }
+
+            return (members, at);
+        }
+        catch (Exception broken) when (broken is StateException or FormatException or CborContentException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+}

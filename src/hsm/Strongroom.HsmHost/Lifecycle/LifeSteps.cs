@@ -1,0 +1,97 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.Crypto;
+using Strongroom.Hsm.Audit;
+using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust.Shares;
+using Strongroom.Store;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>
+/// Runs the steps of an HSM's life cycle one at a time. A request that arrives while the HSM starts waits until the start is complete. A
+/// step is refused if the caller made an error, or if the store or a disk is temporarily unavailable. Any other exception in a step means
+/// that this HSM must stop.
+/// </summary>
+/// <param name="logger">The log for the failure.</param>
+/// <param name="watchesStore">Whether <see cref="ClusterService"/> watches the store and the audit log, and stops the HSM if one of them is
+/// permanently broken.</param>
+/// <param name="stopServing">Called when the HSM has failed.</param>
+internal sealed class LifeSteps(ILogger logger, Func<bool> watchesStore, Action stopServing) : IAsyncDisposable
+{
+    private readonly TaskCompletionSource<string> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly SemaphoreSlim _step = new(1, 1);
+    private volatile bool _areOver;
+
+    /// <summary>Completes with the reason when the HSM has failed permanently.</summary>
+    public Task<string> Failed => _failed.Task;
+
+    /// <summary>Whether the HSM is stopping, so that no more steps can run.</summary>
+    public bool AreOver => _areOver;
+
+    /// <summary>Runs a step.</summary>
+    /// <exception cref="NotNowException">The step was refused, or the HSM has failed.</exception>
+    /// <exception cref="BirthException">The step was refused.</exception>
+    public async Task<T> RunAsync<T>(Func<Task<T>> step, CancellationToken cancel)
+    {
+        await _step.WaitAsync(cancel);
+        try
+        {
+            RequireNoFailure();
+            return await step();
+        }
+        catch (Exception e) when (PassingFault.Is(e) || (e is StoreException or AuditFailedException && watchesStore()))
+        {
+            throw new NotNowException($"{PassingFault.Describe(e)}. Try again later");
+        }
+        catch (Exception e) when (e is not (BirthException or ShareException or NotNowException or OperationCanceledException))
+        {
+            Fail(e);
+            throw new NotNowException($"this HSM has failed: {e.Message}");
+        }
+        finally
+        {
+            _step.Release();
+        }
+    }
+
+    /// <exception cref="NotNowException">The HSM has failed.</exception>
+    public void RequireNoFailure()
+    {
+        if (Failed.IsCompleted)
+        {
+            throw new NotNowException($"this HSM has failed: {Failed.Result}");
+        }
+    }
+
+    /// <summary>Makes the HSM fail because of an error.</summary>
+    public void Fail(Exception e)
+    {
+        if (_areOver)
+        {
+            return;
+        }
+
+        // Log stack traces only for unexpected errors. If the store is damaged or a self-test failed, the message is sufficient.
+        var isExpected = e is StateException or StoreException or CryptoException or IOException or AuditFailedException;
+        Log.Failed(logger, e.Message, isExpected ? null : e);
+        if (TryFail(Shorten(e.Message)))
+        {
+            stopServing();
+        }
+    }
+
+    /// <summary>Makes the HSM fail for a reason that is not an error, such as its erasure.</summary>
+    /// <returns>False if the HSM had already failed.</returns>
+    public bool TryFail(string cause) => _failed.TrySetResult(cause);
+
+    /// <summary>Waits for the running step, and prevents further steps.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _step.WaitAsync();
+        _areOver = true;
+    }
+
+    /// <summary>Shortens a cause to the maximum length in the protocol, which is 1024 bytes.</summary>
+    public static string Shorten(string cause) => cause.Length <= 1000 ? cause : cause[..1000];
+}

@@ -1,0 +1,26 @@
+using Strongroom.Files;
+using Strongroom.Hsm.Audit;
+using Strongroom.Store;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>
+/// Temporary problems: a store that does not answer, or a full disk. Because of them, the HSM refuses requests, but it never stops.
+/// </summary>
+internal static class PassingFault
+{
+    /// <summary>Whether an exception was caused by such a problem.</summary>
+    public static bool Is(Exception failed) => failed is StoreException { Fatal: false } || LacksRoom(failed);
+
+    /// <summary>Returns a text with the problem and what an administrator can do about it.</summary>
+    public static string Describe(Exception failed) => LacksRoom(failed) ? $"{failed.Message.TrimEnd('.')}. Make room" : failed.Message.TrimEnd('.');
+
+    private static bool LacksRoom(Exception? failed) =>
+        failed switch
+        {
+            null => false,
+            StoreFullException or AuditFailedException { LacksRoom: true } => true,
+            IOException write when DiskRoom.IsMissing(write) => true,
+            _ => LacksRoom(failed.InnerException),
+        };
+}

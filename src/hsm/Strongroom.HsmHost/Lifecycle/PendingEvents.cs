@@ -1,0 +1,35 @@
+using System.Text;
+using Strongroom.Audit;
+using Strongroom.Hsm;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>
+/// Stores audit events that happen before the cluster, and with it the audit log, can be opened. After a crash an event can be logged twice,
+/// but it is never lost.
+/// </summary>
+internal sealed class PendingEvents(StateDirectory state, RootKey root)
+{
+    private const string Item = "events.sealed";
+
+    public void Add(AuditOperation operation, IEnumerable<string> texts) =>
+        state.WriteSealed(root, Item, Encoding.UTF8.GetBytes(string.Join('\n', Read().Union(texts.Select(text => $"{operation} {text}")))));
+
+    public async Task LogAsync(Module module)
+    {
+        foreach (var parts in Read().Select(line => line.Split(' ', 2)))
+        {
+            await module.Audit.RecordAsync(Enum.Parse<AuditOperation>(parts[0]), parts[1]);
+        }
+
+        state.Remove(Item);
+    }
+
+    private string[] Read()
+    {
+        using var item = state.Has(Item) ? state.ReadSealed(root, Item) : null;
+        return item is null ? [] : Encoding.UTF8.GetString(item.Span).Split('\n');
+    }
+}

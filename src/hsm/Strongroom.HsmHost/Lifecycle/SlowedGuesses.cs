@@ -1,0 +1,24 @@
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>
+/// Delays the answer to wrong passphrases by 1, 2, 4 … 30 seconds. The delay grows with each consecutive wrong one. Guesses are handled one
+/// at a time.
+/// </summary>
+internal sealed class SlowedGuesses(TimeProvider clock)
+{
+    private static readonly TimeSpan Longest = TimeSpan.FromSeconds(30);
+
+    /// <summary>The number of wrong guesses since the last correct one.</summary>
+    public int Wrong { get; private set; }
+
+    /// <summary>Waits after a wrong guess. Await this before answering.</summary>
+    public Task PunishAsync(CancellationToken cancel)
+    {
+        Wrong++;
+        var wait = TimeSpan.FromSeconds(Math.Pow(2, Math.Min(Wrong - 1, 10)));
+        return Task.Delay(wait < Longest ? wait : Longest, clock, cancel);
+    }
+
+    /// <summary>Resets the delay after a correct guess.</summary>
+    public void Forgive() => Wrong = 0;
+}

@@ -1,0 +1,135 @@
+using System.Formats.Cbor;
+using Strongroom.Audit;
+using Strongroom.Hsm;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.Store;
+using Strongroom.Store.Anchors;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>
+/// The admins' decision to use a store that is not what this HSM remembers. This class checks the admins, stores the decision until it is
+/// carried out, and detects whether admins have made the decision on another HSM.
+/// </summary>
+internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
+{
+    /// <summary>The file that contains the decision.</summary>
+    public const string Item = "acceptance.sealed";
+
+    /// <summary>
+    /// Checks whether enough admins accept the store. Their records are in this store, although the anchor does not match it. Nothing is
+    /// written.
+    /// </summary>
+    public async Task<Outcome> ProveAdminsAsync(Acceptance asked, IReadOnlyList<AdminWord> words, TimeProvider clock, CancellationToken cancel)
+    {
+        using var identity = ClusterIdentity.Open(state, root);
+        return await Module.ProveAdminsAsync(
+            (consumer, token) => OpenCluster.OpenStoreAsync(state, root, identity, consumer, asked, (_, _) => Task.CompletedTask, token),
+            words,
+            asked.Statement(identity.Cluster),
+            clock,
+            cancel
+        );
+    }
+
+    /// <summary>Stores the admins' decision. It is carried out when the store is opened next, even after a crash.</summary>
+    public void Keep(Acceptance accepted, string admins)
+    {
+        var cbor = new CborWriter(CborConformanceMode.Canonical);
+        cbor.WriteStartArray(2);
+        cbor.WriteByteString(accepted.Encode());
+        cbor.WriteTextString(admins);
+        cbor.WriteEndArray();
+        state.WriteSealed(root, Item, cbor.Encode());
+    }
+
+    /// <summary>Returns the decision that is still to be carried out, or null.</summary>
+    public (Acceptance Accepted, string Admins)? Read()
+    {
+        if (!state.Has(Item))
+        {
+            return null;
+        }
+
+        using var item = state.ReadSealed(root, Item);
+        try
+        {
+            var reader = new CborReader(item.Span.ToArray(), CborConformanceMode.Canonical);
+            reader.ReadStartArray();
+            return (Acceptance.Parse(reader.ReadByteString()), reader.ReadTextString());
+        }
+        catch (Exception e) when (e is FormatException or CborContentException or InvalidOperationException)
+        {
+            throw new StateException($"{state.File(Item)} has the format of another version: {e.Message}", e);
+        }
+    }
+
+    /// <summary>Removes a decision that does not apply to the current store.</summary>
+    public void Forget() => state.Remove(Item);
+
+    /// <summary>
+    /// Writes a decision that was carried out to the audit log, and removes it only afterwards. So if the process ends in between, the next
+    /// start continues here.
+    /// </summary>
+    public async Task RecordAsync(Module module, Acceptance accepted, string admins)
+    {
+        if (module.Position.Epoch <= LastEpochBefore(accepted))
+        {
+            state.Remove(Item); // No new epoch has begun, so the decision was not needed.
+            return;
+        }
+
+        if (state.ReadText(ClusterIdentity.RestoredItem) is { Length: > 0 } restored)
+        {
+            await module.Audit.RecordAsync(AuditOperation.RestoreEnd, restored);
+        }
+
+        await module.Audit.RecordAsync(AuditOperation.AdvanceEpoch, $"epoch {module.Position.Epoch}");
+        foreach (var admin in admins.Split(", "))
+        {
+            // Write one event for each admin, because the text of an event has a maximum length.
+            await module.Audit.RecordAsync(
+                AuditOperation.AcceptStore,
+                $"by {admin}: the store at {accepted.Head} after {(accepted.IsOfBackup ? "a restored backup" : accepted.IsOfDisk ? "a rollback of the disk" : $"the anchor at {accepted.Anchor}")}"
+            );
+        }
+
+        foreach (var path in accepted.DamagedPaths)
+        {
+            await module.Audit.RecordAsync(AuditOperation.AcceptStore, $"without the damaged record {path}");
+        }
+
+        state.Remove(Item, ClusterIdentity.RestoredItem);
+    }
+
+    /// <summary>
+    /// Whether another HSM has begun an epoch in the store whose key this HSM does not have yet. If this HSM refused the store, this means
+    /// that admins have accepted it on the other HSM.
+    /// </summary>
+    public async Task<bool> HasNewEpochAsync(CancellationToken cancel)
+    {
+        using var identity = ClusterIdentity.Open(state, root);
+        try
+        {
+            await using var store = await new StoreLocation(state).OpenAsync(cancel);
+            return (await StoredMembership.ReadAsync(store, identity.Keys, cancel)).Epochs.Any(key => !identity.Keys.Has(key.Epoch));
+        }
+        catch (StoreException)
+        {
+            return false; // This can happen, for example, while somebody is replacing the store's files.
+        }
+    }
+
+    /// <summary>Whether opening the store failed because another HSM has begun an epoch whose key this HSM does not have.</summary>
+    public static bool IsOfUnknownEpoch(Exception? failed) =>
+        failed is UnknownEpochException || (failed is not null && IsOfUnknownEpoch(failed.InnerException));
+
+    /// <summary>Returns the newest epoch at the time of the decision. Carrying it out begins a later one.</summary>
+    public static ulong LastEpochBefore(Acceptance accepted) => Math.Max(accepted.Anchor.Epoch, accepted.Head.Epoch);
+}

@@ -1,0 +1,44 @@
+using Strongroom.Files;
+using Strongroom.HsmHost.State;
+using Strongroom.Store;
+using Strongroom.Store.Etcd;
+using Strongroom.Store.Sqlite;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>The store that <c>hsm.json</c> names. Only this class knows which types of stores exist.</summary>
+/// <param name="location">The value of the field <c>store</c>.</param>
+/// <param name="membersFile">A file with the current members of etcd. Null: there is no such file.</param>
+internal sealed class StoreLocation(string location, string? membersFile = null)
+{
+    private readonly IStoreKind _kind = Array.Find<IStoreKind>([new SqliteStoreKind(), new EtcdStoreKind(membersFile)], kind => kind.Takes(location))
+        ?? throw new StateException(
+            $"this version can't open the store {location}: it takes the path of a SQLite database, or etcd://… (docs/reference/configuration.md)"
+        );
+
+    /// <summary>Uses the store of an HSM's own cluster.</summary>
+    public StoreLocation(StateDirectory state)
+        : this(state.Hsm.Store, state.File(FollowedAddresses.EtcdFileName)) { }
+
+    /// <summary>Whether the store already exists.</summary>
+    public async Task<bool> ExistsAsync(CancellationToken cancel) => await _kind.ExistsAsync(location, cancel);
+
+    /// <summary>The location as it is shown in messages.</summary>
+    public string Name => location.Split('?')[0];
+
+    /// <summary>The command with which an administrator can remove the store.</summary>
+    public string Removal => _kind.Removal(location);
+
+    /// <summary>The folder in which the store needs disk space. Null if it is not on this machine.</summary>
+    public string? Folder => _kind.Folder(location);
+
+    /// <summary>Creates an empty store and opens it.</summary>
+    public async Task<IStore> CreateAsync(CancellationToken cancel)
+    {
+        await _kind.CreateAsync(location, cancel);
+        return await _kind.OpenAsync(location, cancel);
+    }
+
+    /// <summary>Opens the store.</summary>
+    public async Task<IStore> OpenAsync(CancellationToken cancel) => await _kind.OpenAsync(location, cancel);
+}

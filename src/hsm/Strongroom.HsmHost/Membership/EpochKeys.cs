@@ -1,0 +1,79 @@
+using Strongroom.Crypto;
+using Strongroom.Hsm.Membership;
+using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.Store;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.HsmHost.Membership;
+
+/// <summary>Sends the key of a new epoch to all members, and receives the keys that other members have generated.</summary>
+internal sealed class EpochKeys(StateDirectory state, RootKey root, HardwareIdentity identity, ClusterIdentity cluster)
+{
+    private string Cluster => cluster.Cluster.Value;
+
+    /// <summary>Encrypts the key of an epoch for each member, and signs the result.</summary>
+    public EpochKey Write(ulong epoch, ReadOnlySpan<byte> key, IEnumerable<Member> members, bool endsTickets)
+    {
+        var envelopes = new Dictionary<string, ReadOnlyMemory<byte>>(StringComparer.Ordinal);
+        foreach (var member in members)
+        {
+            envelopes[member.Hsm] = KeyEnvelope.Seal(member.WrappingKey.Span, Purpose(epoch), key);
+        }
+
+        var sent = new EpochKey(epoch, state.Hsm.Hsm, endsTickets, envelopes);
+        return sent with { Signature = identity.AuditSigner.Sign(sent.Statement(Cluster)) };
+    }
+
+    /// <summary>Takes over the key of an epoch that this HSM does not have yet.</summary>
+    /// <param name="sent">The encrypted key from the store.</param>
+    /// <param name="members">The members that this HSM trusts. They are indexed by member id.</param>
+    /// <exception cref="StoreDamagedException">The key was not signed by one of these members.</exception>
+    public void Take(EpochKey sent, IReadOnlyDictionary<string, Member> members)
+    {
+        if (cluster.Keys.Has(sent.Epoch))
+        {
+            return;
+        }
+
+        if (
+            !members.TryGetValue(sent.DrawnBy, out var drawer)
+            || !HardwareProof.IsSignedBy(drawer.IdentityKey.Span, sent.Statement(Cluster), sent.Signature.Span)
+        )
+        {
+            throw new StoreDamagedException(
+                $"the key of epoch {sent.Epoch}",
+                $"it says that {sent.DrawnBy} generated it, but this HSM does not know that member, or its signature is missing. If all HSMs that this one knew were replaced while it was down, remove it and add a new one"
+            );
+        }
+
+        if (!sent.Envelopes.TryGetValue(state.Hsm.Hsm, out var envelope))
+        {
+            throw new StoreException($"{state.Hsm.Hsm} was taken out of {Cluster} and gets no keys any more: delete it");
+        }
+
+        using var wrapping = MemberKey.Open(state, root);
+        using var key = KeyEnvelope.TryOpen(wrapping, Purpose(sent.Epoch), envelope.Span)
+            ?? throw new StoreDamagedException($"the key of epoch {sent.Epoch}", "this HSM's envelope does not open");
+        cluster.AddEpoch(sent.Epoch, key.Span);
+    }
+
+    /// <summary>Takes over the keys of epochs that began while this HSM was down. Call this before the store is opened.</summary>
+    public async Task CatchUpAsync(IStore store, CancellationToken cancel)
+    {
+        // The record with the key of an epoch is encrypted under the key of the previous epoch, so several rounds may be needed.
+        for (var before = 0UL; before < cluster.Keys.CurrentEpoch; )
+        {
+            before = cluster.Keys.CurrentEpoch;
+            var stored = await StoredMembership.ReadAsync(store, cluster.Keys, cancel);
+            var trusted = new KnownMembers(state, root).Signers(Cluster, identity.PublicKey, stored.Members);
+            foreach (var epoch in stored.Epochs)
+            {
+                Take(epoch, trusted);
+            }
+        }
+    }
+
+    private string Purpose(ulong epoch) => $"epoch {epoch} of {Cluster}";
+}

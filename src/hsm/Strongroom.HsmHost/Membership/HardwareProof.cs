@@ -1,0 +1,115 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.HsmHost.Identity;
+
+namespace Strongroom.HsmHost.Membership;
+
+/// <summary>
+/// Proves to an HSM that another HSM was certified in the same hardware ceremony. An HSM does not store the roots of the ceremony. The
+/// caller provides them, and the HSM accepts them if its own certificates are valid under them.
+/// </summary>
+internal static class HardwareProof
+{
+    /// <summary>Checks the two certificates of another HSM, and returns the key that they certify.</summary>
+    /// <param name="own">The identity of this HSM.</param>
+    /// <param name="hsm">The id that the other HSM claims to have. Both certificates must contain it. Null: it does not claim any.</param>
+    /// <param name="owner">The other HSM's certificate from the owner's root, in PEM.</param>
+    /// <param name="manufacturer">The other HSM's certificate from the manufacturer's root, in PEM.</param>
+    /// <param name="ownerRoot">The owner's root in PEM.</param>
+    /// <param name="manufacturerRoot">The manufacturer's root in PEM.</param>
+    /// <param name="now">The current time, to check whether the certificates are valid.</param>
+    /// <returns>The SubjectPublicKeyInfo of the key.</returns>
+    /// <exception cref="BirthException">The certificates do not prove this. The message says why.</exception>
+    public static byte[] Check(
+        HardwareIdentity own,
+        string? hsm,
+        string owner,
+        string manufacturer,
+        string ownerRoot,
+        string manufacturerRoot,
+        DateTimeOffset now
+    )
+    {
+        var key = Check(own.OwnerCertificate, hsm, owner, ownerRoot, "owner's", now);
+        return Check(own.ManufacturerCertificate, hsm, manufacturer, manufacturerRoot, "manufacturer's", now).AsSpan().SequenceEqual(key)
+            ? key
+            : throw new BirthException("the other HSM's two hardware certificates are for different keys");
+    }
+
+    /// <summary>
+    /// Checks that a new hardware certificate has the name and the root of the present one, which may have expired. An HSM admits the HSMs
+    /// of its own roots. So with other roots, the administrator of its host could have it admit any HSM.
+    /// </summary>
+    /// <exception cref="BirthException">The name or the root differs, or the new certificate is not valid.</exception>
+    public static void RequireRenewal(string presentPem, string renewedPem, string rootPem, string whose, DateTimeOffset now)
+    {
+        using var root = Pem.OneCertificate(rootPem, $"the {whose} root");
+        using var present = Pem.OneCertificate(presentPem, $"this HSM's certificate by the {whose} root");
+        using var renewed = Pem.OneCertificate(renewedPem, $"the new certificate by the {whose} root");
+        RequireOwnRoot(present, root, whose);
+        if (!Holds(renewed, root, now) || !renewed.SubjectName.RawData.AsSpan().SequenceEqual(present.SubjectName.RawData))
+        {
+            throw new BirthException($"the new certificate is not valid under the {whose} root, or has another name than the present one");
+        }
+    }
+
+    /// <summary>Whether a signature was made with an HSM's identity key (ECDSA on P-384 with SHA-384, in DER).</summary>
+    public static bool IsSignedBy(ReadOnlySpan<byte> identityKey, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature)
+    {
+        try
+        {
+            using var key = ECDsa.Create();
+            key.ImportSubjectPublicKeyInfo(identityKey, out _);
+            return key.VerifyData(data, signature, HashAlgorithmName.SHA384, DSASignatureFormat.Rfc3279DerSequence);
+        }
+        catch (CryptographicException)
+        {
+            return false; // The bytes are not such a key.
+        }
+    }
+
+    private static byte[] Check(string ownPem, string? hsm, string otherPem, string rootPem, string whose, DateTimeOffset now)
+    {
+        using var root = Pem.OneCertificate(rootPem, $"the {whose} root");
+        using var own = Pem.OneCertificate(ownPem, $"this HSM's certificate by the {whose} root");
+        using var other = Pem.OneCertificate(otherPem, $"the other HSM's certificate by the {whose} root");
+        RequireOwnRoot(own, root, whose);
+        if (new[] { root, own, other }.FirstOrDefault(certificate => certificate.NotAfter < now) is { } expired)
+        {
+            throw new BirthException($"the certificate of {expired.Subject} has expired. `strongroom certificate list` shows how to renew it");
+        }
+
+        if (!Holds(other, root, now))
+        {
+            throw new BirthException(
+                $"the other HSM was not certified by the {whose} root of this cluster's ceremony ({root.Subject}); certify it under the same roots"
+            );
+        }
+
+        // Admins approve an HSM by its id, so another certified HSM must not be able to use this id.
+        return hsm is null || other.GetNameInfo(X509NameType.SimpleName, forIssuer: false) == HardwareIdentity.NameOf(hsm)
+            ? other.PublicKey.ExportSubjectPublicKeyInfo()
+            : throw new BirthException($"the other HSM says that it is {hsm}, but its hardware certificate is for {other.Subject}");
+    }
+
+    private static void RequireOwnRoot(X509Certificate2 own, X509Certificate2 root, string whose)
+    {
+        if (!Holds(own, root, now: null))
+        {
+            throw new BirthException($"the {whose} root that was shown is not the one that certified this HSM; give the roots of its ceremony");
+        }
+    }
+
+    // Without a time, the dates of the certificates are not checked.
+    private static bool Holds(X509Certificate2 certificate, X509Certificate2 root, DateTimeOffset? now)
+    {
+        using var chain = new X509Chain();
+        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+        chain.ChainPolicy.CustomTrustStore.Add(root);
+        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
+        chain.ChainPolicy.DisableCertificateDownloads = true;
+        chain.ChainPolicy.VerificationTime = now?.UtcDateTime ?? certificate.NotBefore;
+        chain.ChainPolicy.VerificationFlags = now is null ? X509VerificationFlags.IgnoreNotTimeValid : X509VerificationFlags.NoFlag;
+        return chain.Build(certificate) && chain.ChainElements.Count == 2;
+    }
+}

@@ -1,0 +1,167 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.Hsm;
+using Strongroom.Hsm.Membership;
+using Strongroom.HsmHost.Identity;
+using Strongroom.Store;
+using Strongroom.Store.Heads;
+
+namespace Strongroom.HsmHost.Membership;
+
+/// <summary>
+/// Checks whether all HSMs of the cluster use the same store. If there are two copies of a store, each is consistent in itself. So HSMs can
+/// detect this only by comparing what they have read.
+/// An HSM that has written to the store asks the other HSMs soon afterwards, but at most every ten seconds. An HSM that does not write does
+/// not ask. If HSMs detect that the store is forked, they stop.
+/// </summary>
+internal sealed class HeadComparison : IAsyncDisposable
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
+
+    // The maximum number of attempts for HSMs that do not answer. More are not needed, because an HSM that was down asks the others itself when it starts.
+    private const int MostTries = 3;
+
+    private readonly string _hsm;
+    private readonly HardwareIdentity _identity;
+    private readonly ClusterIdentity _cluster;
+    private readonly Module _module;
+    private readonly TimeProvider _clock;
+    private readonly Action<Exception> _fail;
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly Task _comparing;
+
+    /// <param name="hsm">The id of this HSM.</param>
+    /// <param name="identity">The identity of this HSM.</param>
+    /// <param name="cluster">The identity of the cluster.</param>
+    /// <param name="module">The module, which uses the cluster's store.</param>
+    /// <param name="clock">The clock for the pauses.</param>
+    /// <param name="fail">Stops this HSM. The argument is the reason.</param>
+    /// <param name="logger">The log for comparisons that failed.</param>
+    public HeadComparison(
+        string hsm,
+        HardwareIdentity identity,
+        ClusterIdentity cluster,
+        Module module,
+        TimeProvider clock,
+        Action<Exception> fail,
+        ILogger logger
+    )
+    {
+        (_hsm, _identity, _cluster, _module, _clock, _fail) = (hsm, identity, cluster, module, clock, fail);
+        _comparing = Task.Run(() => FollowAsync(() => module.OwnCommits, CompareWithAllAsync, logger, clock, _stopping.Token));
+    }
+
+    /// <summary>Answers the question of another HSM.</summary>
+    /// <exception cref="BirthException">The question does not come from an HSM of the cluster, or the store can't be read now.</exception>
+    public async ValueTask<byte[]> AnswerAsync(ReadOnlyMemory<byte> question, CancellationToken cancel)
+    {
+        var asked = SeenHead.Read(question, _cluster.Cluster.Value, _hsm, KeyOf);
+
+        // Read the store first. If this HSM does not know the other HSM's head afterwards, the head is not in its store.
+        if (await _module.FindStoreTroubleAsync(cancel) is not null)
+        {
+            throw new BirthException("the store can't be read now");
+        }
+
+        var fork = FindFork(asked);
+        var (position, hash) = _module.Newest;
+        var answer = new SeenHead(_cluster.Cluster.Value, _hsm, asked.From, asked.Nonce, position, hash, LacksOther: fork is not null).Write(_identity);
+        if (fork is not null)
+        {
+            _fail(fork);
+        }
+
+        return answer;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync();
+        await _comparing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>Compares soon after this HSM has written, until it is stopped. A comparison that failed is repeated.</summary>
+    /// <param name="written">Returns how often this HSM has written.</param>
+    /// <param name="compare">Asks the other HSMs.</param>
+    /// <param name="logger">The log for failures.</param>
+    /// <param name="clock">The clock for the pauses.</param>
+    /// <param name="stopping">Ends the loop.</param>
+    internal static async Task FollowAsync(Func<ulong> written, Func<Task> compare, ILogger logger, TimeProvider clock, CancellationToken stopping)
+    {
+        for (var told = written(); ; )
+        {
+            await Task.Delay(Interval, clock, stopping);
+            var now = written();
+            if (now == told)
+            {
+                continue;
+            }
+
+            try
+            {
+                await compare();
+                told = now;
+            }
+#pragma warning disable CA1031 // Every exception must be caught here. Nothing awaits this loop before the HSM stops, and without it nobody would detect a fork.
+            catch (Exception failed) when (!stopping.IsCancellationRequested)
+            {
+                Log.HeadsNotCompared(logger, failed.Message);
+                await Task.Delay(Pause, clock, stopping);
+            }
+#pragma warning restore CA1031
+        }
+    }
+
+    private async Task CompareWithAllAsync()
+    {
+        Member[] silent = [.. _module.Membership.Members.Where(member => member.Hsm != _hsm)];
+        for (var tries = 0; tries < MostTries && silent.Length > 0; tries++)
+        {
+            var answered = await Task.WhenAll(silent.Select(CompareAsync));
+            silent = [.. silent.Where((_, index) => !answered[index])];
+            await Task.Delay(Pause, _clock, _stopping.Token);
+        }
+    }
+
+    // Returns whether the other HSM answered.
+    private async Task<bool> CompareAsync(Member peer)
+    {
+        var (position, hash) = _module.Newest;
+        if (
+            _module.Membership.Certificate is not { } certificate
+            || await new HeadQuestion(_hsm, _identity, _cluster).AskAsync(peer, certificate, position, hash, _stopping.Token) is not { } answer
+        )
+        {
+            return false;
+        }
+
+        // This HSM may just be behind, so it must read the store before it decides.
+        var isRead = await _module.FindStoreTroubleAsync(_stopping.Token) is null;
+        if (
+            (
+                answer.LacksOther ? Fork(peer.Hsm, $"it does not find there what {_hsm} has seen at {position}")
+                : isRead ? FindFork(answer)
+                : null
+            ) is
+            { } fork
+        )
+        {
+            _fail(fork);
+        }
+
+        return isRead;
+    }
+
+    private StoreException? FindFork(SeenHead seen) =>
+        _module.Newest.Position < seen.Position ? Fork(seen.From, $"it has seen {seen.Position}, and the store of {_hsm} ends at {_module.Newest.Position}")
+        : _module.HashAt(seen.Position) is { } own && own != seen.Hash ? Fork(seen.From, $"at {seen.Position} it has seen another commit than {_hsm}")
+        : null;
+
+    private static StoreException Fork(string peer, string difference) =>
+        new(
+            $"The cluster's store is forked: {peer} uses another copy of it ({difference}). Stop all HSMs, point them to the copy that you want to keep, and start them again"
+        );
+
+    private ReadOnlyMemory<byte>? KeyOf(string hsm) =>
+        _module.Membership.Members.Where(member => member.Hsm == hsm).Select(member => (ReadOnlyMemory<byte>?)member.IdentityKey).FirstOrDefault();
+}

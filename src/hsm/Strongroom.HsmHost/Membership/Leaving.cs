@@ -1,0 +1,43 @@
+using Strongroom.Hsm;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.HsmHost.Identity;
+
+namespace Strongroom.HsmHost.Membership;
+
+/// <summary>The check that an HSM makes before it destroys its keys: another HSM has the keys, stays in the cluster, and answers now.</summary>
+internal sealed class Leaving(string hsm, HardwareIdentity identity, ClusterIdentity cluster, Module module)
+{
+    /// <summary>Begins to leave. From now on, no other HSM relies on this one.</summary>
+    /// <returns>A refusal if this HSM must stay. Then the others rely on it as before.</returns>
+    public async Task<Outcome> BeginAsync(CancellationToken cancel)
+    {
+        var staying = await module.Membership.LeaveAsync(cancel);
+        if (!staying.IsOk)
+        {
+            return staying.Cause;
+        }
+
+        // An HSM on a busy machine may not answer in time, so ask again before refusing.
+        if (await AnswersAsync(staying.Value, cancel) || await AnswersAsync(staying.Value, cancel))
+        {
+            return Outcome.Ok;
+        }
+
+        var stays = await module.Membership.StayAsync(cancel);
+        return stays.IsOk ? Refusals.NoHsmAnswers : stays;
+    }
+
+    private async Task<bool> AnswersAsync(IReadOnlyList<Member> staying, CancellationToken cancel)
+    {
+        if (module.Membership.Certificate is not { Certificate.Length: > 0 } certificate)
+        {
+            return false;
+        }
+
+        var (position, hash) = module.Newest;
+        var question = new HeadQuestion(hsm, identity, cluster);
+        var answers = await Task.WhenAll(staying.Select(member => question.AskAsync(member, certificate, position, hash, cancel)));
+        return answers.Any(answer => answer is { LacksOther: false });
+    }
+}

@@ -1,0 +1,110 @@
+using System.Buffers.Binary;
+using System.Formats.Cbor;
+using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Requests;
+using Strongroom.HsmHost.Identity;
+using Strongroom.Store.Heads;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.HsmHost.Membership;
+
+/// <summary>
+/// The data that a member sends to an HSM that it has admitted. It contains the keys of all epochs, encrypted for this HSM, and the newest
+/// head, so that the HSM detects an older store. The format is <c>[1, cluster, HSM, envelope, epoch, sequence, head's hash, owner's
+/// certificate, manufacturer's certificate, owner's root, manufacturer's root]</c>, signed with the member's hardware identity.
+/// <see cref="MembershipRequests"/> decides which HSMs are admitted.
+/// </summary>
+internal sealed record MemberAdmission(
+    string Cluster,
+    string Hsm,
+    byte[] Envelope,
+    HeadPosition Position,
+    HeadHash Head,
+    string OwnerCertificate,
+    string ManufacturerCertificate,
+    string OwnerRoot,
+    string ManufacturerRoot
+)
+{
+    private const int Format = 1;
+    private const int Fields = 11;
+
+    /// <summary>Returns the purpose for which the envelope is encrypted.</summary>
+    public static string Purpose(string cluster, string hsm) => $"keys of {cluster} for {hsm}";
+
+    /// <summary>Writes and signs an admission.</summary>
+    public static byte[] Write(
+        HardwareIdentity identity,
+        ClusterIdentity cluster,
+        Member member,
+        (HeadPosition Position, HeadHash Hash) head,
+        (string Owner, string Manufacturer) roots
+    )
+    {
+        using var keys = cluster.CopyKeys();
+        var writer = new CborWriter(CborConformanceMode.Canonical);
+        writer.WriteStartArray(Fields);
+        writer.WriteInt32(Format);
+        writer.WriteTextString(cluster.Cluster.Value);
+        writer.WriteTextString(member.Hsm);
+        writer.WriteByteString(KeyEnvelope.Seal(member.WrappingKey.Span, Purpose(cluster.Cluster.Value, member.Hsm), keys.Span));
+        writer.WriteUInt64(head.Position.Epoch);
+        writer.WriteUInt64(head.Position.Sequence);
+        Span<byte> hash = stackalloc byte[HeadHash.Length];
+        head.Hash.Write(hash);
+        writer.WriteByteString(hash);
+        writer.WriteTextString(identity.OwnerCertificate);
+        writer.WriteTextString(identity.ManufacturerCertificate);
+        writer.WriteTextString(roots.Owner);
+        writer.WriteTextString(roots.Manufacturer);
+        writer.WriteEndArray();
+        return SignedStatement.Write(identity, "admission", writer.Encode());
+    }
+
+    /// <summary>Reads an admission, and checks that it comes from an HSM of the same hardware ceremony.</summary>
+    /// <exception cref="BirthException">It does not. The message says why.</exception>
+    public static MemberAdmission Read(ReadOnlyMemory<byte> bytes, HardwareIdentity own, DateTimeOffset now)
+    {
+        var (content, signature) = SignedStatement.Read(bytes);
+        try
+        {
+            var reader = new CborReader(content, CborConformanceMode.Canonical);
+            if (reader.ReadStartArray() != Fields || reader.ReadInt32() != Format)
+            {
+                throw new BirthException("the admission has the format of another version");
+            }
+
+            var admission = new MemberAdmission(
+                reader.ReadTextString(),
+                reader.ReadTextString(),
+                reader.ReadByteString(),
+                new HeadPosition(reader.ReadUInt64(), reader.ReadUInt64()),
+                ReadHash(reader.ReadByteString()),
+                reader.ReadTextString(),
+                reader.ReadTextString(),
+                reader.ReadTextString(),
+                reader.ReadTextString()
+            );
+            var member = HardwareProof.Check(
+                own,
+                hsm: null,
+                admission.OwnerCertificate,
+                admission.ManufacturerCertificate,
+                admission.OwnerRoot,
+                admission.ManufacturerRoot,
+                now
+            );
+            SignedStatement.Require(member, "admission", content, signature);
+            return admission;
+        }
+        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException)
+        {
+            throw new BirthException($"the admission can't be read: {broken.Message}");
+        }
+    }
+
+    private static HeadHash ReadHash(byte[] bytes) =>
+        bytes.Length == HeadHash.Length ? HeadHash.Read(bytes) : throw new BirthException("the admission's head has the wrong length");
+}

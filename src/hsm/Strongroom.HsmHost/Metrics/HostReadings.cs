@@ -1,0 +1,61 @@
+using System.Globalization;
+using Strongroom.HsmHost.Identity;
+using Strongroom.Metrics;
+
+namespace Strongroom.HsmHost.Metrics;
+
+/// <summary>Metrics for resources that can run out: certificates and disks.</summary>
+internal static class HostReadings
+{
+    /// <summary>
+    /// Returns when each certificate expires, and how soon that is. If several certificates have the same name (a chain), the one that
+    /// expires first is used.
+    /// </summary>
+    public static IEnumerable<Counter> Expiries(IEnumerable<CertificateLife> certificates, DateTimeOffset now)
+    {
+        foreach (var first in certificates.GroupBy(life => life.Name).Select(lives => lives.MinBy(life => life.NotAfter)!))
+        {
+            yield return new Counter(
+                $"strongroom_certificate_expiry_timestamp_seconds{{certificate=\"{first.Name}\"}}",
+                (ulong)Math.Max(0, first.NotAfter.ToUnixTimeSeconds()),
+                IsGauge: true
+            );
+            yield return new Counter(
+                $"strongroom_certificate_expiry_warning_seconds{{certificate=\"{first.Name}\"}}",
+                (ulong)TimeSpan.FromDays(first.Warning(now)).TotalSeconds,
+                IsGauge: true
+            );
+        }
+    }
+
+    /// <summary>Returns the free space of the disks. A disk that can't be read has no line.</summary>
+    public static IEnumerable<Counter> Room(Disks disks)
+    {
+        foreach (var (name, path) in disks.All)
+        {
+            if (Free(path) is { } free)
+            {
+                yield return new Counter(string.Create(CultureInfo.InvariantCulture, $"strongroom_disk_free_bytes{{disk=\"{name}\"}}"), free, IsGauge: true);
+            }
+        }
+    }
+
+    /// <summary>Returns whether each disk is full.</summary>
+    public static IEnumerable<Counter> Fullness(Disks disks)
+    {
+        var full = disks.Full();
+        return disks.All.Select(disk => new Counter($"strongroom_disk_full{{disk=\"{disk.Name}\"}}", full.Contains(disk.Name) ? 1UL : 0UL, IsGauge: true));
+    }
+
+    private static ulong? Free(string path)
+    {
+        try
+        {
+            return (ulong)new DriveInfo(path).AvailableFreeSpace;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,75 @@
+using System.Collections.Frozen;
+
+namespace Strongroom.HsmHost.Metrics;
+
+/// <summary>The help text of every metric. A metric without a text here is a bug.</summary>
+internal static class MetricsHelp
+{
+    private static readonly FrozenDictionary<string, string> Texts = new Dictionary<string, string>
+    {
+        // ---- HSM ----
+        ["strongroom_info"] = "Always 1; the labels give the HSM, its cluster, its version and its zone.",
+        ["strongroom_up"] = "1 if the HSM serves applications.",
+        ["strongroom_sealed"] = "1 while the HSM waits for its root of trust.",
+        ["strongroom_failed"] = "1 once the HSM has stopped for good; its log says why.",
+        ["strongroom_member"] = "Always 1; one line for each HSM that the cluster has, this one included.",
+        ["strongroom_epoch"] = "Epoch of the cluster's newest record that this HSM has.",
+        ["strongroom_sequence"] = "Number of the cluster's newest commit that this HSM has applied: the HSM with the lower number is behind.",
+        ["strongroom_store_away"] = "1 if the HSM can't read the cluster's store now.",
+        ["strongroom_store_member_up"] = "1 if a member of the etcd that has the cluster's records answers this HSM.",
+        ["strongroom_last_backup_timestamp_seconds"] =
+            "When this HSM made its last backup of the cluster, in seconds since 1970; if it never made one, when the HSM was created.",
+        ["strongroom_certificate_expiry_timestamp_seconds"] = "When a certificate expires, in seconds since 1970.",
+        ["strongroom_certificate_expiry_warning_seconds"] = "90, 60, 30 or 7 days, in seconds, when a certificate expires within that time; otherwise 0.",
+        ["strongroom_disk_full"] =
+            "1 if that disk has no room, or the HSM's quota there is used up: logins and uses of keys go on, new keys and other changes are refused.",
+        ["strongroom_disk_free_bytes"] = "Free space on the disk of the HSM's state directory or store.",
+
+        // ---- Users, keys and sessions ----
+        ["strongroom_users"] = "Users of the cluster.",
+        ["strongroom_kms_servers"] = "KMS servers that are enrolled in the cluster.",
+        ["strongroom_users_max"] = "Maximum number of users in the cluster.",
+        ["strongroom_keys"] = "Token objects of the cluster: keys, certificates, data.",
+        ["strongroom_sessions"] = "Sessions open at this HSM.",
+        ["strongroom_session_objects"] = "Session objects at this HSM.",
+        ["strongroom_open_operations"] = "Open multi-part operations.",
+        ["strongroom_instances"] = "Instances of applications attached to this HSM.",
+        ["strongroom_live_keys"] = "Keys that are unsealed in the HSM's locked memory.",
+        ["strongroom_logins_total"] = "Logins by result.",
+
+        // ---- Operations ----
+        ["strongroom_signatures_total"] = "Signatures made.",
+        ["strongroom_operations_total"] =
+            "Uses of keys by use, mechanism, the user's role and result. Role kms-server: KMS keys, whose mechanism is AWS's name of the algorithm.",
+        ["strongroom_operation_refusals_total"] = "Refused uses of keys by use and PKCS#11 return code.",
+        ["strongroom_operation_seconds"] = "Time that whole operations took inside the HSM, by use and mechanism.",
+        ["strongroom_find_seconds"] = "Time that a page of C_FindObjects took inside the HSM.",
+
+        // ---- Listener ----
+        ["strongroom_connections"] = "Connections open.",
+        ["strongroom_connections_accepted_total"] = "Connections accepted.",
+        ["strongroom_connections_turned_away_total"] = "Connections closed because there were too many.",
+        ["strongroom_malformed_frames_total"] = "Malformed frames; each one closed its connection.",
+        ["strongroom_requests_total"] = "Requests read.",
+        ["strongroom_refusals_total"] = "Requests answered with a return code other than CKR_OK.",
+
+        // ---- Audit log ----
+        ["strongroom_audit_events_total"] = "Number of the audit log's last event.",
+        ["strongroom_audit_refused_total"] = "Operations refused because the audit log had no room.",
+        ["strongroom_audit_unlogged_total"] = "Operations done without a record because the audit log had no room.",
+        ["strongroom_audit_writes_total"] = "Writes of the audit log.",
+        ["strongroom_audit_fsyncs_total"] = "Fsyncs of the audit log.",
+        ["strongroom_audit_reboots_total"] = "How often the audit log was opened.",
+        ["strongroom_audit_used_bytes"] = "Disk space that the audit log uses.",
+        ["strongroom_audit_capacity_bytes"] = "Disk space that the audit log may use.",
+        ["strongroom_audit_full"] = "1 while the audit log has no room.",
+        ["strongroom_audit_failing"] = "1 while the audit log can't be written.",
+        ["strongroom_audit_unkept_events"] = "Events behind the head that the cluster's store keeps.",
+        ["strongroom_audit_forward_lag_events"] = "Events not yet forwarded, by receiver.",
+        ["strongroom_audit_forwarded_total"] = "Events forwarded since the HSM's start, by receiver.",
+        ["strongroom_audit_forward_failures_total"] = "Attempts to forward that failed, by receiver.",
+    }.ToFrozenDictionary();
+
+    /// <exception cref="KeyNotFoundException">The metric has no text.</exception>
+    public static string Of(string name) => Texts[name];
+}

@@ -1,0 +1,39 @@
+using Strongroom.Crypto;
+using Strongroom.Files;
+using Strongroom.HsmHost.CommandLine;
+using Strongroom.HsmHost.Start;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust.Shares;
+using Strongroom.HsmHost.Trust.Tpm;
+using Strongroom.Store;
+
+// strongroom-hsm runs one HSM. Exit status: 0 if it stopped as requested; 1 if a request was refused (unseal, restore); 2 if it can't run
+// in the way it was started; 3 if it failed while it ran.
+try
+{
+    KeypadMode.LeaveUnchanged();
+    var arguments = Arguments.Parse(args);
+    return arguments.Verb switch
+    {
+        "run" => await RunCommand.RunAsync(arguments),
+        "create" => await CreateCommand.RunAsync(arguments),
+        "unseal" => await UnsealHsmCommand.RunAsync(arguments),
+        "restore" => await RestoreHsmCommand.RunAsync(arguments),
+        "create-shares" => SplitKeyCommand.Run(arguments),
+        "set-root-of-trust" => await SetHsmRootCommand.RunAsync(arguments),
+        "zeroize" => await ZeroizeHsmCommand.RunAsync(arguments),
+        _ => Usage.Print(Console.Out),
+    };
+}
+catch (UsageException e)
+{
+    await Console.Error.WriteLineAsync($"strongroom-hsm: {e.Message}");
+    Usage.Print(Console.Error);
+    return 2;
+}
+catch (Exception e)
+    when (e is PassphraseException or ShareException or TpmException or StartRefusedException or StateException or StoreException or CryptoException)
+{
+    await Console.Error.WriteLineAsync($"strongroom-hsm: {e.Message}");
+    return 2;
+}

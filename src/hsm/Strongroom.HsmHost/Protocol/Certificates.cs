@@ -1,0 +1,79 @@
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.State;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>Functions for attestations of keys, and for the cluster's certificate.</summary>
+internal static class Certificates
+{
+    private const int LongestCause = 250;
+
+    public static ValueTask<Outcome<AttestKeyReply>> AttestAsync(Exchange exchange, AttestKeyRequest request, CancellationToken cancel)
+    {
+        var vouching = exchange.Peer.Hsm.Vouching;
+        var statement = exchange.Module.Keys.WriteStatement(
+            exchange.Caller,
+            new SessionId(request.Session),
+            new ObjectHandle(request.Handle),
+            (request.Nonce ?? default).Span,
+            Product.Version
+        );
+        return ValueTask.FromResult(
+            statement.IsOk
+                ? new AttestKeyReply(
+                    statement.Value,
+                    vouching.SignAsHsm(statement.Value),
+                    vouching.HsmCertificates,
+                    vouching.SignAsCluster(statement.Value),
+                    vouching.ClusterCertificate
+                )
+                : (Outcome<AttestKeyReply>)statement.Cause
+        );
+    }
+
+    public static Outcome<RequestCertificateReply> Request(Exchange exchange, RequestCertificateRequest request) =>
+        exchange.Module.Cluster.MayRequestCertificate(exchange.Caller).With(new RequestCertificateReply(exchange.Peer.Hsm.Vouching.Request));
+
+    public static async ValueTask<Outcome<RequestNextKeyReply>> RequestNextKeyAsync(Exchange exchange, RequestNextKeyRequest request, CancellationToken cancel)
+    {
+        var reply = default(RequestNextKeyReply);
+        var done = await exchange.Module.Cluster.RequestNextKeyAsync(exchange.Caller, async mandate =>
+        {
+            var drawn = await exchange.Peer.Hsm.Vouching.RequestForNextKeyAsync(mandate, cancel);
+            reply = drawn.IsOk ? new RequestNextKeyReply(drawn.Value.Request, drawn.Value.KeySha256) : default;
+            return drawn.WithoutValue();
+        });
+        return done.IsOk ? reply : done.Cause;
+    }
+
+    public static async ValueTask<Outcome<InstallCertificateReply>> InstallAsync(
+        Exchange exchange,
+        InstallCertificateRequest request,
+        CancellationToken cancel
+    ) =>
+        (
+            await exchange.Module.Cluster.RenewCertificateAsync(exchange.Caller, mandate =>
+                RenewAsync(exchange.Peer.Hsm.Vouching, mandate, request.Certificate, request.TrustAnchor, cancel)
+            )
+        ).With(new InstallCertificateReply());
+
+    /// <summary>Installs a certificate. The cause of a refusal is not a constant, because a certificate can be wrong in many ways.</summary>
+    public static async ValueTask<Outcome> RenewAsync(Vouching vouching, Mandate mandate, string certificate, string trustAnchor, CancellationToken cancel)
+    {
+        try
+        {
+            return await vouching.RenewAsync(mandate, certificate, trustAnchor, cancel);
+        }
+        catch (BirthException e)
+        {
+            return new Cause(Rv.ArgumentsBad, e.Message.Length <= LongestCause ? e.Message : e.Message[..LongestCause]);
+        }
+        catch (StateException e) when (e.IsFullDisk)
+        {
+            return new Cause(Rv.DeviceMemory, "the disk of the HSM's state directory is full; make room and install the certificate again");
+        }
+    }
+}

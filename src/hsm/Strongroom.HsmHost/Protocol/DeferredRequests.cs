@@ -1,0 +1,117 @@
+using System.Security.Cryptography;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Logging;
+using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>
+/// The requests of a connection that write to the store, take long, or wait until this HSM has read the store. Each runs outside the
+/// reading loop, on a copy of its frame, and replies when it is done. Their number is limited (<see cref="ConnectionLimits"/>).
+/// </summary>
+internal sealed class DeferredRequests(
+    ConnectionContext connection,
+    ServingHsm hsm,
+    Peer peer,
+    Replies replies,
+    ConnectionMemory memory,
+    ILogger logger,
+    CancellationToken stopping
+)
+{
+    private const string BehindText = "this HSM is behind what the client has seen";
+    private static readonly Cause Behind = new((Rv)Status.Behind, BehindText);
+
+    // Clients with version 1 of the protocol only know the return values of PKCS#11.
+    private static readonly Cause BehindForVersion1 = new(Rv.FunctionFailed, BehindText);
+
+    private readonly Outstanding _outstanding = new(hsm.Limits);
+
+    /// <summary>Completes when one of the requests has ended, or at once if there are none.</summary>
+    public Task NextEndAsync() => _outstanding.NextGiveAsync();
+
+    /// <summary>Completes when all requests have ended.</summary>
+    public Task AllEndedAsync() => _outstanding.AllGivenAsync();
+
+    /// <summary>Starts to serve a request.</summary>
+    /// <param name="function">The function that the request calls.</param>
+    /// <param name="frame">The request. It is copied.</param>
+    /// <param name="replyBytes">The maximum length of the reply in bytes.</param>
+    /// <returns>False if the limit on running requests is reached. Then the frame is served later.</returns>
+    public bool TryStart(ServedFunction function, ReadOnlySpan<byte> frame, int replyBytes)
+    {
+        // Before Attach, every request that comes here is malformed.
+        if (peer.Caller is null)
+        {
+            throw new WireFormatException($"{function.Function} before Attach");
+        }
+
+        var units = _outstanding.UnitsOf(frame.Length);
+        if (!_outstanding.TryTake(units))
+        {
+            return false;
+        }
+
+        var copy = GC.AllocateUninitializedArray<byte>(frame.Length, pinned: true);
+        frame.CopyTo(copy);
+        _ = Task.Run(() => ServeAsync(function, copy, units, replyBytes), CancellationToken.None);
+        return true;
+    }
+
+    private async Task ServeAsync(ServedFunction function, byte[] frame, int units, int replyBytes)
+    {
+        if (await memory.TakeForReplyAsync(replyBytes) is not { } quota)
+        {
+            _outstanding.Give(units);
+            return;
+        }
+
+        var reply = new FrameBuffer();
+        var exchange = new Exchange(peer, reply);
+        try
+        {
+            exchange.Start(frame);
+            exchange.HasCaughtUp = true;
+            if (!await hsm.Module.CatchUpAsync(new Position(exchange.Head.Epoch, exchange.Head.Sequence), stopping) && !function.IsFromAnyView)
+            {
+                exchange.Refuse(peer.Version > 1 ? Behind : BehindForVersion1);
+            }
+            else
+            {
+                await function.ServeAsync(exchange, stopping);
+            }
+        }
+        catch (WireFormatException e)
+        {
+            hsm.Counters.CountMalformed();
+            Log.ConnectionClosed(logger, peer.Address, e.Message);
+            connection.Abort(new ConnectionAbortedException(e.Message));
+        }
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        {
+            // The request gets no answer. The connection ends soon, and the client continues with another HSM as after any lost answer.
+            reply.Wipe();
+        }
+        catch (Exception e)
+        {
+            Log.RequestFailed(logger, peer.Address, exchange.Head.Id, exchange.Head.Function, e);
+            reply.Wipe();
+            exchange.RefuseAfterFailure();
+            if (e is SelfTestException)
+            {
+                // A generated key pair was inconsistent (FIPS 140-3 IG 10.3.A). This must stop the whole HSM, not only this request.
+                hsm.Fail(e);
+            }
+        }
+
+        await replies.SendLaterAsync(reply);
+        CryptographicOperations.ZeroMemory(frame);
+        exchange.Scratch.Wipe();
+        reply.Wipe();
+        memory.GiveReply(quota);
+        _outstanding.Give(units);
+    }
+}

@@ -1,0 +1,114 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using Strongroom.Hsm;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>
+/// A request and its reply, for the handler of a function. The reading loop uses the same object for all its requests. Each request that
+/// runs outside the loop has its own.
+/// </summary>
+internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
+{
+    private static readonly Cause Failed = new(Rv.GeneralError, "the HSM failed while it served the request; its log has the cause");
+
+    // A writer keeps a buffer as long as its longest frame. One for each connection would use memory outside FrameMemoryQuota.
+    [ThreadStatic]
+    private static FrameWriter? _writerOfThread;
+
+    private readonly List<ReadOnlyMemory<byte>> _secrets = [];
+
+    /// <summary>The client and the HSM of this connection.</summary>
+    public Peer Peer { get; } = peer;
+
+    /// <summary>The module of the HSM.</summary>
+    public Module Module => Peer.Module;
+
+    /// <summary>The application's instance. Throws an exception before Attach.</summary>
+    public CallingInstance Caller => Peer.Caller ?? throw new WireFormatException($"{Head.Function} before Attach");
+
+    /// <summary>Reads the request.</summary>
+    public FrameReader Reader { get; } = new();
+
+    /// <summary>A buffer for the module's output, whose length is not known in advance. It is cleared after each request.</summary>
+    public FrameBuffer Scratch { get; } = new();
+
+    /// <summary>The head of the request.</summary>
+    public RequestHead Head { get; private set; }
+
+    /// <summary>Whether this HSM has read the store since the request arrived. If so, an object that it does not know does not exist.</summary>
+    public bool HasCaughtUp { get; set; }
+
+    /// <summary>Whether the function has not answered, because the HSM must read the store first.</summary>
+    public bool MustCatchUp { get; private set; }
+
+    private static FrameWriter Writer => _writerOfThread ??= new();
+
+    /// <summary>Starts with a new request.</summary>
+    /// <exception cref="WireFormatException">The frame is not a request.</exception>
+    public void Start(ReadOnlyMemory<byte> frame)
+    {
+        Head = Reader.Request(frame);
+        MustCatchUp = false;
+    }
+
+    /// <summary>
+    /// Whether a search must wait until the HSM has read the store, because another HSM may have just created a matching object.
+    /// </summary>
+    public bool AwaitsAll() => MustCatchUp = !HasCaughtUp && Module.MayMissAny;
+
+    /// <summary>
+    /// Whether a request must wait until the HSM has read the store, because it names an object that another HSM may have just created.
+    /// </summary>
+    public bool Awaits(params ReadOnlySpan<ulong> handles) => MustCatchUp = !HasCaughtUp && Module.MayMiss(handles);
+
+    /// <summary>Adds parts of the reply that must be cleared after the reply is written.</summary>
+    public void ClearAfterwards(IEnumerable<ReadOnlyMemory<byte>> secrets) => _secrets.AddRange(secrets);
+
+    /// <summary>Writes the reply.</summary>
+    public void Answer<TReply>(in Outcome<TReply> outcome)
+        where TReply : IWireFields<TReply>
+    {
+        var position = Module.Shown;
+        if (outcome.IsOk)
+        {
+            Writer.Reply(output, Head.Id, position.Epoch, position.Sequence, outcome.Value);
+        }
+        else
+        {
+            Refuse(outcome.Cause, position);
+        }
+
+        Scratch.Wipe();
+        foreach (var secret in _secrets)
+        {
+            CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(secret).Span);
+        }
+
+        _secrets.Clear();
+    }
+
+    /// <summary>Writes a refusal.</summary>
+    public void Refuse(Cause cause) => Refuse(cause, Module.Shown);
+
+    /// <summary>Refuses a request that failed because of an unexpected exception.</summary>
+    public void RefuseAfterFailure() => Refuse(Failed);
+
+    private void Refuse(Cause cause, Position position)
+    {
+        Peer.Counters.CountRefusal();
+        Writer.Refusal(
+            output,
+            Head.Id,
+            (ulong)cause.Rv,
+            position.Epoch,
+            position.Sequence,
+            (Peer.Caller is { } caller ? Module.Logins.Explain(caller, cause) : cause).ToString()
+        );
+    }
+}

@@ -1,0 +1,106 @@
+using Strongroom.Crypto;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>Functions for the health of this HSM, and for the list of the cluster's HSMs.</summary>
+internal static class Health
+{
+    private const int MostUnerased = 64;
+    private const int MostMembers = 64;
+    private const int LongestName = 64;
+
+    public static Outcome<GetHealthReply> Get(Exchange exchange, GetHealthRequest request)
+    {
+        _ = exchange.Caller;
+        var (hsm, position, audit) = (exchange.Peer.Hsm, exchange.Module.Position, exchange.Module.Audit.Trouble);
+        return new GetHealthReply(
+            hsm.Cluster,
+            hsm.Hsm,
+            (ulong)(exchange.Module.Cluster.GetInfo().Active ? HsmState.Active : HsmState.Initialized),
+            Product.Version,
+            (ulong)hsm.Uptime().TotalSeconds,
+            position.Epoch,
+            position.Sequence,
+            audit.IsFull,
+            audit.IsFailing,
+            [
+                .. hsm
+                    .Vouching.Lives()
+                    .Select(one => new WireCertificateLife(
+                        one.Life.Name,
+                        one.Life.Subject,
+                        (ulong)Math.Max(0, one.Life.NotAfter.ToUnixTimeSeconds()),
+                        (ulong)one.Warning
+                    )),
+            ]
+        );
+    }
+
+    public static Outcome<GetFullDisksReply> GetFullDisks(Exchange exchange, GetFullDisksRequest request)
+    {
+        _ = exchange.Caller;
+        return new GetFullDisksReply([.. exchange.Peer.Hsm.Disks.Full().Select(name => new WireDisk(name))]);
+    }
+
+    public static Outcome<GetFipsModuleReply> GetFipsModule(Exchange exchange, GetFipsModuleRequest request)
+    {
+        _ = exchange.Caller;
+        return new GetFipsModuleReply(FipsModule.Loaded?.Name ?? "", FipsModule.Loaded?.Version ?? "", (ulong)(exchange.Peer.Hsm.FipsCertificate ?? 0));
+    }
+
+    /// <summary>Returns how earlier releases used AES-GCM, from the audit log.</summary>
+    public static async ValueTask<Outcome<GetEarlierGcmUseReply>> GetEarlierGcmUseAsync(
+        Exchange exchange,
+        GetEarlierGcmUseRequest request,
+        CancellationToken cancel
+    )
+    {
+        _ = exchange.Caller;
+        var use = await exchange.Module.Audit.FindEarlierGcmUseAsync(cancel);
+        return new GetEarlierGcmUseReply(use.IsComplete, (ulong)use.Keys, (ulong)Math.Max(0, use.Last.ToUnixTimeSeconds()));
+    }
+
+    /// <summary>Returns the addresses of the cluster's HSMs.</summary>
+    public static Outcome<ListHsmsReply> ListHsms(Exchange exchange, ListHsmsRequest request)
+    {
+        _ = exchange.Caller;
+        return new ListHsmsReply([
+            .. exchange.Module.Membership.Members.Select(member => new WireHsmPlace(member.Hsm, member.Address, (ulong)member.Port, member.Zone)),
+        ]);
+    }
+
+    /// <summary>Returns which members of etcd answer. `strongroom status` on the HSM's own machine shows why the others do not.</summary>
+    public static Outcome<GetStoreMembersReply> GetStoreMembers(Exchange exchange, GetStoreMembersRequest request)
+    {
+        _ = exchange.Caller;
+        return new GetStoreMembersReply([
+            .. exchange
+                .Module.StoreMembers.Take(MostMembers)
+                .Select(member => new WireStoreMember(member.Name.Length > LongestName ? member.Name[..LongestName] : member.Name, member.Trouble is null)),
+        ]);
+    }
+
+    /// <summary>Returns whether the store can be read, and other information about the whole cluster.</summary>
+    public static async ValueTask<Outcome<GetClusterHealthReply>> GetOfClusterAsync(
+        Exchange exchange,
+        GetClusterHealthRequest request,
+        CancellationToken cancel
+    )
+    {
+        _ = exchange.Caller;
+
+        // Return only whether there is a problem. The cause contains names of machines and files, so only `strongroom status` on the HSM's
+        // own machine shows it.
+        var isAway = await exchange.Module.FindStoreTroubleAsync(cancel) is not null;
+        return new GetClusterHealthReply(
+            isAway,
+            [.. exchange.Module.Membership.Unerased.TakeLast(MostUnerased).Select(lost => new WireRemovedHsm(lost.Hsm, (ulong)lost.At.ToUnixTimeSeconds()))],
+            [.. exchange.Module.Cluster.ListOpenSettings().Select(setting => new WireSetting(setting.Name, setting.Value))],
+            (ulong)Member.NewestForm,
+            (ulong)exchange.Module.Membership.WrittenForm
+        );
+    }
+}

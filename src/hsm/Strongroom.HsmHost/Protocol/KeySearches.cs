@@ -1,0 +1,43 @@
+using System.Runtime.InteropServices;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>
+/// Searches for keys. A search that counts must examine every key that the caller can see, so searches run outside the reading loop.
+/// </summary>
+internal static class KeySearches
+{
+    public static ValueTask<Outcome<SearchKeysReply>> SearchAsync(Exchange exchange, SearchKeysRequest request, CancellationToken cancel)
+    {
+        // AttributeType and QueryOperator are enums based on ulong, so the numbers can be converted directly.
+        var types = MemoryMarshal.Cast<ulong, AttributeType>(request.Types.AsSpan());
+        var query = Array.ConvertAll(request.Query, term => new QueryTerm(
+            (Hsm.Objects.QueryOperator)term.Operator,
+            (AttributeType)(term.Type ?? ulong.MaxValue),
+            term.Value ?? default
+        ));
+        var found = exchange.Module.Objects.SearchKeys(
+            exchange.Caller,
+            new SessionId(request.Session),
+            query,
+            new ObjectHandle(request.After),
+            (int)Math.Min(request.Skip, int.MaxValue),
+            (int)Math.Min(request.Limit, int.MaxValue),
+            request.Count,
+            types
+        );
+        return ValueTask.FromResult(
+            found.IsOk
+                ? new SearchKeysReply(
+                    (ulong)found.Value.Total,
+                    [.. found.Value.Keys.Select(key => new WireFoundKey(key.Handle.Value, Templates.To(key.Attributes)))],
+                    found.Value.More
+                )
+                : (Outcome<SearchKeysReply>)found.Cause
+        );
+    }
+}

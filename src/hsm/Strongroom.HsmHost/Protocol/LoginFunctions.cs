@@ -1,0 +1,53 @@
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>C_Login and the related functions.</summary>
+internal static class LoginFunctions
+{
+    private static readonly Cause UnknownUserType = new(Rv.UserTypeInvalid, "there is no such user type");
+
+    public static async ValueTask<Outcome<LoginReply>> LoginAsync(Exchange exchange, LoginRequest request, CancellationToken cancel)
+    {
+        if (request.UserType > (ulong)LoginType.ContextSpecific)
+        {
+            return UnknownUserType;
+        }
+
+        var ticket = await exchange.Module.Logins.LoginAsync(exchange.Caller, (LoginType)request.UserType, request.Pin, exchange.Head.Id, cancel);
+        return ticket.IsOk ? new LoginReply(ticket.Value.Sealed, (ulong)ticket.Value.RenewWithin.TotalSeconds) : ticket.Cause;
+    }
+
+    public static async ValueTask<Outcome<LoginForUseReply>> ConfirmUseAsync(Exchange exchange, LoginForUseRequest request, CancellationToken cancel) =>
+        (
+            await exchange.Module.Logins.ConfirmUseAsync(
+                exchange.Caller,
+                new SessionId(request.Session),
+                request.Use == 0 ? null : (Hsm.Mechanisms.Use)request.Use,
+                new ObjectHandle(request.Key),
+                request.Pin,
+                exchange.Head.Id,
+                cancel
+            )
+        ).With(new LoginForUseReply());
+
+    public static Outcome<LogoutReply> Logout(Exchange exchange, LogoutRequest request) =>
+        exchange.Module.Logins.Logout(exchange.Caller).With(new LogoutReply());
+
+    public static Outcome<RenewTicketReply> RenewTicket(Exchange exchange, RenewTicketRequest request)
+    {
+        var ticket = exchange.Module.Logins.RenewTicket(exchange.Caller);
+        return ticket.IsOk ? new RenewTicketReply(ticket.Value.Sealed, (ulong)ticket.Value.RenewWithin.TotalSeconds) : ticket.Cause;
+    }
+
+    public static async ValueTask<Outcome<SetPinReply>> SetPinAsync(Exchange exchange, SetPinRequest request, CancellationToken cancel) =>
+        (await exchange.Module.Logins.SetPinAsync(exchange.Caller, new SessionId(request.Session), request.OldPin, request.NewPin, cancel)).With(
+            new SetPinReply()
+        );
+
+    public static async ValueTask<Outcome<InitPinReply>> InitPinAsync(Exchange exchange, InitPinRequest request, CancellationToken cancel) =>
+        (await exchange.Module.Users.InitPinAsync(exchange.Caller, new SessionId(request.Session), request.Pin, cancel)).With(new InitPinReply());
+}

@@ -1,0 +1,72 @@
+using System.Text;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Requests;
+using Strongroom.HsmHost.Identity;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>Functions for the trust anchors for clients, and for whether clients must present a certificate.</summary>
+internal static class Mtls
+{
+    private static readonly Cause TooLong = new(Rv.ArgumentsBad, $"a trust anchor has at most {MtlsRequests.MaxAnchorLength} bytes");
+
+    public static async ValueTask<Outcome<RegisterTrustAnchorReply>> RegisterAsync(
+        Exchange exchange,
+        RegisterTrustAnchorRequest request,
+        CancellationToken cancel
+    )
+    {
+        var anchor = await exchange.Module.Mtls.RegisterAnchorAsync(exchange.Caller, () => Read(request.Certificates), cancel);
+        return anchor.IsOk ? new RegisterTrustAnchorReply((ulong)anchor.Value.Reference) : anchor.Cause;
+    }
+
+    /// <summary>Checks the certificates of a trust anchor, and returns them in the form in which they are stored.</summary>
+    public static Outcome<string> Read(string certificates)
+    {
+        if (Encoding.UTF8.GetByteCount(certificates) > MtlsRequests.MaxAnchorLength)
+        {
+            return TooLong;
+        }
+
+        try
+        {
+            return string.Concat(Identity.CustomerCa.Read(certificates).Select(Pem.Certificate));
+        }
+        catch (BirthException e)
+        {
+            // Certificates are public, so the caller can see what is wrong with them.
+            return new Cause(Rv.ArgumentsBad, e.Message.Length <= 200 ? e.Message : e.Message[..200]);
+        }
+    }
+
+    public static async ValueTask<Outcome<DeregisterTrustAnchorReply>> DeregisterAsync(
+        Exchange exchange,
+        DeregisterTrustAnchorRequest request,
+        CancellationToken cancel
+    ) =>
+        (await exchange.Module.Mtls.DeregisterAnchorAsync(exchange.Caller, (int)Math.Min(request.Reference, int.MaxValue), cancel)).With(
+            new DeregisterTrustAnchorReply()
+        );
+
+    public static Outcome<ListTrustAnchorsReply> List(Exchange exchange, ListTrustAnchorsRequest request)
+    {
+        _ = exchange.Caller;
+        return new ListTrustAnchorsReply([.. exchange.Module.Mtls.Anchors.Select(anchor => new WireTrustAnchor((ulong)anchor.Reference, anchor.Certificates))]);
+    }
+
+    public static Outcome<GetMtlsEnforcementReply> GetEnforcement(Exchange exchange, GetMtlsEnforcementRequest request)
+    {
+        var enforced = exchange.Module.Mtls.GetEnforcement(exchange.Caller);
+        return enforced.IsOk ? new GetMtlsEnforcementReply(enforced.Value) : enforced.Cause;
+    }
+
+    public static async ValueTask<Outcome<SetMtlsEnforcementReply>> SetEnforcementAsync(
+        Exchange exchange,
+        SetMtlsEnforcementRequest request,
+        CancellationToken cancel
+    ) =>
+        (await exchange.Module.Mtls.SetEnforcementAsync(exchange.Caller, request.Enforced, exchange.Peer.ClientAnchor, cancel)).With(
+            new SetMtlsEnforcementReply()
+        );
+}

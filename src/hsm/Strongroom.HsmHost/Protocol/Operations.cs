@@ -1,0 +1,154 @@
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>Functions that use keys. They must be fast.</summary>
+internal static class Operations
+{
+    /// <summary>The maximum number of random bytes in one request.</summary>
+    public const ulong MostRandomBytes = ProtocolLimits.Data;
+
+    private static readonly Cause UnknownUse = new(Rv.ArgumentsBad, "there is no such use of a key");
+    private static readonly Cause NoRequestId = new(Rv.ArgumentsBad, "the request's id is not a UUID");
+    private static readonly Cause TooMuchRandom = new(Rv.ArgumentsBad, "at most 1048576 random bytes can be generated at once");
+
+    public static Outcome<PrepareReply> Prepare(Exchange exchange, PrepareRequest request)
+    {
+        if (!TryUse(request.Use, out var use))
+        {
+            return UnknownUse;
+        }
+
+        var verdict = exchange.Module.Crypto.Prepare(
+            exchange.Caller,
+            new SessionId(request.Session),
+            use,
+            Templates.From(request.Mechanism),
+            new ObjectHandle(request.Key)
+        );
+        if (!verdict.IsOk)
+        {
+            return verdict.Cause;
+        }
+
+        var (output, multipart, resends, cacheable, keyVersion) = verdict.Value;
+        return new PrepareReply((ulong)output.Fixed, (ulong)output.Add, (ulong)output.Block, (ulong)output.MaxInput, multipart, cacheable, keyVersion, resends);
+    }
+
+    public static Outcome<PerformReply> Perform(Exchange exchange, PerformRequest request)
+    {
+        if (!TryUse(request.Use, out var use))
+        {
+            return UnknownUse;
+        }
+
+        var done = exchange.Module.Crypto.Perform(
+            exchange.Caller,
+            new SessionId(request.Session),
+            use,
+            Templates.From(request.Mechanism),
+            new ObjectHandle(request.Key),
+            request.Data.Span,
+            request.Signature is { } signature ? signature.Span : default,
+            exchange.Scratch
+        );
+        return done.IsOk ? new PerformReply(exchange.Scratch.Written, done.Value.Bytes) : done.Cause;
+    }
+
+    public static Outcome<PerformForReply> PerformFor(Exchange exchange, PerformForRequest request)
+    {
+        if (!TryUse(request.Use, out var use))
+        {
+            return UnknownUse;
+        }
+
+        if (!Guid.TryParseExact(request.Request, "D", out var id))
+        {
+            return NoRequestId;
+        }
+
+        var done = exchange.Module.Crypto.Perform(
+            exchange.Caller,
+            new SessionId(request.Session),
+            use,
+            Templates.From(request.Mechanism),
+            new ObjectHandle(request.Key),
+            request.Data.Span,
+            default,
+            exchange.Scratch,
+            id
+        );
+        return done.IsOk ? new PerformForReply(exchange.Scratch.Written, done.Value.Bytes) : done.Cause;
+    }
+
+    public static Outcome<BeginReply> Begin(Exchange exchange, BeginRequest request)
+    {
+        if (!TryUse(request.Use, out var use))
+        {
+            return UnknownUse;
+        }
+
+        var begun = exchange.Module.Crypto.Begin(
+            exchange.Caller,
+            new SessionId(request.Session),
+            use,
+            Templates.From(request.Mechanism),
+            new ObjectHandle(request.Key)
+        );
+        return begun.IsOk ? new BeginReply(begun.Value.Bytes) : begun.Cause;
+    }
+
+    public static Outcome<UpdateReply> Update(Exchange exchange, UpdateRequest request) =>
+        TryUse(request.Use, out var use)
+            ? exchange
+                .Module.Crypto.Update(
+                    exchange.Caller,
+                    new SessionId(request.Session),
+                    use,
+                    request.Data.Span,
+                    new ObjectHandle(request.Key ?? 0),
+                    exchange.Scratch
+                )
+                .With(new UpdateReply(exchange.Scratch.Written))
+            : UnknownUse;
+
+    public static Outcome<FinishReply> Finish(Exchange exchange, FinishRequest request)
+    {
+        if (!TryUse(request.Use, out var use))
+        {
+            return UnknownUse;
+        }
+
+        var goesOn = exchange.Module.Crypto.FinishPass(
+            exchange.Caller,
+            new SessionId(request.Session),
+            use,
+            request.Signature is { } signature ? signature.Span : default,
+            exchange.Scratch
+        );
+        return goesOn.IsOk ? new FinishReply(exchange.Scratch.Written, goesOn.Value) : goesOn.Cause;
+    }
+
+    public static Outcome<CancelReply> Cancel(Exchange exchange, CancelRequest request) =>
+        TryUse(request.Use, out var use)
+            ? exchange.Module.Crypto.Cancel(exchange.Caller, new SessionId(request.Session), use).With(new CancelReply())
+            : UnknownUse;
+
+    public static Outcome<GenerateRandomReply> GenerateRandom(Exchange exchange, GenerateRandomRequest request) =>
+        request.Length <= MostRandomBytes
+            ? exchange
+                .Module.Crypto.GenerateRandom(exchange.Caller, (int)request.Length, exchange.Scratch)
+                .With(new GenerateRandomReply(exchange.Scratch.Written))
+            : TooMuchRandom;
+
+    public static Outcome<SeedRandomReply> SeedRandom(Exchange exchange, SeedRandomRequest request) =>
+        exchange.Module.Crypto.SeedRandom(exchange.Caller, request.Seed.Span).With(new SeedRandomReply());
+
+    private static bool TryUse(ulong number, out Hsm.Mechanisms.Use use)
+    {
+        use = (Hsm.Mechanisms.Use)number;
+        return number is >= (ulong)Hsm.Mechanisms.Use.Encrypt and <= (ulong)Hsm.Mechanisms.Use.Decapsulate;
+    }
+}

@@ -1,0 +1,10 @@
+using Strongroom.Hsm.Outcomes;
+
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>Converts outcomes of the module to replies.</summary>
+internal static class OutcomeMapping
+{
+    /// <summary>Returns the reply if the outcome is a success, otherwise the same refusal.</summary>
+    public static Outcome<TReply> With<TReply>(this Outcome outcome, TReply reply) => outcome.IsOk ? reply : outcome.Cause;
+}

@@ -1,0 +1,65 @@
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>
+/// Limits the requests of a connection that run outside its reading loop. A request counts as 1 unit, plus 1 for each 32 KiB of its frame
+/// (<see cref="ConnectionLimits"/>). Only the reading loop takes units. Any thread can return them.
+/// </summary>
+internal sealed class Outstanding(ConnectionLimits limits)
+{
+    // Guards all fields below. It is held only for a few instructions.
+    private readonly Lock _gate = new();
+    private int _free = limits.RequestsInFlight;
+    private TaskCompletionSource? _waiting;
+
+    /// <summary>Returns how many units a frame needs.</summary>
+    public int UnitsOf(long frameBytes) => 1 + (int)(frameBytes / limits.BytesPerRequest);
+
+    /// <summary>Takes units if enough are free.</summary>
+    public bool TryTake(int units)
+    {
+        lock (_gate)
+        {
+            if (_free < units)
+            {
+                return false;
+            }
+
+            _free -= units;
+            return true;
+        }
+    }
+
+    /// <summary>Returns units.</summary>
+    public void Give(int units)
+    {
+        TaskCompletionSource? waiting;
+        lock (_gate)
+        {
+            _free += units;
+            waiting = _waiting;
+            _waiting = null;
+        }
+
+        waiting?.TrySetResult();
+    }
+
+    /// <summary>Completes at the next <see cref="Give"/>, or at once if no request is running.</summary>
+    public Task NextGiveAsync()
+    {
+        lock (_gate)
+        {
+            return _free == limits.RequestsInFlight
+                ? Task.CompletedTask
+                : (_waiting ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+        }
+    }
+
+    /// <summary>Completes when no request is running.</summary>
+    public async Task AllGivenAsync()
+    {
+        while (Volatile.Read(ref _free) != limits.RequestsInFlight)
+        {
+            await NextGiveAsync();
+        }
+    }
+}

@@ -1,0 +1,43 @@
+using Strongroom.Hsm;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Sessions;
+
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>The two sides of a connection: this HSM, and the application's instance after it has proved its key.</summary>
+internal sealed class Peer(ServingHsm hsm, string address, string host)
+{
+    /// <summary>The HSM's module.</summary>
+    public Module Module => hsm.Module;
+
+    /// <summary>This HSM.</summary>
+    public ServingHsm Hsm => hsm;
+
+    /// <summary>The counters of the listener.</summary>
+    public ListenerCounters Counters => hsm.Counters;
+
+    /// <summary>The address of the client, for the log.</summary>
+    public string Address => address;
+
+    /// <summary>The same address without the port, for the audit log.</summary>
+    public string Host => host;
+
+    /// <summary>The trust anchor under which the client's certificate is valid. Null if the client presented no valid certificate.</summary>
+    public ClientTrustAnchor? ClientAnchor { get; set; }
+
+    /// <summary>The version of the protocol on this connection. Set by Hello.</summary>
+    public ulong Version { get; set; }
+
+    /// <summary>The public key that the instance claims to have. Set by Hello.</summary>
+    public InstanceKey? Claimed { get; set; }
+
+    /// <summary>The challenge that the instance must sign. Null before Hello, and after the instance has answered.</summary>
+    public byte[]? Challenge { get; set; }
+
+    /// <summary>The instance, after it has proved its key. The reading loop sets it before it reads any later request.</summary>
+    public CallingInstance? Caller { get; set; }
+
+    /// <summary>A handler sets this to end the connection after its reply. It contains the reason.</summary>
+    public string? Ending { get; set; }
+}

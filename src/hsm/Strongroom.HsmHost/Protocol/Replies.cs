@@ -1,0 +1,128 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Logging;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>
+/// Sends the replies of a connection. Only one writer can write at a time. The reading loop sends the replies to all requests from one read
+/// in one write. Requests outside the loop send their own replies. No reply is sent before its events are in the audit log.
+/// </summary>
+internal sealed class Replies(ConnectionContext connection, Peer peer, ConnectionLimits limits, ILogger logger) : IDisposable
+{
+    private readonly SemaphoreSlim _turn = new(1, 1);
+
+    // The number of requests outside the loop that are waiting to write.
+    private int _waiting;
+
+    /// <summary>The output. Only the current writer can use it.</summary>
+    public PipeWriter Output { get; } = connection.Transport.Output;
+
+    /// <summary>Whether there are unsent replies.</summary>
+    public bool AreWritten => Output.UnflushedBytes > 0;
+
+    /// <summary>
+    /// Whether the unsent replies are so long that they must be sent before all requests from the read are served. Otherwise many short
+    /// requests with long replies could fill the memory.
+    /// </summary>
+    public bool AreMany => Output.UnflushedBytes > limits.SmallFrame;
+
+    /// <summary>Waits until this caller can write.</summary>
+    public Task TakeTurnAsync(CancellationToken cancel) => _turn.WaitAsync(cancel);
+
+    /// <summary>Lets the next caller write.</summary>
+    public void EndTurn() => _turn.Release();
+
+    /// <summary>Sends the written replies. Only the current writer can call this.</summary>
+    /// <param name="tellsOfEventsOf">The instance, if the replies report events other than uses of keys. Its events are then written to
+    /// disk first. Otherwise null.</param>
+    /// <exception cref="AuditFailedException">The events can't be logged. The replies are not sent, and the connection ends.</exception>
+    /// <exception cref="TimeoutException">The client does not read its replies. The connection ends.</exception>
+    /// <exception cref="IOException">The client has closed the connection.</exception>
+    public async ValueTask SendAsync(CallingInstance? tellsOfEventsOf)
+    {
+        await SettleAuditAsync(tellsOfEventsOf);
+        await FlushAsync();
+    }
+
+    /// <summary>Sends the reply to a request outside the loop, together with other replies that are waiting.</summary>
+    public async Task SendLaterAsync(FrameBuffer reply)
+    {
+        try
+        {
+            // Wait for the log before waiting to write. Otherwise this reply would also wait for the events of other requests.
+            await SettleAuditAsync(peer.Caller);
+            Interlocked.Increment(ref _waiting);
+            await _turn.WaitAsync(CancellationToken.None);
+            try
+            {
+                var isLast = Interlocked.Decrement(ref _waiting) == 0;
+                Output.Write(reply.Written.Span);
+                if (isLast || AreMany)
+                {
+                    await FlushAsync();
+                }
+            }
+            finally
+            {
+                EndTurn();
+            }
+        }
+        catch (Exception e)
+        {
+            // The connection ended while the request was served, so the reply is discarded.
+            Log.ConnectionEnded(logger, peer.Address, e.Message);
+        }
+    }
+
+    public void Dispose() => _turn.Dispose();
+
+    // Waits until the events are logged. If they can't be logged, the connection ends without sending the replies.
+    private async ValueTask SettleAuditAsync(CallingInstance? tellsOfEventsOf)
+    {
+        try
+        {
+            await peer.Module.Audit.SettleAsync(tellsOfEventsOf);
+        }
+        catch (AuditFailedException e)
+        {
+            Log.TurnedAway(logger, peer.Address, e.Message);
+            connection.Abort(new ConnectionAbortedException(e.Message));
+            throw;
+        }
+    }
+
+    // Sends the output. If the client does not read, the buffers of the socket and the pipe become full. Then the time limit passes and the
+    // connection ends.
+    private async ValueTask FlushAsync()
+    {
+        var flush = Output.FlushAsync(CancellationToken.None);
+        FlushResult result;
+        if (flush.IsCompleted)
+        {
+            result = flush.GetAwaiter().GetResult();
+        }
+        else
+        {
+            try
+            {
+                result = await flush.AsTask().WaitAsync(limits.ReplyReadWithin, CancellationToken.None);
+            }
+            catch (TimeoutException)
+            {
+                Log.TurnedAway(logger, peer.Address, "it does not read its replies");
+                connection.Abort(new ConnectionAbortedException("the client does not read its replies"));
+                throw;
+            }
+        }
+
+        if (result.IsCompleted || result.IsCanceled)
+        {
+            throw new IOException("the client closed the connection");
+        }
+    }
+}

@@ -1,0 +1,101 @@
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>A function of the protocol. It reads the fields of a request, calls the handler, and writes the reply.</summary>
+internal abstract class ServedFunction
+{
+    /// <summary>The number of the function.</summary>
+    public abstract Function Function { get; }
+
+    /// <summary>
+    /// Whether the function writes to the store, hashes a password, or computes for long. Then it runs outside the reading loop, on a copy
+    /// of its frame.
+    /// </summary>
+    public virtual bool IsDeferred => false;
+
+    /// <summary>Whether the function is also served while this HSM can't read the store.</summary>
+    public bool IsFromAnyView { get; private set; }
+
+    /// <summary>Returns the maximum length of the reply to a short request, in bytes. 0 if the reply is always short.</summary>
+    /// <param name="request">A request for this function. If the result is not 0, the caller must start the exchange again before it serves
+    /// the request.</param>
+    /// <exception cref="WireFormatException">The fields do not belong to this function.</exception>
+    public virtual int ReplyBytes(Exchange request) => 0;
+
+    /// <summary>Serves the request with which the exchange was started.</summary>
+    /// <exception cref="WireFormatException">The fields do not belong to this function.</exception>
+    public abstract ValueTask ServeAsync(Exchange exchange, CancellationToken stopping);
+
+    /// <summary>
+    /// Allows this function even while this HSM can't read the store. This is for public information that helps to find the problem.
+    /// </summary>
+    public ServedFunction FromAnyView()
+    {
+        IsFromAnyView = true;
+        return this;
+    }
+
+    /// <summary>Creates a function that runs on the reading loop and answers at once.</summary>
+    public static ServedFunction Immediate<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : IWireFields<TReply> => new ImmediateFunction<TRequest, TReply>(handler);
+
+    /// <summary>
+    /// Creates a function that answers at once, unless the request names an object that this HSM does not know. Then the HSM reads the
+    /// store first.
+    /// </summary>
+    public static ServedFunction Immediate<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler, Func<Exchange, TRequest, bool> awaits)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : IWireFields<TReply> => new ImmediateFunction<TRequest, TReply>(handler, awaits);
+
+    /// <summary>Creates a function that answers at once if the reply is short. A long reply waits until there is memory quota for it.</summary>
+    public static ServedFunction Roomy<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler, Func<TRequest, int> replyBytes)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : IWireFields<TReply> => new RoomyFunction<TRequest, TReply>(handler, replyBytes);
+
+    /// <summary>Creates a function that runs outside the reading loop and answers later.</summary>
+    public static ServedFunction Deferred<TRequest, TReply>(Func<Exchange, TRequest, CancellationToken, ValueTask<Outcome<TReply>>> handler)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : IWireFields<TReply> => new DeferredFunction<TRequest, TReply>(handler);
+
+    private class ImmediateFunction<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler, Func<Exchange, TRequest, bool>? awaits = null)
+        : ServedFunction
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : IWireFields<TReply>
+    {
+        public override Function Function => TRequest.Function;
+
+        public override ValueTask ServeAsync(Exchange exchange, CancellationToken stopping)
+        {
+            var request = exchange.Reader.Fields<TRequest>();
+            if (awaits is null || !awaits(exchange, request))
+            {
+                exchange.Answer(handler(exchange, request));
+            }
+
+            return ValueTask.CompletedTask;
+        }
+    }
+
+    private sealed class RoomyFunction<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler, Func<TRequest, int> replyBytes)
+        : ImmediateFunction<TRequest, TReply>(handler)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : IWireFields<TReply>
+    {
+        public override int ReplyBytes(Exchange request) => replyBytes(request.Reader.Fields<TRequest>());
+    }
+
+    private sealed class DeferredFunction<TRequest, TReply>(Func<Exchange, TRequest, CancellationToken, ValueTask<Outcome<TReply>>> handler) : ServedFunction
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : IWireFields<TReply>
+    {
+        public override Function Function => TRequest.Function;
+
+        public override bool IsDeferred => true;
+
+        public override async ValueTask ServeAsync(Exchange exchange, CancellationToken stopping) =>
+            exchange.Answer(await handler(exchange, exchange.Reader.Fields<TRequest>(), stopping));
+    }
+}

@@ -1,0 +1,49 @@
+using Strongroom.Hsm;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
+using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.Membership;
+using Strongroom.HsmHost.Metrics;
+using Strongroom.HsmHost.Trust.Tpm;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>An HSM that serves applications. All connections of its listener share this object.</summary>
+/// <param name="Module">The module of the HSM.</param>
+/// <param name="Cluster">The cluster's id, cluster-….</param>
+/// <param name="Hsm">The HSM's id, hsm-….</param>
+/// <param name="RootOfTrust">Returns the type of the root of trust, which can change while the HSM runs.</param>
+/// <param name="Counters">The counters of the listener.</param>
+/// <param name="Vouching">Signs attestations and manages the certificates of the HSM and its cluster.</param>
+/// <param name="Heads">Compares with other HSMs what they have read from the store.</param>
+/// <param name="Disks">The disks to which the HSM writes.</param>
+/// <param name="Uptime">Returns how long the HSM has been running.</param>
+/// <param name="Fail">Stops the HSM permanently. The argument is the reason.</param>
+/// <param name="Zeroize">Zeroizes the HSM for a permitted admin, unless it is the last HSM with the cluster's keys.</param>
+internal sealed record ServingHsm(
+    Module Module,
+    string Cluster,
+    string Hsm,
+    Func<string> RootOfTrust,
+    ListenerCounters Counters,
+    Vouching Vouching,
+    HeadComparison Heads,
+    Disks Disks,
+    Func<TimeSpan> Uptime,
+    Action<Exception> Fail,
+    Func<CallingInstance, Mandate, CancellationToken, Task<Outcome<ZeroizeAsAdminReply>>> Zeroize
+)
+{
+    /// <summary>The number of the FIPS module's certificate, as the operator states it.</summary>
+    public int? FipsCertificate { get; init; }
+
+    /// <summary>Returns the HSM's entries in its TPM. Returns null if its present root of trust has no TPM.</summary>
+    public Func<TpmSlot?> Tpm { get; init; } = () => null;
+
+    /// <summary>The limits on connections.</summary>
+    public ConnectionLimits Limits { get; } = new();
+
+    /// <summary>The memory quota for long frames.</summary>
+    public FrameMemoryQuota FrameMemoryQuota => field ??= new FrameMemoryQuota(Limits);
+}

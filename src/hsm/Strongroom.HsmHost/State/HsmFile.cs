@@ -1,0 +1,96 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
+using Strongroom.Files;
+using Strongroom.HsmHost.Trust;
+
+namespace Strongroom.HsmHost.State;
+
+/// <summary>
+/// The settings of an HSM in hsm.json, which is written when the HSM is created (docs/reference/configuration.md). It contains no secrets. If an encrypted
+/// item contains the same information, the encrypted item is authoritative.
+/// </summary>
+/// <param name="Hsm">The HSM's id, hsm-….</param>
+/// <param name="Address">The IP address on which the HSM serves applications (port 2223) and metrics (port 9223).</param>
+/// <param name="RootOfTrust">The type of the root of trust, which unseals the HSM.</param>
+/// <param name="Store">The location of the cluster's store: an absolute path or a URL. If the path has moved,
+/// <see cref="StateDirectory.Open"/> finds it.</param>
+internal sealed partial record HsmFile(
+    [property: JsonPropertyName("hsm")] string Hsm,
+    [property: JsonPropertyName("address")] string Address,
+    [property: JsonPropertyName("rootOfTrust")] RootOfTrustKind RootOfTrust,
+    [property: JsonPropertyName("store")] string Store
+)
+{
+    private const int LargestFile = 65536;
+
+    /// <summary>The settings of the audit log.</summary>
+    [JsonPropertyName("audit")]
+    public AuditSettings Audit { get; set; } = new();
+
+    /// <summary>The availability zone of the HSM.</summary>
+    [JsonPropertyName("zone")]
+    public string Zone { get; set; } = "a";
+
+    /// <summary>The number of consecutive wrong passphrases after which the HSM zeroizes itself. Null: never.</summary>
+    [JsonPropertyName("zeroizeAfterFailedUnseals")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? ZeroizeAfterFailedUnseals { get; set; }
+
+    /// <summary>The FIPS provider that computes everything. Null: libcrypto's default provider.</summary>
+    [JsonPropertyName("fips")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public FipsSettings? Fips { get; set; }
+
+    /// <summary>The address to which applications connect.</summary>
+    [JsonIgnore]
+    public IPEndPoint DataEndPoint => new(IPAddress.Parse(Address), 2223);
+
+    /// <summary>The address from which Prometheus reads metrics.</summary>
+    [JsonIgnore]
+    public IPEndPoint MetricsEndPoint => new(IPAddress.Parse(Address), 9223);
+
+    /// <summary>Reads and checks the file.</summary>
+    /// <exception cref="StateException">The file is missing, or does not have the format that <see cref="Write"/> creates.</exception>
+    public static HsmFile Read(string path)
+    {
+        try
+        {
+            if (new FileInfo(path) is { Exists: true, Length: > LargestFile })
+            {
+                throw new StateException($"{path} has more than {LargestFile} bytes");
+            }
+
+            var file = SavedJson.Read(path, HsmJson.Default.HsmFile) ?? throw new StateException($"{path} is empty");
+            return file.Check() is { } cause ? throw new StateException($"{path}: {cause}") : file;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
+        {
+            throw new StateException($"{path}: {e.Message}", e);
+        }
+    }
+
+    /// <summary>Returns why these settings are not valid, or null if they are.</summary>
+    public string? Check() =>
+        this switch
+        {
+            { Hsm: null } or { Address: null } or { Store: null } or { Audit: null } => "a field is missing",
+            _ when !HsmName().IsMatch(Hsm) => $"{Hsm} is not an HSM id (hsm- and 11 to 16 of 2-7 and a-z)",
+            _ when !IPAddress.TryParse(Address, out _) => $"{Address} is not an IP address",
+            { Store.Length: 0 } => "the path of the store is missing",
+            { Zone: null } => "the availability zone is missing",
+            _ when !ZoneName().IsMatch(Zone) => $"{Zone} is not the name of a zone (1 to 32 of a-z, A-Z, 0-9 and -)",
+            { ZeroizeAfterFailedUnseals: < 3 or > 1000 } => "zeroizeAfterFailedUnseals is 3 to 1000, or is left out",
+            _ => Fips?.Check() ?? Audit.Check(),
+        };
+
+    /// <summary>Writes the file safely to disk.</summary>
+    public void Write(string path) => StateFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(this, HsmJson.Default.HsmFile));
+
+    [GeneratedRegex("^hsm-[2-7a-zA-Z]{11,16}$", RegexOptions.CultureInvariant)]
+    private static partial Regex HsmName();
+
+    [GeneratedRegex("^[a-zA-Z0-9-]{1,32}$", RegexOptions.CultureInvariant)]
+    private static partial Regex ZoneName();
+}

@@ -1,0 +1,182 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Strongroom.Crypto;
+using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.Trust;
+
+namespace Strongroom.HsmHost.State;
+
+/// <summary>
+/// The directory of an HSM. It contains everything that the HSM stores outside the cluster's store. Secrets are encrypted under the root of
+/// trust. Certificates and requests are public and stored as PEM.
+/// </summary>
+internal sealed partial class StateDirectory : IDisposable
+{
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+    private const int LargestItem = 1 << 20;
+    private readonly FileStream _lock;
+
+    private StateDirectory(string path, HsmFile hsm, FileStream gate)
+    {
+        Path = path;
+        Hsm = hsm;
+        _lock = gate;
+    }
+
+    /// <summary>The path of the directory.</summary>
+    public string Path { get; }
+
+    /// <summary>The settings of the HSM.</summary>
+    public HsmFile Hsm { get; private set; }
+
+    /// <summary>The path of the HSM's control socket.</summary>
+    public string ControlSocket => File(ControlSocketName);
+
+    /// <summary>The name of the control socket in every state directory.</summary>
+    public const string ControlSocketName = "control.sock";
+
+    /// <summary>The file with the HSM's settings. It is written when the HSM is created.</summary>
+    public const string HsmFileName = "hsm.json";
+
+    /// <summary>Creates the directory of a new HSM.</summary>
+    /// <exception cref="StateException">The directory already contains an HSM, or can't be written.</exception>
+    public static StateDirectory Create(string path, HsmFile hsm)
+    {
+        if (hsm.Check() is { } cause)
+        {
+            throw new StateException(cause);
+        }
+
+        try
+        {
+            Directory.CreateDirectory(path, OwnerOnly);
+            System.IO.File.SetUnixFileMode(path, OwnerOnly);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new StateException($"{path}: {e.Message}", e);
+        }
+
+        var file = System.IO.Path.Combine(path, HsmFileName);
+        if (System.IO.File.Exists(file))
+        {
+            throw new StateException($"there is an HSM in {path} already");
+        }
+
+        var gate = Lock(path);
+        hsm.Write(file);
+        return new StateDirectory(path, hsm, gate);
+    }
+
+    /// <summary>Opens the directory of an HSM. Only this process can then use it.</summary>
+    /// <exception cref="StateException">The directory does not contain an HSM, or another process is using it.</exception>
+    public static StateDirectory Open(string path)
+    {
+        var hsm = HsmFile.Read(System.IO.Path.Combine(path, HsmFileName));
+        return new StateDirectory(path, hsm with { Store = FindStore(path, hsm.Store) }, Lock(path));
+    }
+
+    /// <summary>Reads the settings again that a new HSM gets from its cluster just before it joins, or from a backup.</summary>
+    /// <exception cref="BirthException">They are not valid.</exception>
+    public void ReadInheritedSettings()
+    {
+        try
+        {
+            var now = HsmFile.Read(File(HsmFileName));
+            Hsm = Hsm with { Audit = now.Audit, ZeroizeAfterFailedUnseals = now.ZeroizeAfterFailedUnseals };
+        }
+        catch (StateException invalid)
+        {
+            throw new BirthException(invalid.Message);
+        }
+    }
+
+    /// <summary>Returns the path of an item.</summary>
+    public string File(string item) => System.IO.Path.Combine(Path, item);
+
+    /// <summary>Whether the item exists.</summary>
+    public bool Has(string item) => System.IO.File.Exists(File(item));
+
+    /// <summary>Encrypts and writes a secret item.</summary>
+    public void WriteSealed(RootKey root, string item, ReadOnlySpan<byte> plaintext) => StateFile.Write(File(item), root.Seal(item, plaintext));
+
+    /// <summary>Reads and decrypts a secret item.</summary>
+    /// <exception cref="StateException">The item is missing, was changed, or was encrypted by another HSM.</exception>
+    public SecretBuffer ReadSealed(RootKey root, string item) => root.Open(item, Read(item));
+
+    /// <summary>Writes a public item.</summary>
+    public void WriteText(string item, string text) => StateFile.Write(File(item), Encoding.UTF8.GetBytes(text));
+
+    /// <summary>Reads a public item. Returns the empty string if it does not exist.</summary>
+    public string ReadText(string item) => Has(item) ? Encoding.UTF8.GetString(Read(item)) : "";
+
+    /// <summary>Removes items, for example those of an interrupted creation.</summary>
+    public void Remove(params ReadOnlySpan<string> items)
+    {
+        foreach (var item in items)
+        {
+            System.IO.File.Delete(File(item));
+        }
+    }
+
+    public void Dispose() => _lock.Dispose();
+
+    private byte[] Read(string item)
+    {
+        try
+        {
+            return new FileInfo(File(item)) is { Exists: true, Length: > LargestItem }
+                ? throw new StateException($"{File(item)} has more than {LargestItem} bytes")
+                : System.IO.File.ReadAllBytes(File(item));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new StateException($"{File(item)}: {e.Message}", e);
+        }
+    }
+
+    // Finds the store after the deployment was moved or copied. hsm.json contains the path that the store had when the HSM was created.
+    // "strongroom" stores HSMs in DIR/hsms and their stores in DIR/clusters. If DIR was moved or copied, the correct store is the one with
+    // the same name in the new DIR, even if there is still a store at the old path.
+    private static string FindStore(string state, string store)
+    {
+        if (store.StartsWith("etcd://", StringComparison.Ordinal))
+        {
+            return FindCertificates(System.IO.Path.GetFullPath(System.IO.Path.Combine(state, "..", "..")), store);
+        }
+
+        var (name, cluster) = (System.IO.Path.GetFileName(store), System.IO.Path.GetDirectoryName(store));
+        if (store.Contains("://", StringComparison.Ordinal) || System.IO.Path.GetFileName(System.IO.Path.GetDirectoryName(cluster)) != "clusters")
+        {
+            return store;
+        }
+
+        var beside = System.IO.Path.GetFullPath(System.IO.Path.Combine(state, "..", "..", "clusters", System.IO.Path.GetFileName(cluster)!));
+        return Directory.Exists(beside) ? System.IO.Path.Combine(beside, name) : store;
+    }
+
+    // The certificates for an etcd that belongs to the deployment are also in DIR/clusters.
+    private static string FindCertificates(string deployment, string store) =>
+        CertificateOfCluster()
+            .Replace(store, file =>
+                Directory.Exists(deployment + Uri.UnescapeDataString(file.Groups["folder"].Value))
+                    ? deployment.Replace("%", "%25", StringComparison.Ordinal).Replace("&", "%26", StringComparison.Ordinal) + file.Groups["folder"].Value
+                    : file.Value
+            );
+
+    [GeneratedRegex("(?<==)[^&]*(?<folder>/clusters/[^/&]+/etcd)(?=/[^/&]+(&|$))", RegexOptions.CultureInvariant)]
+    private static partial Regex CertificateOfCluster();
+
+    // With FileShare.None, .NET uses flock. The kernel releases this lock when the process ends for any reason.
+    private static FileStream Lock(string path)
+    {
+        try
+        {
+            return new FileStream(System.IO.Path.Combine(path, "lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new StateException($"{path} is in use by another strongroom-hsm, or can't be written: {e.Message}", e);
+        }
+    }
+}

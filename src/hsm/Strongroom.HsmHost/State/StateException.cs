@@ -1,0 +1,20 @@
+using Strongroom.Files;
+
+namespace Strongroom.HsmHost.State;
+
+/// <summary>
+/// The state directory is not as this HSM left it: an item is missing, can't be opened, or can't be written. The message names the file.
+/// </summary>
+public sealed class StateException : Exception
+{
+    public StateException(string message)
+        : base(message) { }
+
+    public StateException(string message, Exception innerException)
+        : base(message, innerException) { }
+
+    /// <summary>
+    /// Whether a write failed because the disk is full or the quota is used up. Then the request is refused, and the HSM continues.
+    /// </summary>
+    public bool IsFullDisk => InnerException is IOException failed && DiskRoom.IsMissing(failed);
+}

@@ -1,0 +1,65 @@
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust.Shares;
+using Strongroom.HsmHost.Trust.Tpm;
+
+namespace Strongroom.HsmHost.Trust;
+
+/// <summary>The root of trust that an HSM is to get.</summary>
+/// <param name="Kind">Its type.</param>
+/// <param name="Set">Its shares or recovery shares. Null if the type has none.</param>
+/// <param name="Device">The TPM. Null if the type has none.</param>
+/// <param name="Pcrs">The PCRs to which the key is bound.</param>
+internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? Device, int[] Pcrs)
+{
+    /// <summary>Checks a user's options. Options that were not given are taken from an existing root of trust.</summary>
+    /// <exception cref="StateException">An option is missing, or does not apply to the type.</exception>
+    /// <exception cref="TpmException">The list of PCRs is invalid.</exception>
+    public static RootChoice Of(RootOfTrustKind kind, ShareSet? set, string? device, string? pcrs, RootFile? existing)
+    {
+        if (set is not null && !kind.HasShares())
+        {
+            throw new StateException($"the root of trust {kind.Name()} has no shares. Leave out --share-set, or choose shares, tpm2 or tpm2+passphrase");
+        }
+
+        if ((device ?? pcrs) is not null && !kind.HasTpm())
+        {
+            throw new StateException($"the root of trust {kind.Name()} uses no TPM. Leave out --tpm and --pcrs, or choose tpm2 or tpm2+passphrase");
+        }
+
+        set ??= kind.HasShares() ? existing?.Shares?.Set : null;
+        if (kind.HasShares() && set is null)
+        {
+            var neededShares = kind.HasTpm() ? "recovery shares, because a TPM can fail" : "shares";
+            throw new StateException(
+                $"the root of trust {kind.Name()} needs {neededShares}. Create them with `strongroom ceremony shares`, and add --share-set FOLDER"
+            );
+        }
+
+        if (kind == RootOfTrustKind.Shares && set!.Threshold < 2)
+        {
+            throw new StateException($"one share of {set.Summary} would unseal the HSM. Create a set with a threshold of at least 2, or choose passphrase");
+        }
+
+        return kind.HasTpm()
+            ? new(
+                kind,
+                set,
+                device ?? existing?.Tpm?.Device ?? TpmConnection.UsualDevice,
+                TpmSlot.ParsePcrs(pcrs ?? existing?.Tpm?.PcrList ?? TpmSlot.UsualPcrs)
+            )
+            : new(kind, set, null, []);
+    }
+
+    /// <summary>
+    /// Whether the holders must show their shares before an HSM gets this root of trust. They must if the set is new, or if it becomes the
+    /// only way to start the HSM.
+    /// </summary>
+    /// <param name="present">The root of trust that the HSM has, or from which it takes its set.</param>
+    /// <param name="arePresentSharesGiven">Whether the same command checks the shares of <paramref name="present"/>.</param>
+    public bool NeedsProofOfShares(RootFile? present, bool arePresentSharesGiven) =>
+        Set is not null && (Set.Statement != present?.Shares?.Set.Statement || (Kind == RootOfTrustKind.Shares && !arePresentSharesGiven));
+
+    /// <summary>Describes the choice for people and the audit log.</summary>
+    public override string ToString() =>
+        Kind.Name() + (Device is null ? "" : $", PCRs {(Pcrs.Length == 0 ? "none" : string.Join(',', Pcrs))}") + (Set is null ? "" : $", {Set.Summary}");
+}

@@ -1,0 +1,26 @@
+using System.Text.Json.Serialization;
+
+namespace Strongroom.HsmHost.Trust;
+
+/// <summary>The types of roots of trust, which unseal an HSM when it starts.</summary>
+public enum RootOfTrustKind
+{
+    /// <summary>
+    /// A key in a file, in the same directory as the data that it encrypts. Only for development, because anybody who copies the directory
+    /// can read everything.
+    /// </summary>
+    File,
+
+    /// <summary>A passphrase, which a person enters at every start.</summary>
+    Passphrase,
+
+    /// <summary>Key shares, which m of n people enter at every start.</summary>
+    Shares,
+
+    /// <summary>The machine's TPM 2.0. Recovery shares open the HSM if the TPM does not.</summary>
+    Tpm2,
+
+    /// <summary>The TPM together with a passphrase. Recovery shares replace both.</summary>
+    [JsonStringEnumMemberName("tpm2+passphrase")]
+    Tpm2AndPassphrase,
+}

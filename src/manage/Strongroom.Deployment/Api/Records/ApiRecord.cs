@@ -1,0 +1,76 @@
+using Strongroom.Aws;
+using Strongroom.Deployment.Backups;
+
+namespace Strongroom.Deployment.Api.Records;
+
+/// <summary>
+/// The data that the CloudHSM API stores in addition to strongroom.json and the HSMs' own stores: owners, subnets, tags, backups, and unfinished steps.
+/// </summary>
+/// <param name="Format">The format of the file.</param>
+/// <param name="Clusters">The clusters, including those that were deleted recently or still have backups.</param>
+/// <param name="Backups">The backups of all regions, in the order in which they were made or found. Their dates may come from a wrong clock.</param>
+internal sealed record ApiRecord(int Format, ClusterEntry[] Clusters, BackupEntry[] Backups)
+{
+    /// <summary>The format that this version writes. Newer formats are refused.</summary>
+    public const int CurrentFormat = 1;
+
+    public static ApiRecord Empty { get; } = new(CurrentFormat, [], []);
+
+    /// <summary>The regions' stores that can't be used now. Null if none has ever failed.</summary>
+    public StoreFault[]? StoreFaults { get; init; }
+
+    public ClusterEntry? Find(string cluster) => Clusters.FirstOrDefault(entry => entry.Cluster == cluster);
+
+    /// <summary>Finds the caller's cluster in the request's region.</summary>
+    /// <exception cref="AwsException">There is no such cluster. The error is the same if another account has it.</exception>
+    public ClusterEntry OwnCluster(AwsCall call, string id) =>
+        Find(id) is { Deleted: null } entry && entry.BelongsTo(call) ? entry : throw Refusal.NotFound("Cluster", id);
+
+    /// <summary>Finds the caller's backup in the request's region.</summary>
+    /// <exception cref="AwsException">There is no such backup. The error is the same if another account has it.</exception>
+    public BackupEntry OwnBackup(AwsCall call, string id) =>
+        Backups.FirstOrDefault(entry => entry.Backup == id && entry.BelongsTo(call)) ?? throw Refusal.NotFound("Backup", id);
+
+    /// <summary>Returns the record with this cluster. It replaces the cluster with the same id, or is added.</summary>
+    public ApiRecord With(ClusterEntry changed) =>
+        this with
+        {
+            Clusters = Find(changed.Cluster) is null
+                ? [.. Clusters, changed]
+                : [.. Clusters.Select(entry => entry.Cluster == changed.Cluster ? changed : entry)],
+        };
+
+    /// <summary>Returns the record with this backup. It replaces the backup with the same id, or is added.</summary>
+    public ApiRecord With(BackupEntry changed) =>
+        this with
+        {
+            Backups = Backups.All(entry => entry.Backup != changed.Backup)
+                ? [.. Backups, changed]
+                : [.. Backups.Select(entry => entry.Backup == changed.Backup ? changed : entry)],
+        };
+
+    public ApiRecord WithoutBackup(string id) => this with { Backups = [.. Backups.Where(entry => entry.Backup != id)] };
+
+    /// <summary>The cluster's own backups, oldest first. Backups that belong to an earlier owner of the same cluster id are not included.</summary>
+    public IEnumerable<BackupEntry> BackupsOf(ClusterEntry cluster) =>
+        BackupHistory.Sort(
+            cluster,
+            Backups.Where(backup =>
+                backup is { Origin: null, IsForeign: false }
+                && backup.Content == cluster.Cluster
+                && backup.Account == cluster.Account
+                && backup.Region == cluster.Region
+            )
+        );
+
+    /// <summary>
+    /// The backup from which a cluster without HSMs is restored. This is its newest backup. If it has none since it was created, this is the backup that it was
+    /// created from.
+    /// </summary>
+    public BackupEntry? BackupToRestore(ClusterEntry cluster) =>
+        BackupsOf(cluster).LastOrDefault(backup => backup.State == BackupState.Ready && BackupHistory.IsSinceCreation(cluster, backup))
+        ?? Backups.FirstOrDefault(backup => backup.State == BackupState.Ready && backup.Backup == cluster.SourceBackup);
+
+    /// <summary>The newest backup since the cluster was created, even if it is not finished; null if there is none.</summary>
+    public BackupEntry? LastBackupOf(ClusterEntry cluster) => BackupsOf(cluster).LastOrDefault(backup => BackupHistory.IsSinceCreation(cluster, backup));
+}

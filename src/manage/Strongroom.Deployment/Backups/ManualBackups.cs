@@ -1,0 +1,80 @@
+using Strongroom.Client;
+using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Regions;
+using Strongroom.Files;
+
+namespace Strongroom.Deployment.Backups;
+
+/// <summary>Makes the backups that commands ask for.</summary>
+public sealed class ManualBackups(Layout layout)
+{
+    // The servers look for new files every 5 s. A large file needs minutes to reach S3.
+    private static readonly TimeSpan FoundWithin = TimeSpan.FromMinutes(1),
+        StoredWithin = TimeSpan.FromMinutes(15);
+
+    private readonly ClusterControl _clusters = new(layout);
+
+    /// <summary>Writes a backup to a file. The parameters are those of <see cref="ClusterControl.BackupAsync"/>.</summary>
+    public async Task<BackupDescription> WriteAsync(DeployedCluster cluster, string file, bool withKms, Action<string>? report, CancellationToken cancel)
+    {
+        var made = await _clusters.BackupAsync(cluster, file, withKms, report, cancel);
+        new BackupPosition(made.Epoch, made.Sequence).Record(layout, file);
+        return made;
+    }
+
+    /// <summary>
+    /// Writes a backup for a region, and waits until it is in the region's store, if there is one. The servers move it there as they move automatic backups, so
+    /// this also shows that automatic backups arrive.
+    /// </summary>
+    /// <returns>The backup, with its final location.</returns>
+    /// <exception cref="DeploymentException"><see cref="Problem.BackupNotStored"/>: the backup is only in DIR. The servers keep trying.</exception>
+    public async Task<BackupDescription> StoreAsync(DeployedCluster cluster, string region, bool withKms, Action<string>? report, CancellationToken cancel)
+    {
+        // The servers take a file as soon as it is in the region's folder. By then, its position must be recorded.
+        var file = RegionFiles.NewBackup(layout, region, _clusters.Hsms(cluster));
+        var draft = file + ".made";
+        var made = await WriteAsync(cluster, draft, withKms, report, cancel);
+        DurableFile.Rename(draft, file);
+        if (new RegionFiles(layout).Read(region) is not { } store)
+        {
+            return made with { File = file };
+        }
+
+        report?.Invoke($"moving the backup to {store.Store}");
+        return await AwaitArrivalAsync(file, cancel) is { } cause
+            ? throw new DeploymentException($"The backup has not reached {store.Store}, and is only in {file}: {cause}", Problem.BackupNotStored, region)
+            : made with
+            {
+                File = $"{store.Store.TrimEnd('/')}/{Path.GetFileName(file)}",
+            };
+    }
+
+    /// <summary>Whether a KMS server is enrolled in the cluster, on this machine or on another.</summary>
+    public async Task<bool> HasKmsServerAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        await using var control = new ControlClient(_clusters.ControlSocket(await _clusters.ServingHsmAsync(cluster, null, cancel)));
+        return (await control.DescribeAsync(cancel)).Counters.Any(counter => counter is { Name: "strongroom_kms_servers", Value: > 0 });
+    }
+
+    // The servers delete the file when it has arrived. Returns why it has not; null if it has.
+    private async Task<string?> AwaitArrivalAsync(string file, CancellationToken cancel)
+    {
+        var (id, found, stored) = (Path.GetFileNameWithoutExtension(file), new PollTimer(FoundWithin), new PollTimer(StoredWithin));
+        for (; File.Exists(file); await stored.PauseAsync(cancel))
+        {
+            var record = ApiFile.ReadFrom(layout);
+            var cause =
+                record.StoreFaults?.FirstOrDefault(fault => fault.Waiting.Contains(id)) is { } fault ? fault.Cause
+                : found.IsOver && record.Backups.All(backup => backup.Backup != id) ? "the deployment's servers, which move it, do not run."
+                : stored.IsOver ? $"the store has not taken it within {StoredWithin.TotalMinutes} minutes."
+                : null;
+            if (cause is not null)
+            {
+                return cause;
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,58 @@
+using Strongroom.Files;
+
+namespace Strongroom.Deployment;
+
+/// <summary>
+/// Lets only one command at a time create, join, remove or delete HSMs of a deployment. Each of these takes several steps. Without this lock, two commands at
+/// the same time could continue with the half-finished work of the other. The turn also ends when the process ends.
+/// </summary>
+public sealed class ChangeTurn : IDisposable
+{
+    // A command may wait for a passphrase that a person types.
+    private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(10);
+    private readonly FileStream _held;
+
+    private ChangeTurn(FileStream held) => _held = held;
+
+    /// <summary>Waits until no other command changes the deployment's HSMs.</summary>
+    /// <param name="layout">The deployment's paths.</param>
+    /// <param name="waits">Called once if another command has the turn.</param>
+    /// <exception cref="DeploymentException">Another command has had the turn for ten minutes.</exception>
+    public static async Task<ChangeTurn> TakeAsync(Layout layout, CancellationToken cancel, Action? waits = null)
+    {
+        ArgumentNullException.ThrowIfNull(layout);
+        Directory.CreateDirectory(layout.Root);
+        for (var poll = new PollTimer(LongestWait); ; await poll.PauseAsync(cancel))
+        {
+            if (TryTake(layout) is { } turn)
+            {
+                return turn;
+            }
+
+            waits?.Invoke();
+            waits = null;
+            if (poll.IsOver)
+            {
+                throw new DeploymentException(
+                    $"Another command has been changing the HSMs of {layout.Root} for {LongestWait.TotalMinutes:0} minutes. Wait until it has ended, or stop it. Then repeat this command."
+                );
+            }
+        }
+    }
+
+    /// <summary>Ends the turn.</summary>
+    public void Dispose() => _held.Dispose();
+
+    private static ChangeTurn? TryTake(Layout layout)
+    {
+        var path = Path.Combine(layout.Root, "changes.lock");
+        try
+        {
+            return new ChangeTurn(new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
+        }
+        catch (IOException) when (File.Exists(path))
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,22 @@
+using System.Text.RegularExpressions;
+
+namespace Strongroom.Deployment;
+
+/// <summary>A cluster's id: <c>cluster-</c> and 11 to 16 characters of [2-7a-zA-Z], as in the CloudHSM v2 API.</summary>
+public readonly partial record struct ClusterId
+{
+    private ClusterId(string value) => Value = value;
+
+    public string Value { get; }
+
+    public static ClusterId New() => new("cluster-" + ResourceName.Draw());
+
+    /// <exception cref="DeploymentException">The text is not a cluster id.</exception>
+    public static ClusterId Parse(string text) =>
+        Pattern().IsMatch(text) ? new(text) : throw new DeploymentException($"'{text}' is not a cluster id. A cluster id looks like cluster-abcdefghijk.");
+
+    public override string ToString() => Value;
+
+    [GeneratedRegex("^cluster-[2-7a-zA-Z]{11,16}\\z")]
+    private static partial Regex Pattern();
+}

@@ -1,0 +1,316 @@
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Client;
+using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Kms;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Clusters;
+
+/// <summary>
+/// Creates, initializes, describes and backs up clusters. Every client of the control plane uses this class. It sends requests to HSMs over their control
+/// sockets, on which keys can't be used. For a cluster's users, it connects to the same port as any application.
+/// </summary>
+public sealed class ClusterControl(Layout layout)
+{
+    /// <summary>Finds the cluster with this <paramref name="id"/>, or the only cluster if there is no id.</summary>
+    public DeployedCluster Find(string? id)
+    {
+        var clusters = DeploymentFile.Read(layout).Clusters;
+        var named = id is null ? clusters : [.. clusters.Where(cluster => cluster.Cluster == ClusterId.Parse(id).Value)];
+        return named switch
+        {
+            [var only] => only,
+            [] when id is null => throw new DeploymentException($"There is no cluster in {layout.Root}.", Problem.NoCluster),
+            [] => throw new DeploymentException(
+                $"There is no cluster {id} in {layout.Root}; it has: {string.Join(", ", clusters.Select(cluster => cluster.Cluster))}."
+            ),
+            _ => throw new DeploymentException(
+                $"There are several clusters in {layout.Root}: {string.Join(", ", clusters.Select(cluster => cluster.Cluster))}.",
+                Problem.SeveralClusters
+            ),
+        };
+    }
+
+    public HsmRecord[] Hsms(DeployedCluster cluster) => [.. DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)];
+
+    /// <summary>
+    /// The root of trust of a cluster's HSMs. A new HSM uses the same one, unless its creator chooses another. It is a file only if all HSMs use one,
+    /// because a key in a file next to the data would open what the others protect.
+    /// </summary>
+    /// <returns>One of <see cref="RootsOfTrust.All"/>.</returns>
+    public string RootOfTrust(DeployedCluster cluster) =>
+        Hsms(cluster).Select(hsm => hsm.RootOfTrust).FirstOrDefault(root => root != RootsOfTrust.InFile) ?? RootsOfTrust.InFile;
+
+    /// <summary>Returns a new cluster. strongroom.json lists it only after its first HSM was created.</summary>
+    public static DeployedCluster New(string mode) => new(ClusterId.New().Value, mode, TimeProvider.System.GetUtcNow());
+
+    /// <summary>Creates the cluster on its first HSM, which must be running, blank and certified. This HSM generates the cluster's keys.</summary>
+    /// <returns>The cluster with its activation code. Nobody can get this code again.</returns>
+    public async Task<ClusterBirth> BearAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var hsm = FirstHsm(cluster);
+        await using var control = Control(hsm);
+        return new ClusterBirth(cluster.Cluster, hsm.Hsm, await control.CreateClusterAsync(cluster.Cluster, cluster.Mode, cancel));
+    }
+
+    /// <summary>Returns a cluster that comes from a backup. It is new here, unless an interrupted restore has already added it.</summary>
+    public DeployedCluster Adopt(string id, string mode) =>
+        DeploymentFile.Read(layout).Clusters.FirstOrDefault(cluster => cluster.Cluster == id) ?? new DeployedCluster(id, mode, TimeProvider.System.GetUtcNow());
+
+    /// <summary>Writes a backup of a cluster.</summary>
+    /// <param name="cluster">An initialized cluster.</param>
+    /// <param name="file">The absolute path of the backup's file.</param>
+    /// <param name="withKms">Whether to include the KMS whose keys the cluster makes, if the deployment has one.</param>
+    /// <param name="report">Receives the progress regularly: how many records are copied, and how many keys the cluster has.</param>
+    public async Task<BackupDescription> BackupAsync(DeployedCluster cluster, string file, bool withKms, Action<string>? report, CancellationToken cancel)
+    {
+        var hsm = await ServingHsmAsync(cluster, except: null, cancel);
+        await using var control = Control(hsm);
+        var backup = WriteBackupAsync(control, cluster, file, withKms, cancel);
+        while (report is not null && await Task.WhenAny(backup, Task.Delay(TimeSpan.FromMilliseconds(500), cancel)) != backup)
+        {
+            try
+            {
+                var counters = (await DescribeHsmAsync(hsm, cancel)).Counters.ToDictionary(counter => counter.Name, counter => counter.Value);
+                report(
+                    $"backing up: {counters.GetValueOrDefault("strongroom_copied_records")} records; the cluster has {counters.GetValueOrDefault("strongroom_keys")} keys"
+                );
+            }
+            catch (HsmUnreachableException)
+            {
+                // A busy HSM may not report its progress in time. If the HSM has ended, the backup fails too.
+            }
+        }
+
+        return await backup;
+    }
+
+    /// <summary>Sends the admins' decision about a store to an HSM that does not serve this store.</summary>
+    public async Task<AcceptStoreReply> AcceptStoreAsync(HsmRecord hsm, WireAdminWord[] words, CancellationToken cancel)
+    {
+        await using var control = Control(hsm);
+        return await control.AcceptStoreAsync(words, cancel);
+    }
+
+    /// <summary>Sends the admins' approval of a repair of the cluster's KMS to any HSM that serves. Returns what proves the approval to the KMS.</summary>
+    public async Task<ReadOnlyMemory<byte>> ApproveRepairAsync(DeployedCluster cluster, string statement, WireAdminWord[] words, CancellationToken cancel)
+    {
+        await using var control = Control(await ServingHsmAsync(cluster, except: null, cancel));
+        return await control.ApproveRepairAsync(statement, words, cancel);
+    }
+
+    public async Task<DescribeHsmReply> DescribeHsmAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        await using var control = Control(hsm);
+        return await control.DescribeAsync(cancel);
+    }
+
+    public async Task<GetCertificatesReply> GetCertificatesAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        await using var control = Control(await ServingHsmAsync(cluster, except: null, cancel));
+        return await control.GetCertificatesAsync(cancel);
+    }
+
+    /// <summary>
+    /// Initializes the cluster with the customer's CA. The HSM checks both certificates. If it accepts them, the CA is stored for the cluster's clients.
+    /// </summary>
+    /// <param name="cluster">An UNINITIALIZED cluster.</param>
+    /// <param name="signedCert">The cluster's certificate in PEM, signed by the customer's CA.</param>
+    /// <param name="trustAnchor">The certificates of this CA in PEM, at most 4. The issuing CA is the first.</param>
+    public async Task InitializeAsync(DeployedCluster cluster, string signedCert, string trustAnchor, CancellationToken cancel)
+    {
+        await using var control = Control(FirstHsm(cluster));
+        await control.InitializeAsync(signedCert, trustAnchor, cancel);
+        KeepTrust(cluster, trustAnchor);
+    }
+
+    /// <summary>Sets the first admin's password with the activation code.</summary>
+    public async Task ActivateAsync(DeployedCluster cluster, ReadOnlyMemory<byte> code, ReadOnlyMemory<byte> password, CancellationToken cancel)
+    {
+        await using var client = await ConnectAsync(cluster, cancel);
+        await client.ActivateAsync(code, password, cancel);
+    }
+
+    public async Task<ClusterDescription> DescribeAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var states = new List<HsmState>();
+        var hsms = new List<HsmDescription>();
+        foreach (var (hsm, asked) in Ask(Hsms(cluster), cancel))
+        {
+            var (state, cause) = await asked;
+            states.Add(state);
+            var serves = state is HsmState.Uninitialized or HsmState.Initialized or HsmState.Active;
+            hsms.Add(
+                new HsmDescription(
+                    hsm.Hsm,
+                    serves ? "ACTIVE"
+                        : state == HsmState.Blank ? "CREATE_IN_PROGRESS"
+                        : "DEGRADED",
+                    cause,
+                    hsm.Address,
+                    hsm.Zone
+                )
+            );
+        }
+
+        if (states.Any(state => state is HsmState.Active) && new ClusterStore(layout, cluster).IsEtcd)
+        {
+            hsms.AddRange(await new RemoteHsms(await ClientOptionsAsync(cluster, cancel)).DescribeAsync(hsms.Select(hsm => hsm.Hsm).ToHashSet(), cancel));
+        }
+
+        return new ClusterDescription(cluster.Cluster, ApiState(states), cluster.Mode, cluster.Created, [.. hsms]);
+    }
+
+    /// <summary>Returns a client for the cluster that is not connected yet. It accepts no other server than the cluster itself.</summary>
+    public async Task<HsmClient> ConnectAsync(DeployedCluster cluster, CancellationToken cancel) => new(await ClientOptionsAsync(cluster, cancel));
+
+    /// <summary>The file with the customer's CA with which the cluster was initialized.</summary>
+    public string TrustAnchorFile(DeployedCluster cluster) => Path.Combine(layout.Cluster(ClusterId.Parse(cluster.Cluster)), "customerCA.crt");
+
+    /// <summary>The path of the HSM's control socket, which is for the administrator of the host.</summary>
+    public string ControlSocket(HsmRecord hsm) => layout.ControlSocket(HsmId.Parse(hsm.Hsm));
+
+    /// <summary>Stores the customer's CA for the deployment's own clients.</summary>
+    public void KeepTrust(DeployedCluster cluster, string trustAnchor) => PrivateFile.Write(TrustAnchorFile(cluster), trustAnchor, PrivateFile.Everyone);
+
+    /// <summary>Returns an HSM of the cluster that serves applications. If none serves, returns the first HSM, whose own answer says why.</summary>
+    /// <param name="cluster">The cluster.</param>
+    /// <param name="except">The id of an HSM that must not be returned; null if there is none.</param>
+    public async Task<HsmRecord> ServingHsmAsync(DeployedCluster cluster, string? except, CancellationToken cancel)
+    {
+        HsmRecord[] hsms = [.. Hsms(cluster).Where(hsm => hsm.Hsm != except)];
+        foreach (var (hsm, asked) in Ask(hsms.Length > 1 ? hsms : [], cancel))
+        {
+            if ((await asked).State is HsmState.Active or HsmState.Initialized)
+            {
+                return hsm;
+            }
+        }
+
+        return hsms is [var first, ..] ? first
+            : except is null ? throw new DeploymentException($"{cluster.Cluster} has no HSM.", Problem.NoHsm, cluster.Cluster)
+            : throw new DeploymentException($"{except} is the only HSM of {cluster.Cluster}.", Problem.NoHsm, cluster.Cluster);
+    }
+
+    /// <summary>Describes the cluster's HSMs on other machines, as far as the HSMs of this machine know them.</summary>
+    public async Task<HsmDescription[]> DescribeElsewhereAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var places = KnownCluster.ElsewhereOf(layout, Hsms(cluster));
+        try
+        {
+            return places.Length == 0 ? [] : await new RemoteHsms(await ClientOptionsAsync(cluster, cancel)).DescribeAsync(places, cancel);
+        }
+        catch (Exception unknown) when (unknown is DeploymentException or HsmRefusedException or HsmUnreachableException)
+        {
+            return [.. places.Select(place => new HsmDescription(place.Hsm, "DEGRADED", unknown.Message, place.Address, place.Zone))];
+        }
+    }
+
+    /// <summary>
+    /// How clients connect to the cluster. They use the HSMs of this machine, or those of other machines if none here answers. They trust the CA that the HSMs
+    /// report now, because admins may have changed it since the last call.
+    /// </summary>
+    public async Task<HsmClientOptions> ClientOptionsAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var (certificates, endPoints) = await FindAsync(cluster, cancel);
+        var isKept = File.Exists(TrustAnchorFile(cluster)); // not if the cluster's initialization was interrupted
+        if (certificates.ClusterCertificate.Length == 0 || (certificates.TrustAnchor.Length == 0 && !isKept))
+        {
+            throw new DeploymentException(
+                $"{cluster.Cluster} is not initialised yet: it has no certificate of yours.",
+                Problem.NotInitialized,
+                cluster.Cluster
+            );
+        }
+
+        if (certificates.TrustAnchor.Length > 0 && (!isKept || await File.ReadAllTextAsync(TrustAnchorFile(cluster), cancel) != certificates.TrustAnchor))
+        {
+            KeepTrust(cluster, certificates.TrustAnchor);
+        }
+
+        using var parsed = X509Certificate2.CreateFromPem(certificates.ClusterCertificate);
+        return new HsmClientOptions
+        {
+            ClusterId = cluster.Cluster,
+            Hsms = endPoints,
+            Trust = ClusterTrust.FromFile(TrustAnchorFile(cluster), ClusterTrust.KeySha256(parsed)),
+            ClientCertificate = ClientConfiguration.CertificateFor(layout, cluster.Cluster),
+            ReadClientCertificate = () => ClientConfiguration.CertificateFor(layout, cluster.Cluster),
+            Application = "strongroom",
+        };
+    }
+
+    /// <summary>
+    /// Like <see cref="GetCertificatesAsync"/>, but if the cluster has HSMs on other machines, this also works while no HSM of this machine answers.
+    /// </summary>
+    public async Task<GetCertificatesReply> FindCertificatesAsync(DeployedCluster cluster, CancellationToken cancel) =>
+        (await FindAsync(cluster, cancel)).Certificates;
+
+    private async Task<(GetCertificatesReply Certificates, IPEndPoint[] Hsms)> FindAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var here = Hsms(cluster);
+        try
+        {
+            return (await GetCertificatesAsync(cluster, cancel), [.. here.Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), HsmAddress.Port))]);
+        }
+        catch (Exception away) when (away is HsmRefusedException or HsmUnreachableException && KnownCluster.Find(layout, here) is { } known)
+        {
+            return (known.Certificates, [.. known.EndPoints]);
+        }
+    }
+
+    private async Task<BackupDescription> WriteBackupAsync(ControlClient control, DeployedCluster cluster, string file, bool withKms, CancellationToken cancel)
+    {
+        if (new KmsInBackups(layout).Find(cluster, withKms) is var (store, files))
+        {
+            var both = await control.BackupAsync(file, store, files, cancel);
+            return new BackupDescription(
+                cluster.Cluster,
+                file,
+                both.Bytes,
+                both.Records,
+                both.Epoch,
+                both.Sequence,
+                store.Length == 0 ? null : both.KmsRecords
+            );
+        }
+
+        var made = await control.BackupAsync(file, cancel);
+        return new BackupDescription(cluster.Cluster, file, made.Bytes, made.Records, made.Epoch, made.Sequence);
+    }
+
+    private ControlClient Control(HsmRecord hsm) => new(ControlSocket(hsm));
+
+    private HsmRecord FirstHsm(DeployedCluster cluster) =>
+        Hsms(cluster) is [var first, ..] ? first : throw new DeploymentException($"{cluster.Cluster} has no HSM.", Problem.NoHsm, cluster.Cluster);
+
+    // All HSMs are asked at the same time, because each one that hangs takes several seconds.
+    private (HsmRecord Hsm, Task<(HsmState State, string Cause)> Asked)[] Ask(HsmRecord[] hsms, CancellationToken cancel) =>
+        [.. hsms.Select(hsm => (hsm, StateAsync(hsm, cancel)))];
+
+    private async Task<(HsmState State, string Cause)> StateAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        try
+        {
+            var described = await DescribeHsmAsync(hsm, cancel);
+            return ((HsmState)described.State, described.Cause);
+        }
+        catch (HsmUnreachableException unreachable)
+        {
+            return (HsmState.Failed, unreachable.Message);
+        }
+    }
+
+    private static string ApiState(IReadOnlyList<HsmState> states) =>
+        states switch
+        {
+            [] => "UNINITIALIZED",
+            _ when states.All(state => state == HsmState.Active) => "ACTIVE",
+            _ when states.Any(state => state is HsmState.Failed or HsmState.Sealed or HsmState.Unaccepted) => "DEGRADED",
+            _ when states.Any(state => state == HsmState.Initialized) => "INITIALIZED",
+            _ when states.Any(state => state == HsmState.Uninitialized) => "UNINITIALIZED",
+            _ => "CREATE_IN_PROGRESS",
+        };
+}

@@ -1,0 +1,37 @@
+using System.Net;
+using Strongroom.Files;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Clusters;
+
+/// <summary>
+/// Facts about a cluster that the HSMs of this machine have stored in files. With them, programs on this machine can find the cluster's HSMs on other machines,
+/// even while all HSMs of this machine are sealed or stopped.
+/// </summary>
+/// <param name="certificates">The cluster's certificates.</param>
+/// <param name="elsewhere">The cluster's HSMs on other machines.</param>
+internal sealed class KnownCluster(GetCertificatesReply certificates, HsmPlace[] elsewhere)
+{
+    public GetCertificatesReply Certificates => certificates;
+
+    /// <summary>The addresses at which applications reach the HSMs on other machines.</summary>
+    public IEnumerable<IPEndPoint> EndPoints => elsewhere.Select(place => new IPEndPoint(IPAddress.Parse(place.Address), place.Port));
+
+    /// <summary>Reads these facts from the state directory of one of the HSMs.</summary>
+    /// <returns>Null if the cluster has no HSM on another machine, or if none of those HSMs is known.</returns>
+    public static KnownCluster? Find(Layout layout, IReadOnlyCollection<HsmRecord> here) =>
+        here.Select(hsm => layout.Hsm(HsmId.Parse(hsm.Hsm)))
+            .Select(state => (Elsewhere: Elsewhere(state, here), Certificate: TextOf(state, "cluster.crt"), Anchor: TextOf(state, "customerCA.crt")))
+            .Where(known => known.Elsewhere.Length > 0 && known.Certificate.Length > 0)
+            .Select(known => new KnownCluster(new GetCertificatesReply("", "", "", "", known.Certificate, known.Anchor), known.Elsewhere))
+            .FirstOrDefault();
+
+    /// <summary>The cluster's HSMs on other machines.</summary>
+    public static HsmPlace[] ElsewhereOf(Layout layout, IReadOnlyCollection<HsmRecord> here) =>
+        here.Select(hsm => Elsewhere(layout.Hsm(HsmId.Parse(hsm.Hsm)), here)).FirstOrDefault(places => places.Length > 0) ?? [];
+
+    private static HsmPlace[] Elsewhere(string state, IReadOnlyCollection<HsmRecord> here) =>
+        [.. HsmPlace.Read(state).Where(place => here.All(hsm => hsm.Hsm != place.Hsm))];
+
+    private static string TextOf(string state, string name) => Path.Combine(state, name) is var file && File.Exists(file) ? File.ReadAllText(file) : "";
+}

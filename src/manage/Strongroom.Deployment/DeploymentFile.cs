@@ -1,0 +1,66 @@
+using System.Text.Json;
+using Strongroom.Files;
+
+namespace Strongroom.Deployment;
+
+/// <summary>
+/// strongroom.json. Each change replaces the whole file, so readers need no lock. Changes take a lock, so that two commands at the same time don't overwrite
+/// each other's changes.
+/// </summary>
+public static class DeploymentFile
+{
+    private const long LargestFile = 16 << 20;
+
+    /// <summary>Reads the record. It is empty if DIR does not have the file yet.</summary>
+    public static DeploymentRecord Read(Layout layout)
+    {
+        if (!File.Exists(layout.DeploymentFile))
+        {
+            return DeploymentRecord.Empty;
+        }
+
+        if (new FileInfo(layout.DeploymentFile).Length > LargestFile)
+        {
+            throw new DeploymentException($"{layout.DeploymentFile} is larger than {LargestFile} bytes; it was not written by strongroom.");
+        }
+
+        try
+        {
+            var record = SavedJson.Read(layout.DeploymentFile, DeploymentJson.Default.DeploymentRecord);
+            return record switch
+            {
+                { Clusters: not null, Hsms: not null, Format: DeploymentRecord.CurrentFormat } => record,
+                { Format: > DeploymentRecord.CurrentFormat } => throw new DeploymentException(
+                    $"{layout.DeploymentFile} has format {record.Format}; this version knows {DeploymentRecord.CurrentFormat}.",
+                    Problem.NewerFormat
+                ),
+                _ => throw new DeploymentException($"{layout.DeploymentFile} is incomplete."),
+            };
+        }
+        catch (JsonException error)
+        {
+            throw new DeploymentException($"{layout.DeploymentFile} can't be read: {error.Message}", inner: error);
+        }
+    }
+
+    /// <summary>Replaces the record by the result of <paramref name="change"/>.</summary>
+    public static DeploymentRecord Change(Layout layout, Func<DeploymentRecord, DeploymentRecord> change)
+    {
+        using var held = Lock(layout.DeploymentFile + ".lock");
+        var changed = change(Read(layout));
+        PrivateFile.Write(layout.DeploymentFile, JsonSerializer.Serialize(changed, DeploymentJson.Default.DeploymentRecord) + "\n");
+        return changed;
+    }
+
+    private static IDisposable Lock(string path)
+    {
+        try
+        {
+            return FileLock.Take(path);
+        }
+        catch (IOException error)
+        {
+            throw new DeploymentException($"{path} could not be locked: {error.Message}", inner: error);
+        }
+    }
+}

@@ -1,0 +1,113 @@
+using Strongroom.Aws.Identities;
+
+namespace Strongroom.Deployment.Endpoint;
+
+/// <summary>
+/// The environment variables that a shell needs so that AWS clients use this deployment, and none of them connects to AWS by mistake. The requests of every
+/// service go to the endpoint. The region is not a region of AWS. The only trusted CA is the endpoint's CA, so a client that connects to AWS anyway sends
+/// nothing there.
+/// </summary>
+public static class EndpointEnvironment
+{
+    // As in the names of the variables AWS_ENDPOINT_URL_….
+    private static readonly string[] Services = ["STS", "CLOUDHSM_V2", "KMS"];
+
+    // The AWS CLI in Debian 12 (2.9) does not know these variables. If the user also gives --endpoint-url, it comes later on the command line and is used.
+    private const string Wrapper = """
+        #!/bin/sh
+        # Written by strongroom. Calls the next aws on PATH with this deployment's endpoint, because versions before 2.13 ignore AWS_ENDPOINT_URL and would call AWS.
+        IFS=:
+        for folder in $PATH; do
+            # A shell that has sourced the env of two deployments has two of these files on PATH.
+            if [ -x "$folder/aws" ] && ! grep -q '^# Written by strongroom' "$folder/aws"; then
+                [ -n "${AWS_ENDPOINT_URL:-}" ] || exec "$folder/aws" "$@"
+                exec "$folder/aws" --endpoint-url "$AWS_ENDPOINT_URL" "$@"
+            fi
+        done
+        echo "aws: the AWS CLI is not installed (Debian's package awscli)" >&2
+        exit 127
+
+        """;
+
+    /// <summary>Writes DIR/endpoint/env, which DIR/env sources, and DIR/bin/aws. Does nothing if there is no endpoint.</summary>
+    public static void Write(Layout layout)
+    {
+        var files = new EndpointFiles(layout);
+        if (files.Read() is not { } endpoint)
+        {
+            return;
+        }
+
+        var key = AdministratorKey(files);
+        string[] credentials = key is null
+            ? ["unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY"]
+            : [$"export AWS_ACCESS_KEY_ID={key.Id}", $"export AWS_SECRET_ACCESS_KEY={ShellEnvironment.Quote(key.Secret)}"];
+        WriteChanged(
+            files.Environment,
+            string.Join(
+                '\n',
+                [
+                    "# Written by strongroom. DIR/env sources it. AWS's clients use this deployment, whatever the shell had set before.",
+                    "unset AWS_SESSION_TOKEN AWS_SECURITY_TOKEN AWS_PROFILE AWS_DEFAULT_PROFILE",
+                    .. credentials,
+                    .. Address(endpoint),
+                    "",
+                ]
+            ),
+            PrivateFile.OwnerOnly
+        );
+        WriteChanged(
+            Path.Combine(layout.Programs, "aws"),
+            Wrapper,
+            PrivateFile.Everyone | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute
+        );
+        ShellEnvironment.IncludeEndpoint(layout);
+    }
+
+    /// <summary>The lines with which AWS clients find the endpoint. STRONGROOM_DIR must be set before them.</summary>
+    internal static string[] Address(EndpointRecord endpoint) =>
+        [
+            $"export AWS_REGION={endpoint.Region}",
+            "export AWS_DEFAULT_REGION=\"$AWS_REGION\"",
+            $"export AWS_ENDPOINT_URL={endpoint.Url}",
+            .. Services.Select(service => $"export AWS_ENDPOINT_URL_{service}=\"$AWS_ENDPOINT_URL\""),
+            "export AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=false",
+            "export AWS_CA_BUNDLE=\"$STRONGROOM_DIR/client/endpoint-ca.crt\"",
+        ];
+
+    /// <summary>The same variables for a program that Strongroom starts itself.</summary>
+    /// <exception cref="DeploymentException">There is no endpoint, or its administrator has no access key.</exception>
+    public static IReadOnlyDictionary<string, string> Variables(Layout layout)
+    {
+        var files = new EndpointFiles(layout);
+        var endpoint = files.Read() ?? throw new DeploymentException($"{layout.Root} has no endpoint for AWS's clients.");
+        var key = AdministratorKey(files) ?? throw new DeploymentException($"The user {EndpointSetup.Administrator} has no access key any more.");
+        return new Dictionary<string, string>
+        {
+            ["AWS_ACCESS_KEY_ID"] = key.Id,
+            ["AWS_SECRET_ACCESS_KEY"] = key.Secret,
+            ["AWS_SESSION_TOKEN"] = "",
+            ["AWS_PROFILE"] = "",
+            ["AWS_REGION"] = endpoint.Region,
+            ["AWS_DEFAULT_REGION"] = endpoint.Region,
+            ["AWS_ENDPOINT_URL"] = endpoint.Url,
+            ["AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"] = "false",
+            ["AWS_CA_BUNDLE"] = files.Authority,
+        };
+    }
+
+    private static AccessKey? AdministratorKey(EndpointFiles files)
+    {
+        using var identities = new IdentityStore(files.Folder);
+        var record = identities.Read().Record;
+        return Array.Find(record.Users, user => user.Account == record.Accounts[0] && user.Name == EndpointSetup.Administrator)?.Keys.FirstOrDefault();
+    }
+
+    private static void WriteChanged(string file, string text, UnixFileMode mode)
+    {
+        if (!File.Exists(file) || File.ReadAllText(file) != text)
+        {
+            PrivateFile.Write(file, text, mode);
+        }
+    }
+}

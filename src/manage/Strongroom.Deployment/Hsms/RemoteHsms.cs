@@ -1,0 +1,93 @@
+using System.Net;
+using Strongroom.Client;
+using Strongroom.Files;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Hsms;
+
+/// <summary>The HSMs that a cluster has on other machines. They are asked over the network without a login, as any application could ask them.</summary>
+/// <param name="cluster">How applications on this machine connect to the cluster.</param>
+internal sealed class RemoteHsms(HsmClientOptions cluster)
+{
+    private static readonly TimeSpan ListWithin = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan MetricsWithin = TimeSpan.FromSeconds(1);
+    private const int LongestMetrics = 1 << 20;
+
+    /// <param name="local">The ids of this machine's HSMs, which are not included.</param>
+    /// <exception cref="DeploymentException">No HSM of the cluster reports which other HSMs exist.</exception>
+    public async Task<HsmDescription[]> DescribeAsync(IReadOnlySet<string> local, CancellationToken cancel)
+    {
+        WireHsmPlace[] places = [];
+        var trouble = await AskAsync(
+            cluster,
+            async (client, within) => places = (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), within)).Hsms,
+            ListWithin,
+            cancel
+        );
+        if (trouble.Length > 0)
+        {
+            throw new DeploymentException($"{cluster.ClusterId} does not say which HSMs it has on other machines: {trouble}. Repeat the command.");
+        }
+
+        return await DescribeAsync(
+            [.. places.Where(place => !local.Contains(place.Hsm)).Select(place => new HsmPlace(place.Hsm, place.Address, (int)place.Port, place.Zone))],
+            cancel
+        );
+    }
+
+    /// <summary>Asks each HSM for its state.</summary>
+    public Task<HsmDescription[]> DescribeAsync(HsmPlace[] places, CancellationToken cancel) =>
+        Task.WhenAll(places.Select(place => DescribeAsync(place, cancel)));
+
+    private async Task<HsmDescription> DescribeAsync(HsmPlace place, CancellationToken cancel)
+    {
+        var only = cluster with { Hsms = [new IPEndPoint(IPAddress.Parse(place.Address), place.Port)], FollowCluster = false };
+        var trouble = await AskAsync(only, (client, within) => client.GetClusterInfoAsync(within), AnswerWithin, cancel);
+        return trouble.Length == 0
+            ? new HsmDescription(place.Hsm, HsmDescription.Active, "", place.Address, place.Zone)
+            : new HsmDescription(place.Hsm, "DEGRADED", await IsSealedAsync(place, cancel) ? HsmDescription.Sealed : trouble, place.Address, place.Zone);
+    }
+
+    // A sealed HSM does not serve applications, but it serves its metrics. If a firewall blocks the metrics port, nobody can know whether the HSM is sealed.
+    private static async Task<bool> IsSealedAsync(HsmPlace place, CancellationToken cancel)
+    {
+        using var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
+        using var http = new HttpClient(handler) { Timeout = MetricsWithin, MaxResponseContentBufferSize = LongestMetrics };
+        try
+        {
+            var metrics = new UriBuilder(Uri.UriSchemeHttp, place.Address, HsmAddress.MetricsPort, "metrics").Uri;
+            return (await http.GetStringAsync(metrics, cancel)).Contains("\nstrongroom_sealed 1\n", StringComparison.Ordinal);
+        }
+        catch (Exception silent) when (silent is HttpRequestException || (silent is OperationCanceledException && !cancel.IsCancellationRequested))
+        {
+            return false;
+        }
+    }
+
+    // Returns why there was no answer; empty if there was one.
+    private static async Task<string> AskAsync(
+        HsmClientOptions options,
+        Func<HsmClient, CancellationToken, Task> ask,
+        TimeSpan within,
+        CancellationToken cancel
+    )
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(within);
+        await using var client = new HsmClient(options with { ReachWithin = within });
+        try
+        {
+            await ask(client, deadline.Token);
+            return "";
+        }
+        catch (Exception failed) when (failed is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
+        {
+            return failed.Message;
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            return $"no answer within {within.TotalSeconds:0} s";
+        }
+    }
+}

@@ -1,0 +1,59 @@
+namespace Strongroom.Deployment;
+
+/// <summary>Finds Strongroom's own programs. They are in the same folder as the program that runs now.</summary>
+public static class InstalledPrograms
+{
+    private static readonly string Folder = Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory);
+
+    public static string Strongroom => Find("strongroom");
+
+    public static string Hsm => Find("strongroom-hsm");
+
+    public static string CloudHsmCli => Find("cloudhsm-cli");
+
+    // One program with six names. It acts according to the name with which it was called.
+    private static readonly string[] CloudHsmNames =
+    [
+        "cloudhsm-cli",
+        "configure-cli",
+        "configure-pkcs11",
+        "configure-dyn",
+        "configure-openssl-provider",
+        "configure-jce",
+    ];
+
+    /// <summary>The PKCS#11 library that applications load.</summary>
+    public static string Pkcs11Module => Find("libstrongroom_pkcs11.so");
+
+    /// <summary>Creates links to the programs in DIR/bin, which DIR/env adds to PATH.</summary>
+    public static void Link(Layout layout)
+    {
+        Directory.CreateDirectory(layout.Programs);
+        Link(layout, "strongroom", Strongroom);
+        Link(layout, "strongroom-hsm", Hsm);
+        foreach (var name in CloudHsmNames)
+        {
+            Link(layout, name, CloudHsmCli);
+        }
+    }
+
+    private static void Link(Layout layout, string name, string program)
+    {
+        var link = Path.Combine(layout.Programs, name);
+        if (new FileInfo(link).LinkTarget == program)
+        {
+            return;
+        }
+
+        var draft = $"{link}.{Environment.ProcessId}.new";
+        File.Delete(draft);
+        File.CreateSymbolicLink(draft, program);
+        File.Move(draft, link, overwrite: true);
+    }
+
+    private static string Find(string name)
+    {
+        var path = Path.Combine(Folder, name);
+        return File.Exists(path) ? path : throw new DeploymentException($"{path} is missing.", Problem.ProgramMissing);
+    }
+}

@@ -1,0 +1,176 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using Strongroom.Aws.Identities;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Files;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Kms;
+
+/// <summary>
+/// DIR/kms: the KMS's own records, its log of calls, and its identity. The identity is an instance key, encrypted under a root key of its own. The cluster's
+/// admins have enrolled it. It lets this server use KMS keys, and nothing else.
+/// </summary>
+public sealed class KmsFiles(Layout layout)
+{
+    private const string Purpose = "kms instance key";
+    private const int KeySize = 32;
+    private const int LongestProxyTimeout = 60_000;
+
+    public string Folder { get; } = Path.Combine(layout.Root, "kms");
+
+    /// <summary>The KMS's own records. Not used if several servers share their records.</summary>
+    internal string Store => Path.Combine(Folder, "records", "kms.db");
+
+    /// <summary>The file with the keys that a test environment should have.</summary>
+    public string SeedFile => Path.Combine(Folder, "seed.json");
+
+    // Written last. So if this file exists, all other files exist too.
+    private string RecordFile => Path.Combine(Folder, "kms.json");
+
+    private string IdentityFile => Path.Combine(Folder, "identity.sealed");
+
+    // The identity that will replace a withdrawn one, until the admins have enrolled it.
+    private string NextIdentityFile => Path.Combine(Folder, "identity.next");
+
+    // The first identity of a server that has another one now. It is kept, because the anchor of the records is encrypted with it.
+    private string FirstIdentityFile => Path.Combine(Folder, "first-identity.sealed");
+
+    private string RootFile => Path.Combine(Folder, "root.key");
+
+    /// <returns>Null if the deployment has no KMS.</returns>
+    /// <exception cref="DeploymentException">The KMS's record can't be read.</exception>
+    public KmsRecord? Read()
+    {
+        try
+        {
+            return !File.Exists(RecordFile)
+                ? null
+                : SavedJson.Read(RecordFile, DeploymentJson.Default.KmsRecord) switch
+                {
+                    { Format: KmsRecord.CurrentFormat, ProxyTimeoutMs: < 1 or > LongestProxyTimeout } record => throw new DeploymentException(
+                        $"{RecordFile}: proxy_timeout_ms must be between 1 and {LongestProxyTimeout}, not {record.ProxyTimeoutMs}."
+                    ),
+                    { Format: KmsRecord.CurrentFormat, Cluster: not null, Server: not null } record => record,
+                    { Format: > KmsRecord.CurrentFormat } record => throw new DeploymentException(
+                        $"{RecordFile} has format {record.Format}; this version knows {KmsRecord.CurrentFormat}.",
+                        Problem.NewerFormat
+                    ),
+                    _ => throw new DeploymentException($"{RecordFile} is incomplete."),
+                };
+        }
+        catch (JsonException error)
+        {
+            throw new DeploymentException($"{RecordFile} can't be read: {error.Message}", inner: error);
+        }
+    }
+
+    /// <summary>Creates the deployment's KMS, or returns the existing one. Continues an interrupted run.</summary>
+    /// <param name="cluster">The cluster that makes and uses the KMS's keys.</param>
+    /// <param name="admin">A client that is logged in as an admin of this cluster.</param>
+    public async Task<KmsRecord> CreateAsync(DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
+    {
+        if (Read() is { } made)
+        {
+            return made;
+        }
+
+        var publicKey = MakeIdentity(IdentityFile);
+        var name = await ServerNameAsync(cluster, admin, cancel);
+        var record = new KmsRecord(KmsRecord.CurrentFormat, cluster.Cluster, name) { IsShared = new ClusterStore(layout, cluster).IsEtcd };
+        await admin.EnrolKmsServerAsync(record.Server, publicKey, cancel);
+        Write(record);
+        return record;
+    }
+
+    /// <summary>Lets only one command at a time enrol this server. The caller must dispose the result.</summary>
+    public IDisposable TakeTurn()
+    {
+        Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
+        return FileLock.Take(Path.Combine(Folder, "identity.lock"));
+    }
+
+    /// <summary>Whether this server's identity is one of the enrolled ones.</summary>
+    public bool IsAmong(IEnumerable<WireKmsServer> enrolled)
+    {
+        var publicKey = HsmClient.PublicKeyOf(InstanceKey());
+        return enrolled.Any(server => server.PublicKey.Span.SequenceEqual(publicKey));
+    }
+
+    /// <summary>Enrols a withdrawn server with a new identity. Its records and settings stay. Continues an interrupted run.</summary>
+    /// <param name="cluster">The cluster that makes and uses the KMS's keys.</param>
+    /// <param name="admin">A client that is logged in as an admin of this cluster.</param>
+    public async Task ReplaceIdentityAsync(DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
+    {
+        var name = await ServerNameAsync(cluster, admin, cancel);
+        await admin.EnrolKmsServerAsync(name, MakeIdentity(NextIdentityFile), cancel);
+        if (!File.Exists(FirstIdentityFile))
+        {
+            DurableFile.Replace(FirstIdentityFile, await File.ReadAllBytesAsync(IdentityFile, cancel), PrivateFile.OwnerOnly);
+        }
+
+        Write(Read()! with { Server = name });
+        File.Move(NextIdentityFile, IdentityFile, overwrite: true);
+        DiskSync.DirectoryOf(IdentityFile);
+    }
+
+    /// <summary>
+    /// The name by which the cluster's admins know this server, or will know it. If several machines can have a KMS server, the name contains the id of an HSM
+    /// of this machine. Creates the server's identity if there is none. If the deployment already has a KMS, this is the name of its next identity.
+    /// </summary>
+    public async Task<string> ServerNameAsync(DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
+    {
+        var publicKey = MakeIdentity(Read() is null ? IdentityFile : NextIdentityFile);
+        var enrolled = await admin.ListKmsServersAsync(cancel); // an interrupted run may have done this
+        if (enrolled.FirstOrDefault(server => server.PublicKey.Span.SequenceEqual(publicKey)) is { Name: { } known })
+        {
+            return known;
+        }
+
+        var name = $"kms-{Convert.ToHexStringLower(publicKey)[..8]}";
+        return new ClusterStore(layout, cluster).IsEtcd && new ClusterControl(layout).Hsms(cluster) is [var hsm, ..] ? $"{name}.{hsm.Hsm}" : name;
+    }
+
+    /// <summary>Records whether the KMS's records are in the cluster's etcd.</summary>
+    internal void SetShared(bool isShared)
+    {
+        if (Read() is { } record && record.IsShared != isShared)
+        {
+            Write(record with { IsShared = isShared });
+        }
+    }
+
+    /// <summary>The key by which the cluster recognizes this server. The caller keeps it in memory for as short a time as possible.</summary>
+    /// <exception cref="DeploymentException">The file with the key is damaged.</exception>
+    public byte[] InstanceKey() => KeyIn(IdentityFile);
+
+    /// <summary>The server's first instance key; null if it still has this key.</summary>
+    /// <exception cref="DeploymentException">The file with the key is damaged.</exception>
+    public ReadOnlyMemory<byte>? FirstInstanceKey() => File.Exists(FirstIdentityFile) ? KeyIn(FirstIdentityFile) : default(ReadOnlyMemory<byte>?);
+
+    private byte[] KeyIn(string file)
+    {
+        using var root = ServerRoot.Open(RootFile);
+        return root.Open(Purpose, File.ReadAllBytes(file)) is { Length: KeySize } key
+            ? key
+            : throw new DeploymentException($"{file} was changed, or was not encrypted with the root.key beside it.");
+    }
+
+    // Creates the identity if there is none, and returns its public key.
+    private byte[] MakeIdentity(string file)
+    {
+        Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
+        if (!File.Exists(file))
+        {
+            using var root = ServerRoot.OpenOrCreate(RootFile);
+            var drawn = RandomNumberGenerator.GetBytes(KeySize);
+            DurableFile.Replace(file, root.Seal(Purpose, drawn), PrivateFile.OwnerOnly);
+            CryptographicOperations.ZeroMemory(drawn);
+        }
+
+        return HsmClient.PublicKeyOf(KeyIn(file));
+    }
+
+    private void Write(KmsRecord record) => PrivateFile.Write(RecordFile, JsonSerializer.Serialize(record, DeploymentJson.Default.KmsRecord) + "\n");
+}

@@ -1,0 +1,168 @@
+using System.Net;
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Regions;
+using Strongroom.Files;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Kms;
+
+/// <summary>
+/// The KMS's part in the backups of the cluster that makes its keys. It contains the KMS's records and identity, the endpoint with its accounts, users and
+/// access keys, and the files of the XKS proxy and of the server for Vault clients. It does not contain the log of calls.
+/// </summary>
+public sealed class KmsInBackups(Layout layout)
+{
+    // In the order in which they are restored. The endpoint is last, because it is served as soon as it exists.
+    private static readonly string[] Folders = ["kms", "vault", "xks", "endpoint"];
+
+    private readonly KmsFiles _kms = new(layout);
+    private readonly EndpointFiles _endpoint = new(layout);
+
+    /// <summary>The folder that contains a backup's KMS until it is put into use.</summary>
+    public string Arrival { get; } = Path.Combine(layout.Root, "restored-kms");
+
+    /// <summary>Whether a backup's KMS can be restored here. This requires that the deployment has neither a KMS nor an endpoint.</summary>
+    public bool HasRoom => !_endpoint.Exist && !Folders.Any(folder => Directory.Exists(Path.Combine(layout.Root, folder)));
+
+    /// <summary>The cluster whose restored KMS is in <see cref="Arrival"/>. Null if there is none.</summary>
+    public string? WaitingCluster => File.Exists(ClusterFile) && HasArrived ? File.ReadAllText(ClusterFile).Trim() : null;
+
+    /// <summary>Lists the accounts of an endpoint that a restored one has replaced, until the CloudHSM API has reassigned their clusters.</summary>
+    internal string ReplacedAccountsFile => Path.Combine(layout.Root, "replaced-accounts");
+
+    // After a failed restore, the folder has only the cluster's id. Earlier releases did not write the id.
+    private bool HasArrived => Directory.Exists(Arrival) && Directory.EnumerateDirectories(Arrival).Any();
+
+    private string ClusterFile => Path.Combine(Arrival, "cluster");
+
+    /// <summary>Prepares <see cref="Arrival"/> for the KMS of a cluster's backup. The caller must have the deployment's turn.</summary>
+    /// <returns>False if the deployment already has this cluster's KMS, or if the KMS of another cluster waits there.</returns>
+    public bool TryReserve(DeployedCluster cluster)
+    {
+        ArgumentNullException.ThrowIfNull(cluster);
+        var other = WaitingCluster is { } waiting && waiting != cluster.Cluster ? waiting : null;
+        if (
+            _kms.Read()?.Cluster == cluster.Cluster
+            || (other is not null && (ListedClusters.Contains(layout, other) || DeploymentFile.Read(layout).Clusters.Any(known => known.Cluster == other)))
+        )
+        {
+            return false;
+        }
+
+        if (other is not null)
+        {
+            Directory.Delete(Arrival, recursive: true); // Its cluster was deleted.
+        }
+
+        Directory.CreateDirectory(Arrival, PrivateFile.OwnerOnlyDirectory);
+        PrivateFile.Write(ClusterFile, cluster.Cluster + "\n");
+        return true;
+    }
+
+    /// <summary>Moves the deployment's endpoint out of the way of a restored KMS. This can be repeated after an interruption.</summary>
+    /// <returns>The folder that has its files now. Null if nothing was moved.</returns>
+    public string? SetEndpointAside(TimeProvider time)
+    {
+        ArgumentNullException.ThrowIfNull(time);
+        if (InTheWay() is not [not "kms", ..] taken)
+        {
+            return null;
+        }
+
+        if (_endpoint.Exist)
+        {
+            using var identities = new IdentityStore(_endpoint.Folder);
+            PrivateFile.Write(ReplacedAccountsFile, string.Join('\n', identities.Read().Record.Accounts) + "\n");
+        }
+
+        var aside = Path.Combine(layout.Root, $"before-restore-{time.GetUtcNow().ToUnixTimeSeconds()}");
+        Directory.CreateDirectory(aside, PrivateFile.OwnerOnlyDirectory);
+        foreach (var folder in taken)
+        {
+            Directory.Move(Path.Combine(layout.Root, folder), Path.Combine(aside, folder));
+        }
+
+        return aside;
+    }
+
+    /// <summary>The parts of a backup besides the cluster. Null if there are none.</summary>
+    /// <returns>The KMS's store, which is empty if the backup gets no KMS, and the files of the KMS and of the settings.</returns>
+    internal (string Store, WireBackupFile[] Files)? Find(DeployedCluster cluster, bool withKms)
+    {
+        WireBackupFile[] stores = [.. new StoresInBackups(layout, cluster).Find(), .. new SettingsInBackups(layout, cluster).Find()];
+        if (!withKms || _kms.Read() is not { } kms || kms.Cluster != cluster.Cluster)
+        {
+            return stores.Length == 0 ? null : ("", stores);
+        }
+
+        var files = Folders
+            .Select(folder => Path.Combine(layout.Root, folder))
+            .Where(Directory.Exists)
+            .SelectMany(Directory.EnumerateFiles)
+            .Where(IsKept)
+            .Prepend(Path.Combine(_kms.Folder, "records", "anchor"))
+            .Prepend(_endpoint.Authority)
+            .Where(File.Exists);
+        return (
+            kms.IsShared ? new ClusterStore(layout, cluster).KmsLocation : _kms.Store,
+            [.. files.Select(file => new WireBackupFile(Path.GetRelativePath(layout.Root, file), file)), .. stores]
+        );
+    }
+
+    /// <summary>Where the records of a backup's KMS are restored. If the cluster's records are in etcd, this is the same etcd.</summary>
+    public string StoreFor(DeployedCluster cluster) =>
+        new ClusterStore(layout, cluster) is { IsEtcd: true } store ? store.KmsLocation : Path.Combine(Arrival, Path.GetRelativePath(layout.Root, _kms.Store));
+
+    /// <summary>Moves a restored KMS to its place. This can be repeated after an interruption.</summary>
+    /// <param name="cluster">The restored cluster.</param>
+    /// <param name="address">The endpoint's new address, if clients can't use the old one; null for a loopback address.</param>
+    /// <param name="time">The clock for a new certificate.</param>
+    /// <returns>The endpoint for AWS clients, and whether it has kept its address. Null if there is no restored KMS.</returns>
+    /// <exception cref="DeploymentException">The deployment has its own endpoint or KMS. Nothing was moved, and the restored files are
+    /// kept.</exception>
+    public (EndpointRecord Endpoint, bool IsWhereItWas)? Install(DeployedCluster cluster, IPAddress? address, TimeProvider time)
+    {
+        if (!HasArrived || (WaitingCluster is { } waiting && waiting != cluster.Cluster))
+        {
+            return null;
+        }
+
+        layout.Create();
+        if (InTheWay() is [var taken, ..])
+        {
+            throw new DeploymentException(
+                $"The backup's KMS, users and access keys wait in {Arrival}, because {layout.Root} has its own {(taken == "kms" ? "KMS" : "endpoint")}.",
+                Problem.KmsInTheWay,
+                taken
+            );
+        }
+
+        // Programs trust this CA. It is moved before the endpoint to which it belongs, and never again after that.
+        var authority = Path.Combine(Arrival, Path.GetRelativePath(layout.Root, _endpoint.Authority));
+        if (File.Exists(authority))
+        {
+            PrivateFile.Write(_endpoint.Authority, File.ReadAllText(authority), PrivateFile.Everyone);
+            File.Delete(authority);
+        }
+
+        foreach (var folder in Folders.Where(folder => Directory.Exists(Path.Combine(Arrival, folder))))
+        {
+            Directory.Move(Path.Combine(Arrival, folder), Path.Combine(layout.Root, folder));
+        }
+
+        DiskSync.Directory(layout.Root);
+        _kms.SetShared(new ClusterStore(layout, cluster).IsEtcd);
+        var endpoint = new EndpointSetup(layout, time).Adopt(address, out var isWhereItWas);
+        Directory.Delete(Arrival, recursive: true);
+        return (endpoint, isWhereItWas);
+    }
+
+    private string[] InTheWay() => [.. Folders.Where(folder => Path.Exists(Path.Combine(Arrival, folder)) && Path.Exists(Path.Combine(layout.Root, folder)))];
+
+    // Locks and temporary files are not kept, because they are created again. The same applies to the files that the endpoint writes for shells.
+    private static bool IsKept(string file) => Path.GetExtension(file) is ".json" or ".sealed" or ".key" or ".crt" or ".pem";
+}

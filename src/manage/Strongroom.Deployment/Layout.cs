@@ -1,0 +1,110 @@
+using Strongroom.Deployment.Hsms;
+
+namespace Strongroom.Deployment;
+
+/// <summary>The paths of all files of a deployment. DIR stands for the deployment's directory. All paths are absolute.</summary>
+public sealed class Layout
+{
+    // sockaddr_un has 108 bytes for the path. One of them is the terminating zero.
+    private const int LongestSocketPath = 107;
+
+    /// <summary>Resolves <paramref name="directory"/>, but creates nothing. Throws if the path is too long for the Unix sockets in this directory.</summary>
+    public Layout(string directory)
+    {
+        Root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory));
+        var longest = System.Text.Encoding.UTF8.GetByteCount(Path.Combine(Hsms, "hsm-12345678901", "control.sock"));
+        if (longest > LongestSocketPath)
+        {
+            throw new DeploymentException(
+                $"The path of {Root} is too long: a Unix socket's path is at most {LongestSocketPath} bytes, the HSM's would have {longest}.",
+                Problem.PathTooLong
+            );
+        }
+    }
+
+    public string Root { get; }
+
+    public string EnvironmentFile => Path.Combine(Root, "env");
+
+    public string DeploymentFile => Path.Combine(Root, "strongroom.json");
+
+    public string PidFile => Path.Combine(Root, "supervisor.pid");
+
+    public string SupervisorLog => Path.Combine(Root, "supervisor.log");
+
+    /// <summary>All commands that <c>strongroom quickstart</c> has run, and their results.</summary>
+    public string QuickstartLog => Path.Combine(Root, "quickstart.log");
+
+    public string SupervisorSocket => Path.Combine(Root, "supervisor.sock");
+
+    /// <summary>The log of <c>strongroom serve</c>.</summary>
+    public string ServersLog => Path.Combine(Root, "servers.log");
+
+    public string ServersSocket => Path.Combine(Root, "servers.sock");
+
+    public string Programs => Path.Combine(Root, "bin");
+
+    public string Ceremony => Path.Combine(Root, "ceremony");
+
+    public string Customer => Path.Combine(Root, "customer");
+
+    public string Client => Path.Combine(Root, "client");
+
+    public string Clusters => Path.Combine(Root, "clusters");
+
+    public string Backups => Path.Combine(Root, "backups");
+
+    public string Hsms => Path.Combine(Root, "hsms");
+
+    /// <summary>The records of the CloudHSM API.</summary>
+    public string ApiFile => Path.Combine(Root, "cloudhsm-api.json");
+
+    /// <summary>Records how much time has passed, for the deletion of backups.</summary>
+    public string TimeFile => Path.Combine(Root, "time.json");
+
+    /// <summary>Copies of the root keys that open the API's backups, including keys of HSMs that no longer exist.</summary>
+    public string BackupKeys => Path.Combine(Root, "backup-keys");
+
+    public string Regions => Path.Combine(Root, "regions");
+
+    /// <summary>The API's backups in one region.</summary>
+    public string RegionBackups(string region) => Path.Combine(Regions, region, "backups");
+
+    public string RootKey(HsmId hsm) => Path.Combine(Hsm(hsm), "root.key");
+
+    public string Cluster(ClusterId cluster) => Path.Combine(Clusters, cluster.Value);
+
+    public string Store(ClusterId cluster) => Path.Combine(Cluster(cluster), "store.db");
+
+    public string Etcd(ClusterId cluster) => Path.Combine(Cluster(cluster), "etcd");
+
+    public string Hsm(HsmId hsm) => Path.Combine(Hsms, hsm.Value);
+
+    /// <summary>Whether an HSM has the keys of a cluster. This is also known while the HSM is sealed.</summary>
+    public bool HasJoined(HsmId hsm) => File.Exists(Path.Combine(Hsm(hsm), "cluster.sealed"));
+
+    /// <summary>The audit log of an HSM that was removed from its cluster.</summary>
+    public string LostAudit(HsmId hsm) => Path.Combine(Root, "audit-of-lost-hsms", hsm.Value);
+
+    /// <summary>The path of hsm.json, which the HSM reads when it starts.</summary>
+    public string HsmSettings(HsmId hsm) => Path.Combine(Hsm(hsm), "hsm.json");
+
+    public string HsmLog(HsmId hsm) => Path.Combine(Hsm(hsm), "hsm.log");
+
+    public string ControlSocket(HsmId hsm) => Path.Combine(Hsm(hsm), "control.sock");
+
+    /// <summary>Creates DIR and its folders. Applications of other users can read DIR/client. Only the owner can read the folders with keys and data.</summary>
+    public void Create()
+    {
+        Directory.CreateDirectory(Root);
+        Directory.CreateDirectory(
+            Client,
+            PrivateFile.OwnerOnlyDirectory | UnixFileMode.GroupRead | UnixFileMode.GroupExecute | UnixFileMode.OtherRead | UnixFileMode.OtherExecute
+        );
+        Directory.CreateDirectory(Programs);
+        foreach (var folder in (string[])[Ceremony, Customer, Clusters, Hsms])
+        {
+            Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+namespace Strongroom.Deployment;
+
+/// <summary>Why the control plane refused, for cases in which a client can suggest a next step.</summary>
+public enum Problem
+{
+    /// <summary>All other cases. The message says everything that is known.</summary>
+    Other,
+
+    /// <summary>The deployment has no cluster.</summary>
+    NoCluster,
+
+    /// <summary>The deployment has several clusters, and none was named.</summary>
+    SeveralClusters,
+
+    /// <summary>The cluster has no HSM. Subject: cluster id.</summary>
+    NoHsm,
+
+    /// <summary>The cluster has no certificate of the customer's CA. Subject: cluster id.</summary>
+    NotInitialized,
+
+    /// <summary>There are no roots that can certify HSMs. Subject: the folder.</summary>
+    NoRoots,
+
+    /// <summary>A root already exists, and HSMs may be certified under it.</summary>
+    RootExists,
+
+    /// <summary>No loopback address has free ports. Subject: one of the ports.</summary>
+    PortsTaken,
+
+    /// <summary>A new HSM can't serve at the requested address.</summary>
+    AddressUnusable,
+
+    /// <summary>The deployment's path is too long for the Unix sockets in it.</summary>
+    PathTooLong,
+
+    /// <summary>A newer version wrote the file.</summary>
+    NewerFormat,
+
+    /// <summary>The HSM can't be removed, because it is the only one that the cluster has on this machine. Subject: the cluster.</summary>
+    LastHsm,
+
+    /// <summary>The HSM can't be removed, because no other HSM serves. Subject: the cluster.</summary>
+    NoOtherHsmServes,
+
+    /// <summary>A restored KMS can't be moved to its place, because there is already another KMS or endpoint. Subject: the folder in DIR.</summary>
+    KmsInTheWay,
+
+    /// <summary>A file was damaged or replaced on its way from another machine.</summary>
+    WrongFile,
+
+    /// <summary>The program etcd is not installed.</summary>
+    EtcdMissing,
+
+    /// <summary>Only a person can create this HSM, because it needs a passphrase. Subject: the command to run on the HSM's machine.</summary>
+    PassphraseNeeded,
+
+    /// <summary>One of Strongroom's own programs is missing.</summary>
+    ProgramMissing,
+
+    /// <summary>A backup was made, but has not reached its region's store. Subject: the region.</summary>
+    BackupNotStored,
+}

@@ -1,0 +1,166 @@
+using System.Globalization;
+using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Regions;
+
+namespace Strongroom.Deployment.Status;
+
+/// <summary>
+/// The only place that decides whether a cluster's backups are in order. A backup counts when it is in its region's store, if the region has one, and contains
+/// the cluster's KMS, if there is one. This class reads only files in DIR, so a store that hangs does not delay it.
+/// </summary>
+public sealed class BackupCheck
+{
+    // Backups are due every 24 hours. The other 6 hours allow for a backup that had to wait for its HSM.
+    private static readonly TimeSpan MaxAge = TimeSpan.FromHours(30);
+
+    // The time that the servers get to make and store a backup, before a delay is a fault.
+    private static readonly TimeSpan Grace = TimeSpan.FromHours(1);
+
+    private readonly Layout _layout;
+    private readonly DeployedCluster _cluster;
+    private readonly DateTimeOffset _now;
+    private readonly ApiRecord _record;
+    private readonly RegionFiles _regions;
+    private readonly string _region;
+    private readonly string? _store;
+    private readonly bool _isKmsHere;
+
+    // The cluster's own backups that can be restored, oldest first.
+    private readonly BackupEntry[] _own;
+
+    private BackupCheck(Layout layout, DeployedCluster cluster, DateTimeOffset now)
+    {
+        (_layout, _cluster, _now, _record, _regions) = (layout, cluster, now, ApiFile.ReadFrom(layout), new RegionFiles(layout));
+        _region = _regions.RegionOf(cluster);
+        _store = _regions.Read(_region)?.Store;
+        _isKmsHere = new KmsFiles(layout).Read()?.Cluster == cluster.Cluster;
+        _own = _record.Find(cluster.Cluster) is { Deleted: null } entry
+            ? [.. _record.BackupsOf(entry).Where(backup => backup.State == BackupState.Ready && BackupHistory.IsSinceCreation(entry, backup))]
+            : [];
+    }
+
+    private bool IsKmsElsewhere => !_isKmsHere && _own.LastOrDefault(backup => !backup.IsFound) is { IsKmsElsewhere: true };
+
+    /// <summary>Checks the backups of each cluster of a deployment.</summary>
+    public static BackupStatus[] Run(Layout layout, DateTimeOffset now) =>
+        [.. DeploymentFile.Read(layout).Clusters.Select(cluster => Run(layout, cluster, now))];
+
+    private static BackupStatus Run(Layout layout, DeployedCluster cluster, DateTimeOffset now)
+    {
+        try
+        {
+            return new BackupCheck(layout, cluster, now).Run();
+        }
+        catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
+        {
+            var problem = new BackupProblem(BackupProblemKind.Unreadable, $"the backups of {cluster.Cluster} can't be checked: {broken.Message}", true);
+            return new BackupStatus(cluster.Cluster, "", null, null, [problem]);
+        }
+    }
+
+    private BackupStatus Run()
+    {
+        var manual = ReadManual();
+
+        // The machine that has the KMS can share the store with this one.
+        var foreign = _record.Backups.Where(backup => IsKmsElsewhere && backup.IsForeign && backup.Content == _cluster.Cluster && backup.Region == _region);
+        var last = new[]
+        {
+            _own.LastOrDefault(Counts)?.Created,
+            foreign.Where(Counts).Max(backup => (DateTimeOffset?)backup.Created),
+            _store is null ? manual.Where(backup => IsComplete(backup.HasKms)).Max(backup => backup.Made) : null,
+        }.Max();
+        BackupProblem[] problems =
+        [
+            .. StoreProblems(),
+            .. KmsProblem(last, manual.MaxBy(backup => backup.Made)) is { } kms ? [kms] : Array.Empty<BackupProblem>(),
+        ];
+        if (_now - (last ?? _cluster.Created) > MaxAge && !problems.Any(problem => problem.IsFault))
+        {
+            var text = last is null
+                ? "has no complete backup here"
+                : string.Create(CultureInfo.InvariantCulture, $"was last backed up on {last.Value.UtcDateTime:yyyy-MM-dd}");
+            problems = [.. problems, new(BackupProblemKind.Overdue, $"{_cluster.Cluster} {text}", HadTime(DateTimeOffset.MinValue))];
+        }
+
+        return new BackupStatus(_cluster.Cluster, _region, _store, last, problems);
+    }
+
+    private IEnumerable<BackupProblem> StoreProblems()
+    {
+        var used = _record.Backups.Where(backup => backup.Content == _cluster.Cluster && !backup.IsForeign).Select(backup => backup.Region).Append(_region);
+        var faults = (_record.StoreFaults ?? []).IntersectBy(used.Intersect(_regions.Stored), fault => fault.Region).ToArray();
+        foreach (var fault in faults)
+        {
+            yield return new(
+                BackupProblemKind.NotStored,
+                $"backups of {_cluster.Cluster} do not reach the store {_regions.Read(fault.Region)?.Store}: {fault.Cause}",
+                true
+            );
+        }
+
+        if (_store is null || faults.Any(fault => fault.Region == _region))
+        {
+            yield break;
+        }
+
+        if (_own.FirstOrDefault(backup => _regions.IsWaiting(backup) && HadTime(backup.Restored ?? backup.Created)) is { } late)
+        {
+            yield return new(BackupProblemKind.NotStored, $"{late.Backup} of {_cluster.Cluster} has not reached the store {_store} for over an hour", true);
+        }
+
+        if (_own.LastOrDefault() is { IsMissing: true } newest)
+        {
+            yield return new(BackupProblemKind.Missing, $"{newest.Backup}, the newest backup of {_cluster.Cluster}, is no longer in the store {_store}", true);
+        }
+        else if (_own.Count(backup => backup.IsMissing) is > 0 and var missing)
+        {
+            yield return new(BackupProblemKind.Missing, $"the store {_store} no longer has {missing} of the older backups of {_cluster.Cluster}", false);
+        }
+    }
+
+    private BackupProblem? KmsProblem(DateTimeOffset? last, BackupFile? manual)
+    {
+        var kms = new KmsInBackups(_layout);
+        if (kms.WaitingCluster == _cluster.Cluster)
+        {
+            return new(BackupProblemKind.KmsNotRestored, $"{_cluster.Cluster} is restored without its KMS, which waits in {kms.Arrival}", true);
+        }
+
+        if (IsKmsElsewhere)
+        {
+            return _now - last <= MaxAge
+                ? null
+                : new(BackupProblemKind.KmsElsewhere, $"the backups of {_cluster.Cluster} are without its KMS, which has no server in this deployment", true);
+        }
+
+        var text = $"the newest backup of {_cluster.Cluster} is without the KMS whose keys it makes";
+        return !_isKmsHere ? null
+            : _own.LastOrDefault(backup => backup.HasKms == true || backup.KmsFault is not null) is { KmsFault: { } cause }
+                ? new(BackupProblemKind.WithoutKms, $"{text}. The attempt to include it ended with: {cause}", true)
+            : manual is { HasKms: false } && !(last?.ToUnixTimeSeconds() > manual.Made?.ToUnixTimeSeconds()) ? new(BackupProblemKind.WithoutKms, text, false)
+            : null;
+    }
+
+    private bool Counts(BackupEntry backup) => IsComplete(backup.HasKms) && !backup.IsMissing && !_regions.IsWaiting(backup);
+
+    // Records of earlier releases do not say whether a backup has the KMS.
+    private bool IsComplete(bool? hasKms) => hasKms != false || !(_isKmsHere || IsKmsElsewhere);
+
+    // The servers start to work on a backup when they are started, or when the deployment gets a store or a KMS. A missing file has a date in 1601.
+    private bool HadTime(DateTimeOffset since) =>
+        _now - since > Grace
+        && new[] { _layout.ServersSocket, _regions.RecordFile(_region), Path.Combine(new KmsFiles(_layout).Folder, "kms.json") }.All(file =>
+            (_now - File.GetLastWriteTimeUtc(file)).Duration() > Grace
+        );
+
+    private BackupFile[] ReadManual() =>
+        [
+            .. (Directory.Exists(_layout.Backups) ? Directory.GetFiles(_layout.Backups, "*.backup") : [])
+                .Select(BackupFile.ReadOrNull)
+                .OfType<BackupFile>()
+                .Where(backup => backup.Cluster == _cluster.Cluster),
+        ];
+}

@@ -1,0 +1,26 @@
+namespace Strongroom.Deployment.Status;
+
+/// <summary>The kinds of <see cref="BackupProblem"/>.</summary>
+public enum BackupProblemKind
+{
+    /// <summary>A file that describes the backups can't be read.</summary>
+    Unreadable,
+
+    /// <summary>The newest backup that counts is too old.</summary>
+    Overdue,
+
+    /// <summary>Backups do not reach a region's store.</summary>
+    NotStored,
+
+    /// <summary>Backups that had arrived are no longer in the store.</summary>
+    Missing,
+
+    /// <summary>The newest backup lacks the KMS of this deployment.</summary>
+    WithoutKms,
+
+    /// <summary>The cluster's KMS has no server in this deployment.</summary>
+    KmsElsewhere,
+
+    /// <summary>The cluster was restored, but the KMS of its backup is not in use yet.</summary>
+    KmsNotRestored,
+}

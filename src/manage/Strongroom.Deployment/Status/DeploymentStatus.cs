@@ -1,0 +1,49 @@
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Hsms;
+
+namespace Strongroom.Deployment.Status;
+
+/// <summary>The state of a deployment at one moment.</summary>
+/// <param name="Directory">The deployment's directory, DIR.</param>
+/// <param name="SupervisorPid">The supervisor's process id; 0 if none runs.</param>
+/// <param name="Hsms">The HSMs, in the order of strongroom.json.</param>
+public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmStatus[] Hsms)
+{
+    /// <summary>The endpoint for AWS's APIs. Null if the deployment has none.</summary>
+    public EndpointStatus? Endpoint { get; init; }
+
+    /// <summary>The KMS. Null if the deployment has none.</summary>
+    public KmsStatus? Kms { get; init; }
+
+    /// <summary>
+    /// The other servers of the deployment. If their process does not run and neither the endpoint nor the KMS shows this, the process itself is listed here.
+    /// </summary>
+    public ServerStatus[] Servers { get; init; } = [];
+
+    /// <summary>The members of the etcds that contain the clusters' records. Empty if the records are in SQLite.</summary>
+    public EtcdStatus[] Etcd { get; init; } = [];
+
+    /// <summary>The clusters' HSMs on other machines.</summary>
+    public HsmDescription[] Elsewhere { get; init; } = [];
+
+    /// <summary>The state of each cluster's backups.</summary>
+    public BackupStatus[] Backups { get; init; } = [];
+
+    /// <summary>Whether applications can use every HSM.</summary>
+    public bool IsServing => Hsms.Length > 0 && Hsms.All(hsm => hsm.IsServing);
+
+    /// <summary>Whether the endpoint, the KMS and the other servers answer. Those that the deployment does not have are ignored.</summary>
+    public bool ServersServe => Endpoint is null or { IsServing: true } && Kms is null or { IsServing: true } && Servers.All(server => server.IsServing);
+
+    /// <summary>
+    /// HSMs that have their key in a file, although other HSMs of their cluster need a passphrase. This file opens what the passphrase protects.
+    /// </summary>
+    public IEnumerable<HsmStatus> WeakerRoots =>
+        Hsms.Where(hsm =>
+            hsm.RootOfTrust == HsmStatus.KeyInFile && Hsms.Any(other => other.Cluster == hsm.Cluster && other.RootOfTrust != HsmStatus.KeyInFile)
+        );
+
+    /// <summary>How many commits an HSM is behind the newest commit that any HSM of its cluster has. Null if the HSM does not report it.</summary>
+    public ulong? BehindOf(HsmStatus hsm) =>
+        hsm.Sequence == 0 ? null : Hsms.Where(other => other.Cluster == hsm.Cluster).Max(other => other.Sequence) - hsm.Sequence;
+}

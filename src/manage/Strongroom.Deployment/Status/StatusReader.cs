@@ -1,0 +1,260 @@
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Supervision;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Status;
+
+/// <summary>Combines the information from strongroom.json, the supervisor and each HSM.</summary>
+public sealed class StatusReader(Layout layout)
+{
+    private const string Blank = "blank";
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
+
+    public async Task<DeploymentStatus> ReadAsync(CancellationToken cancel)
+    {
+        // All three run at the same time, because each takes several seconds if an HSM does not answer.
+        var (hsms, servers, elsewhere) = (ReadHsmsAsync(cancel), ServersAsync(cancel), ReadElsewhereAsync(cancel));
+        var here = await AddEtcdAsync(AddServers(await hsms, await servers), cancel);
+        return here with { Elsewhere = await elsewhere };
+    }
+
+    /// <summary>Reads only the state of the HSMs. This does not read the configuration files of the servers, so it works even if they are invalid.</summary>
+    public async Task<DeploymentStatus> ReadHsmsAsync(CancellationToken cancel)
+    {
+        var deployment = DeploymentFile.Read(layout);
+        var supervisor = PidFile.Holder(layout);
+        var children = await ChildrenAsync(supervisor, cancel);
+        var clusters = deployment.Clusters.ToDictionary(cluster => cluster.Cluster);
+        var rows = await Task.WhenAll(deployment.Hsms.Select(hsm => ReadAsync(hsm, children.GetValueOrDefault(hsm.Hsm), cancel)));
+        return new DeploymentStatus(
+            layout.Root,
+            supervisor ?? 0,
+            [
+                .. rows.Select(row =>
+                    row with
+                    {
+                        JoinsHere = JoinsOneOf(rows, row),
+                        JoinsFromElsewhere = clusters.GetValueOrDefault(row.Cluster) is { Mode: DeployedCluster.UnknownMode },
+                    }
+                ),
+            ]
+        );
+    }
+
+    /// <summary>Adds the endpoint, the KMS, the other servers and the backups that they make.</summary>
+    public async Task<DeploymentStatus> AddServersAsync(DeploymentStatus status, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(status);
+        return AddServers(status, await ServersAsync(cancel));
+    }
+
+    private DeploymentStatus AddServers(DeploymentStatus status, (Dictionary<string, ChildReport> Reports, string? Trouble) servers)
+    {
+        var (reports, trouble) = servers;
+        var others = reports
+            .Values.Where(report => report.Name is not (EndpointService.Name or EndpointService.KmsName))
+            .Select(report => new ServerStatus(report.Name, report.State == ChildState.Running, report.Cause));
+        var (endpoint, kms) = (ReadEndpoint(reports, trouble), ReadKms(reports.GetValueOrDefault(EndpointService.KmsName), trouble));
+
+        // The state of the endpoint and the KMS already shows the cause. Without them, the process runs only other servers or measures use, so it is listed
+        // itself.
+        var isTold = trouble is null or "" || endpoint is not null || kms is not null || status.SupervisorPid == 0;
+        return status with
+        {
+            Endpoint = endpoint,
+            Kms = kms,
+            Backups = BackupCheck.Run(layout, TimeProvider.System.GetUtcNow()),
+            Servers = [.. others, .. isTold ? Array.Empty<ServerStatus>() : [new ServerStatus(ServersProgram.Name, false, trouble!)]],
+        };
+    }
+
+    /// <summary>Adds the members of etcd.</summary>
+    public async Task<DeploymentStatus> AddEtcdAsync(DeploymentStatus status, CancellationToken cancel)
+    {
+        var deployment = DeploymentFile.Read(layout);
+        var etcd = OwnEtcd.Of(layout, deployment).ToArray();
+        if (etcd.Length == 0)
+        {
+            return status with { Etcd = [.. Foreign(status.Hsms)] };
+        }
+
+        var children = await ChildrenAsync(PidFile.Holder(layout), cancel);
+        return status with
+        {
+            Etcd =
+            [
+                .. await Task.WhenAll(
+                    etcd.SelectMany(own => own.Members.Select(member => ReadAsync(own, member, children.GetValueOrDefault(member.Name), cancel)))
+                ),
+                .. Foreign(status.Hsms.Where(hsm => deployment.Clusters.Any(cluster => cluster.Cluster == hsm.Cluster && cluster.Etcd is null))),
+            ],
+        };
+    }
+
+    private async Task<HsmDescription[]> ReadElsewhereAsync(CancellationToken cancel)
+    {
+        var clusters = new ClusterControl(layout);
+        var found = DeploymentFile.Read(layout).Clusters.Select(cluster => clusters.DescribeElsewhereAsync(cluster, cancel));
+        return [.. (await Task.WhenAll(found)).SelectMany(hsms => hsms)];
+    }
+
+    // The members of an etcd that `up` does not run, as the HSMs see them. If one HSM gets an answer from a member, that member runs.
+    private static IEnumerable<EtcdStatus> Foreign(IEnumerable<HsmStatus> hsms) =>
+        from member in hsms.SelectMany(hsm => HsmMetrics.StoreMembers(hsm.Counters))
+        group member.IsUp by (member.Name, member.Address) into seen
+        let isUp = seen.Any(one => one)
+        select new EtcdStatus(
+            seen.Key.Name,
+            isUp ? EtcdStatus.Healthy : "down",
+            seen.Key.Address,
+            0,
+            0,
+            isUp ? ""
+                : seen.Key.Address.Length == 0 ? "it was added, but has not started yet"
+                : "it does not answer the HSMs of this machine"
+        );
+
+    internal static bool JoinsOneOf(HsmStatus[] all, HsmStatus hsm) =>
+        hsm.State == Blank && Array.Exists(all, other => other.Cluster == hsm.Cluster && other.State != Blank);
+
+    private async Task<Dictionary<string, ChildReport>> ChildrenAsync(int? supervisor, CancellationToken cancel) =>
+        (supervisor is null ? [] : await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) ?? []).ToDictionary(child => child.Name);
+
+    private static async Task<EtcdStatus> ReadAsync(OwnEtcd own, EtcdMember member, ChildReport? child, CancellationToken cancel)
+    {
+        var state =
+            child is not { State: ChildState.Running } ? "down"
+            : await own.IsHealthyAsync(member, cancel) ? EtcdStatus.Healthy
+            : "cut off";
+        return new EtcdStatus(member.Name, state, member.Address, child?.Pid ?? 0, child?.Starts ?? 0, child?.Cause ?? "") { IsOwn = true };
+    }
+
+    /// <summary>Reads only the state of the endpoint, without asking the HSMs.</summary>
+    public async Task<EndpointStatus?> ReadEndpointAsync(CancellationToken cancel)
+    {
+        var (reports, trouble) = await ServersAsync(cancel);
+        return ReadEndpoint(reports, trouble);
+    }
+
+    // The servers' own reports. If their process does not answer, Trouble says why. An empty text means that the process is starting.
+    private async Task<(Dictionary<string, ChildReport> Reports, string? Trouble)> ServersAsync(CancellationToken cancel)
+    {
+        if (await SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Report, cancel) is { } reports)
+        {
+            return (reports.ToDictionary(report => report.Name), null);
+        }
+
+        if (await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is not { } children)
+        {
+            return ([], "it is not started");
+        }
+
+        // The supervisor of an older release runs the servers in its own process.
+        return Array.Find(children, child => child.Name == ServersProgram.Name) is { } process
+            ? ([], process.Cause)
+            : (children.ToDictionary(child => child.Name).Where(child => child.Key is EndpointService.Name or EndpointService.KmsName).ToDictionary(), null);
+    }
+
+    private EndpointStatus? ReadEndpoint(Dictionary<string, ChildReport> reports, string? trouble)
+    {
+        try
+        {
+            var report = reports.GetValueOrDefault(EndpointService.Name);
+            return new EndpointFiles(layout).Read() is { } endpoint
+                ? new EndpointStatus(endpoint.Url, endpoint.Region, report?.State == ChildState.Running, report?.Cause ?? trouble ?? "")
+                : null;
+        }
+        catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
+        {
+            return new EndpointStatus("", "", false, broken.Message);
+        }
+    }
+
+    private KmsStatus? ReadKms(ChildReport? report, string? trouble)
+    {
+        try
+        {
+            return new KmsFiles(layout).Read() is { } kms
+                ? new KmsStatus(
+                    kms.Cluster,
+                    report?.State == ChildState.Running,
+                    report?.Cause ?? (trouble is { Length: > 0 } ? trouble : "it is just starting")
+                )
+                : null;
+        }
+        catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
+        {
+            return new KmsStatus("", false, broken.Message);
+        }
+    }
+
+    private async Task<HsmStatus> ReadAsync(HsmRecord hsm, ChildReport? child, CancellationToken cancel)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(AnswerWithin);
+        try
+        {
+            var described = await new ClusterControl(layout).DescribeHsmAsync(hsm, deadline.Token);
+            var state = Name((HsmState)described.State, RootsOfTrust.IsStarting(described.RootOfTrust, described.Cause));
+
+            // strongroom.json may still contain the address that the HSM had before it started.
+            var (address, next) = (HsmAddresses.Parse(described.Address) ?? hsm.Address, HsmSettings.ReadAddress(layout, HsmId.Parse(hsm.Hsm)));
+            return Row(hsm with { Address = address, RootOfTrust = described.RootOfTrust }, child, state, described.Cause) with
+            {
+                NextAddress = next == address ? null : next,
+                Epoch = described.Epoch,
+                Sequence = described.Sequence,
+                UptimeSeconds = described.Uptime,
+                Counters = described.Counters.GroupBy(counter => counter.Name).ToDictionary(same => same.Key, same => same.Last().Value),
+            };
+        }
+        catch (HsmUnreachableException unreachable)
+        {
+            return Row(hsm, child, "down", DownCause(child, unreachable.Message));
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            return Row(hsm, child, "down", $"it did not answer within {AnswerWithin.TotalSeconds:0} s");
+        }
+    }
+
+    private static HsmStatus Row(HsmRecord hsm, ChildReport? child, string state, string cause) =>
+        new(
+            hsm.Hsm,
+            hsm.Cluster,
+            state,
+            cause,
+            hsm.RootOfTrust,
+            hsm.Address,
+            hsm.Ceremony,
+            child is not null,
+            child?.Pid ?? 0,
+            child?.Starts ?? 0,
+            0,
+            0,
+            0,
+            new Dictionary<string, ulong>()
+        );
+
+    private static string Name(HsmState state, bool isStarting) =>
+        state switch
+        {
+            HsmState.Sealed when isStarting => "starting",
+            _ when Enum.IsDefined(state) => state.ToString().ToLowerInvariant(),
+            _ => $"state {(ulong)state}",
+        };
+
+    private static string DownCause(ChildReport? child, string unreachable) =>
+        child switch
+        {
+            null => "it is not started",
+            { State: ChildState.Running } => $"process {child.Pid} runs but does not answer: {unreachable}",
+            { Cause.Length: > 0 } => child.Cause,
+            _ => unreachable,
+        };
+}

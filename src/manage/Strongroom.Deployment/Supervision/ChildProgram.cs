@@ -1,0 +1,28 @@
+namespace Strongroom.Deployment.Supervision;
+
+/// <summary>A program that the supervisor keeps running.</summary>
+/// <param name="Name">The program's name in reports, for example the HSM's id.</param>
+/// <param name="File">The absolute path of the executable, or its name if it is in a folder of PATH in <paramref name="Environment"/>.</param>
+/// <param name="Arguments">The program's arguments.</param>
+/// <param name="Environment">The program's complete environment. It inherits no other variables.</param>
+/// <param name="LogFile">The file to which its standard output and error are appended.</param>
+public sealed record ChildProgram(string Name, string File, IReadOnlyList<string> Arguments, IReadOnlyDictionary<string, string> Environment, string LogFile)
+{
+    /// <summary>Whether it is stopped immediately with SIGKILL, because it loses nothing by this.</summary>
+    public bool StopsByKill { get; init; }
+
+    /// <summary>The Unix socket on which it listens; null if it has none.</summary>
+    public string? Socket { get; init; }
+
+    /// <summary>Consecutive arguments that identify the program's process. Other arguments can differ between releases.</summary>
+    public IReadOnlyList<string> Identity { get; init; } = Arguments;
+
+    /// <summary>
+    /// Whether a new supervisor replaces the running process instead of taking it over. Such a process is also the first that the kernel ends when the machine
+    /// has no memory left.
+    /// </summary>
+    public bool IsReplaceable { get; init; }
+
+    /// <summary>Finds the running process of this program, even if another process started it. Null if there is none.</summary>
+    internal ProcessHandle? Find() => (Socket is null ? null : ProcessHandle.Listening(Socket)) ?? ProcessHandle.Running(Path.GetFileName(File), Identity);
+}

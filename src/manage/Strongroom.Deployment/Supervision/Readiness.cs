@@ -1,0 +1,67 @@
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Status;
+using Strongroom.Files;
+
+namespace Strongroom.Deployment.Supervision;
+
+/// <summary>Starts a DIR and waits until each HSM reports that it serves, or what it waits for.</summary>
+public sealed class Readiness(Layout layout)
+{
+    // An HSM with one million keys is ready within 30 s. A busy machine is given twice that time.
+    private static readonly TimeSpan Within = TimeSpan.FromSeconds(60);
+
+    // If an HSM ends this often during the wait, waiting longer does not help. Starts before the wait don't count.
+    private const int HopelessStarts = 3;
+
+    // The servers for other clients need the HSMs, so they begin to serve after the HSMs.
+    private static readonly TimeSpan ServersWithin = TimeSpan.FromSeconds(10);
+
+    public async Task<DeploymentStatus> StartAsync(CancellationToken cancel)
+    {
+        InstalledPrograms.Link(layout);
+        ShellEnvironment.FollowMove(layout);
+        WriteEnvironment();
+        await new SupervisorControl(layout).StartAsync(cancel);
+        var reader = new StatusReader(layout);
+        var status = await WaitForHsmsAsync(reader, cancel);
+        new HsmAddresses(layout).Follow(status.Hsms.ToDictionary(hsm => hsm.Hsm, hsm => hsm.Address));
+        for (var poll = new PollTimer(ServersWithin); ; await poll.PauseAsync(cancel))
+        {
+            status = await reader.AddServersAsync(status, cancel);
+            if (status.ServersServe || !status.IsServing || poll.IsOver)
+            {
+                return await reader.AddEtcdAsync(status, cancel);
+            }
+        }
+    }
+
+    private static async Task<DeploymentStatus> WaitForHsmsAsync(StatusReader reader, CancellationToken cancel)
+    {
+        var startsBefore = new Dictionary<string, int>();
+        for (var poll = new PollTimer(Within); ; await poll.PauseAsync(cancel))
+        {
+            var status = await reader.ReadHsmsAsync(cancel);
+            foreach (var hsm in status.Hsms)
+            {
+                startsBefore.TryAdd(hsm.Hsm, hsm.Starts);
+            }
+
+            if (status.Hsms.All(hsm => hsm.State is not ("down" or "starting") || hsm.Starts - startsBefore[hsm.Hsm] >= HopelessStarts) || poll.IsOver)
+            {
+                return status;
+            }
+        }
+    }
+
+    // The HSMs must start even if the endpoint's files can't be read. The status names these files.
+    private void WriteEnvironment()
+    {
+        try
+        {
+            EndpointEnvironment.Write(layout);
+        }
+        catch (Exception broken) when (broken is DeploymentException or IdentityException or IOException or UnauthorizedAccessException) { }
+    }
+}

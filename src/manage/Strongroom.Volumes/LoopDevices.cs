@@ -1,0 +1,43 @@
+using System.Globalization;
+
+namespace Strongroom.Volumes;
+
+/// <summary>Manages loop devices, which show the encrypted part of a volume as a block device, and finds where they are mounted.</summary>
+internal static class LoopDevices
+{
+    /// <summary>Returns the devices of a volume. There is more than one only after an interrupted attempt.</summary>
+    public static async Task<string[]> OfAsync(string volume) =>
+        (await HostProgram.RunAsync("losetup", ["--associated", volume, "--noheadings", "--output", "NAME"])).Split(
+            (char[]?)null,
+            StringSplitOptions.RemoveEmptyEntries
+        );
+
+    public static async Task<string> AddAsync(string volume) =>
+        (await HostProgram.RunAsync("losetup", ["--find", "--show", "--offset", VolumeHeader.ContentAt.ToString(CultureInfo.InvariantCulture), volume])).Trim();
+
+    /// <summary>Removes a device as soon as it is no longer in use.</summary>
+    public static Task RemoveAsync(string device) => HostProgram.RunAsync("losetup", ["--detach", device]);
+
+    /// <summary>Returns the size of a block device in bytes. The size of its file is always 0.</summary>
+    public static async Task<long> SizeAsync(string device) =>
+        long.Parse(await HostProgram.RunAsync("blockdev", ["--getsize64", device]), CultureInfo.InvariantCulture);
+
+    /// <summary>Returns where a block device is mounted. The newest mount is first.</summary>
+    public static string[] MountsOf(string device) => MountsIn(File.ReadLines("/proc/self/mountinfo"), device);
+
+    // proc(5): the mount point is the fifth field; type and source follow after a hyphen.
+    internal static string[] MountsIn(IEnumerable<string> lines, string device) =>
+        [
+            .. lines
+                .Select(line => line.Split(' '))
+                .Where(fields => Array.IndexOf(fields, "-") is > 4 and var at && fields.Length > at + 2 && fields[at + 2] == device)
+                .Select(fields => Unescape(fields[4]))
+                .Reverse(),
+        ];
+
+    private static string Unescape(string path) =>
+        path.Replace(@"\040", " ", StringComparison.Ordinal)
+            .Replace(@"\011", "\t", StringComparison.Ordinal)
+            .Replace(@"\012", "\n", StringComparison.Ordinal)
+            .Replace(@"\134", @"\", StringComparison.Ordinal);
+}

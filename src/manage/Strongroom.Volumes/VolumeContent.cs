@@ -1,0 +1,124 @@
+namespace Strongroom.Volumes;
+
+/// <summary>Creates and mounts the encrypted part of a volume.</summary>
+internal static class VolumeContent
+{
+    private const string EncryptedDirectory = "data";
+
+    /// <summary>
+    /// Creates the file system. It is durable when this returns. Discarding unused blocks is turned off, now and for later mounts, because
+    /// a volume file would lose its reserved space.
+    /// </summary>
+    /// <param name="volume">the volume, which has no file system yet</param>
+    /// <param name="device">the device that shows the encrypted part</param>
+    /// <param name="key">64 bytes</param>
+    /// <exception cref="VolumeException">The file system was not created.</exception>
+    public static Task FormatAsync(VolumeHeader volume, string device, ReadOnlyMemory<byte> key) =>
+        volume.Kind == VolumeKind.Luks2 ? FormatLuksAsync(volume, device, key) : FormatExt4Async(device, key);
+
+    /// <summary>Mounts the file system.</summary>
+    /// <param name="volume">the volume, which has a file system</param>
+    /// <param name="device">the device that shows the encrypted part</param>
+    /// <param name="key">64 bytes</param>
+    /// <param name="at">an empty directory</param>
+    /// <exception cref="VolumeException">The volume is not mounted.</exception>
+    public static Task MountAsync(VolumeHeader volume, string device, ReadOnlyMemory<byte> key, string at) =>
+        volume.Kind == VolumeKind.Luks2 ? MountLuksAsync(volume, device, key, at) : MountExt4Async(device, key, at);
+
+    /// <summary>Returns the block device that the device mapper creates for a volume.</summary>
+    public static string Mapped(VolumeHeader volume) => $"/dev/mapper/{volume.Id}";
+
+    // The data key is random. So it does not need the many iterations that protect a password and take time.
+    private static async Task FormatLuksAsync(VolumeHeader volume, string device, ReadOnlyMemory<byte> key)
+    {
+        await HostProgram.RunAsync(
+            "cryptsetup",
+            [
+                "luksFormat",
+                "--batch-mode",
+                "--type",
+                "luks2",
+                "--cipher",
+                "aes-xts-plain64",
+                "--key-size",
+                "512",
+                "--pbkdf",
+                "pbkdf2",
+                "--pbkdf-force-iterations",
+                "1000",
+                "--key-file",
+                "-",
+                device,
+            ],
+            key
+        );
+        await OpenAsync(volume, device, key);
+        try
+        {
+            await HostProgram.RunAsync("mkfs.ext4", ["-q", "-F", "-E", "nodiscard", Mapped(volume)]);
+        }
+        finally
+        {
+            await CloseAsync(volume);
+        }
+    }
+
+    private static async Task MountLuksAsync(VolumeHeader volume, string device, ReadOnlyMemory<byte> key, string at)
+    {
+        await OpenAsync(volume, device, key);
+        try
+        {
+            await HostProgram.RunAsync("mount", [Mapped(volume), at]);
+        }
+        catch
+        {
+            await CloseAsync(volume);
+            throw;
+        }
+    }
+
+    private static Task<string> OpenAsync(VolumeHeader volume, string device, ReadOnlyMemory<byte> key) =>
+        HostProgram.RunAsync("cryptsetup", ["open", "--type", "luks2", "--key-file", "-", device, volume.Id], key);
+
+    /// <summary>Makes the kernel forget the key of a LUKS volume.</summary>
+    public static Task CloseAsync(VolumeHeader volume) => HostProgram.RunAsync("cryptsetup", ["close", volume.Id]);
+
+    private static async Task FormatExt4Async(string device, ReadOnlyMemory<byte> key)
+    {
+        await HostProgram.RunAsync("mkfs.ext4", ["-q", "-F", "-E", "nodiscard,lazy_itable_init=0", "-O", "encrypt", device]);
+        await MountWholeAsync(device, whole =>
+        {
+            var data = Directory.CreateDirectory(Path.Combine(whole, EncryptedDirectory)).FullName;
+            DirectoryKey.Encrypt(data, DirectoryKey.Add(whole, key.Span));
+            return Task.CompletedTask;
+        });
+    }
+
+    private static Task MountExt4Async(string device, ReadOnlyMemory<byte> key, string at) => MountWholeAsync(device, async whole =>
+        {
+            DirectoryKey.Add(whole, key.Span);
+            await HostProgram.RunAsync("mount", ["--bind", Path.Combine(whole, EncryptedDirectory), at]);
+        });
+
+    // The root of an ext4 file system can't be encrypted, so users get a directory in it. The root is only mounted during this work.
+    private static async Task MountWholeAsync(string device, Func<string, Task> work)
+    {
+        var whole = Directory.CreateTempSubdirectory("strongroom-volume-").FullName;
+        try
+        {
+            await HostProgram.RunAsync("mount", ["-t", "ext4", device, whole]);
+            try
+            {
+                await work(whole);
+            }
+            finally
+            {
+                await HostProgram.RunAsync("umount", [whole]);
+            }
+        }
+        finally
+        {
+            Directory.Delete(whole);
+        }
+    }
+}

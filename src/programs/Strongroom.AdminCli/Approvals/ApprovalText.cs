@@ -1,0 +1,43 @@
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Client;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Users;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Approvals;
+
+/// <summary>Describes operations in words that their approvers know.</summary>
+internal static class ApprovalText
+{
+    public static string Of(ApprovalRequest request)
+    {
+        var target = Printable.Text(request.Target);
+        var user = request.TargetRole is { } role ? $"the {RoleName.Of(role)} {target}" : target;
+        return request.Operation switch
+        {
+            ApprovedOperation.CreateUser => $"create {user}",
+            ApprovedOperation.DeleteUser => $"delete {user}",
+            ApprovedOperation.DeleteKeyOwner when target.Split(' ') is [var owner, var heir] =>
+                $"delete the crypto-user {owner} and give its keys to the crypto-user {heir}",
+            ApprovedOperation.ChangePassword => $"set a new password for {user}",
+            ApprovedOperation.EnrolKmsServer => $"let the KMS server {target} make and use KMS keys",
+            ApprovedOperation.WithdrawKmsServer => $"cut off the KMS server {target}",
+            ApprovedOperation.EnrolKeyPartner => $"let multi-Region KMS keys be sent to the deployment {target} and taken from it",
+            ApprovedOperation.WithdrawKeyPartner => $"send no more multi-Region KMS keys to the deployment {target}, and take none from it",
+            { } other => throw new InvalidDataException($"The token is for an operation that this release does not know ({(ulong)other})."),
+            null => OfService(request),
+        };
+    }
+
+    private static string OfService(ApprovalRequest request) =>
+        request.Service switch
+        {
+            QuorumService.User => "ANY one change of users: create or delete one, set a password, or change a second factor",
+            QuorumService.Quorum => "ANY one change of how many admins must approve",
+            QuorumService.Cluster =>
+                "ANY one change of the cluster: its settings, its clients' certificates (mTLS), who uses or gets KMS keys, or a copy of users and keys to a clone",
+            QuorumService.KeyUsage => $"one use of the key 0x{request.Key:x16}",
+            QuorumService.KeyManagement => $"one change of the key 0x{request.Key:x16}: wrap it or with it, share it, or set an attribute",
+            _ => throw new InvalidDataException($"The token is for a service that this release does not know ({(ulong)request.Service})."),
+        };
+}

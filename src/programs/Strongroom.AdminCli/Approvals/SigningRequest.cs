@@ -1,0 +1,140 @@
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Client;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Users;
+using Strongroom.Files;
+
+namespace Strongroom.AdminCli.Approvals;
+
+/// <summary>A request for a signature, read from a token file. The file formats are those of CloudHSM's command line.</summary>
+/// <param name="path">The token file.</param>
+/// <param name="value">The 32 bytes that are signed.</param>
+/// <param name="request">The operation that the signature approves. Null if the signature is for a login or for the registration of a key.</param>
+/// <param name="isRegistration">Whether the signature is for the registration of a key. Used only if <paramref name="request"/> is null.</param>
+internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest? request, bool isRegistration)
+{
+    private const int ChallengeSize = 32;
+
+    /// <summary>Reads a token file, and checks that the bytes to sign belong to the operation that is shown.</summary>
+    /// <exception cref="InvalidDataException">The file is not a valid token file.</exception>
+    public static SigningRequest Read(string path)
+    {
+        var file = FileLock.WhenUnlocked(() => QuorumTokenFile.Read(path));
+        if (file["tokens"] is not null)
+        {
+            return ReadOwn(path, QuorumTokenFile.Only(file, path));
+        }
+
+        var data = QuorumTokenFile.Bytes(file, "approval_data", path);
+        return SHA256.HashData(data).AsSpan().SequenceEqual(QuorumTokenFile.Bytes(file, "token", path))
+            ? new SigningRequest(path, SHA256.HashData(data), ApprovalRequest.Read(data), isRegistration: false)
+            : throw new InvalidDataException(
+                $"{path} was changed: its \"token\" does not belong to its \"approval_data\". A signature could approve another operation than the one shown."
+            );
+    }
+
+    /// <summary>Shows what the signature is for.</summary>
+    /// <param name="user">The user who signs.</param>
+    public void Show(string user)
+    {
+        if (request is null)
+        {
+            Screen.Line(
+                isRegistration
+                    ? $"This registers a key with which {user} will sign approvals and logins."
+                    : $"This is a login of {user} with a second factor, or the registration of one."
+            );
+            if (!isRegistration)
+            {
+                Screen.Warning(
+                    $"The file does not say who logs in. Sign only if you have just asked for this file yourself. If not, somebody else could log in as {user}, or use your signature as an approval."
+                );
+            }
+
+            return;
+        }
+
+        Screen.Line($"{user} approves one operation:");
+        Screen.Line($"  operation     {ApprovalText.Of(request)}");
+        Screen.Line($"  requested by  {RoleName.Of(request.Role)} {Printable.Text(request.User)}");
+        Screen.Line($"  cluster       {Printable.Text(request.Cluster)}, on {Printable.Text(request.Hsm)}");
+    }
+
+    /// <summary>Adds the user's signature to the file, and replaces an earlier signature of this user. Several people may sign at the same time.</summary>
+    public void Sign(string user, ApprovalKey key)
+    {
+        var signature = Convert.ToBase64String(key.Sign(value));
+        while (!FileLock.WhenUnlocked(() => TryChange(file => AddTo(file, user, signature))))
+        {
+            Thread.Sleep(20); // another user has just signed
+        }
+    }
+
+    private static SigningRequest ReadOwn(string path, JsonNode token)
+    {
+        var unsigned = QuorumTokenFile.Bytes(token, "unsigned", path);
+        if (unsigned.Length != ApprovalKey.ValueSize)
+        {
+            throw new InvalidDataException($"{path}: \"unsigned\" has {unsigned.Length} bytes, not {ApprovalKey.ValueSize}.");
+        }
+
+        if (token["approval_data"] is null)
+        {
+            return new SigningRequest(path, unsigned, request: null, isRegistration: false);
+        }
+
+        // The approval data of an operation are longer than a challenge, so this signature can't approve an operation.
+        var challenge = QuorumTokenFile.Bytes(token, "approval_data", path);
+        return challenge.Length == ChallengeSize && SHA256.HashData(challenge).AsSpan().SequenceEqual(unsigned)
+            ? new SigningRequest(path, unsigned, request: null, isRegistration: true)
+            : throw new InvalidDataException($"{path} was changed: its \"unsigned\" does not belong to its \"approval_data\".");
+    }
+
+    private void AddTo(JsonObject file, string user, string signature)
+    {
+        if (request is null)
+        {
+            QuorumTokenFile.Only(file, path)["signed"] = signature;
+            return;
+        }
+
+        // Crypto users approve what is done with a key. Admins approve everything else.
+        var role = RoleName.Of(request.Key == 0 ? Wire.Role.Admin : Wire.Role.CryptoUser);
+        var others = (file["signatures"] as JsonArray ?? []).Where(one =>
+            !string.Equals((string?)one?["username"], user, StringComparison.OrdinalIgnoreCase) || (string?)one?["role"] != role
+        );
+        file["signatures"] = new JsonArray([
+            .. others.Select(one => one?.DeepClone()),
+            new JsonObject
+            {
+                ["username"] = user,
+                ["role"] = role,
+                ["signature"] = signature,
+            },
+        ]);
+    }
+
+    // Returns false if another process has changed the file since it was read. The file is changed in place and not replaced, because it may
+    // belong to another user.
+    private bool TryChange(Action<JsonObject> change)
+    {
+        var before = File.ReadAllBytes(path);
+        var file = QuorumTokenFile.Read(path);
+        change(file);
+        using var stream = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.None);
+        var now = new byte[stream.Length];
+        stream.ReadExactly(now);
+        if (!now.AsSpan().SequenceEqual(before))
+        {
+            return false;
+        }
+
+        var text = QuorumTokenFile.Format(file);
+        stream.Position = 0;
+        stream.Write(text);
+        stream.SetLength(text.Length);
+        return true;
+    }
+}

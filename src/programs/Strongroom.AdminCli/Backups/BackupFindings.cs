@@ -1,0 +1,70 @@
+using System.Globalization;
+using Strongroom.AdminCli.Status;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Status;
+
+namespace Strongroom.AdminCli.Backups;
+
+/// <summary>Adds the next step to each result of <see cref="BackupCheck"/>.</summary>
+internal static class BackupFindings
+{
+    public static IEnumerable<DoctorFinding> Of(string directory, IEnumerable<BackupStatus> backups) =>
+        backups.SelectMany(status =>
+            status is { Problems: [], Last: { } last }
+                ?
+                [
+                    new DoctorFinding(
+                        string.Create(
+                            CultureInfo.InvariantCulture,
+                            $"{status.Cluster} was backed up on {last.UtcDateTime:yyyy-MM-dd}, {(status.Store is null ? "on this machine only" : $"to {status.Store}")}"
+                        )
+                    ),
+                ]
+                : status.Problems.Select(problem => new DoctorFinding(problem.Text, Remedy(new Layout(directory), status, problem.Kind), problem.IsFault))
+        );
+
+    /// <summary>Prints a warning for each problem.</summary>
+    public static void Warn(string directory, IEnumerable<BackupStatus> backups)
+    {
+        foreach (var finding in Of(directory, backups).Where(finding => finding.Remedy is not null))
+        {
+            Screen.Warning($"{finding.Text.TrimEnd('.')}.\n{finding.Remedy}");
+        }
+    }
+
+    /// <summary>Prints a warning for each fault of a cluster's backups, including a KMS that was not restored.</summary>
+    public static void WarnOfFaults(Layout layout, DeployedCluster cluster) =>
+        Warn(layout.Root, BackupCheck.Run(layout, TimeProvider.System.GetUtcNow()).Where(status => status.IsFailing && status.Cluster == cluster.Cluster));
+
+    /// <summary>Says how to use a restored KMS that found another endpoint or KMS in its place.</summary>
+    public static string ToUseKms(Layout layout)
+    {
+        var use = Directory.Exists(new KmsFiles(layout).Folder)
+            ? "A deployment can have only one KMS. To use the backup's, run `strongroom restore` with another --dir."
+            : $"To use it, let the backup's endpoint replace this one. Users and access keys of this endpoint then stop working:\n{OwnCommand.In(layout, "restore", "--replace-endpoint")}";
+        return $"{use}\nTo do without it: rm -r {ShellEnvironment.Quote(new KmsInBackups(layout).Arrival)}";
+    }
+
+    /// <summary>Says what to do if backups do not reach a store.</summary>
+    /// <param name="retry">The command that tries again.</param>
+    public static string ToReachStore(string retry) =>
+        $"Repair the store, or choose another with `strongroom region store`. `strongroom doctor` checks whether a service may use it. Then run:\n{retry}";
+
+    private static string Remedy(Layout layout, BackupStatus status, BackupProblemKind kind)
+    {
+        var backup = OwnCommand.In(layout, "backup", "--cluster", status.Cluster, "--region", status.Region);
+        return kind switch
+        {
+            BackupProblemKind.Unreadable => "Put back a good copy of the file.",
+            BackupProblemKind.NotStored => ToReachStore(backup),
+            BackupProblemKind.Missing => $"Check that the store is mounted, and that nothing else deletes its files. To make a new backup:\n{backup}",
+            BackupProblemKind.KmsElsewhere =>
+                "If another machine has the KMS, give both machines the same store (`strongroom region store`), or add a server here (`strongroom kms create`). If the KMS is no longer needed, withdraw its server (`strongroom kms withdraw`), and make a backup (`strongroom backup --region`).",
+            BackupProblemKind.KmsNotRestored => ToUseKms(layout),
+            _ => $"This command makes a complete backup, or says what is wrong:\n{backup}",
+        };
+    }
+}

@@ -1,0 +1,122 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Files;
+
+namespace Strongroom.AdminCli.Ceremony;
+
+/// <summary><c>strongroom ceremony</c> creates the two roots and certifies HSMs. For AWS CloudHSM, the factory does this.</summary>
+internal static class CeremonyCommand
+{
+    private static readonly Option<string> Out = new("--out")
+    {
+        Description = "folder for the two roots",
+        HelpName = "FOLDER",
+        Required = true,
+    };
+    private static readonly Option<string> Organisation = new("--organisation")
+    {
+        Description = "O= of the roots' names",
+        HelpName = "NAME",
+        DefaultValueFactory = _ => "Strongroom",
+    };
+    private static readonly Option<bool> NoPassphrase = new("--no-passphrase") { Description = "leave the roots' keys unencrypted (development)" };
+    private static readonly Option<string?> PassphraseFile = new("--passphrase-file")
+    {
+        Description = "file whose first line is the roots' passphrase (default: ask, or read standard input)",
+        HelpName = "FILE",
+    };
+    private static readonly Option<string> Folder = new("--ceremony")
+    {
+        Description = "folder of the two roots",
+        HelpName = "FOLDER",
+        Required = true,
+    };
+    private static readonly Option<string?> Hsm = new("--hsm") { Description = "state directory of the running HSM to certify", HelpName = "STATE" };
+    private static readonly Option<string?> Request = new("--request")
+    {
+        Description = "instead of --hsm: a file with the HSM's identity request (PEM)",
+        HelpName = "FILE",
+    };
+    private static readonly Option<string?> IdentityOut = new("--out")
+    {
+        Description = "with --request: folder for owner.crt and manufacturer.crt",
+        HelpName = "FOLDER",
+    };
+
+    public static Command Create() =>
+        ExampleHelp.Add(
+            new Command("ceremony", "Make the two roots of the HSMs' identities, certify HSMs under them, and create key shares.")
+            {
+                MakeRoots,
+                Certify,
+                SharesCommand.Create(),
+            },
+            "strongroom ceremony create --out /media/vault/roots"
+        );
+
+    private static Command MakeRoots =>
+        CommandLineOptions.Command(
+            "create",
+            "Create the owner's and the manufacturer's root CA. Keep their keys on an offline medium.",
+            "strongroom ceremony create --out /media/vault/roots --organisation 'Example Ltd'",
+            MakeRootsAsync,
+            Out,
+            Organisation,
+            NoPassphrase,
+            PassphraseFile
+        );
+
+    private static Command Certify =>
+        CommandLineOptions.Command(
+            "certify",
+            "Certify an HSM's identity key under both roots.",
+            "strongroom ceremony certify --ceremony /media/vault/roots --hsm .strongroom/hsms/hsm-abcdefghijk",
+            CertifyAsync,
+            Folder,
+            Hsm,
+            Request,
+            IdentityOut,
+            PassphraseFile
+        );
+
+    private static Task<int> MakeRootsAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var folder = Path.GetFullPath(parsed.GetValue(Out)!);
+        var passphrase = parsed.GetValue(NoPassphrase)
+            ? []
+            : SecretInput.Read(parsed.GetValue(PassphraseFile), "Passphrase for the roots' keys", confirm: true);
+        new CeremonyRoots(folder).Create(parsed.GetValue(Organisation)!, passphrase, TimeProvider.System.GetUtcNow());
+        CryptographicOperations.ZeroMemory(passphrase);
+        Screen.Done($"made the owner's and the manufacturer's root in {folder}");
+        Screen.Line("Next, create a cluster whose HSM is certified under them:");
+        Screen.Command(OwnCommand.Of("cluster create", "--root-of-trust", "passphrase", "--ceremony", folder));
+        return Task.FromResult(0);
+    }
+
+    private static async Task<int> CertifyAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var folder = Path.GetFullPath(parsed.GetValue(Folder)!);
+        var roots = new CeremonyRoots(folder);
+        var passphrase = roots.AreEncrypted ? roots.Choose(SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), "Passphrase of the roots' keys")) : [];
+        switch (parsed.GetValue(Hsm), parsed.GetValue(Request), parsed.GetValue(IdentityOut))
+        {
+            case ({ } state, null, null):
+                var fresh = await HsmCertification.RunAsync(Path.Combine(Path.GetFullPath(state), "control.sock"), roots, passphrase, cancel);
+                Screen.Done(fresh ? "the HSM has its two hardware certificates" : "the HSM already had its hardware certificates");
+                return 0;
+            case (null, { } request, { } target):
+                var issued = roots.Certify(await SavedText.ReadPemFileAsync(request, cancel), passphrase, TimeProvider.System.GetUtcNow());
+                Directory.CreateDirectory(target);
+                PrivateFile.Write(Path.Combine(target, "owner.crt"), issued.Owner, PrivateFile.Everyone);
+                PrivateFile.Write(Path.Combine(target, "manufacturer.crt"), issued.Manufacturer, PrivateFile.Everyone);
+                Screen.Done($"wrote owner.crt and manufacturer.crt to {target}");
+                return 0;
+            default:
+                throw new RefusalException("ceremony certify takes either --hsm STATE, or --request FILE with --out FOLDER.");
+        }
+    }
+}

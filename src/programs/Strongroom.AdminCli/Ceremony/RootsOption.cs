@@ -1,0 +1,84 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.AdminCli.Ceremony;
+
+/// <summary>The options for commands that create an HSM: the folder of the roots that certify the HSM, and the passphrase of the roots' keys.</summary>
+internal static class RootsOption
+{
+    private static readonly Option<string?> Folder = new("--ceremony")
+    {
+        Description = "folder of the two roots (default: DIR/ceremony, or the folder used when the cluster's HSMs were created)",
+        HelpName = "FOLDER",
+    };
+    private static readonly Option<string?> PassphraseFile = new("--ceremony-passphrase-file")
+    {
+        Description = "file whose first line is the roots' passphrase (default: ask, or read standard input)",
+        HelpName = "FILE",
+    };
+
+    public static Option[] All => [Folder, PassphraseFile];
+
+    /// <summary>Returns the absolute path of the folder with the roots. Refuses a folder without roots.</summary>
+    /// <param name="parsed">The command line.</param>
+    /// <param name="cluster">The id of the cluster whose roots are needed. Null for a new cluster.</param>
+    public static string Find(ParseResult parsed, string? cluster = null)
+    {
+        var layout = parsed.Layout();
+        var remembered = parsed.GetValue(Folder) is null ? Remembered(layout, cluster) : null;
+        var folder = Path.GetFullPath(parsed.GetValue(Folder) ?? remembered ?? layout.Ceremony);
+        return new CeremonyRoots(folder).Exist ? folder
+            : remembered is not null
+                ? throw new RefusalException(
+                    $"The deployment's HSMs are certified under roots that were in {folder}, and are not there now.",
+                    "Mount the medium that they are on, or name their folder with --ceremony."
+                )
+            : throw new RefusalException(
+                $"There are no roots in {folder} to certify the HSM with. Name their folder with --ceremony, or make them:",
+                OwnCommand.Of("ceremony create", "--out", folder)
+            );
+    }
+
+    /// <summary>
+    /// Returns the folder of the roots that certified the deployment's HSMs. The roots may no longer be there. Returns null if only DIR/ceremony has roots now.
+    /// The cluster's own roots have priority, because DIR/ceremony may have been created later for another cluster.
+    /// </summary>
+    internal static string? Remembered(Layout layout, string? cluster)
+    {
+        var hsms = DeploymentFile.Read(layout).Hsms;
+        var own = hsms.Where(hsm => hsm.Cluster == cluster).Select(hsm => hsm.Ceremony).FirstOrDefault(known => known is not null);
+        return own is not null && new CeremonyRoots(own).Exist ? own
+            : new CeremonyRoots(layout.Ceremony).Exist ? null
+            : own ?? hsms.Select(hsm => hsm.Ceremony).FirstOrDefault(known => known is not null);
+    }
+
+    /// <summary>
+    /// Returns the passphrase of the roots' keys, or an empty array if they are not encrypted. Checks the passphrase before anything is created.
+    /// </summary>
+    public static byte[] ReadPassphrase(ParseResult parsed, string folder)
+    {
+        var roots = new CeremonyRoots(folder);
+        var passphrase = roots.AreEncrypted ? roots.Choose(SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), "Passphrase of the roots' keys")) : [];
+        try
+        {
+            roots.Check(passphrase);
+            return passphrase;
+        }
+        catch
+        {
+            CryptographicOperations.ZeroMemory(passphrase);
+            throw;
+        }
+    }
+
+    /// <summary>Returns the same options for the command that continues this one.</summary>
+    public static IEnumerable<string> Again(ParseResult parsed) =>
+        [
+            .. parsed.GetValue(Folder) is { } folder ? ["--ceremony", Path.GetFullPath(folder)] : Array.Empty<string>(),
+            .. parsed.GetValue(PassphraseFile) is { } file ? ["--ceremony-passphrase-file", Path.GetFullPath(file)] : Array.Empty<string>(),
+        ];
+}

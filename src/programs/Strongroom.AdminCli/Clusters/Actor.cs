@@ -1,0 +1,46 @@
+using System.CommandLine;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Users;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Clusters;
+
+/// <summary>The cluster user with which a command logs in.</summary>
+internal static class Actor
+{
+    private static readonly Option<string> Name = new("--as")
+    {
+        Description = "who does it",
+        HelpName = "USER",
+        DefaultValueFactory = _ => "admin",
+    };
+    private static readonly Option<string?> PasswordFile = new("--as-password-file")
+    {
+        Description = "file whose first line is the password of the acting user",
+        HelpName = "FILE",
+    };
+
+    /// <summary>The options for this user, and for the cluster to log in to.</summary>
+    public static Option[] Options { get; } = [CommandLineOptions.Directory, ClusterCommand.Cluster, Name, PasswordFile, SecondFactorLogin.Token];
+
+    /// <summary>Logs in as an admin to the cluster that the command line names.</summary>
+    public static Task<HsmClient> LoginAdminAsync(ParseResult parsed, CancellationToken cancel) => LoginAsync(parsed, Role.Admin, cancel);
+
+    /// <summary>Logs in to the cluster that the command line names.</summary>
+    public static Task<HsmClient> LoginAsync(ParseResult parsed, Role role, CancellationToken cancel)
+    {
+        var clusters = new ClusterControl(parsed.Layout());
+        var name = parsed.GetValue(Name)!;
+        return UserLogin.LoginAsync(
+            clusters,
+            clusters.Find(parsed.GetValue(ClusterCommand.Cluster)),
+            role,
+            name,
+            SecretInput.ReadExisting(parsed.GetValue(PasswordFile), $"Password of {name}"),
+            challenge => SecondFactorLogin.SignAsync(parsed, name, challenge, cancel),
+            cancel
+        );
+    }
+}

@@ -1,0 +1,30 @@
+using System.CommandLine;
+using System.Net;
+
+namespace Strongroom.AdminCli.Clusters;
+
+/// <summary>The option for the IP address at which an HSM serves.</summary>
+internal static class AddressOption
+{
+    public static Option<IPAddress?> Address { get; } =
+        Of("IP address of this machine for the new HSM (default: a loopback address, which only this machine reaches)");
+
+    /// <summary>Returns the same option with another description.</summary>
+    public static Option<IPAddress?> Of(string description, bool isRequired = false) =>
+        new("--address", "--listen")
+        {
+            Description = description,
+            Required = isRequired,
+            HelpName = "IP",
+            CustomParser = argument =>
+            {
+                if (IPAddress.TryParse(argument.Tokens[0].Value, out var address))
+                {
+                    return address;
+                }
+
+                argument.AddError($"{argument.Tokens[0].Value} is not an IP address.");
+                return null;
+            },
+        };
+}

@@ -1,0 +1,118 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using System.Text.Json;
+using Strongroom.AdminCli.Ceremony;
+using Strongroom.AdminCli.Stores;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.AdminCli.Clusters;
+
+/// <summary><c>strongroom cluster create</c> creates a cluster and its first HSM, and shows the one-time activation code.</summary>
+internal static class CreateClusterCommand
+{
+    private static readonly Option<string> Mode = OneOf("--mode", "the cluster's mode, which can't be changed later", "NON_FIPS", "FIPS");
+    private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.Kind("file, which is only for development");
+    private static readonly Option<string> Zone = new("--zone")
+    {
+        Description = "availability zone of the HSM",
+        HelpName = "ZONE",
+        DefaultValueFactory = _ => "a",
+    };
+
+    public static Command Create() =>
+        CommandLineOptions.Command(
+            "create",
+            "Create a cluster and its first HSM, certify the HSM, and show the one-time activation code. With --cluster, continue an interrupted creation.",
+            "strongroom cluster create --root-of-trust passphrase --ceremony /media/vault/roots",
+            RunAsync,
+            [
+                CommandLineOptions.Directory,
+                ClusterCommand.Cluster,
+                Mode,
+                RootOfTrust,
+                .. NewHsmOptions.All,
+                Zone,
+                AddressOption.Address,
+                .. RootsOption.All,
+                .. StoreOption.All,
+                CommandLineOptions.Json,
+            ]
+        );
+
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        var clusters = new ClusterControl(layout);
+        var steps = HsmBirth.Steps(layout);
+        var ceremony = RootsOption.Find(parsed);
+        using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, cancel);
+        var cluster = parsed.GetValue(ClusterCommand.Cluster) is { } id ? clusters.Find(id) : ClusterControl.New(parsed.GetValue(Mode)!);
+        var etcd = StoreOption.Find(parsed);
+        var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
+        var hsm = await steps.HsmAsync(
+            cluster,
+            new NewHsm(
+                parsed.GetValue(RootOfTrust) ?? RootsOfTrust.InFile,
+                parsed.GetValue(Zone)!,
+                ceremony,
+                parsed.GetValue(AddressOption.Address),
+                etcd?.StoreOf(ClusterId.Parse(cluster.Cluster))
+            )
+            {
+                Options = NewHsmOptions.Given(parsed),
+            },
+            cancel
+        );
+        var again = OwnCommand.In(layout, "cluster create", ["--cluster", cluster.Cluster, .. RootsOption.Again(parsed)]);
+        if (await HsmBirth.StartAsync(steps, layout, hsm, again, cancel) is not "blank")
+        {
+            throw new RefusalException(
+                $"{cluster.Cluster} already exists. Its activation code was shown once, and nobody can get it again.",
+                $"If you have no code, nobody has used the cluster. Delete it, and create another one:\n{OwnCommand.In(layout, "cluster delete", "--cluster", cluster.Cluster)}"
+            );
+        }
+
+        await steps.CertifyAsync(hsm, ceremony, passphrase, cancel);
+        CryptographicOperations.ZeroMemory(passphrase);
+        var birth = await BearAsync(clusters, cluster, again, cancel);
+        if (parsed.GetValue(CommandLineOptions.Json))
+        {
+            Screen.Line(JsonSerializer.Serialize(birth, PrintedJson.Default.ClusterBirth));
+            return 0;
+        }
+
+        Screen.Done($"{birth.Cluster} is created in {birth.Hsm}");
+        Screen.Line($"Activation code, shown this once: {birth.ActivationCode}");
+        Screen.Line("Next, have your CA sign the cluster's request:");
+        Screen.Command(OwnCommand.In(layout, "cluster csr", "--cluster", birth.Cluster, "--out", "cluster.csr"));
+        return 0;
+    }
+
+    private static async Task<ClusterBirth> BearAsync(ClusterControl clusters, DeployedCluster cluster, string again, CancellationToken cancel)
+    {
+        try
+        {
+            return await clusters.BearAsync(cluster, cancel);
+        }
+        catch (HsmRefusedException refused)
+        {
+            throw new RefusalException($"The HSM was created, but not {cluster.Cluster}: {refused.Message}", again);
+        }
+    }
+
+    private static Option<string> OneOf(string name, string description, string usual, string other)
+    {
+        var option = new Option<string>(name)
+        {
+            Description = description,
+            HelpName = $"{usual}|{other}",
+            DefaultValueFactory = _ => usual,
+        };
+        return option.AcceptOnlyFromAmong(usual, other);
+    }
+}

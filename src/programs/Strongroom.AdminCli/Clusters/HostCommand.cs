@@ -1,0 +1,210 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using Strongroom.AdminCli.Ceremony;
+using Strongroom.AdminCli.Stores;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Joining;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Files;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Clusters;
+
+/// <summary>
+/// <c>strongroom host</c> adds an HSM on another machine to a cluster whose records are in etcd. Each command prints the
+/// next command, which runs on the other machine.
+/// </summary>
+internal static class HostCommand
+{
+    private static readonly Option<string> Cluster = new("--cluster")
+    {
+        Description = "the cluster that the new HSM will join",
+        HelpName = "CLUSTER",
+        Required = true,
+    };
+    private static readonly Option<string?> Hsm = new("--hsm") { Description = "id of the new HSM (default: a random id)", HelpName = "HSM" };
+    private static readonly Option<string> Application = FileOf("--application", "what `host enroll` wrote on the new machine");
+    private static readonly Option<string> Admission = FileOf("--admission", "what `host admit` wrote on a machine of the cluster");
+    private static readonly Option<string> Sha256 = new("--sha256")
+    {
+        Description = "SHA-256 of that file, as shown on the machine that wrote it",
+        HelpName = "HEX",
+        Required = true,
+    };
+    private static readonly Option<string?> Out = new("--out") { Description = "file to write (default: named after the HSM)", HelpName = "FILE" };
+
+    public static Command Create()
+    {
+        var command = new Command("host", "Add an HSM on another machine to a cluster, in three steps or through the CloudHSM API.")
+        {
+            CommandLineOptions.Command(
+                "enroll",
+                "On the new machine: create an HSM for a cluster that is stored in etcd, and write its request to join.",
+                "strongroom host enroll --cluster cluster-abcdefghijk --zone b --address 10.0.0.12",
+                EnrollAsync,
+                [
+                    CommandLineOptions.Directory,
+                    Cluster,
+                    Hsm,
+                    HsmMembersCommand.Zone,
+                    HsmMembersCommand.RootOfTrust,
+                    .. NewHsmOptions.All,
+                    AddressOption.Address,
+                    .. StoreOption.Etcd,
+                    Out,
+                ]
+            ),
+            CommandLineOptions.Command(
+                "admit",
+                "On a machine of the cluster: certify and admit the new HSM. Needs an admin, unless the cluster's setting auto-join is on.",
+                "strongroom host admit --application hsm-abcdefghijk.application --sha256 HEX --as admin",
+                AdmitAsync,
+                [CommandLineOptions.Directory, Application, Sha256, .. RootsOption.All, .. AdminWordsInput.Options, Out]
+            ),
+            CommandLineOptions.Command(
+                "join",
+                "On the new machine: give the HSM its admission. The HSM then starts serving.",
+                "strongroom host join --admission hsm-abcdefghijk.admission --sha256 HEX",
+                JoinAsync,
+                CommandLineOptions.Directory,
+                Admission,
+                Sha256
+            ),
+            CommandLineOptions.Command(
+                "leave",
+                "On the machine of an HSM that leaves its cluster: destroy the HSM's keys, and write a receipt for `hsm remove` on another machine of the cluster.",
+                "strongroom host leave --hsm hsm-abcdefghijk --out receipt",
+                LeaveAsync,
+                CommandLineOptions.Directory,
+                Hsm,
+                Out
+            ),
+            PoolCommands.Add(),
+            PoolCommands.Remove(),
+        };
+        return ExampleHelp.Add(command, "strongroom host enroll --cluster cluster-abcdefghijk --zone b --address 10.0.0.12");
+    }
+
+    private static async Task<int> EnrollAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        var id = ClusterId.Parse(parsed.GetValue(Cluster)!);
+        var root = parsed.GetValue(HsmMembersCommand.RootOfTrust);
+        using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, cancel);
+        var cluster = new ClusterControl(layout).Adopt(id.Value, DeployedCluster.UnknownMode);
+        var hsm = await new HsmJoining(layout, cluster, layout.Ceremony, default).FindBegunAsync(cancel);
+        if (hsm is null)
+        {
+            var address = parsed.GetValue(AddressOption.Address)
+                ?? throw new RefusalException(
+                    "--address is missing: the IP address of this machine at which the cluster's applications reach the HSM.",
+                    "`ip -brief address` shows those of this machine."
+                );
+            var wanted = new NewHsm(root, parsed.GetValue(HsmMembersCommand.Zone)!, layout.Ceremony, address, StoreOption.FindEtcd(parsed).StoreOf(id))
+            {
+                Id = parsed.GetValue(Hsm) is { } chosen ? HsmId.Parse(chosen) : null,
+                Options = NewHsmOptions.Given(parsed),
+            };
+            hsm = await new HsmCreation(layout, Supervision.HsmCommand.CreateAsync).RunAsync(cluster, wanted, cancel);
+        }
+
+        if (root is not null && root != hsm.RootOfTrust)
+        {
+            throw new RefusalException(
+                $"{hsm.Hsm} already exists, and its root of trust is {hsm.RootOfTrust}. To create another one, first delete it:",
+                OwnCommand.In(layout, "cluster delete", "--cluster", id.Value)
+            );
+        }
+
+        string[] target = parsed.GetValue(Out) is { } given ? ["--out", Path.GetFullPath(given)] : [];
+        await HsmBirth.StartAsync(
+            HsmBirth.Steps(layout),
+            layout,
+            hsm,
+            OwnCommand.In(layout, "host enroll", ["--cluster", id.Value, .. root is null ? [] : new[] { "--root-of-trust", root }, .. target]),
+            cancel
+        );
+        var file = parsed.GetValue(Out) ?? $"{hsm.Hsm}.application";
+        var sha256 = await new RemoteJoining(layout).ApplyAsync(hsm, root is not null, Path.GetFullPath(file), cancel);
+        Screen.Done($"{hsm.Hsm} runs and applies to {id}: {file}");
+        Screen.Line("Next, copy that file to a machine of the cluster, and there:");
+        Screen.Command(OwnCommand.Elsewhere(layout.Root, "host admit", "--application", Path.GetFileName(file), "--sha256", sha256, "--as", "admin"));
+        return 0;
+    }
+
+    private static async Task<int> AdmitAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        var application = RemoteJoining.Read(Path.GetFullPath(parsed.GetValue(Application)!), parsed.GetValue(Sha256)!);
+        var ceremony = RootsOption.Find(parsed, new ClusterControl(layout).Find(application.Cluster).Cluster);
+        var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
+        var words = new List<WireAdminWord>();
+        try
+        {
+            if (AdminWordsInput.AreGiven(parsed))
+            {
+                AdminWordsInput.Read(parsed, words, $"to admit {application.Hsm}");
+            }
+
+            var file = parsed.GetValue(Out) ?? $"{HsmId.Parse(application.Hsm)}.admission";
+            var sha256 = await new RemoteJoining(layout).AdmitAsync(application, ceremony, passphrase, [.. words], Path.GetFullPath(file), cancel);
+            Screen.Done($"{application.Hsm}, which will serve on {application.Address}, is admitted to {application.Cluster}: {file}");
+            Screen.Line("Next, copy that file to the HSM's machine, and there:");
+            string[] given = ["--admission", Path.GetFileName(file), "--sha256", sha256];
+            Screen.Command(
+                application.Directory is { } there
+                    ? string.Join(' ', ["strongroom", "host join", "--dir", ShellEnvironment.Quote(there), .. given.Select(ShellEnvironment.Quote)])
+                    : OwnCommand.Elsewhere(layout.Root, "host join", given)
+            );
+            return 0;
+        }
+        catch (HsmRefusedException refusal) when (words.Count == 0 && refusal.Rv == Ckr.FunctionRejected)
+        {
+            throw new RefusalException($"{application.Hsm} is not admitted: {refusal.Message}", "Repeat the command with --as admin.");
+        }
+        finally
+        {
+            AdminWordsInput.Wipe(words);
+            CryptographicOperations.ZeroMemory(passphrase);
+        }
+    }
+
+    private static async Task<int> JoinAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, cancel);
+        var (cluster, hsm) = await new RemoteJoining(layout).JoinAsync(Path.GetFullPath(parsed.GetValue(Admission)!), parsed.GetValue(Sha256)!, cancel);
+        Screen.Done($"{hsm.Hsm} has joined {cluster.Cluster}; it serves on {hsm.Address} in zone {hsm.Zone}");
+        await ShellHint.ShowAsync(layout, cluster, cancel);
+        return 0;
+    }
+
+    private static async Task<int> LeaveAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, cancel);
+        var hsm = DeploymentFile.Read(layout).Hsms.FirstOrDefault(known => known.Hsm == parsed.GetValue(Hsm))
+            ?? throw new RefusalException($"{layout.Root} has no HSM {parsed.GetValue(Hsm)}.", OwnCommand.In(layout, "status"));
+        var file = parsed.GetValue(Out) ?? $"{hsm.Hsm}.receipt";
+        DurableFile.WriteOutput(Path.GetFullPath(file), (await new HsmMembership(layout).LeaveAsync(hsm, cancel)).Span);
+        Screen.Done($"{hsm.Hsm} has destroyed its keys: {file}");
+        Screen.Line("Next, copy that file to another machine of the cluster, and there:");
+        Screen.Command(OwnCommand.Elsewhere(layout.Root, "hsm remove", "--hsm", hsm.Hsm, "--receipt", Path.GetFileName(file)));
+        Screen.Line("Then delete what is left here:");
+        Screen.Command(OwnCommand.In(layout, "cluster delete", "--cluster", hsm.Cluster));
+        return 0;
+    }
+
+    private static Option<string> FileOf(string name, string description) =>
+        new(name)
+        {
+            Description = description,
+            HelpName = "FILE",
+            Required = true,
+        };
+}

@@ -1,0 +1,31 @@
+using System.CommandLine;
+using System.Globalization;
+
+namespace Strongroom.AdminCli.Clusters;
+
+/// <summary>The options for a new HSM that only its own program evaluates: the details of the root of trust, and the FIPS provider.</summary>
+internal static class NewHsmOptions
+{
+    private static readonly Option<string?> Module = new("--fips-module")
+    {
+        Description = "fips.so of OpenSSL, for a cluster in FIPS mode (docs/security/fips.md); if not given, that of the cluster's other HSMs of this machine",
+        HelpName = "FILE",
+    };
+    private static readonly Option<string?> Config = new("--fips-config")
+    {
+        Description = "the file that `openssl fipsinstall` wrote for it",
+        HelpName = "FILE",
+    };
+    private static readonly Option<int?> Certificate = new("--fips-certificate") { Description = "number of its CMVP certificate", HelpName = "NUMBER" };
+
+    public static Option[] All => [.. RootOfTrustOptions.Details, Module, Config, Certificate];
+
+    /// <summary>Returns the options that were given, as arguments of strongroom-hsm create.</summary>
+    public static string[] Given(ParseResult parsed) =>
+        [
+            .. RootOfTrustOptions.Given(parsed),
+            .. RootOfTrustOptions.Pair(Module, parsed.GetValue(Module)),
+            .. RootOfTrustOptions.Pair(Config, parsed.GetValue(Config)),
+            .. RootOfTrustOptions.Pair(Certificate, parsed.GetValue(Certificate)?.ToString(CultureInfo.InvariantCulture)),
+        ];
+}

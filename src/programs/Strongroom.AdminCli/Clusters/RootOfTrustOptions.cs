@@ -1,0 +1,51 @@
+using System.CommandLine;
+using Strongroom.Deployment.Hsms;
+
+namespace Strongroom.AdminCli.Clusters;
+
+/// <summary>The options that describe a root of trust. The HSM's own program checks them.</summary>
+internal static class RootOfTrustOptions
+{
+    private static readonly Option<string?> ShareSet = new("--share-set")
+    {
+        Description = "for shares and tpm2: the folder that `ceremony shares` wrote, or its share-set.json; if not given, the set that is in use",
+        HelpName = "FOLDER",
+    };
+    private static readonly Option<string?> Tpm = new("--tpm")
+    {
+        Description = "for tpm2: the TPM; device:/dev/tpmrm0 unless another one is in use",
+        HelpName = "TPM",
+    };
+    private static readonly Option<string?> Pcrs = new("--pcrs")
+    {
+        Description = "for tpm2: the PCRs that must not change, such as 0,7, or none; 7 unless others are in use",
+        HelpName = "LIST",
+    };
+
+    /// <summary>The options that accompany --root-of-trust.</summary>
+    public static Option[] Details => [ShareSet, Tpm, Pcrs];
+
+    /// <summary>Creates the option --root-of-trust.</summary>
+    /// <param name="ifNotGiven">Describes the default.</param>
+    /// <param name="names">The accepted names. None: all.</param>
+    public static Option<string?> Kind(string ifNotGiven, params string[] names)
+    {
+        string[] accepted = names.Length > 0 ? names : [.. RootsOfTrust.All];
+        return new Option<string?>("--root-of-trust")
+        {
+            Description = $"what unseals the HSM when it starts (docs/operate/roots-of-trust.md); if not given, {ifNotGiven}",
+            HelpName = string.Join('|', accepted),
+        }.AcceptOnlyFromAmong(accepted);
+    }
+
+    /// <summary>Returns the details that were given, as arguments of strongroom-hsm.</summary>
+    public static string[] Given(ParseResult parsed) =>
+        [
+            .. Pair(ShareSet, parsed.GetValue(ShareSet) is { Length: > 0 } set ? Path.GetFullPath(set) : null),
+            .. Pair(Tpm, parsed.GetValue(Tpm)),
+            .. Pair(Pcrs, parsed.GetValue(Pcrs)),
+        ];
+
+    /// <summary>Returns an option with its value, or nothing if there is no value.</summary>
+    public static string[] Pair(Option option, string? value) => value is null ? [] : [option.Name, value];
+}

@@ -1,0 +1,43 @@
+using System.CommandLine;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Client;
+using Strongroom.Deployment;
+
+namespace Strongroom.AdminCli.Clusters;
+
+/// <summary>
+/// Logs in users who have a second factor. The command writes the HSM's challenge into a token file, and waits until the user has signed the file.
+/// <c>cloudhsm-cli login mfa-token-sign</c> works in the same way.
+/// </summary>
+internal static class SecondFactorLogin
+{
+    private const string UsualFile = "login.token";
+
+    public static Option<string?> Token { get; } =
+        new("--token")
+        {
+            Description = "if the acting user has a second factor: the token file to write. The command continues when it is signed",
+            HelpName = "FILE",
+        };
+
+    /// <summary>Asks the user to sign a challenge.</summary>
+    /// <param name="parsed">The command line.</param>
+    /// <param name="user">The user who signs.</param>
+    /// <param name="challenge">The bytes to sign.</param>
+    public static async Task<ReadOnlyMemory<byte>> SignAsync(ParseResult parsed, string user, ReadOnlyMemory<byte> challenge, CancellationToken cancel)
+    {
+        if (parsed.GetValue(Token) is not { } file)
+        {
+            throw new RefusalException($"{user} has a second factor. To get a file to sign, run:", CalledCommand.Again(parsed, Token.Name, UsualFile));
+        }
+
+        await QuorumTokenFile.WriteAsync(file, QuorumTokenFile.Unsigned(challenge), cancel);
+        ReadOnlyMemory<byte> signature = default;
+        await SignedFile.AwaitAsync($"{user} must sign for the second factor", file, user, "the file was signed", () =>
+        {
+            signature = QuorumTokenFile.Bytes(QuorumTokenFile.Only(QuorumTokenFile.Read(file), file), "signed", file);
+            return signature.IsEmpty ? throw new InvalidDataException($"{file} is not signed yet: its member \"signed\" is empty.") : Task.CompletedTask;
+        });
+        return signature;
+    }
+}

@@ -1,0 +1,40 @@
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.AdminCli.Clusters;
+
+/// <summary>A file that people sign while a command waits. The command stays logged in to a cluster.</summary>
+internal static class SignedFile
+{
+    /// <summary>Asks for signatures until they are valid.</summary>
+    /// <param name="request">Begins the prompt, and says who must sign.</param>
+    /// <param name="file">The file to sign.</param>
+    /// <param name="signer">The name of the user who signs, or a placeholder if several users sign.</param>
+    /// <param name="missing">Completes the error message "the input ended before …".</param>
+    /// <param name="take">Uses the signatures. Throws an exception if they are missing or not valid.</param>
+    public static async Task AwaitAsync(string request, string file, string signer, string missing, Func<Task> take)
+    {
+        Screen.Note($"{request}, in another terminal or on another machine that has {file}:");
+        Screen.Note($"  $ {OwnCommand.Of("approve", file, "--as", signer, "--key", signer + ".key")}");
+        while (true)
+        {
+            Console.Error.Write($"When {file} is signed, press Enter: ");
+            if (!SecretInput.AwaitEnter())
+            {
+                throw new RefusalException($"Nothing was changed: the input ended before {missing}.");
+            }
+
+            try
+            {
+                await take();
+                return;
+            }
+            catch (Exception notYet) when (notYet is HsmRefusedException or InvalidDataException)
+            {
+                Screen.Warning((notYet as HsmRefusedException)?.Cause ?? notYet.Message);
+            }
+        }
+    }
+}

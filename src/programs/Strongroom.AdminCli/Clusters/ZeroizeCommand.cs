@@ -1,0 +1,72 @@
+using System.CommandLine;
+using Strongroom.AdminCli.Supervision;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.AdminCli.Clusters;
+
+/// <summary>
+/// <c>strongroom hsm zeroize</c> destroys an HSM's root key in an emergency. It does not wait for other commands, and does not ask the cluster:
+/// it must also work on a sealed HSM.
+/// </summary>
+internal static class ZeroizeCommand
+{
+    private static readonly Option<string> Hsm = new("--hsm")
+    {
+        Description = "HSM id",
+        HelpName = "HSM",
+        Required = true,
+    };
+    private static readonly Option<string?> Reason = new("--reason") { Description = "a few words for the logs", HelpName = "TEXT" };
+    private static readonly Option<bool> Yes = new("--yes") { Description = "do not ask" };
+
+    public static Command Create() =>
+        CommandLineOptions.Command(
+            "zeroize",
+            "Destroy an HSM's root key at once, also if the HSM is sealed, stopped or the last one of its cluster. This is for emergencies. To retire an HSM, use `hsm remove`.",
+            "strongroom hsm zeroize --hsm hsm-abcdefghijk",
+            RunAsync,
+            CommandLineOptions.Directory,
+            Hsm,
+            Reason,
+            Yes
+        );
+
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        var id = HsmId.Parse(parsed.GetValue(Hsm)!);
+        var all = DeploymentFile.Read(layout).Hsms;
+        var hsm = all.FirstOrDefault(known => known.Hsm == id.Value)
+            ?? throw new RefusalException($"{layout.Root} has no HSM {id}. Nothing was zeroized.", OwnCommand.In(layout, "status"));
+        var isLastHere = all.Count(other => other.Cluster == hsm.Cluster) == 1;
+        var loss = isLastHere ? $" Unless {hsm.Cluster} has HSMs on other machines, only a backup brings its keys back." : "";
+        if (
+            !parsed.GetValue(Yes)
+            && !Question.Confirm(
+                $"This destroys the keys of {id} for good.{loss} Zeroize it?",
+                "Nothing was zeroized: there is no terminal to confirm it on. Add --yes."
+            )
+        )
+        {
+            throw new RefusalException("Nothing was zeroized.");
+        }
+
+        string[] reason = parsed.GetValue(Reason) is { } text ? ["--reason", text] : [];
+        if (!await HsmCommand.RunAsync(["zeroize", "--state", layout.Hsm(id), "--hsm", id.Value, .. reason], takesPassphrase: false, cancel))
+        {
+            throw new RefusalException($"The zeroization of {id} is not complete; the line above says why.", "Remove the cause, and repeat the command.");
+        }
+
+        if (RootsOfTrust.FindRootKeyCopy(layout, id.Value) is { } copy)
+        {
+            Screen.Warning($"{copy} still opens the backups of the CloudHSM API. Move it to another medium, or delete it.");
+        }
+
+        Screen.Line("Backups were not touched. If the cluster has other HSMs, remove this one from it:");
+        Screen.Command(OwnCommand.In(layout, "hsm remove", "--cluster", hsm.Cluster, "--hsm", id.Value));
+        return 0;
+    }
+}

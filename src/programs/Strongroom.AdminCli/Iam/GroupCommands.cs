@@ -1,0 +1,120 @@
+using System.CommandLine;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.AdminCli.Iam;
+
+/// <summary><c>strongroom iam group</c> manages groups. The policies of a group apply to all users in the group.</summary>
+internal static class GroupCommands
+{
+    private static readonly Option<string> Group = new("--group")
+    {
+        Description = "the group's name",
+        HelpName = "GROUP",
+        Required = true,
+    };
+
+    public static Command Create() =>
+        ExampleHelp.Add(
+            new Command("group", "Manage groups, which give several users the same policies.")
+            {
+                CommandLineOptions.Command(
+                    "create",
+                    "Create a group.",
+                    "strongroom iam group create --group auditors",
+                    CreateGroup,
+                    CommandLineOptions.Directory,
+                    IamCommand.Account,
+                    Group
+                ),
+                CommandLineOptions.Command(
+                    "add",
+                    "Add a user.",
+                    "strongroom iam group add --group auditors --user app",
+                    Add,
+                    CommandLineOptions.Directory,
+                    IamCommand.Account,
+                    Group,
+                    IamCommand.User
+                ),
+                CommandLineOptions.Command(
+                    "remove",
+                    "Remove a user.",
+                    "strongroom iam group remove --group auditors --user app",
+                    Remove,
+                    CommandLineOptions.Directory,
+                    IamCommand.Account,
+                    Group,
+                    IamCommand.User
+                ),
+                CommandLineOptions.Command(
+                    "list",
+                    "List the groups of all accounts.",
+                    "strongroom iam group list",
+                    List,
+                    CommandLineOptions.Directory,
+                    CommandLineOptions.Json
+                ),
+                CommandLineOptions.Command(
+                    "delete",
+                    "Delete a group with its policies. Its users stay.",
+                    "strongroom iam group delete --group auditors",
+                    Delete,
+                    CommandLineOptions.Directory,
+                    IamCommand.Account,
+                    Group
+                ),
+            },
+            "strongroom iam group list"
+        );
+
+    private static Task<int> CreateGroup(ParseResult parsed, CancellationToken cancel) =>
+        Done(parsed, record => record.WithGroup(Account(parsed, record), parsed.GetValue(Group)!), "created the group {0}");
+
+    private static Task<int> Add(ParseResult parsed, CancellationToken cancel) =>
+        Done(parsed, record => WithMembers(parsed, record, (members, user) => members.Union([user])), "{1} is in the group {0}");
+
+    private static Task<int> Remove(ParseResult parsed, CancellationToken cancel) =>
+        Done(parsed, record => WithMembers(parsed, record, (members, user) => members.Except([user])), "{1} is not in the group {0}");
+
+    private static Task<int> Delete(ParseResult parsed, CancellationToken cancel) =>
+        Done(parsed, record => record.WithoutGroup(Find(parsed, record)), "deleted the group {0}");
+
+    private static Task<int> List(ParseResult parsed, CancellationToken cancel)
+    {
+        using var identities = IamCommand.Open(parsed);
+        Results.Print(
+            parsed,
+            ["group", "account", "users", "policies"],
+            [
+                .. identities
+                    .Read()
+                    .Record.AllGroups()
+                    .Select(group =>
+                        new Cell[] { group.Name, group.Account, Cell.List(group.Members), Cell.List(group.Policies.Select(policy => policy.Name)) }
+                    ),
+            ]
+        );
+        return Task.FromResult(0);
+    }
+
+    private static Task<int> Done(ParseResult parsed, Func<IdentityRecord, IdentityRecord> change, string done)
+    {
+        IamCommand.Change(parsed, change);
+        Screen.Done(
+            done.Replace("{0}", parsed.GetValue(Group), StringComparison.Ordinal).Replace("{1}", parsed.GetValue(IamCommand.User), StringComparison.Ordinal)
+        );
+        return Task.FromResult(0);
+    }
+
+    private static IdentityRecord WithMembers(ParseResult parsed, IdentityRecord record, Func<string[], string, IEnumerable<string>> change)
+    {
+        var group = Find(parsed, record);
+        return record.With(group, group with { Members = [.. change(group.Members, record.Find(parsed).Name)] });
+    }
+
+    private static string Account(ParseResult parsed, IdentityRecord record) => record.Account(parsed.GetValue(IamCommand.Account));
+
+    private static Group Find(ParseResult parsed, IdentityRecord record) => record.FindGroup(Account(parsed, record), parsed.GetValue(Group)!);
+}

@@ -1,0 +1,71 @@
+using System.CommandLine;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.AdminCli.Iam;
+
+/// <summary>
+/// <c>strongroom iam</c> manages who may call the deployment's AWS APIs, and what they may do. A change is effective when the command returns.
+/// </summary>
+internal static class IamCommand
+{
+    public static Option<string?> Account { get; } =
+        new("--account") { Description = "the account's number, 12 digits. Default: the first account", HelpName = "ACCOUNT" };
+
+    public static Option<string> User { get; } =
+        new Option<string>("--user")
+        {
+            Description = "the user's name",
+            HelpName = "USER",
+            Required = true,
+        }.WithOtherNames();
+
+    public static Option<string> Path { get; } =
+        new("--path")
+        {
+            Description = "the path in the ARN, such as /service-role/",
+            HelpName = "PATH",
+            DefaultValueFactory = _ => "/",
+        };
+
+    public static Command Create() =>
+        ExampleHelp.Add(
+            new Command("iam", "Manage who may call AWS's APIs here: accounts, users, access keys, roles, groups, policies.")
+            {
+                AccountCommands.Create(),
+                IamUserCommands.Create(),
+                KeyCommands.Create(),
+                RoleCommands.Create(),
+                GroupCommands.Create(),
+                PolicyCommands.Create(),
+            },
+            "strongroom iam user list"
+        );
+
+    /// <summary>Opens the deployment's accounts, users and roles. The caller must dispose the result.</summary>
+    public static IdentityStore Open(ParseResult parsed)
+    {
+        var layout = parsed.Layout();
+        var files = new EndpointFiles(layout);
+        return files.Exist
+            ? new IdentityStore(files.Folder)
+            : throw new RefusalException($"{layout.Root} has no endpoint for AWS's clients yet.", OwnCommand.In(layout, "endpoint create"));
+    }
+
+    /// <summary>Changes the accounts, users or roles. Then updates DIR/env, because the change may affect the access key that it exports.</summary>
+    public static void Change(ParseResult parsed, Func<IdentityRecord, IdentityRecord> change)
+    {
+        using (var identities = Open(parsed))
+        {
+            identities.Change(change);
+        }
+
+        EndpointEnvironment.Write(parsed.Layout());
+    }
+
+    /// <summary>Returns the user that the options name.</summary>
+    public static User Find(this IdentityRecord record, ParseResult parsed) => record.Find(record.Account(parsed.GetValue(Account)), parsed.GetValue(User)!);
+}

@@ -1,0 +1,196 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.Json;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Policies;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.AdminCli.Iam;
+
+/// <summary><c>strongroom iam role</c> manages roles, which callers can assume for a limited time with AssumeRole of STS.</summary>
+internal static class RoleCommands
+{
+    private static readonly Option<string> Trust = new("--trust")
+    {
+        Description = "the trust policy in JSON. It lists the principals that may assume the role",
+        HelpName = "FILE",
+        Required = true,
+    };
+    private static readonly Option<int> Longest = new("--longest-session")
+    {
+        Description = "the maximum duration of a session, in seconds",
+        HelpName = "SECONDS",
+        DefaultValueFactory = _ => 3600,
+    };
+    private static readonly Option<string?> NewTrust = new("--trust") { Description = "the new trust policy in JSON. Default: unchanged", HelpName = "FILE" };
+    private static readonly Option<int?> NewLongest = new("--longest-session")
+    {
+        Description = "the new maximum duration of a session, in seconds. Default: unchanged",
+        HelpName = "SECONDS",
+    };
+    private static readonly Option<string> Role = new("--role")
+    {
+        Description = "the role's name",
+        HelpName = "ROLE",
+        Required = true,
+    };
+
+    /// <summary>One role, as <c>--json</c> prints it. If a principal in its trust policy was deleted, the policy shows the principal's unique id.</summary>
+    public sealed record PrintedRole(
+        string Account,
+        string Role,
+        string Arn,
+        string RoleId,
+        DateTimeOffset Created,
+        int LongestSession,
+        string Trust,
+        string[] Policies
+    );
+
+    public static Command Create() =>
+        ExampleHelp.Add(
+            new Command("role", "Manage roles: permissions that a user can assume for a limited time.")
+            {
+                CommandLineOptions.Command(
+                    "create",
+                    "Create a role. It has no permissions until it has a policy.",
+                    "strongroom iam role create --role backup --trust trust.json",
+                    CreateAsync,
+                    CommandLineOptions.Directory,
+                    IamCommand.Account,
+                    Role,
+                    IamCommand.Path,
+                    Trust,
+                    Longest
+                ),
+                CommandLineOptions.Command(
+                    "update",
+                    "Change who may assume a role, and for how long. Existing sessions continue.",
+                    "strongroom iam role update --role backup --trust trust.json",
+                    UpdateAsync,
+                    CommandLineOptions.Directory,
+                    IamCommand.Account,
+                    Role,
+                    NewTrust,
+                    NewLongest
+                ),
+                CommandLineOptions.Command(
+                    "list",
+                    "List the roles of all accounts. With --json, also show their trust policies.",
+                    "strongroom iam role list --json",
+                    List,
+                    CommandLineOptions.Directory,
+                    CommandLineOptions.Json
+                ),
+                CommandLineOptions.Command(
+                    "delete",
+                    "Delete a role. Its sessions end at once.",
+                    "strongroom iam role delete --role backup",
+                    Delete,
+                    CommandLineOptions.Directory,
+                    IamCommand.Account,
+                    Role
+                ),
+            },
+            "strongroom iam role list"
+        );
+
+    private static async Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var (name, trust) = (parsed.GetValue(Role)!, await PolicyFile.ReadAsync(parsed.GetValue(Trust)!, cancel));
+        var (account, seconds) = (parsed.GetValue(IamCommand.Account), parsed.GetValue(Longest));
+        var role = Change(parsed, record =>
+            record.WithRole(record.Account(account), name, trust, seconds, TimeProvider.System.GetUtcNow(), parsed.GetValue(IamCommand.Path)!)
+        );
+        Screen.Done($"created the role {role.Arn}");
+        return 0;
+    }
+
+    private static async Task<int> UpdateAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var (file, longest) = (parsed.GetValue(NewTrust), parsed.GetValue(NewLongest));
+        if (file is null && longest is null)
+        {
+            throw new RefusalException("Nothing would change: give --trust, --longest-session or both.");
+        }
+
+        var trust = file is null ? null : await PolicyFile.ReadAsync(file, cancel);
+        var role = Change(parsed, record =>
+            record.WithTrust(record.FindRole(record.Account(parsed.GetValue(IamCommand.Account)), parsed.GetValue(Role)!), trust, longest)
+        );
+        Screen.Done($"changed the role {role.Arn}");
+        return 0;
+    }
+
+    // Changes a role and returns it. Warns of principals that do not exist.
+    private static Role Change(ParseResult parsed, Func<IdentityRecord, IdentityRecord> change)
+    {
+        Role? role = null;
+        string[] missing = [];
+        IamCommand.Change(parsed, record =>
+        {
+            record = change(record);
+            role = record.FindRole(record.Account(parsed.GetValue(IamCommand.Account)), parsed.GetValue(Role)!);
+            missing = [.. ResourcePolicy.ParseTrust(role.Trust).Principals.Where(principal => !record.HasPrincipal(principal))];
+            return record;
+        });
+        foreach (var principal in missing)
+        {
+            Screen.Warning($"The trust policy names {principal}, who does not exist here.");
+        }
+
+        return role!;
+    }
+
+    private static Task<int> Delete(ParseResult parsed, CancellationToken cancel)
+    {
+        IamCommand.Change(parsed, record => record.WithoutRole(record.FindRole(record.Account(parsed.GetValue(IamCommand.Account)), parsed.GetValue(Role)!)));
+        Screen.Done($"deleted the role {parsed.GetValue(Role)}; its sessions are refused");
+        return Task.FromResult(0);
+    }
+
+    private static Task<int> List(ParseResult parsed, CancellationToken cancel)
+    {
+        using var identities = IamCommand.Open(parsed);
+        var record = identities.Read().Record;
+        if (parsed.GetValue(CommandLineOptions.Json))
+        {
+            PrintedRole[] printed =
+            [
+                .. record
+                    .AllRoles()
+                    .Select(role => new PrintedRole(
+                        role.Account,
+                        role.Name,
+                        role.Arn,
+                        role.Id,
+                        role.Created,
+                        role.LongestSession,
+                        record.Show(role.Trust, role.TrustedIds),
+                        [.. role.Policies.Select(policy => policy.Name)]
+                    )),
+            ];
+            Screen.Line(JsonSerializer.Serialize(printed, PrintedJson.Default.PrintedRoleArray));
+            return Task.FromResult(0);
+        }
+
+        Screen.Table(
+            ["role", "longest session", "policies"],
+            [
+                .. record
+                    .AllRoles()
+                    .Select(role =>
+                        new Cell[]
+                        {
+                            role.Arn,
+                            role.LongestSession.ToString(CultureInfo.InvariantCulture) + " s",
+                            string.Join(", ", role.Policies.Select(policy => policy.Name)),
+                        }
+                    ),
+            ]
+        );
+        return Task.FromResult(0);
+    }
+}

@@ -1,0 +1,44 @@
+using System.Text;
+using Strongroom.AdminCli.Clusters;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Users;
+
+namespace Strongroom.AdminCli.Init;
+
+/// <summary>
+/// The crypto users of applications. Each application sources its own file DIR/customer/NAME.env, which contains the
+/// cluster's settings and the application's PIN.
+/// </summary>
+internal sealed class Applications(Layout layout)
+{
+    private const string PinLine = "export STRONGROOM_PIN=";
+
+    public string EnvironmentOf(string name) => Path.Combine(layout.Customer, $"{name}.env");
+
+    /// <summary>
+    /// Returns the password of an application's user. A new password is generated and stored before it is used, so
+    /// that an interrupted run can continue with it.
+    /// </summary>
+    public byte[] Password(string name)
+    {
+        var file = EnvironmentOf(name);
+        if (!File.Exists(file))
+        {
+            PrivateFile.Write(
+                file,
+                $"""
+                # Written by strongroom for the application {name}, whose PIN it has.
+                . {ShellEnvironment.Quote(Path.Combine(layout.Client, "env"))}
+                {PinLine}{name}:{DrawnPassword.Draw()}
+                export CLOUDHSM_PIN="$STRONGROOM_PIN"
+                export CLOUDHSM_ROLE=crypto-user
+
+                """
+            );
+        }
+
+        var pin = File.ReadLines(file).FirstOrDefault(line => line.StartsWith(PinLine, StringComparison.Ordinal))
+            ?? throw new RefusalException($"{file} has no line {PinLine}…", "Move the file away, and repeat the command.");
+        return Encoding.UTF8.GetBytes(pin[(PinLine.Length + name.Length + 1)..]);
+    }
+}

@@ -1,0 +1,96 @@
+using Strongroom.AdminCli.Supervision;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Supervision;
+
+namespace Strongroom.AdminCli.Init;
+
+/// <summary>Lists what people must do after <c>strongroom init</c>, so that the keys are neither lost nor stolen together with this machine.</summary>
+internal sealed class Checklist(Layout layout, InitAnswers answers)
+{
+    public void Show()
+    {
+        Screen.Line();
+        Screen.Heading("Store these now");
+        var ca = answers.Ca == InitAnswers.Elsewhere ? "" : $" and {answers.Ca}";
+        Item($"Roots{(ca.Length > 0 ? " and CA" : "")}: {answers.Ceremony}{ca}. Lock the medium away. You need it again to add or restore an HSM.");
+        Item("The passphrase of the roots: keep it separate from the medium.");
+        Item(
+            answers.RootOfTrust == "file"
+                ? $"What unseals the HSMs: copy {layout.BackupKeys} to another place than the backups. Anyone who has both can read the keys."
+            : answers.ShareSet is not null
+                ? "The shares: each holder keeps their own, away from this machine. They open the HSMs and the backups. With too few of them the keys are lost."
+            : "The passphrase of the HSMs: keep it in two places away from this machine. It unseals them after each start and opens the backups. Without it the keys are lost."
+        );
+        foreach (var admin in answers.Admins!)
+        {
+            Item(
+                $"{admin}: take {Path.Combine(answers.AdminKeys!, admin + ".key")} to your own computer, and delete it here. If it was just created, its passphrase is the password that you set today."
+            );
+        }
+
+        Item(
+            answers.Backups == InitAnswers.None
+                ? $"Backups: they are on this machine only. Copy {layout.Regions} to another one every day."
+                : $"Backups: they go to {answers.Backups}. Keep {ProductionSetup.BackupKeyFile(answers)} separate from them."
+        );
+        var secrets = answers.Kms == InitAnswers.None ? "PIN" : "PIN and its access key for the KMS";
+        foreach (var application in answers.Applications!)
+        {
+            Item($"{application}: give {new Applications(layout).EnvironmentOf(application)} to this application only. It has its {secrets}.");
+        }
+
+        ShowNext();
+    }
+
+    private void ShowNext()
+    {
+        Screen.Line();
+        Screen.Heading("Next");
+        Screen.Command(OwnCommand.In(layout, "status"));
+        if (answers.Applications is [var first, ..])
+        {
+            Screen.Command($". {ShellEnvironment.Quote(new Applications(layout).EnvironmentOf(first))}");
+        }
+
+        if (answers.Kms != InitAnswers.None && answers.Applications is [var application, ..])
+        {
+            Screen.Line($"To give {application} a KMS key, in your own shell:");
+            Screen.Command($". {ShellEnvironment.Quote(layout.EnvironmentFile)}");
+            Screen.Command(
+                $"aws kms create-alias --alias-name alias/{application} --target-key-id \"$(aws kms create-key --query KeyMetadata.KeyId --output text)\""
+            );
+        }
+
+        var service = ServiceUnit.Installed(layout);
+        if (service is not null && !ServiceHandOver.Follows && ServiceUnit.Running(layout) is null)
+        {
+            Screen.Line($"To let the service {service} run the deployment and write its backups, run as root:");
+            foreach (var command in new ServiceHandOver(layout, service).Commands())
+            {
+                Screen.Command(command);
+            }
+        }
+
+        if (answers.RootOfTrust is not ("file" or "tpm2"))
+        {
+            Screen.Line("After each start of this machine:");
+            if (service is null)
+            {
+                Screen.Command(OwnService.StartCommand(layout.Root));
+            }
+
+            Screen.Command(OwnCommand.In(layout, "unseal"));
+        }
+
+        string[] reachable = [.. answers.Hsms!.Where(address => address != InitAnswers.Local)];
+        if (reachable.Length > 0)
+        {
+            Screen.Line($"On other machines, with a copy of {Path.Combine(layout.Client, "customerCA.crt")}:");
+            Screen.Command($"configure-pkcs11 -a {string.Join(' ', reachable)} --hsm-ca-cert customerCA.crt");
+        }
+    }
+
+    private static void Item(string text) => Screen.Line($"  [ ] {text}");
+}

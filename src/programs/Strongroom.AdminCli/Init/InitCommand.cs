@@ -1,0 +1,131 @@
+using System.CommandLine;
+using System.Runtime.InteropServices;
+using Strongroom.AdminCli.Backups;
+using Strongroom.AdminCli.Stores;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.AdminCli.Init;
+
+/// <summary><c>strongroom init</c> sets up a production cluster, step by step on a terminal or from a file with answers.</summary>
+internal static class InitCommand
+{
+    public const string Name = "init";
+
+    private static readonly Option<string?> AnswersFile = new("--answers")
+    {
+        Description = "file with answers (JSON); the command asks for missing answers. docs/start/production.md has an example",
+        HelpName = "FILE",
+    };
+    private static readonly Option<bool> Yes = new("--yes") { Description = "don't ask for confirmation" };
+
+    public static Command Create() =>
+        CommandLineOptions.Command(
+            Name,
+            "Set up a production cluster step by step. Explains each choice, and prints what to store where. After an interruption, repeat the command.",
+            "strongroom init --dir /srv/strongroom",
+            RunAsync,
+            [CommandLineOptions.Directory, AnswersFile, Yes, .. StoreOption.All]
+        );
+
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        var kept = Path.Combine(layout.Root, "init.json");
+        var begun =
+            parsed.GetValue(AnswersFile) is { } file ? InitAnswers.Read(file)
+            : File.Exists(kept) ? InitAnswers.Read(kept)
+            : new InitAnswers();
+        RefuseDevelopment(layout, kept);
+        begun = begun with { Etcd = ChooseEtcd(parsed, begun, kept) };
+        RefuseOtherStore(parsed, layout);
+        Screen.Heading($"A production cluster in {layout.Root}");
+        layout.Create();
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ =>
+            Screen.Note($"\nInterrupted. To continue, run it again:\n{OwnCommand.In(layout, Name)}")
+        );
+        var hasAsked = false;
+        var answers = Interview.Run(begun, answered =>
+        {
+            hasAsked = true;
+            answered.Write(kept);
+        });
+        answers.Write(kept);
+        if (hasAsked)
+        {
+            Screen.Line();
+            Screen.Line($"Your answers are in {kept}. To change one, edit the file before you continue.");
+            if (!parsed.GetValue(Yes) && !Question.Confirm("Set up the cluster?", "Nothing was set up: there is no terminal to ask on. Add --yes."))
+            {
+                Screen.Note("Nothing was set up. To continue later:");
+                Screen.Command(OwnCommand.In(layout, "init"));
+                return 1;
+            }
+
+            answers = Interview.Run(InitAnswers.Read(kept), _ => { });
+        }
+
+        await new ProductionSetup(layout, answers, OwnCommand.In(layout, "init")).RunAsync(cancel);
+        try
+        {
+            await (ServiceHandOver.Follows ? Task.CompletedTask : BackUpAsync(layout, cancel));
+        }
+        finally
+        {
+            // The cluster exists and its secrets must be stored, even if the backup has failed.
+            new Checklist(layout, answers).Show();
+        }
+
+        return 0;
+    }
+
+    // An automatic backup may have run in the middle of the setup, and the next one is due a day later.
+    private static async Task BackUpAsync(Layout layout, CancellationToken cancel)
+    {
+        var cluster = DeploymentFile.Read(layout).Clusters[0];
+        var region = new RegionFiles(layout).RegionOf(cluster);
+        await Screen.ProgressAsync(
+            "backing up",
+            report => BackupCommand.StoreAsync(layout, cluster, region, withKms: true, report, cancel),
+            BackupCommand.Describe
+        );
+    }
+
+    // The choice is stored with the answers. Otherwise a run that continues without the options would create the cluster in SQLite.
+    private static EtcdAccess? ChooseEtcd(ParseResult parsed, InitAnswers answers, string kept)
+    {
+        var named = StoreOption.Find(parsed);
+        return parsed.GetResult(StoreOption.Store) is { Implicit: false } ? named : answers.Etcd ?? (File.Exists(kept) ? InitAnswers.Read(kept).Etcd : null);
+    }
+
+    private static void RefuseOtherStore(ParseResult parsed, Layout layout)
+    {
+        if (
+            parsed.GetResult(StoreOption.Store) is { Implicit: false }
+            && DeploymentFile.Read(layout) is { Clusters: [var cluster, ..], Hsms.Length: > 0 }
+            && new ClusterStore(layout, cluster).IsEtcd != StoreOption.IsEtcd(parsed)
+        )
+        {
+            throw new RefusalException(
+                $"{cluster.Cluster} exists already, and its records are not in {parsed.GetValue(StoreOption.Store)}.",
+                "Leave out --store to continue with this cluster, or choose another --dir."
+            );
+        }
+    }
+
+    // The roots, the CA and the passwords of a development cluster are on this machine, and init would not move them.
+    private static void RefuseDevelopment(Layout layout, string kept)
+    {
+        if (!File.Exists(kept) && DeploymentFile.Read(layout).Clusters.Length > 0)
+        {
+            throw new RefusalException(
+                $"{layout.Root} has a cluster that `strongroom init` did not begin.",
+                $"Choose another --dir, or see what there is:\n{OwnCommand.In(layout, "status")}"
+            );
+        }
+    }
+}

@@ -1,0 +1,22 @@
+namespace Strongroom.AdminCli.Init;
+
+/// <summary>A setting that a person chooses once for a cluster.</summary>
+/// <param name="Member">The setting's name in a file with answers.</param>
+/// <param name="Why">Explains the setting in one or two sentences.</param>
+/// <param name="Prompt">The question.</param>
+/// <param name="Read">Returns the current answer as a person would type it. Returns null if there is no answer yet.</param>
+/// <param name="Write">Adds a typed answer to the answers, and returns the result.</param>
+internal sealed record InitQuestion(string Member, string Why, string Prompt, Func<InitAnswers, string?> Read, Func<InitAnswers, string, InitAnswers> Write)
+{
+    /// <summary>Returns the default answer, which is used if the user only presses Enter. Returns null if there is no default.</summary>
+    public Func<InitAnswers, string?> Usual { get; init; } = _ => null;
+
+    /// <summary>All possible answers. Empty if there are too many to list.</summary>
+    public string[] Choices { get; init; } = [];
+
+    /// <summary>Returns what is wrong with an answer. Returns null if the answer is valid.</summary>
+    public Func<string, string?> Fault { get; init; } = _ => null;
+
+    /// <summary>Returns whether the question must be answered. This can depend on earlier answers.</summary>
+    public Func<InitAnswers, bool> Applies { get; init; } = _ => true;
+}

@@ -1,0 +1,195 @@
+using System.Net;
+using System.Text.RegularExpressions;
+using Strongroom.AdminCli.Clusters;
+
+namespace Strongroom.AdminCli.Init;
+
+/// <summary>All questions of <c>strongroom init</c>, in the order in which they are asked.</summary>
+internal static partial class InitQuestions
+{
+    public static IReadOnlyList<InitQuestion> All { get; } =
+    [
+        new(
+            "organisation",
+            "The certificates of the roots and of your CA name your organisation.",
+            "Name of your organisation",
+            answers => answers.Organisation,
+            (answers, text) => answers with { Organisation = text }
+        )
+        {
+            Fault = text => text.Length <= 60 ? null : "A name has at most 60 characters.",
+        },
+        new(
+            "ceremony",
+            "Two roots certify every HSM. Keep them on a removable medium: anyone who has them can certify an HSM as one of yours.",
+            "Folder for the roots",
+            answers => answers.Ceremony,
+            (answers, text) => answers with { Ceremony = Path.GetFullPath(text) }
+        )
+        {
+            Usual = _ => "/media/vault/roots",
+        },
+        new(
+            "ca",
+            "Your CA signs the cluster's certificate, by which applications recognise the cluster. You can create the CA here, or have a CA on another machine sign a request.",
+            "Folder for the CA, or 'elsewhere'",
+            answers => answers.Ca,
+            (answers, text) => answers with { Ca = text == InitAnswers.Elsewhere ? text : Path.GetFullPath(text) }
+        )
+        {
+            Usual = answers => Beside(answers, "ca"),
+        },
+        new(
+            "mode",
+            "FIPS allows only approved algorithms. You can't change a cluster's mode later.",
+            "Mode",
+            answers => answers.Mode,
+            (answers, text) => answers with { Mode = text }
+        )
+        {
+            Usual = _ => "NON_FIPS",
+            Choices = ["NON_FIPS", "FIPS"],
+        },
+        new(
+            "root_of_trust",
+            "An HSM is sealed after each start. With a passphrase a person unseals it, with shares several people, with tpm2 the TPM of this machine. A copy of the disk is then useless. With a file it unseals itself, and anyone who copies the disk has the keys.",
+            "What unseals the HSMs",
+            answers => answers.RootOfTrust,
+            (answers, text) => answers with { RootOfTrust = text }
+        )
+        {
+            Usual = _ => "passphrase",
+            Choices = ["passphrase", "shares", "tpm2", "tpm2+passphrase", "file"],
+        },
+        new(
+            "share_set",
+            "The shares unseal the HSMs, or replace a TPM that has failed. They also open the backups. Create them first with `strongroom ceremony shares`.",
+            "Folder with share-set.json",
+            answers => answers.ShareSet,
+            (answers, text) => answers with { ShareSet = Path.GetFullPath(text) }
+        )
+        {
+            Applies = answers => answers.RootOfTrust is not ("passphrase" or "file"),
+        },
+        new(
+            "hsms",
+            "Each HSM serves on an address of this machine. An address that is 'local' can be reached from this machine only. With two HSMs, applications keep working while one is upgraded or has failed.",
+            "An address for each HSM, separated by spaces",
+            answers => Words(answers.Hsms),
+            (answers, text) => answers with { Hsms = Split(text) }
+        )
+        {
+            Usual = _ => $"{InitAnswers.Local} {InitAnswers.Local}",
+            Fault = text =>
+                Split(text) is not { Length: >= 1 and <= HsmJoining.Most } addresses ? $"A cluster has 1 to {HsmJoining.Most} HSMs."
+                : addresses.FirstOrDefault(address => !IsAddress(address)) is { } wrong ? $"{wrong} is neither an IP address nor '{InitAnswers.Local}'."
+                : null,
+        },
+        new(
+            "admins",
+            "With three admins, two can approve a change while one is away, and no single admin can make a change. The first admin is called 'admin'.",
+            "All admins, separated by spaces",
+            answers => Words(answers.Admins),
+            (answers, text) => answers with { Admins = Split(text) }
+        )
+        {
+            Usual = _ => $"{InitAnswers.FirstAdmin} alice bob",
+            Fault = text =>
+                NameFault(text)
+                ?? (
+                    !Split(text).Contains(InitAnswers.FirstAdmin) ? "One of them is 'admin', whom every new cluster has."
+                    : Split(text).Length < 3 ? "There must be at least three, so that two can approve while one is away."
+                    : null
+                ),
+        },
+        new(
+            "admin_keys",
+            "Admins sign their approvals, each with a key of their own. Existing keys in the folder (NAME.key) are used, and missing ones are generated.",
+            "Folder for the admins' keys",
+            answers => answers.AdminKeys,
+            (answers, text) => answers with { AdminKeys = Path.GetFullPath(text) }
+        )
+        {
+            Usual = answers => Beside(answers, "admins"),
+        },
+        new(
+            "applications",
+            "Each application gets a user of its own, so that it sees only its own keys and can be locked out separately.",
+            "Applications, separated by spaces, or 'none'",
+            answers => answers.Applications is { Length: 0 } ? InitAnswers.None : Words(answers.Applications),
+            (answers, text) => answers with { Applications = text == InitAnswers.None ? [] : Split(text) }
+        )
+        {
+            Usual = _ => "app",
+            Fault = text => text == InitAnswers.None ? null : NameFault(text),
+        },
+        new(
+            "kms",
+            "The KMS serves AWS's clients, such as the AWS CLI and SDKs, with keys that are made in this cluster.",
+            "Address of the KMS, 'local', or 'none' for no KMS",
+            answers => answers.Kms,
+            (answers, text) => answers with { Kms = text }
+        )
+        {
+            Usual = _ => InitAnswers.Local,
+            Fault = text => text == InitAnswers.None || IsAddress(text) ? null : $"{text} is neither an IP address nor 'local' or 'none'.",
+        },
+        new(
+            "backups",
+            "The cluster is backed up every 24 hours. Backups on this machine are lost if the machine is lost, so name a folder on another disk or machine, or a bucket in S3 (s3://BUCKET/PREFIX).",
+            "Folder or S3 bucket for the backups, or 'none'",
+            answers => answers.Backups,
+            (answers, text) =>
+                answers with
+                {
+                    Backups = text == InitAnswers.None || text.Contains("://", StringComparison.Ordinal) ? text : Path.GetFullPath(text),
+                }
+        )
+        {
+            Fault = text =>
+                text == InitAnswers.None || text.StartsWith("s3://", StringComparison.Ordinal) || Directory.Exists(text) ? null : $"There is no folder {text}.",
+        },
+        new(
+            "s3_credentials",
+            "The S3 server needs an access key, in a file in the format of ~/.aws/credentials.",
+            "File with the access key for S3",
+            answers => answers.S3Credentials,
+            (answers, text) => answers with { S3Credentials = Path.GetFullPath(text) }
+        )
+        {
+            Applies = IsS3,
+            Fault = text => File.Exists(text) ? null : $"There is no file {text}.",
+        },
+        new(
+            "s3_endpoint",
+            "An S3 server that is not Amazon's has a URL of its own.",
+            "URL of the S3 server, or 'amazon'",
+            answers => answers.S3Endpoint,
+            (answers, text) => answers with { S3Endpoint = text }
+        )
+        {
+            Applies = IsS3,
+            Usual = _ => "amazon",
+        },
+    ];
+
+    private static bool IsS3(InitAnswers answers) => answers.Backups?.StartsWith("s3://", StringComparison.Ordinal) == true;
+
+    private static bool IsAddress(string text) => text == InitAnswers.Local || IPAddress.TryParse(text, out _);
+
+    private static string Beside(InitAnswers answers, string name) => Path.Combine(Path.GetDirectoryName(answers.Ceremony) ?? "/", name);
+
+    private static string? Words(string[]? words) => words is null ? null : string.Join(' ', words);
+
+    private static string[] Split(string text) => text.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+
+    private static string? NameFault(string text) =>
+        Split(text) is not { Length: > 0 } names ? "Type at least one name."
+        : names.FirstOrDefault(name => !UserName().IsMatch(name)) is { } wrong
+            ? $"{wrong} can't be a user's name: it has up to 31 lower-case letters, digits and underscores."
+        : names.Distinct().Count() < names.Length ? "Each name can be used once."
+        : null;
+
+    [GeneratedRegex(@"\A[a-z0-9_]{1,31}\z")]
+    private static partial Regex UserName();
+}

@@ -1,0 +1,73 @@
+using Spectre.Console;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.AdminCli.Init;
+
+/// <summary>Asks the person at the terminal for missing answers.</summary>
+internal static class Interview
+{
+    /// <summary>Checks the existing answers, and asks for the others.</summary>
+    /// <param name="answers">Answers from a file, or from an interrupted run.</param>
+    /// <param name="keep">Called after each new answer to store it, so that an interruption loses no answer.</param>
+    /// <returns>All answers.</returns>
+    /// <exception cref="RefusalException">An answer is not valid, or an answer is missing and there is no terminal to ask on.</exception>
+    public static InitAnswers Run(InitAnswers answers, Action<InitAnswers> keep)
+    {
+        foreach (var question in InitQuestions.All)
+        {
+            if (!question.Applies(answers))
+            {
+                continue;
+            }
+
+            if (question.Read(answers) is { } given)
+            {
+                Check(question, given);
+                continue;
+            }
+
+            if (Console.IsInputRedirected)
+            {
+                throw new RefusalException(
+                    $"The answer \"{question.Member}\" is missing, and there is no terminal to ask on.",
+                    $"{question.Why}\nWrite it into a file of answers, and name that with --answers. docs/start/production.md has an example."
+                );
+            }
+
+            answers = question.Write(answers, Ask(question, question.Usual(answers)));
+            keep(answers);
+        }
+
+        return answers;
+    }
+
+    private static void Check(InitQuestion question, string given)
+    {
+        if (question.Choices.Length > 0 && !question.Choices.Contains(given))
+        {
+            throw new RefusalException($"\"{question.Member}\" is {string.Join(" or ", question.Choices)}, not {given}.");
+        }
+
+        if (question.Fault(given) is { } fault)
+        {
+            throw new RefusalException($"\"{question.Member}\": {fault}");
+        }
+    }
+
+    private static string Ask(InitQuestion question, string? usual)
+    {
+        Screen.Line();
+        AnsiConsole.Write(new Text(question.Why + "\n")); // wraps lines between words
+        var prompt = new TextPrompt<string>(Markup.Escape(question.Prompt)).Validate(text =>
+            question.Fault(text.Trim()) is { } fault ? ValidationResult.Error(Markup.Escape(fault)) : ValidationResult.Success()
+        );
+        if (usual is not null)
+        {
+            prompt.DefaultValue(usual);
+        }
+
+        return AnsiConsole.Prompt(question.Choices.Length > 0 ? prompt.AddChoices(question.Choices) : prompt).Trim();
+    }
+}

@@ -1,0 +1,294 @@
+using System.Net;
+using System.Security.Cryptography;
+using Strongroom.AdminCli.Clusters;
+using Strongroom.AdminCli.Endpoint;
+using Strongroom.AdminCli.Regions;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Users;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Init;
+
+/// <summary>Sets up a production cluster from the answers. Steps that are already done are skipped, so an interrupted run can be continued.</summary>
+/// <param name="layout">The deployment's directory, DIR.</param>
+/// <param name="answers">All answers.</param>
+/// <param name="again">The command that continues from here, for messages.</param>
+internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string again)
+{
+    private const string SignedFile = "cluster.crt",
+        AuthorityFile = "cluster-ca.crt";
+
+    private readonly ClusterControl _clusters = new(layout);
+    private byte[]? _ceremonyPassphrase;
+
+    public async Task RunAsync(CancellationToken cancel)
+    {
+        using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, cancel);
+        try
+        {
+            MakeRoots();
+            await StoreBackupsAsync(cancel);
+            var (cluster, state) = await CreateClusterAsync(cancel);
+            if (state == "uninitialized")
+            {
+                await InitializeAsync(cluster, cancel);
+                state = "initialized";
+            }
+
+            using var admins = new ClusterAdmins(_clusters, cluster, answers);
+            if (state == "initialized")
+            {
+                await ActivateAsync(cluster, admins, cancel);
+            }
+
+            await FinishAsync(cluster, admins, cancel);
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(_ceremonyPassphrase);
+        }
+
+        foreach (var application in answers.Kms == InitAnswers.None ? [] : answers.Applications!)
+        {
+            new ApplicationAccess(layout).CreateMissing(application);
+        }
+
+        await EndpointStart.WaitAsync(layout, Screen.Progress, TimeProvider.System, cancel);
+
+        // The backup that follows can't copy the KMS's records while the KMS creates them.
+        await new Readiness(layout).StartAsync(cancel);
+    }
+
+    // The steps that need an admin. The admin's password is asked for only if a step is left to do.
+    private async Task FinishAsync(DeployedCluster cluster, ClusterAdmins admins, CancellationToken cancel)
+    {
+        await using var anyone = await _clusters.ConnectAsync(cluster, cancel);
+        var users = await anyone.ListUsersAsync(cancel);
+        var quorum = await anyone.GetQuorumSettingsAsync(cancel);
+        string[] newAdmins = [.. answers.Admins!.Where(name => !users.Any(user => user.Name == name && user.Role == (ulong)Role.Admin))];
+        string[] newApplications = [.. answers.Applications!.Where(name => !users.Any(user => user.Name == name && user.Role == (ulong)Role.CryptoUser))];
+        var isKmsMissing = answers.Kms != InitAnswers.None && new KmsFiles(layout).Read() is null;
+        var areApprovalsMissing = new[] { quorum.Quorum, quorum.User, quorum.Cluster }.Any(number => number != (ulong)answers.Approvals);
+        if (newAdmins.Length + newApplications.Length > 0 || isKmsMissing || areApprovalsMissing || await AreHsmsMissingAsync(cluster, cancel))
+        {
+            await using var admin = await admins.LoginAsync(InitAnswers.FirstAdmin, cancel);
+            await AddHsmsAsync(cluster, admins, admin, cancel);
+            await CreateUsersAsync(admins, admin, newAdmins, newApplications, cancel);
+            if (isKmsMissing)
+            {
+                await CreateKmsAsync(cluster, admins, admin, cancel);
+            }
+
+            await admins.RegisterKeysAsync(cancel);
+            await admins.RequireApprovalsAsync(admin, cancel);
+            Screen.Done($"{answers.Approvals} of {answers.Admins!.Length} admins approve what changes users or the cluster");
+        }
+
+        await ClientFiles.WriteMissingAsync(layout, cluster, cancel);
+        ClientFiles.FollowHsms(layout, cluster);
+    }
+
+    private void MakeRoots()
+    {
+        var roots = new CeremonyRoots(answers.Ceremony!);
+        if (!roots.Exist && DeploymentFile.Read(layout).Hsms.Length == 0)
+        {
+            roots.Create(answers.Organisation!, CeremonyPassphrase(isNew: true), TimeProvider.System.GetUtcNow());
+            Screen.Done($"made two roots in {answers.Ceremony}");
+        }
+    }
+
+    private async Task StoreBackupsAsync(CancellationToken cancel)
+    {
+        var region = new EndpointFiles(layout).Read()?.Region ?? EndpointRecord.UsualRegion;
+        if (answers.Backups == InitAnswers.None)
+        {
+            return;
+        }
+
+        var endpoint = answers.S3Endpoint == "amazon" ? null : answers.S3Endpoint;
+        var record = RegionCommand.Read(region, answers.Backups!, endpoint, answers.S3Region, answers.S3Credentials, layout.Root);
+        var files = new RegionFiles(layout);
+        if (files.Read(region) != record)
+        {
+            await files.WriteAsync(region, record, BackupKeyFile(answers), cancel);
+            Screen.Done($"daily backups will go to {record.Store}");
+        }
+    }
+
+    /// <summary>Returns the path of the key file that is needed to open the backups in a region's store. It is next to the folder of the roots.</summary>
+    public static string BackupKeyFile(InitAnswers answers) => Path.Combine(Path.GetDirectoryName(answers.Ceremony!) ?? "/", "backups.key");
+
+    private async Task<(DeployedCluster Cluster, string State)> CreateClusterAsync(CancellationToken cancel)
+    {
+        var cluster = DeploymentFile.Read(layout).Clusters is [var first, ..] ? first : ClusterControl.New(answers.Mode!);
+        var steps = HsmBirth.Steps(layout, answers.HsmPassphraseFile);
+        var hsm = await steps.HsmAsync(
+            cluster,
+            new NewHsm(answers.RootOfTrust, "a", answers.Ceremony!, Address(answers.Hsms![0]), answers.Etcd?.StoreOf(ClusterId.Parse(cluster.Cluster)))
+            {
+                Options = answers.ShareSet is { } set ? ["--share-set", set] : [],
+            },
+            cancel
+        );
+        var state = await HsmBirth.StartAsync(steps, layout, hsm, again, cancel, answers.HsmPassphraseFile);
+        var own = new OwnCluster(layout);
+        if (await own.DeleteIfUnfinishedAsync(cluster, state, cancel))
+        {
+            return await CreateClusterAsync(cancel);
+        }
+
+        if (state == "blank")
+        {
+            await steps.CertifyAsync(hsm, answers.Ceremony!, CeremonyPassphrase(isNew: false), cancel);
+            await own.CreateAsync(cluster);
+            Screen.Done($"created {cluster.Cluster} in {hsm.Hsm}, which serves on {hsm.Address}");
+            state = "uninitialized";
+        }
+
+        // After a restart of the machine or an interrupted run, the other HSMs may be sealed too.
+        foreach (var other in _clusters.Hsms(cluster).Where(other => other.Hsm != hsm.Hsm))
+        {
+            await HsmBirth.StartAsync(steps, layout, other, again, cancel, answers.HsmPassphraseFile);
+        }
+
+        return (cluster, state);
+    }
+
+    private async Task InitializeAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var request = (await _clusters.GetCertificatesAsync(cluster, cancel)).ClusterCsr;
+        var (certificate, authority) = answers.Ca == InitAnswers.Elsewhere ? SignedElsewhere(request) : SignHere(request);
+        await _clusters.InitializeAsync(cluster, certificate, authority, cancel);
+        Screen.Done($"{cluster.Cluster} has a certificate of your CA");
+    }
+
+    private (string Certificate, string Authority) SignHere(string request)
+    {
+        var authority = new CustomerAuthority(answers.Ca!);
+        var now = TimeProvider.System.GetUtcNow();
+        if (!authority.Exists)
+        {
+            Directory.CreateDirectory(answers.Ca!, PrivateFile.OwnerOnlyDirectory);
+            authority.CreateMissing(now, $"{answers.Organisation} HSM CA", CeremonyPassphrase(isNew: false));
+            Screen.Done($"made your CA in {answers.Ca}; its key has the passphrase of the roots");
+        }
+
+        return (authority.SignCluster(request, CeremonyPassphrase(isNew: false), now), File.ReadAllText(authority.CertificateFile));
+    }
+
+    private (string Certificate, string Authority) SignedElsewhere(string request)
+    {
+        var (signed, authority) = (Path.Combine(layout.Customer, SignedFile), Path.Combine(layout.Customer, AuthorityFile));
+        if (File.Exists(signed) && File.Exists(authority))
+        {
+            return (Files.SavedText.ReadPemFile(signed), Files.SavedText.ReadPemFile(authority));
+        }
+
+        var file = Path.Combine(layout.Customer, "cluster.csr");
+        PrivateFile.Write(file, request, PrivateFile.Everyone);
+        throw new RefusalException(
+            $"The cluster waits for a certificate of your CA. Have the CA sign {file}.",
+            $"Copy the certificate to {signed}, and the CA's own certificate to {authority}. Then go on:\n{again}"
+        );
+    }
+
+    private async Task ActivateAsync(DeployedCluster cluster, ClusterAdmins admins, CancellationToken cancel)
+    {
+        var code = new ActivationCode(layout);
+        await _clusters.ActivateAsync(cluster, code.Read(cluster), admins.Password(InitAnswers.FirstAdmin, isNew: true), cancel);
+        code.Delete();
+        Screen.Done($"{cluster.Cluster} is active");
+    }
+
+    private async Task<bool> AreHsmsMissingAsync(DeployedCluster cluster, CancellationToken cancel) =>
+        _clusters.Hsms(cluster).Length < answers.Hsms!.Length
+        || await new HsmJoining(layout, cluster, answers.Ceremony!, default).FindBegunAsync(cancel) is not null;
+
+    private async Task AddHsmsAsync(DeployedCluster cluster, ClusterAdmins admins, HsmClient admin, CancellationToken cancel)
+    {
+        while (await AreHsmsMissingAsync(cluster, cancel))
+        {
+            var at = Math.Min(_clusters.Hsms(cluster).Length, answers.Hsms!.Length - 1);
+            var joining = new HsmJoining(layout, cluster, answers.Ceremony!, CeremonyPassphrase(isNew: false)) { PassphraseFile = answers.HsmPassphraseFile };
+            await joining.RunAsync(
+                new NewHsm(answers.RootOfTrust, ((char)('a' + (at % 3))).ToString(), answers.Ceremony!, Address(answers.Hsms[at])),
+                await admins.WordsAsync(admin, cancel),
+                again,
+                cancel
+            );
+        }
+    }
+
+    private async Task CreateUsersAsync(ClusterAdmins admins, HsmClient admin, string[] newAdmins, string[] newApplications, CancellationToken cancel)
+    {
+        var applications = new Applications(layout);
+        foreach (var name in newAdmins)
+        {
+            await CreateAsync(name, Role.Admin, admins.Password(name, isNew: true));
+            Screen.Done($"created the admin {name}");
+        }
+
+        foreach (var name in newApplications)
+        {
+            await CreateAsync(name, Role.CryptoUser, applications.Password(name));
+            Screen.Done($"created the crypto-user {name}; {applications.EnvironmentOf(name)} has its PIN");
+        }
+
+        Task CreateAsync(string name, Role role, byte[] password) =>
+            admins.ChangeAsync(
+                admin,
+                QuorumService.User,
+                new ApprovedChange(ApprovedOperation.CreateUser, name, role),
+                () => admin.CreateUserAsync(name, role, password, cancel),
+                cancel
+            );
+    }
+
+    private async Task CreateKmsAsync(DeployedCluster cluster, ClusterAdmins admins, HsmClient admin, CancellationToken cancel)
+    {
+        new EndpointSetup(layout, TimeProvider.System).Run(Address(answers.Kms!));
+        var files = new KmsFiles(layout);
+        var name = await files.ServerNameAsync(cluster, admin, cancel);
+        await admins.ChangeAsync(
+            admin,
+            QuorumService.Cluster,
+            new ApprovedChange(ApprovedOperation.EnrolKmsServer, name),
+            () => files.CreateAsync(cluster, admin, cancel),
+            cancel
+        );
+        await new SupervisorControl(layout).StartAsync(cancel);
+        Screen.Done($"the KMS makes its keys in {cluster.Cluster}");
+    }
+
+    // Asks for the passphrase only once in a run. The roots' keys are encrypted, unless somebody created them without a passphrase.
+    private byte[] CeremonyPassphrase(bool isNew)
+    {
+        if (_ceremonyPassphrase is null)
+        {
+            var roots = new CeremonyRoots(answers.Ceremony!);
+            _ceremonyPassphrase =
+                isNew ? SecretInput.Read(answers.CeremonyPassphraseFile, "New passphrase of the roots and the CA", confirm: true)
+                : roots.AreEncrypted ? roots.Choose(SecretInput.ReadExisting(answers.CeremonyPassphraseFile, "Passphrase of the roots and the CA"))
+                : [];
+            if (!isNew)
+            {
+                roots.Check(_ceremonyPassphrase);
+            }
+        }
+
+        return _ceremonyPassphrase;
+    }
+
+    private static IPAddress? Address(string answer) => answer == InitAnswers.Local ? null : IPAddress.Parse(answer);
+}

@@ -1,0 +1,91 @@
+using System.CommandLine;
+using System.Diagnostics;
+using Strongroom.AdminCli.Supervision;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Supervision;
+using Strongroom.Files;
+
+namespace Strongroom.AdminCli.Init;
+
+/// <summary>
+/// The last step of <c>strongroom init</c> in the folder of an installed systemd service: lets the service run the deployment, and makes the first backup
+/// through it. Only root can do that, so root's process does it after the other steps have run as the folder's owner (<see cref="DeploymentOwner"/>).
+/// </summary>
+internal sealed class ServiceHandOver(Layout layout, string service)
+{
+    private const string Variable = "STRONGROOM_HAND_OVER";
+    private static readonly TimeSpan RestartWithin = TimeSpan.FromMinutes(1);
+
+    /// <summary>Whether root's process does the hand-over after this process has ended.</summary>
+    public static bool Follows => Environment.GetEnvironmentVariable(Variable) is not null;
+
+    /// <returns>Null for other commands, and for a folder that has no service.</returns>
+    public static ServiceHandOver? For(ParseResult parsed) =>
+        parsed.CommandResult.Command is { Name: InitCommand.Name, Parents: var parents } command
+        && parents.All(parent => parent is RootCommand)
+        && parsed.Action == command.Action
+        && ServiceUnit.Installed(parsed.Layout()) is { } service
+            ? new(parsed.Layout(), service)
+            : null;
+
+    /// <summary>Sets <see cref="Follows"/> for the process that runs the other steps.</summary>
+    public void Announce(ProcessStartInfo start) => start.Environment[Variable] = service;
+
+    /// <summary>The same steps as commands for root, without the backup.</summary>
+    public IEnumerable<string> Commands() => [.. ServiceSandbox.Commands(service, ServiceSandbox.Needs(layout)), $"systemctl enable --now {service}"];
+
+    /// <returns>The exit code of <c>strongroom init</c>.</returns>
+    public async Task<int> RunAsync(CancellationToken cancel)
+    {
+        Screen.Line();
+        var before = ServiceUnit.RunningPid(layout);
+        var added = ServiceSandbox.Allow(service, ServiceSandbox.Needs(layout));
+        foreach (var setting in added)
+        {
+            Screen.Done($"added to the service {service}: {setting}");
+        }
+
+        await SystemctlAsync(["daemon-reload"], cancel);
+        if (before is not null && (added.Length > 0 || ServiceFolders.Check(layout).Any()))
+        {
+            // The next supervisor and its servers get the new sandbox. The HSMs continue to run.
+            await SystemctlAsync(["kill", "--kill-whom=main", "--signal=KILL", service], cancel);
+            for (var poll = new PollTimer(RestartWithin); !poll.IsOver && (ServiceUnit.RunningPid(layout) ?? before) == before; )
+            {
+                await poll.PauseAsync(cancel);
+            }
+        }
+
+        await SystemctlAsync(["enable", "--quiet", "--now", service], cancel);
+        Screen.Done($"the service {service} runs {layout.Root}, also after each start of this machine");
+        if (before is null)
+        {
+            Screen.Line($"The HSMs were started before the service. They enter its sandbox at their next start: systemctl restart {service}");
+        }
+
+        var cluster = DeploymentFile.Read(layout).Clusters[0];
+        string[] backup = ["backup", "--dir", layout.Root, "--cluster", cluster.Cluster, "--region", new RegionFiles(layout).RegionOf(cluster)];
+        return await RunAsync(Environment.ProcessPath!, backup, cancel);
+    }
+
+    private async Task SystemctlAsync(string[] arguments, CancellationToken cancel)
+    {
+        if (await RunAsync("systemctl", arguments, cancel) != 0)
+        {
+            throw new RefusalException(
+                $"The cluster is set up, but `systemctl {string.Join(' ', arguments)}` failed. `journalctl -u {service}` may say why.",
+                OwnCommand.In(layout, InitCommand.Name)
+            );
+        }
+    }
+
+    private static async Task<int> RunAsync(string program, string[] arguments, CancellationToken cancel)
+    {
+        using var process = Process.Start(program, arguments);
+        await process.WaitForExitAsync(cancel);
+        return process.ExitCode;
+    }
+}

@@ -1,0 +1,231 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Strongroom.AdminCli.Clusters;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Aws.Clients;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Files;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Kms;
+
+/// <summary>
+/// <c>strongroom kms partner</c>, <c>send-key</c> and <c>receive-key</c> copy multi-Region keys to regions that another
+/// deployment serves. docs/use/kms.md describes the steps.
+/// </summary>
+internal static class KmsPartnerCommands
+{
+    private const string AddressLabel = "STRONGROOM KEY ADDRESS",
+        ParcelLabel = "STRONGROOM KEY PARCEL";
+
+    private static readonly Option<string> NewFile = new("--file", "--out")
+    {
+        Description = "a new file",
+        HelpName = "FILE",
+        Required = true,
+    };
+    private static readonly Option<string> Parcel = new("--file")
+    {
+        Description = "what send-key wrote",
+        HelpName = "FILE",
+        Required = true,
+    };
+    private static readonly Option<string> Address = new("--address")
+    {
+        Description = "what `kms partner address` wrote in the other deployment",
+        HelpName = "FILE",
+        Required = true,
+    };
+    private static readonly Option<string?> Account = new("--account")
+    {
+        Description = "the account in the other deployment that may receive the key (default: its first account)",
+        HelpName = "NUMBER",
+    };
+    private static readonly Option<string> Name = new("--name")
+    {
+        Description = "your name for the other deployment",
+        HelpName = "NAME",
+        Required = true,
+    };
+    private static readonly Option<string> Known = new("--name")
+    {
+        Description = "the other deployment, as `kms partner list` names it",
+        HelpName = "NAME",
+        Required = true,
+    };
+    private static readonly Option<string> Key = new("--key")
+    {
+        Description = "the multi-Region key: id or ARN",
+        HelpName = "KEY",
+        Required = true,
+    };
+
+    public static IEnumerable<Command> Create() =>
+        [
+            ExampleHelp.Add(
+                new Command("partner", "Manage the other deployments with which this one exchanges multi-Region keys.")
+                {
+                    CommandLineOptions.Command(
+                        "address",
+                        "Write the file that another deployment needs to send keys here.",
+                        "strongroom kms partner address --file here.address",
+                        WriteAddressAsync,
+                        [.. Actor.Options, NewFile]
+                    ),
+                    CommandLineOptions.Command(
+                        "add",
+                        "Allow keys to be exchanged with another deployment.",
+                        "strongroom kms partner add --name paris --address paris.address",
+                        AddAsync,
+                        [.. Actor.Options, Name, Address, ApprovalPrompt.File]
+                    ),
+                    CommandLineOptions.Command(
+                        "list",
+                        "List the other deployments, and show this deployment's public key.",
+                        "strongroom kms partner list",
+                        ListAsync,
+                        [.. Actor.Options, CommandLineOptions.Json]
+                    ),
+                    CommandLineOptions.Command(
+                        "remove",
+                        "Stop exchanging keys with a deployment. Keys that were already sent stay there.",
+                        "strongroom kms partner remove --name paris",
+                        RemoveAsync,
+                        [.. Actor.Options, Known, ApprovalPrompt.File]
+                    ),
+                },
+                "strongroom kms partner list"
+            ),
+            CommandLineOptions.Command(
+                "send-key",
+                "Encrypt a multi-Region key for another deployment.",
+                "strongroom kms send-key --key mrk-1234abcd12ab34cd56ef1234567890ab --address paris.address --file key.parcel",
+                SendAsync,
+                Key,
+                Address,
+                Account,
+                NewFile
+            ),
+            CommandLineOptions.Command(
+                "receive-key",
+                "Import a multi-Region key that another deployment has encrypted for this one.",
+                "AWS_REGION=eu-west-3 strongroom kms receive-key --file key.parcel",
+                ReceiveAsync,
+                Parcel
+            ),
+        ];
+
+    private static async Task<int> WriteAddressAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var file = FindNewFile(parsed);
+        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
+        var (address, until) = await admin.MakeKeyAddressAsync(cancel);
+        Write(file, AddressLabel, address.Span);
+        Screen.Done($"{file} is valid until {until.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture)}; it is not secret");
+        Screen.Line($"This deployment signs with the key {Convert.ToHexStringLower((await admin.ListKeyPartnersAsync(cancel)).Own.Span)}.");
+        Screen.Line("Next, in the other deployment:");
+        Screen.Command($"strongroom kms partner add --name NAME --address {file}");
+        return 0;
+    }
+
+    private static async Task<int> AddAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var address = await ReadAsync(parsed.GetValue(Address)!, AddressLabel, cancel);
+        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
+        var name = parsed.GetValue(Name)!;
+        await KmsCommand.ChangeAsync(parsed, admin, ApprovedOperation.EnrolKeyPartner, name, () => admin.EnrolKeyPartnerAsync(name, address, cancel), cancel);
+        var known = (await admin.ListKeyPartnersAsync(cancel)).Partners.First(partner => partner.Name == name);
+        Screen.Done($"multi-Region keys may be sent to {name} and taken from it");
+        Screen.Line(
+            $"It signs with the key {Convert.ToHexStringLower(known.PublicKey.Span)}. Compare this with what `strongroom kms partner list` shows there."
+        );
+        return 0;
+    }
+
+    private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
+        var known = await admin.ListKeyPartnersAsync(cancel);
+        Results.Print(
+            parsed,
+            ["deployment", "public key"],
+            [
+                ["(this one)", Convert.ToHexStringLower(known.Own.Span)],
+                .. known.Partners.Select(partner => new Cell[] { partner.Name, Convert.ToHexStringLower(partner.PublicKey.Span) }),
+            ]
+        );
+        return 0;
+    }
+
+    private static async Task<int> RemoveAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
+        var name = parsed.GetValue(Known)!;
+        await KmsCommand.ChangeAsync(parsed, admin, ApprovedOperation.WithdrawKeyPartner, name, () => admin.WithdrawKeyPartnerAsync(name, cancel), cancel);
+        Screen.Done($"no more keys are sent to {parsed.GetValue(Known)} or taken from it");
+        return 0;
+    }
+
+    private static async Task<int> SendAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var file = FindNewFile(parsed);
+        var address = await ReadAsync(parsed.GetValue(Address)!, AddressLabel, cancel);
+        var request = new JsonObject { ["KeyId"] = parsed.GetValue(Key), ["Address"] = Convert.ToBase64String(address) };
+        if (parsed.GetValue(Account) is { } account)
+        {
+            request["Account"] = account;
+        }
+
+        var answer = await AskAsync("SendKey", request, cancel);
+        Write(file, ParcelLabel, Convert.FromBase64String(answer["Parcel"]!.GetValue<string>()));
+        Screen.Done($"{answer["KeyId"]} is in {file}, which only the other deployment's HSMs can decrypt");
+        Screen.Line("Next, in the other deployment, for any region but the primary's:");
+        Screen.Command($"AWS_REGION=REGION strongroom kms receive-key --file {file}");
+        return 0;
+    }
+
+    private static async Task<int> ReceiveAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var parcel = await ReadAsync(parsed.GetValue(Parcel)!, ParcelLabel, cancel);
+        var answer = await AskAsync("ReceiveKey", new JsonObject { ["Parcel"] = Convert.ToBase64String(parcel) }, cancel);
+        Screen.Done($"this deployment has {answer["KeyMetadata"]!["Arn"]}");
+        return 0;
+    }
+
+    /// <summary>Calls the KMS with the credentials that the AWS CLI would use.</summary>
+    public static async Task<JsonObject> AskAsync(string operation, JsonObject input, CancellationToken cancel)
+    {
+        using var kms = new KmsConnection(KmsAccess.Read(Environment.GetEnvironmentVariable));
+        return JsonNode.Parse(await kms.CallAsync(operation, input, cancel))!.AsObject();
+    }
+
+    // The file is checked before the request. Otherwise an HSM could encrypt the key, and the result could not be written.
+    private static string FindNewFile(ParseResult parsed) =>
+        parsed.GetValue(NewFile) is { } file && !Path.Exists(file) ? file : throw new RefusalException($"{parsed.GetValue(NewFile)} is there already.");
+
+    private static void Write(string file, string label, ReadOnlySpan<byte> content)
+    {
+        using var stream = new FileStream(file, FileMode.CreateNew, FileAccess.Write);
+        stream.Write(System.Text.Encoding.ASCII.GetBytes(PemEncoding.WriteString(label, content) + "\n"));
+    }
+
+    private static async Task<byte[]> ReadAsync(string file, string label, CancellationToken cancel)
+    {
+        var text = await SavedText.ReadPemFileAsync(file, cancel);
+        for (var rest = text.AsSpan(); PemEncoding.TryFind(rest, out var fields); rest = rest[fields.Location.End..])
+        {
+            if (rest[fields.Label].SequenceEqual(label))
+            {
+                return Convert.FromBase64String(rest[fields.Base64Data].ToString());
+            }
+        }
+
+        throw new RefusalException(
+            $"{file} has no {label.ToLowerInvariant()["strongroom ".Length..]}, or only a part of it.",
+            $"It is everything from -----BEGIN {label}----- to -----END {label}-----."
+        );
+    }
+}

@@ -1,0 +1,28 @@
+using System.CommandLine;
+using Strongroom.AdminCli.Migration.Tokens;
+
+namespace Strongroom.AdminCli.Migration.Transit;
+
+/// <summary><c>strongroom migrate vault</c>.</summary>
+internal static class MigrateTransitCommand
+{
+    private static readonly Option<string> Mount = new("--mount")
+    {
+        Description = "the path of the transit engine",
+        HelpName = "PATH",
+        DefaultValueFactory = _ => "transit",
+    };
+
+    public static Command Create() =>
+        MigrateCommand.Source(
+            "vault",
+            "Copy the exportable keys of Vault's transit engine into the HSM. VAULT_ADDR and VAULT_TOKEN name the server.",
+            "strongroom migrate vault --mount transit",
+            async (parsed, report, cancel) =>
+            {
+                using var vault = new TransitClient(parsed.GetValue(Mount)!, cancel);
+                await OwnToken.UseAsync(token => new TransitMigration(vault, token, report).RunAsync());
+            },
+            Mount
+        );
+}

@@ -1,0 +1,124 @@
+using System.CommandLine;
+using System.Net.Sockets;
+using Strongroom.AdminCli.Apply;
+using Strongroom.AdminCli.Approvals;
+using Strongroom.AdminCli.Backups;
+using Strongroom.AdminCli.Ceremony;
+using Strongroom.AdminCli.Certificates;
+using Strongroom.AdminCli.Clusters;
+using Strongroom.AdminCli.Endpoint;
+using Strongroom.AdminCli.Evidence;
+using Strongroom.AdminCli.Iam;
+using Strongroom.AdminCli.Init;
+using Strongroom.AdminCli.Kms;
+using Strongroom.AdminCli.Migration;
+using Strongroom.AdminCli.Quickstart;
+using Strongroom.AdminCli.Regions;
+using Strongroom.AdminCli.Status;
+using Strongroom.AdminCli.Stores;
+using Strongroom.AdminCli.Supervision;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.AdminCli.Usage;
+using Strongroom.AdminCli.Vault;
+using Strongroom.AdminCli.Volumes;
+using Strongroom.AdminCli.WebConsole;
+using Strongroom.AdminCli.Xks;
+using Strongroom.Aws.Clients;
+using Strongroom.Aws.Identities;
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Files;
+using Strongroom.Volumes;
+
+KeypadMode.LeaveUnchanged();
+OwnCommand.Program = CalledCommand.Program;
+var root = new RootCommand("Strongroom: a CloudHSM and a KMS that you run yourself.")
+{
+    QuickstartCommand.Create(),
+    InitCommand.Create(),
+    ApplyCommand.Create(),
+    ApproveCommand.Create(),
+    StatusCommand.Create(),
+    ConsoleCommand.Create(),
+    DoctorCommand.Create(),
+    UsageCommand.Create(),
+    EvidenceCommand.Create(),
+    CeremonyCommand.Create(),
+    ClusterCommand.Create(),
+    HsmMembersCommand.Create(),
+    HostCommand.Create(),
+    CertificateCommand.Create(),
+    BackupCommand.Create(),
+    RestoreCommand.Create(),
+    StoreCommand.Create(),
+    RegionCommand.Create(),
+    EndpointCommand.Create(),
+    IamCommand.Create(),
+    KmsCommand.Create(),
+    TrailCommand.Create(),
+    XksCommand.Create(),
+    VaultCommand.Create(),
+    VolumeCommand.Create(),
+    MigrateCommand.Create(),
+};
+foreach (var command in SupervisorCommands.Create())
+{
+    root.Add(command);
+}
+
+foreach (var command in HelpCommands.Create(root))
+{
+    root.Add(command);
+}
+
+ExampleHelp.Add(root, "strongroom quickstart");
+ExampleHelp.Install(root);
+
+args = TypedCommand.Arrange(root, args);
+var parsed = root.Parse(args);
+if (TypedCommand.Refuse(parsed))
+{
+    return 1;
+}
+
+try
+{
+    if (await DeploymentOwner.RunAsync(parsed, args) is { } exitCode)
+    {
+        return exitCode;
+    }
+
+    // Null switches off the library's handling of signals. Our own handlers must process them, because the supervisor has to stop its HSMs before it ends.
+    return await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
+}
+catch (RefusalException refusal)
+{
+    Screen.Error(refusal.Message, refusal.Remedy ?? DeploymentOwner.NextStepAfter(refusal));
+}
+catch (VolumeException refusal)
+{
+    Screen.Error(refusal.Message, refusal.Remedy);
+}
+catch (KmsClientException refusal)
+{
+    Screen.Error(refusal.Message, refusal.Remedy);
+}
+catch (DeploymentException refusal)
+{
+    Screen.Error(refusal.Message, NextStep.After(refusal, parsed));
+}
+catch (IdentityException refusal)
+{
+    Screen.Error(refusal.Message, null);
+}
+catch (HsmRefusedException refused)
+{
+    Screen.Error($"The HSM refused: {refused.Message}", AdminWordsInput.NextStepAfter(refused, parsed));
+}
+catch (Exception error) when (error is HsmUnreachableException or HsmNotTrustedException or IOException or UnauthorizedAccessException or SocketException)
+{
+    Screen.Error(error.Message, DeploymentOwner.NextStepAfter(error));
+}
+
+return 1;

@@ -1,0 +1,75 @@
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Status;
+using Strongroom.Files;
+
+namespace Strongroom.AdminCli.Quickstart;
+
+/// <summary>Shows a first encryption with a KMS key and the AWS CLI. If the AWS CLI is not installed, names the package to install.</summary>
+internal sealed class FirstEncryption(Layout layout)
+{
+    private const string Text = "Encrypted by a key that only the HSM has.\n";
+    private static readonly TimeSpan KmsServesWithin = TimeSpan.FromSeconds(60);
+
+    private string Folder => Path.Combine(layout.Customer, "first-encryption");
+
+    public async Task ShowAsync(Transcript transcript, CancellationToken cancel)
+    {
+        Screen.Line();
+        Screen.Heading("The unmodified AWS CLI encrypts with a KMS key");
+        var wrapper = Path.Combine(layout.Programs, "aws");
+        if (!IsInstalled())
+        {
+            Screen.Warning("The AWS CLI is not installed (Debian's package awscli), so the first encryption with a KMS key was skipped.");
+            return;
+        }
+
+        await WaitForKmsAsync(cancel);
+        Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
+        var environment = EndpointEnvironment.Variables(layout);
+        var keyFile = Path.Combine(Folder, "key-id");
+        if (!File.Exists(keyFile))
+        {
+            PrivateFile.Write(keyFile, await AwsAsync("kms create-key --description quickstart --query KeyMetadata.KeyId --output text"));
+        }
+
+        var key = (await File.ReadAllTextAsync(keyFile, cancel)).Trim();
+        await File.WriteAllTextAsync(Path.Combine(Folder, "message.txt"), Text, cancel);
+        var encrypted = await AwsAsync($"kms encrypt --key-id {key} --plaintext fileb://message.txt --query CiphertextBlob --output text");
+        await File.WriteAllBytesAsync(Path.Combine(Folder, "message.encrypted"), Convert.FromBase64String(encrypted.Trim()), cancel);
+        var opened = await AwsAsync("kms decrypt --ciphertext-blob fileb://message.encrypted --query Plaintext --output text");
+        if (System.Text.Encoding.UTF8.GetString(Convert.FromBase64String(opened.Trim())) != Text)
+        {
+            throw new RefusalException($"The decrypted text differs from the original: {opened}");
+        }
+
+        Screen.Line($"    the files are in {Folder}");
+        transcript.Finish("the AWS CLI encrypted a text with a KMS key, and decrypted it");
+
+        // The wrapper script passes the endpoint to versions of the AWS CLI that do not know AWS_ENDPOINT_URL.
+        async Task<string> AwsAsync(string command)
+        {
+            Screen.Command($"aws {command}");
+            return await Tool.RunAsync(Folder, command, environment, cancel, program: wrapper);
+        }
+    }
+
+    // If the KMS does not serve in time, the AWS CLI's error names the cause.
+    private async Task WaitForKmsAsync(CancellationToken cancel)
+    {
+        var (reader, poll) = (new StatusReader(layout), new PollTimer(KmsServesWithin));
+        while ((await reader.ReadAsync(cancel)).Kms is { IsServing: false } && !poll.IsOver)
+        {
+            await poll.PauseAsync(cancel);
+        }
+    }
+
+    // The env of each deployment puts a small script with this name on PATH, which only calls the real program.
+    private static bool IsInstalled() =>
+        (Environment.GetEnvironmentVariable("PATH") ?? "")
+            .Split(':')
+            .Select(folder => new FileInfo(Path.Combine(folder.Length > 0 ? folder : ".", "aws")))
+            .Any(file => file.Exists && !File.Exists(Path.Combine(file.DirectoryName!, "..", "strongroom.json")));
+}

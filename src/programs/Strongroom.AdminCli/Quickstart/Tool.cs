@@ -1,0 +1,96 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.AdminCli.Quickstart;
+
+/// <summary>Runs a program, and shows the command as a person would type it.</summary>
+internal static class Tool
+{
+    // Only a program that hangs takes this long, and it must not block quickstart forever. The programs usually need a
+    // second, but many times as long on a busy machine.
+    private static readonly TimeSpan Within = TimeSpan.FromMinutes(5);
+
+    /// <summary>Shows a command, runs it, and returns what it wrote to standard output.</summary>
+    /// <param name="folder">The working directory.</param>
+    /// <param name="command">The words of the command, separated by spaces. A word <c>"$NAME"</c> is replaced by the value of
+    /// NAME in <paramref name="environment"/>.</param>
+    /// <param name="environment">Variables that are added to those of this process.</param>
+    /// <param name="cancel">Ends the program.</param>
+    /// <exception cref="RefusalException">The program is not installed, took too long, or failed. If it failed, the message contains its output.</exception>
+    public static async Task<string> ShowAsync(string folder, string command, IReadOnlyDictionary<string, string> environment, CancellationToken cancel)
+    {
+        Screen.Command(command);
+        return await RunAsync(folder, command, environment, cancel);
+    }
+
+    /// <summary>Does the same as <see cref="ShowAsync"/>, but does not show the command.</summary>
+    /// <param name="folder">The working directory.</param>
+    /// <param name="command">The words of the command, separated by spaces. A word <c>"$NAME"</c> is replaced by the value of
+    /// NAME in <paramref name="environment"/>.</param>
+    /// <param name="environment">Variables that are added to those of this process. An empty value removes the variable.</param>
+    /// <param name="cancel">Ends the program.</param>
+    /// <param name="program">The absolute path of the program. Then the command contains only its arguments. Null: the
+    /// first word of the command is the program.</param>
+    public static async Task<string> RunAsync(
+        string folder,
+        string command,
+        IReadOnlyDictionary<string, string> environment,
+        CancellationToken cancel,
+        string? program = null
+    )
+    {
+        string[] words =
+        [
+            .. program is null ? Array.Empty<string>() : [program],
+            .. command.Split(' ').Select(word => word.StartsWith("\"$", StringComparison.Ordinal) ? environment[word[2..^1]] : word),
+        ];
+        using var process = Start(folder, words, environment);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(Within);
+        try
+        {
+            var output = process.StandardOutput.ReadToEndAsync(deadline.Token);
+            var errors = process.StandardError.ReadToEndAsync(deadline.Token);
+            await process.WaitForExitAsync(deadline.Token);
+            return process.ExitCode == 0
+                ? await output
+                : throw new RefusalException($"'{command}' failed with exit code {process.ExitCode}:\n{await output}{await errors}".TrimEnd());
+        }
+        catch (OperationCanceledException)
+        {
+            process.Kill(entireProcessTree: true);
+            cancel.ThrowIfCancellationRequested();
+            throw new RefusalException($"'{command}' did not end within {Within.TotalSeconds:0} s.");
+        }
+    }
+
+    private static Process Start(string folder, string[] words, IReadOnlyDictionary<string, string> environment)
+    {
+        // The other programs are on PATH. cloudhsm-cli is on PATH only after the user has sourced DIR/env.
+        var start = new ProcessStartInfo(words[0] == "cloudhsm-cli" ? InstalledPrograms.CloudHsmCli : words[0], words[1..])
+        {
+            WorkingDirectory = folder,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        foreach (var (name, value) in environment)
+        {
+            start.Environment[name] = value.Length > 0 ? value : null; // null removes an inherited variable
+        }
+
+        try
+        {
+            var process = Process.Start(start) ?? throw new RefusalException($"{words[0]} could not be started.");
+            process.StandardInput.Close();
+            return process;
+        }
+        catch (Win32Exception error)
+        {
+            throw new RefusalException($"{words[0]} can't be run: {error.Message}", "./strongroom quickstart installs it on systems with apt-get.", error);
+        }
+    }
+}

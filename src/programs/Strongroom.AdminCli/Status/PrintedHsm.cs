@@ -1,0 +1,45 @@
+using Strongroom.Deployment.Status;
+
+namespace Strongroom.AdminCli.Status;
+
+/// <summary>
+/// One HSM in <c>strongroom status --json</c>. It has the values of <see cref="HsmStatus"/>, and two more: <paramref name="Remedy"/> is the command that helps
+/// if the HSM does not serve. <paramref name="CommitsBehind"/> comes from <see cref="DeploymentStatus.BehindOf"/>.
+/// </summary>
+internal sealed record PrintedHsm(
+    string Hsm,
+    string Cluster,
+    string State,
+    string Cause,
+    string Remedy,
+    string RootOfTrust,
+    string Address,
+    int Pid,
+    int Starts,
+    ulong Epoch,
+    ulong Sequence,
+    ulong? CommitsBehind,
+    ulong UptimeSeconds,
+    IReadOnlyDictionary<string, ulong> Counters,
+    bool IsServing
+)
+{
+    public static PrintedHsm Of(DeploymentStatus status, HsmStatus hsm) =>
+        new(
+            hsm.Hsm,
+            hsm.Cluster,
+            hsm.State,
+            hsm.Cause,
+            NextCommand.For(status.Directory, hsm),
+            hsm.RootOfTrust,
+            hsm.Address,
+            hsm.Pid,
+            hsm.Starts,
+            hsm.Epoch,
+            hsm.Sequence,
+            status.BehindOf(hsm),
+            hsm.UptimeSeconds,
+            hsm.Counters,
+            hsm.IsServing
+        );
+}

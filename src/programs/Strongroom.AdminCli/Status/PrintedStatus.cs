@@ -1,0 +1,47 @@
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Status;
+
+namespace Strongroom.AdminCli.Status;
+
+/// <summary>The document that <c>strongroom status --json</c> prints.</summary>
+/// <param name="Directory">The deployment's directory, DIR.</param>
+/// <param name="SupervisorPid">The supervisor's process id. 0 if no supervisor runs.</param>
+/// <param name="Hsms">The HSMs in the order of strongroom.json.</param>
+/// <param name="Endpoint">The endpoint for AWS clients. Null if there is none.</param>
+/// <param name="IsServing">Whether applications can use every HSM.</param>
+/// <param name="Kms">The KMS. Null if there is none.</param>
+/// <param name="Servers">The deployment's other servers.</param>
+/// <param name="Etcd">The members of the etcd that stores the records of a cluster.</param>
+/// <param name="Elsewhere">The HSMs that the clusters have on other machines.</param>
+/// <param name="Backups">The state of each cluster's backups.</param>
+internal sealed record PrintedStatus(
+    string Directory,
+    int SupervisorPid,
+    PrintedHsm[] Hsms,
+    EndpointStatus? Endpoint,
+    bool IsServing,
+    KmsStatus? Kms,
+    ServerStatus[] Servers,
+    EtcdStatus[] Etcd,
+    HsmDescription[] Elsewhere,
+    BackupStatus[] Backups
+)
+{
+    /// <summary>The certificates that have expired or expire within 90 days. <c>certificate list</c> shows all.</summary>
+    public string[] CertificateWarnings { get; init; } = [];
+
+    public static PrintedStatus Of(DeploymentStatus status) =>
+        new(
+            status.Directory,
+            status.SupervisorPid,
+            [.. status.Hsms.Select(hsm => PrintedHsm.Of(status, hsm))],
+            status.Endpoint,
+            status.IsServing,
+            status.Kms,
+            status.Servers,
+            status.Etcd,
+            status.Elsewhere,
+            status.Backups
+        );
+}

@@ -1,0 +1,101 @@
+using System.CommandLine;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Etcd;
+
+namespace Strongroom.AdminCli.Stores;
+
+/// <summary>
+/// The options that say where a new cluster stores its records. The environment variables of etcdctl, which docs/operate/etcd.md sets, can also name an etcd.
+/// </summary>
+internal static class StoreOption
+{
+    private const string InEtcd = "etcd";
+
+    public static Option<string> Store { get; } =
+        new Option<string>("--store")
+        {
+            Description = "where the cluster's records are stored: sqlite for HSMs on one machine, etcd for HSMs on several",
+            HelpName = "sqlite|etcd",
+            DefaultValueFactory = _ => "sqlite",
+        }.AcceptOnlyFromAmong("sqlite", InEtcd);
+
+    private static readonly Option<string?> Endpoints = Of(
+        "--etcd-endpoints",
+        "HOST:PORT of each member of etcd, separated by commas, the nearest one first",
+        "HOST:PORT,…",
+        "ETCDCTL_ENDPOINTS"
+    );
+    private static readonly Option<string?> Ca = Of("--etcd-ca", "the CA of the members (PEM)", "FILE", "ETCDCTL_CACERT");
+    private static readonly Option<string?> Certificate = Of("--etcd-cert", "this machine's certificate for etcd (PEM)", "FILE", "ETCDCTL_CERT");
+    private static readonly Option<string?> Key = Of("--etcd-key", "the certificate's private key (PEM)", "FILE", "ETCDCTL_KEY");
+
+    /// <summary>The options that name an etcd.</summary>
+    public static Option[] Etcd => [Endpoints, Ca, Certificate, Key];
+
+    public static Option[] All => [Store, .. Etcd];
+
+    public static bool IsEtcd(ParseResult parsed) => parsed.GetValue(Store) == InEtcd;
+
+    /// <summary>Returns the etcd that the options name. Returns null if the cluster's records are not to be stored in etcd.</summary>
+    public static EtcdAccess? Find(ParseResult parsed) =>
+        IsEtcd(parsed) ? FindEtcd(parsed)
+        : Etcd.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } given
+            ? throw new RefusalException($"{given.Name} is for a cluster whose records are in etcd.", "Add --store etcd, or leave it out.")
+        : null;
+
+    /// <summary>Returns the etcd that the options name, for commands that support only etcd.</summary>
+    public static EtcdAccess FindEtcd(ParseResult parsed) =>
+        new([.. Required(parsed, Endpoints).Split(',').Select(Member)], FileOf(parsed, Ca), FileOf(parsed, Certificate), FileOf(parsed, Key));
+
+    /// <summary>Returns the etcd that a file of answers names, after the same checks as for the options.</summary>
+    public static EtcdAccess Check(IReadOnlyList<string> endpoints, string ca, string certificate, string key) =>
+        Array.Find([ca, certificate, key], file => !File.Exists(file)) is { } missing
+            ? throw new RefusalException(
+                $"There is no file {missing}, which \"etcd\" names.",
+                "docs/operate/etcd.md shows how to create certificates for etcd."
+            )
+            : new([.. string.Join(',', endpoints).Split(',').Select(Member)], ca, certificate, key);
+
+    private static string FileOf(ParseResult parsed, Option<string?> option)
+    {
+        var file = Path.GetFullPath(Required(parsed, option));
+        return File.Exists(file)
+            ? file
+            : throw new RefusalException(
+                $"There is no file {file}, which {option.Name} names.",
+                "docs/operate/etcd.md shows how to create certificates for etcd."
+            );
+    }
+
+    private static string Required(ParseResult parsed, Option<string?> option) =>
+        parsed.GetValue(option) is { Length: > 0 } value
+            ? value
+            : throw new RefusalException(
+                $"{option.Name} is missing: {option.Description}.",
+                "docs/operate/etcd.md shows how to set up etcd with everything that this command needs."
+            );
+
+    private static string Member(string endpoint)
+    {
+        const string Tls = "https://";
+        var member = (endpoint.StartsWith(Tls, StringComparison.Ordinal) ? endpoint[Tls.Length..] : endpoint).Trim().TrimEnd('/');
+        return endpoint.StartsWith("http://", StringComparison.Ordinal)
+                ? throw new RefusalException(
+                    $"{endpoint} has no TLS. The HSMs use etcd only over TLS with client certificates.",
+                    "docs/operate/etcd.md shows how to set up etcd with TLS."
+                )
+            : Uri.TryCreate($"{Tls}{member}/", UriKind.Absolute, out var uri)
+            && uri.PathAndQuery == "/"
+            && member.EndsWith($":{uri.Port}", StringComparison.Ordinal)
+                ? member
+            : throw new RefusalException($"'{endpoint}' is not the address of an etcd member.", "Write HOST:PORT, for example 10.0.0.1:2379.");
+    }
+
+    private static Option<string?> Of(string name, string description, string value, string variable) =>
+        new(name)
+        {
+            Description = $"{description}; ${variable} if not given",
+            HelpName = value,
+            DefaultValueFactory = _ => Environment.GetEnvironmentVariable(variable),
+        };
+}

@@ -1,0 +1,59 @@
+using System.Text;
+
+namespace Strongroom.AdminCli.Supervision;
+
+/// <summary>
+/// Copies everything that a process writes to standard output also into a file. The output of a service goes to systemd's journal. <c>strongroom logs</c> can't
+/// read the journal, because it runs as the service's user.
+/// </summary>
+internal sealed class LogCopy : TextWriter
+{
+    private readonly TextWriter _output;
+    private readonly string _file;
+
+    private LogCopy(TextWriter output, string file) => (_output, _file) = (output, file);
+
+    public override Encoding Encoding => _output.Encoding;
+
+    /// <summary>Begins to copy. Call this before anything is written.</summary>
+    /// <returns>Null if standard output already goes to that file, as after <c>strongroom up</c>.</returns>
+    public static LogCopy? Begin(string file)
+    {
+        if (new FileInfo("/proc/self/fd/1").LinkTarget == file)
+        {
+            return null;
+        }
+
+        var copy = new LogCopy(Console.Out, file);
+        Console.SetOut(copy);
+        return copy;
+    }
+
+    public override void Write(char value) => Write(value.ToString());
+
+    // The logger writes each line with one call.
+    public override void Write(string? value)
+    {
+        _output.Write(value);
+        try
+        {
+            File.AppendAllText(_file, value);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // The disk is full, or DIR was deleted. The journal still has the line.
+        }
+    }
+
+    public override void Flush() => _output.Flush();
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing)
+        {
+            Console.SetOut(_output);
+        }
+
+        base.Dispose(disposing);
+    }
+}

@@ -1,0 +1,136 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Supervision;
+using Strongroom.Files;
+
+namespace Strongroom.AdminCli.Supervision;
+
+/// <summary>
+/// Does for an unattended service what people do after <c>strongroom up</c>. After every start of an HSM, it unseals the HSM with the passphrase that systemd
+/// stores (LoadCredential=passphrase:FILE). It also reports to systemd when the service is ready, and the state of each HSM.
+/// </summary>
+internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogger log)
+{
+    public const string Passphrase = "passphrase";
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    // The pause after the first refusal, which may have a temporary cause. Later pauses are longer, because a wrong passphrase stays wrong until
+    // somebody replaces the file. The HSM never gets a wrong one, so these attempts don't count towards zeroizing.
+    private static readonly RetryPause FirstPause = new(TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(10));
+
+    // After this time, the service reports that it is ready in any case. The unit's TimeoutStartSec is much longer.
+    private static readonly TimeSpan TriedWithin = TimeSpan.FromMinutes(1);
+
+    // If an HSM has ended this often since the service started, waiting does not help.
+    private const int HopelessStarts = 3;
+    private const int LongestCause = 200;
+
+    // The last attempt to unseal each HSM. Only RunAsync uses this field.
+    private readonly Dictionary<string, Attempt> _attempts = [];
+
+    /// <summary>Runs until it is cancelled. Without systemd there is nothing to do.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        await WatchAsync(stop);
+
+        // If a service ends before it has reported that it is ready, systemd starts it again, even if `strongroom stop` ended it. So it reports this now.
+        try
+        {
+            systemd.NotifyReady("stopping");
+        }
+        catch (SocketException error)
+        {
+            LookFailed(log, error.Message);
+        }
+    }
+
+    private async Task WatchAsync(CancellationToken stop)
+    {
+        var reader = new StatusReader(layout);
+        var credential = systemd.Credential(Passphrase);
+        var (began, told) = (Environment.TickCount64, "");
+        if (systemd.Listens || credential is not null)
+        {
+            // The supervisor must keep the HSMs running, whatever fails here.
+            await Background.RepeatAsync(Interval, TimeProvider.System, CheckAsync, _ => true, cause => LookFailed(log, cause), stop);
+        }
+
+        async Task CheckAsync(CancellationToken cancel)
+        {
+            var status = await reader.ReadHsmsAsync(cancel);
+            foreach (var hsm in status.Hsms.Where(hsm => credential is not null && hsm.State == "sealed" && MayTry(hsm)))
+            {
+                // Not awaited: an attempt can wait for the TPM or the store, and the other HSMs need their passphrases meanwhile.
+                var pause = _attempts.TryGetValue(hsm.Hsm, out var last) && last.Pid == hsm.Pid ? last.Pause.Next.Next : FirstPause;
+                _attempts[hsm.Hsm] = new Attempt(UnsealAsync(hsm.Hsm, credential!, cancel), hsm.Pid, pause, Environment.TickCount64, WasRefused(hsm));
+            }
+
+            // The service is ready after it has tried to start each HSM. If one HSM can't start, systemd must not end the others.
+            var text = string.Join(", ", status.Hsms.Select(Describe));
+            if (text != told && (told.Length > 0 || status.Hsms.All(IsTried) || Environment.TickCount64 - began > TriedWithin.TotalMilliseconds))
+            {
+                systemd.NotifyReady(text);
+                told = text;
+            }
+        }
+
+        bool IsTried(HsmStatus hsm) =>
+            hsm.State switch
+            {
+                "down" => hsm.Starts >= HopelessStarts,
+                "starting" => false,
+                "sealed" => credential is null || WasRefused(hsm),
+                _ => true,
+            };
+    }
+
+    // If an HSM was restarted after the last attempt, it can be tried again immediately.
+    private bool MayTry(HsmStatus hsm) =>
+        !_attempts.TryGetValue(hsm.Hsm, out var last)
+        || (last.Unsealed.IsCompleted && (last.Pid != hsm.Pid || Environment.TickCount64 - last.Began > last.Pause.Length.TotalMilliseconds));
+
+    private bool WasRefused(HsmStatus hsm) =>
+        _attempts.TryGetValue(hsm.Hsm, out var last)
+        && last.Pid == hsm.Pid
+        && (last.IsRepeated || last.Unsealed is { IsCompletedSuccessfully: true, Result: false });
+
+    private string Describe(HsmStatus hsm) =>
+        hsm switch
+        {
+            { State: "sealed" } when WasRefused(hsm) => $"{hsm.Hsm} is sealed and refused the service's passphrase",
+            { State: "down" or "failed", Cause.Length: > 0 } =>
+                $"{hsm.Hsm} is {hsm.State}: {(hsm.Cause.Length > LongestCause ? hsm.Cause[..LongestCause] + "…" : hsm.Cause)}",
+            _ => $"{hsm.Hsm} is {hsm.State}",
+        };
+
+    private async Task<bool> UnsealAsync(string hsm, string file, CancellationToken cancel)
+    {
+        var start = HsmCommand.FromFile(["unseal", "--state", layout.Hsm(HsmId.Parse(hsm))], file);
+        start.RedirectStandardError = true;
+        using var process = Process.Start(start)!;
+        var said = await process.StandardError.ReadToEndAsync(cancel);
+        await process.WaitForExitAsync(cancel);
+        if (process.ExitCode != 0)
+        {
+            NotUnsealed(log, hsm, said.Trim());
+        }
+
+        return process.ExitCode == 0;
+    }
+
+    [LoggerMessage(1020, LogLevel.Error, "{Hsm} was not unsealed with the passphrase of the service's credential: {Cause}")]
+    private static partial void NotUnsealed(ILogger log, string hsm, string cause);
+
+    [LoggerMessage(1021, LogLevel.Warning, "the HSMs' state could not be read, or not be told to systemd: {Cause}")]
+    private static partial void LookFailed(ILogger log, string cause);
+
+    /// <param name="Unsealed">Whether the HSM accepted the passphrase.</param>
+    /// <param name="Pid">The HSM's process id.</param>
+    /// <param name="Pause">The time until the next attempt.</param>
+    /// <param name="Began">When the attempt began, from Environment.TickCount64.</param>
+    /// <param name="IsRepeated">Whether the HSM refused an earlier attempt.</param>
+    private sealed record Attempt(Task<bool> Unsealed, int Pid, RetryPause Pause, long Began, bool IsRepeated);
+}

@@ -1,0 +1,188 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging;
+using Strongroom.AdminCli.Certificates;
+using Strongroom.AdminCli.Status;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Supervision;
+
+namespace Strongroom.AdminCli.Supervision;
+
+/// <summary><c>strongroom up</c>, <c>stop</c> and <c>logs</c>, and the background processes that <c>up</c> starts.</summary>
+internal static class SupervisorCommands
+{
+    // The service's unit contains this exit code (RestartPreventExitStatus).
+    private const int AnotherRuns = 69;
+
+    private static readonly Option<string?> Hsm = new("--hsm")
+    {
+        Description =
+            "only this HSM's log, or that of this member of etcd; servers: that of the endpoint, the KMS and other servers; console: that of the web console",
+        HelpName = "HSM",
+    };
+    private static readonly Option<int> Lines = new("--lines", "-n")
+    {
+        Description = "how many lines of each log",
+        HelpName = "N",
+        DefaultValueFactory = _ => 20,
+    };
+    private static readonly Option<bool> Follow = new("--follow", "-f") { Description = "go on until Ctrl-C" };
+
+    public static IEnumerable<Command> Create()
+    {
+        yield return CommandLineOptions.Command(
+            "up",
+            "Start all HSMs and servers of DIR in the background. Waits until each HSM serves, or says what it waits for.",
+            "strongroom up --dir .strongroom",
+            UpAsync,
+            CommandLineOptions.Directory
+        );
+        yield return UnsealCommand.Create();
+        yield return CommandLineOptions.Command(
+            "stop",
+            "Stop all HSMs and servers of DIR. Sessions end, and keys are kept.",
+            "strongroom stop --dir .strongroom",
+            StopAsync,
+            CommandLineOptions.Directory
+        );
+        yield return CommandLineOptions.Command(
+            "logs",
+            "Show the logs of the supervisor, the HSMs and the servers.",
+            "strongroom logs --follow",
+            LogsAsync,
+            CommandLineOptions.Directory,
+            Hsm,
+            Lines,
+            Follow,
+            CommandLineOptions.JsonLines
+        );
+        var supervise = CommandLineOptions.Command(
+            "supervise",
+            "Run the supervisor: what `up` starts.",
+            "strongroom supervise --dir .strongroom",
+            SuperviseAsync,
+            CommandLineOptions.Directory
+        );
+        supervise.Hidden = true;
+        yield return supervise;
+        yield return ServeCommand.Create();
+    }
+
+    private static async Task<int> UpAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        if (DeploymentFile.Read(layout).Hsms.Length == 0 && !new EndpointFiles(layout).Exist)
+        {
+            throw new RefusalException($"There is nothing to start in {layout.Root}.", OwnCommand.In(layout, "quickstart"));
+        }
+
+        CreateEndpoint(layout);
+        await new SupervisorControl(layout).RenewAsync(cancel);
+        await OwnService.RequireAsync(layout, cancel);
+        var status = await Screen.StepAsync("starting", () => new Readiness(layout).StartAsync(cancel), state => state.IsServing ? "every HSM serves" : null);
+        StatusCommand.Show(status);
+        CertificateCommand.Warn(layout, await new CertificateTable(layout).ReadAsync(status.Hsms, cancel));
+
+        // HSMs that wait for a person (sealed, not activated) were started as requested. Only HSMs that fail are an error.
+        return status.Hsms.Any(hsm => hsm.State is "down" or "failed") ? 1 : 0;
+    }
+
+    // Quickstart of older releases did not create an endpoint, so this does. If the endpoint's files are damaged, the HSMs are
+    // started anyway, and the status shows the error.
+    private static void CreateEndpoint(Layout layout)
+    {
+        try
+        {
+            var endpoint = new EndpointSetup(layout, TimeProvider.System);
+            if (endpoint.HasAuthority)
+            {
+                endpoint.Run();
+            }
+        }
+        catch (Exception broken) when (broken is DeploymentException or IdentityException or IOException or UnauthorizedAccessException)
+        {
+            Screen.Warning($"There is no endpoint for AWS's clients: {broken.Message}");
+        }
+    }
+
+    private static async Task<int> StopAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        var service = ServiceUnit.Running(layout);
+        await Screen.StepAsync("stopping", () => new SupervisorControl(layout).StopAsync(cancel), stopped => stopped ? "stopped" : "nothing was running");
+        if (service is not null && !ServiceUnit.IsOurs(service))
+        {
+            Screen.Line($"The service {service} ended with it. To start it again:");
+            Screen.Command($"systemctl start {service}");
+        }
+
+        return 0;
+    }
+
+    private static async Task<int> LogsAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        var only = parsed.GetValue(Hsm);
+        var deployment = DeploymentFile.Read(layout);
+        var logs = deployment
+            .Hsms.Select(hsm => (Name: hsm.Hsm, Path: layout.HsmLog(HsmId.Parse(hsm.Hsm))))
+            .Concat(OwnEtcd.Of(layout, deployment).SelectMany(etcd => etcd.Members.Select(member => (member.Name, Path: etcd.LogFile(member)))))
+            .Append((Name: "servers", Path: layout.ServersLog))
+            .Concat(File.Exists(ConsoleProgram.SettingsFile(layout)) ? [(Name: ConsoleProgram.Name, Path: ConsoleProgram.LogFile(layout))] : [])
+            .Where(log => only is null || log.Name == only)
+            .Concat(only is null ? [(Name: "supervisor", Path: layout.SupervisorLog)] : [])
+            .ToArray();
+        if (logs.Length == 0)
+        {
+            throw new RefusalException($"There is no HSM {only} in {layout.Root}.");
+        }
+
+        foreach (var (name, path) in logs)
+        {
+            foreach (var line in LogTail.Read(path, parsed.GetValue(Lines)))
+            {
+                Show(name, line);
+            }
+        }
+
+        if (parsed.GetValue(Follow))
+        {
+            await Task.WhenAll(logs.Select(log => LogTail.FollowAsync(log.Path, line => Show(log.Name, line), cancel)));
+        }
+
+        return 0;
+
+        void Show(string name, string line) =>
+            Screen.Line(
+                parsed.GetValue(CommandLineOptions.JsonLines) ? new JsonObject { ["source"] = name, ["line"] = line }.ToJsonString() : $"{name}  {line}"
+            );
+    }
+
+    private static async Task<int> SuperviseAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        TerminalSession.Leave();
+        using var copy = LogCopy.Begin(layout.SupervisorLog);
+        using var factory = ProcessLog.Create();
+        var service = new ServiceStart(layout, new Systemd(Environment.GetEnvironmentVariable), factory.CreateLogger("service"));
+        var supervisor = new Supervisor(layout, TimeProvider.System, factory.CreateLogger("supervisor"), service.RunAsync);
+
+        // If a command has started a supervisor, the service ends it and takes over the HSMs. The loop is for a command that starts one at the same time.
+        var control = new SupervisorControl(layout);
+        var isService = ServiceUnit.Of(Environment.ProcessId) is not null;
+        _ = isService && await control.YieldToServiceAsync(cancel);
+        do
+        {
+            if (await supervisor.RunAsync())
+            {
+                return 0;
+            }
+        } while (isService && await control.YieldToServiceAsync(cancel));
+        return AnotherRuns;
+    }
+}

@@ -1,0 +1,92 @@
+using System.CommandLine;
+using Strongroom.AdminCli.Clusters;
+using Strongroom.AdminCli.Status;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Status;
+
+namespace Strongroom.AdminCli.Supervision;
+
+/// <summary><c>strongroom unseal</c> unseals the deployment's HSMs with their passphrases or shares after a start.</summary>
+internal static class UnsealCommand
+{
+    private static readonly Option<bool> Shares = new("--shares")
+    {
+        Description = "use the recovery shares, because the TPM or the passphrase is not available",
+    };
+
+    public static Command Create() =>
+        CommandLineOptions.Command(
+            "unseal",
+            "Unseal the HSMs of DIR, which wait for their passphrase or shares. The HSM's own program asks for them, or reads them from a pipe. Each share counts for all HSMs of its set, and holders can run the command one after the other.",
+            "strongroom unseal --dir /srv/strongroom",
+            RunAsync,
+            CommandLineOptions.Directory,
+            Shares
+        );
+
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        var reader = new StatusReader(layout);
+        var before = await reader.ReadAsync(cancel);
+        var zeroized = before.Hsms.Where(hsm => RootsOfTrust.IsZeroized(layout.Hsm(HsmId.Parse(hsm.Hsm)))).ToArray();
+        foreach (var hsm in zeroized)
+        {
+            Screen.Warning($"{hsm.Hsm} was zeroized and can't be unsealed. Remove it from its cluster, or restore a backup.");
+        }
+
+        // An HSM that is down or refuses must not keep the others sealed.
+        var waiting = before.Hsms.Except(zeroized).Where(hsm => hsm.State == "sealed").ToArray();
+        var refused = new List<string>();
+        var askedSets = new HashSet<string>();
+        foreach (var hsm in waiting)
+        {
+            var state = layout.Hsm(HsmId.Parse(hsm.Hsm));
+            var set = parsed.GetValue(Shares) || !RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? RootsOfTrust.SetOf(state) : null;
+            if (set is not null && !askedSets.Add(set))
+            {
+                continue;
+            }
+
+            Screen.Note($"{hsm.Hsm} of {hsm.Cluster}");
+            string[] shares = set is not null || parsed.GetValue(Shares) ? ["--shares", "--siblings"] : [];
+            if (!await HsmCommand.RunAsync(["unseal", "--state", state, .. shares], takesPassphrase: true, cancel))
+            {
+                refused.Add(hsm.Hsm);
+            }
+        }
+
+        if (refused.Count > 0)
+        {
+            throw new RefusalException($"{string.Join(", ", refused)} {(refused.Count == 1 ? "is" : "are")} still sealed; the lines above say why.");
+        }
+
+        if (zeroized.Length > 0 && !before.Hsms.Except(zeroized).Any())
+        {
+            throw new RefusalException("Nothing was unsealed, because every HSM on this machine was zeroized.");
+        }
+
+        if (before.Hsms.Except(zeroized).FirstOrDefault(hsm => hsm.State == "down") is { } down)
+        {
+            throw new RefusalException($"{down.Hsm} is down: {down.Cause}", NextCommand.For(layout.Root, down));
+        }
+
+        if (waiting.Length == 0)
+        {
+            Screen.Line("No HSM is sealed.");
+        }
+
+        var after = await reader.ReadAsync(cancel);
+        StatusCommand.Show(after);
+        foreach (var hsm in after.Hsms.Where(hsm => hsm.State != "sealed" && RootsOfTrust.IsTpmUnused(hsm.Counters)))
+        {
+            Screen.Line($"{hsm.Hsm} runs without its TPM. If you trust the present state of this machine, seal the key to it again:");
+            Screen.Command(SetRootOfTrustCommand.ToSealAgain(layout.Root, hsm));
+        }
+
+        return 0;
+    }
+}

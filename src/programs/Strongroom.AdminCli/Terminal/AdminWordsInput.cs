@@ -1,0 +1,114 @@
+using System.CommandLine;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using System.Text.RegularExpressions;
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Terminal;
+
+/// <summary>The options with which one or more admins approve an action without a login.</summary>
+internal static partial class AdminWordsInput
+{
+    private static readonly Option<string[]> As = new("--as")
+    {
+        Description = "the approving admin; repeat the option if the cluster's quorum needs several",
+        HelpName = "USER",
+        DefaultValueFactory = _ => ["admin"],
+    };
+    private static readonly Option<string[]> AsPasswordFile = new("--as-password-file")
+    {
+        Description = "file whose first line is the admin's password; one for each --as",
+        HelpName = "FILE",
+    };
+    private static readonly Option<string[]> AsSignatureFile = new("--as-signature-file")
+    {
+        Description = "an admin's second-factor signature; without it, the error message shows the text to sign",
+        HelpName = "USER=FILE",
+    };
+
+    public static Option[] Options => [As, AsPasswordFile, AsSignatureFile];
+
+    /// <summary>Whether the command line names an admin or a password file.</summary>
+    public static bool AreGiven(ParseResult parsed) => parsed.GetResult(As) is { Implicit: false } || (parsed.GetValue(AsPasswordFile) ?? []).Length > 0;
+
+    /// <summary>Reads the names, passwords and signatures of admins.</summary>
+    /// <param name="parsed">The command line.</param>
+    /// <param name="words">Receives them. The caller owns the list, so it can clear the passwords that were read even if a later one can't be read.</param>
+    /// <param name="purpose">The end of the prompt, such as "to accept this".</param>
+    public static void Read(ParseResult parsed, List<WireAdminWord> words, string purpose)
+    {
+        var admins = parsed.GetValue(As)!;
+        var files = parsed.GetValue(AsPasswordFile) ?? [];
+        if (files.Length > 0 && files.Length != admins.Length)
+        {
+            throw new RefusalException(
+                $"There are {admins.Length} admins and {files.Length} password files.",
+                "Give one --as-password-file for each --as, or none to be asked."
+            );
+        }
+
+        var signatures = new Dictionary<string, byte[]>();
+        foreach (var given in parsed.GetValue(AsSignatureFile) ?? [])
+        {
+            if (given.Split('=', 2) is not [var user, var file] || !File.Exists(file))
+            {
+                throw new RefusalException($"{given} is not USER=FILE, or there is no such file.");
+            }
+
+            if (!admins.Contains(user) || !signatures.TryAdd(user, File.ReadAllBytes(file)))
+            {
+                throw new RefusalException(
+                    $"{user} is not one of the approving admins, or has another signature beside {file}.",
+                    "Give one --as-signature-file for each --as with a second factor."
+                );
+            }
+        }
+
+        for (var i = 0; i < admins.Length; i++)
+        {
+            words.Add(
+                new WireAdminWord(
+                    admins[i],
+                    SecretInput.Read(files.Length > 0 ? files[i] : null, $"Password of {admins[i]}, {purpose}"),
+                    signatures.GetValueOrDefault(admins[i])
+                )
+            );
+        }
+    }
+
+    /// <summary>Returns what to do if an HSM needs more admins or a second factor. Null after other refusals, and for commands without these options.</summary>
+    public static string? NextStepAfter(HsmRefusedException refused, ParseResult parsed)
+    {
+        if (!parsed.CommandResult.Command.Options.Contains(As))
+        {
+            return null;
+        }
+
+        // Other refusals have the same return value, so the HSM's text is matched.
+        if (MissingSignature().Match(refused.Cause) is { Success: true } missing)
+        {
+            var (admin, text) = (missing.Groups["admin"].Value, missing.Groups["text"].Value);
+            var sign = OwnCommand.Of("approve", $"{admin}.signature", "--as", admin, "--key", $"{admin}.key", "--text", text);
+            return $"To sign it, run:\n{sign}\nThen repeat the command with {AsSignatureFile.Name} {admin}={admin}.signature";
+        }
+
+        return refused.Cause.Contains("different admin", StringComparison.Ordinal)
+            ? "Repeat the command with --as once for each admin, for example: --as alice --as bob"
+            : null;
+    }
+
+    /// <summary>Clears the passwords.</summary>
+    public static void Wipe(IEnumerable<WireAdminWord> words)
+    {
+        foreach (var word in words)
+        {
+            CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(word.Password).Span);
+        }
+    }
+
+    [GeneratedRegex(@"(?<admin>\S+) has a second factor: also sign the SHA-256 of '(?<text>.*)' with its key")]
+    private static partial Regex MissingSignature();
+}

@@ -1,0 +1,40 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.AdminCli.Terminal;
+
+/// <summary>Describes how the user called this program.</summary>
+internal static class CalledCommand
+{
+    // The repository's ./strongroom sets this variable, because it is not on the user's PATH.
+    private const string CalledAs = "STRONGROOM_COMMAND";
+
+    public static string Program =>
+        Environment.GetEnvironmentVariable(CalledAs) is { Length: > 0 } called ? called
+        : IsOnPath() ? "strongroom"
+        : InstalledPrograms.Strongroom;
+
+    /// <summary>Returns the command that the user typed, with its options and additional ones.</summary>
+    /// <param name="parsed">The command line.</param>
+    /// <param name="more">The additional options.</param>
+    public static string Again(ParseResult parsed, params IEnumerable<string> more)
+    {
+        var given = parsed.CommandResult.Children.OfType<OptionResult>().Where(option => !option.Implicit && option.Option != CommandLineOptions.Directory);
+        return OwnCommand.In(
+            parsed.Layout(),
+            NameOf(parsed.CommandResult),
+            [.. given.SelectMany(option => option.Tokens.SelectMany(value => new[] { option.Option.Name, value.Value })), .. more]
+        );
+    }
+
+    /// <summary>Returns the full name of a command, such as <c>cluster create-user</c>. Returns an empty text for the program itself.</summary>
+    public static string NameOf(CommandResult command) =>
+        command.Parent is not CommandResult group ? ""
+        : NameOf(group) is { Length: > 0 } name ? $"{name} {command.Command.Name}"
+        : command.Command.Name;
+
+    private static bool IsOnPath() =>
+        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(folder => folder.Length > 0 && File.Exists(Path.Combine(folder, "strongroom")));
+}

@@ -1,0 +1,28 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+
+namespace Strongroom.AdminCli.Terminal;
+
+/// <summary>One cell of a table.</summary>
+/// <param name="Text">The text for people.</param>
+/// <param name="Tone">Decides the colour on a terminal.</param>
+/// <param name="Data">The value for <c>--json</c>. Null: the text.</param>
+internal readonly record struct Cell(string Text, Tone Tone = Tone.Neutral, JsonNode? Data = null)
+{
+    public static implicit operator Cell(string text) => new(text);
+
+    public static Cell List(IEnumerable<string> items, string separator = ", ")
+    {
+        var all = items.ToArray();
+        return new(string.Join(separator, all), Data: new JsonArray([.. all.Select(item => JsonValue.Create(item))]));
+    }
+
+    public static Cell Number(ulong number) => new(number.ToString(CultureInfo.InvariantCulture), Data: JsonValue.Create(number));
+
+    /// <summary>A time in UTC.</summary>
+    public static Cell Time(DateTimeOffset time) =>
+        new(
+            time.ToString("u", CultureInfo.InvariantCulture),
+            Data: JsonValue.Create(time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture))
+        );
+}

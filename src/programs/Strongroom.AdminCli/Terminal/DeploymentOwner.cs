@@ -1,0 +1,80 @@
+using System.CommandLine;
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+using Strongroom.AdminCli.Init;
+
+namespace Strongroom.AdminCli.Terminal;
+
+/// <summary>
+/// If root runs a command for another user's deployment, the command runs as that user. Otherwise its files would belong
+/// to root, and the service could not read them.
+/// </summary>
+internal static partial class DeploymentOwner
+{
+    private const int WorkingDirectory = -100; // AT_FDCWD
+    private const uint Owner = 0x18; // STATX_UID and STATX_GID
+    private const int SizeOfStatx = 256;
+    private const int OffsetOfUser = 20;
+    private const int OffsetOfGroup = 24;
+    private const string ChangedUser = "STRONGROOM_RUNS_AS_OWNER";
+
+    /// <returns>The command's exit code. Null if the command must run in this process.</returns>
+    public static async Task<int?> RunAsync(ParseResult parsed, string[] arguments)
+    {
+        if (
+            !Environment.IsPrivilegedProcess
+            || parsed.Errors.Count > 0
+            || !parsed.CommandResult.Command.Options.Contains(CommandLineOptions.Directory)
+            || Of(parsed.Layout().Root) is not var (user, group)
+            || user == 0
+        )
+        {
+            return null;
+        }
+
+        string[] groups = getpwuid(user) == 0 ? ["--clear-groups"] : ["--init-groups"];
+        var start = new ProcessStartInfo("setpriv", [$"--reuid={user}", $"--regid={group}", .. groups, Environment.ProcessPath!, .. arguments]);
+
+        // Programs store files in their home directory. Such files do not belong in root's home directory.
+        start.Environment["HOME"] = parsed.Layout().Root;
+        start.Environment[ChangedUser] = "1";
+
+        using var output = OutputFile.Open(parsed);
+        output?.HandTo(start);
+        var handOver = ServiceHandOver.For(parsed);
+        handOver?.Announce(start);
+
+        // Ctrl-C reaches both processes. This process ignores it, because the command decides what to do.
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, context => context.Cancel = true);
+        using var process = Process.Start(start)!;
+        await process.WaitForExitAsync();
+        if (process.ExitCode == 0)
+        {
+            output?.Keep();
+        }
+
+        return process.ExitCode == 0 && handOver is not null ? await handOver.RunAsync(CancellationToken.None) : process.ExitCode;
+    }
+
+    /// <summary>Explains why root was denied access to a file. Returns null for other failures, and if root did not start this command.</summary>
+    public static string? NextStepAfter(Exception failure) =>
+        Environment.GetEnvironmentVariable(ChangedUser) is not null
+        && (failure is UnauthorizedAccessException || failure.InnerException is UnauthorizedAccessException)
+            ? $"The command runs as the user {Environment.UserName}, who owns the deployment. Use a folder that this user can read and write, such as /tmp."
+            : null;
+
+    // Returns null if the folder does not exist yet.
+    private static (uint User, uint Group)? Of(string folder)
+    {
+        Span<byte> found = stackalloc byte[SizeOfStatx];
+        return statx(WorkingDirectory, folder, 0, Owner, ref found[0]) == 0
+            ? (MemoryMarshal.Read<uint>(found[OffsetOfUser..]), MemoryMarshal.Read<uint>(found[OffsetOfGroup..]))
+            : null;
+    }
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int statx(int directory, string path, int flags, uint mask, ref byte found);
+
+    [LibraryImport("libc")]
+    private static partial nint getpwuid(uint user);
+}

@@ -1,0 +1,103 @@
+using System.CommandLine;
+using System.Diagnostics;
+using System.Globalization;
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+using Strongroom.Deployment;
+using Strongroom.Files;
+
+namespace Strongroom.AdminCli.Terminal;
+
+/// <summary>
+/// The file that a command writes for its caller. It gets its final name only when it is complete, and it replaces no other file.
+/// If root runs a command, the command runs as the owner of DIR (<see cref="DeploymentOwner"/>). The owner often can't write where root can. So root's process
+/// opens the file, and passes the open file to the command's process.
+/// </summary>
+internal sealed partial class OutputFile : IDisposable
+{
+    private const string Descriptor = "STRONGROOM_OUTPUT_DESCRIPTOR";
+    private const int SetFlags = 2; // F_SETFD
+
+    private readonly string _path;
+    private readonly FileStream _draft;
+
+    private OutputFile(string path)
+    {
+        _path = Check(path);
+        try
+        {
+            _draft = new FileStream(
+                Draft,
+                new FileStreamOptions
+                {
+                    Mode = FileMode.Create,
+                    Access = FileAccess.Write,
+                    UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+                }
+            );
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new RefusalException($"{path} can't be written: {error.Message}", inner: error);
+        }
+    }
+
+    /// <summary>Commands that have this option write their file with <see cref="WriteAsync"/>.</summary>
+    public static Option<string?> Option { get; } =
+        new("--out") { Description = "file to write (default: DIR/backups/CLUSTER-TIME.backup)", HelpName = "FILE" };
+
+    private string Draft => _path + ".new";
+
+    /// <summary>Opens the file that a command line names, for the command's process. Returns null if the command line names no file.</summary>
+    public static OutputFile? Open(ParseResult parsed) =>
+        parsed.CommandResult.Command.Options.Contains(Option) && parsed.GetValue(Option) is { } given ? new OutputFile(Path.GetFullPath(given)) : null;
+
+    /// <returns><paramref name="path"/></returns>
+    /// <exception cref="RefusalException">The file already exists.</exception>
+    public static string Check(string path) => File.Exists(path) ? throw new RefusalException($"{path} already exists, and is not overwritten.") : path;
+
+    /// <summary>Copies a file to the path that the caller wants. The copy is durable when this method returns.</summary>
+    public static async Task WriteAsync(string source, string path, CancellationToken cancel)
+    {
+        var inherited = Environment.GetEnvironmentVariable(Descriptor);
+        using var own = inherited is null ? new OutputFile(path) : null;
+        await using var to = own?._draft
+            ?? new FileStream(new SafeFileHandle(nint.Parse(inherited!, CultureInfo.InvariantCulture), ownsHandle: true), FileAccess.Write);
+        await using (var from = File.OpenRead(source))
+        {
+            await from.CopyToAsync(to, cancel);
+        }
+
+        await to.FlushAsync(cancel);
+        DiskSync.File(to.SafeFileHandle, path);
+        own?.Keep();
+    }
+
+    /// <summary>Lets a process write to the open file. Call this before the process starts.</summary>
+    public void HandTo(ProcessStartInfo start)
+    {
+        if (fcntl(_draft.SafeFileHandle, SetFlags, 0) != 0)
+        {
+            throw new IOException($"{Draft}: {Marshal.GetLastPInvokeErrorMessage()}");
+        }
+
+        start.Environment[Descriptor] = _draft.SafeFileHandle.DangerousGetHandle().ToString(CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>Gives the complete file its final name.</summary>
+    public void Keep()
+    {
+        File.Move(Draft, _path);
+        DiskSync.DirectoryOf(_path);
+    }
+
+    /// <summary>Deletes the file if it is not complete.</summary>
+    public void Dispose()
+    {
+        _draft.Dispose();
+        File.Delete(Draft);
+    }
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int fcntl(SafeFileHandle file, int command, int argument);
+}

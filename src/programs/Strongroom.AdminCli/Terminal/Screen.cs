@@ -1,0 +1,180 @@
+using Spectre.Console;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.AdminCli.Terminal;
+
+/// <summary>
+/// Prints text for people: with colours on a terminal, and as plain aligned text in a pipe. Results go to standard output.
+/// Notes, warnings and errors go to standard error.
+/// </summary>
+internal static class Screen
+{
+    private const int Gap = 2; // between the columns of a table
+
+    private static readonly IAnsiConsole Results = Unwrapped(Console.Out);
+    private static readonly IAnsiConsole Errors = Unwrapped(Console.Error);
+
+    private static bool IsTerminal => !Console.IsOutputRedirected;
+
+    /// <summary>The number of columns of the terminal. Null in a pipe.</summary>
+    public static int? Width => IsTerminal ? AnsiConsole.Profile.Width : null;
+
+    /// <summary>Prints what a library reports.</summary>
+    public static IProgress<ProgressReport> Progress { get; } = new ScreenProgress();
+
+    public static void Line(string text = "") => Detail(text, null);
+
+    public static void Heading(string text) => Detail(text, $"[bold]{text}[/]");
+
+    /// <summary>Prints a command as a person would type it.</summary>
+    public static void Command(string text) => Detail($"  $ {text}", $"  [dim]$[/] [cyan]{text}[/]");
+
+    public static void Done(string text) => Detail($"ok  {text}", $"[green]✓[/] {text}");
+
+    /// <summary>Prints the result of a step and the time since the timestamp <paramref name="began"/>.</summary>
+    public static void Step(string result, long began) => Progress.Step(result, TimeProvider.System.GetElapsedTime(began));
+
+    /// <summary>Does the same as <see cref="Done"/>, but a <see cref="Transcript"/> does not hide the line.</summary>
+    public static void StepResult(string text)
+    {
+        Transcript.Current?.KeepStep($"ok  {text}");
+        Print($"ok  {text}", $"[green]✓[/] {text}");
+    }
+
+    /// <summary>Prints what a person at the terminal should know before typing. It is not part of the result.</summary>
+    public static void Note(string text) => Console.Error.WriteLine(text);
+
+    /// <summary>Prints something that the user must not overlook, for example that this is a development deployment.</summary>
+    public static void Warning(string text) => ToErrors(text, "yellow");
+
+    public static void Error(string text, string? remedy)
+    {
+        ToErrors($"strongroom: {text}", "red");
+        if (remedy is not null)
+        {
+            Console.Error.WriteLine(remedy);
+        }
+    }
+
+    /// <summary>Runs one step of a longer command, with a spinner on a terminal. Then prints the result and how long the step took.</summary>
+    public static Task<T> StepAsync<T>(string doing, Func<Task<T>> work, Func<T, string?> done) => Progress.StepAsync(TimeProvider.System, doing, work, done);
+
+    /// <summary>Does the same as <see cref="StepAsync"/>, and shows the progress that the work reports next to the spinner.</summary>
+    public static Task<T> ProgressAsync<T>(string doing, Func<Action<string>, Task<T>> work, Func<T, string> done) =>
+        StepAsync(doing, () => work(Progress.Working), done);
+
+    /// <summary>Returns how many columns of a terminal a table needs.</summary>
+    public static int WidthOf(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows) =>
+        headings.Select((heading, column) => Gap + rows.Select(row => row[column].Text.Length).Append(heading.Length).Max()).Sum();
+
+    /// <summary>Prints rows under headings. No text is cut off. If the table is wider than the terminal, each row becomes a block of lines.</summary>
+    public static void Table(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
+    {
+        if (!IsTerminal)
+        {
+            PlainTable(headings, rows);
+            return;
+        }
+
+        if (rows.Count > 0 && WidthOf(headings, rows) > Width)
+        {
+            Blocks(headings, rows);
+            return;
+        }
+
+        // A frame would need 3 columns of the terminal for each column of the table.
+        var table = new Table().NoBorder();
+        foreach (var heading in headings)
+        {
+            table.AddColumn(new TableColumn(new Text(heading, new Style(decoration: Decoration.Bold))).NoWrap().Padding(0, 0, Gap, 0));
+        }
+
+        foreach (var row in rows)
+        {
+            table.AddRow(row.Select(cell => new Text(cell.Text, Tint(cell.Tone))));
+        }
+
+        AnsiConsole.Write(table);
+    }
+
+    private static void Detail(string plain, FormattableString? coloured)
+    {
+        if (Transcript.Current?.Hides(plain) != true)
+        {
+            Print(plain, coloured);
+        }
+    }
+
+    private static void Print(string plain, FormattableString? coloured)
+    {
+        if (IsTerminal && coloured is not null)
+        {
+            Results.MarkupLineInterpolated(coloured);
+        }
+        else
+        {
+            Console.Out.WriteLine(plain);
+        }
+    }
+
+    // Narrower columns would break ids into several lines, and then they could not be copied.
+    private static void Blocks(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
+    {
+        var indent = headings.Max(heading => heading.Length) + Gap;
+        foreach (var (at, row) in rows.Index())
+        {
+            if (at > 0)
+            {
+                Line();
+            }
+
+            foreach (var (heading, cell) in headings.Zip(row))
+            {
+                Results.Write(new Text(heading.PadRight(indent), new Style(decoration: Decoration.Bold)));
+                Results.Write(new Text(cell.Text, Tint(cell.Tone)));
+                Results.WriteLine();
+            }
+        }
+    }
+
+    private static void PlainTable(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
+    {
+        var lines = rows.Select(row => row.Select(cell => cell.Text).ToArray()).Prepend([.. headings]).ToArray();
+        var widths = headings.Select((_, column) => lines.Max(line => line[column].Length)).ToArray();
+        foreach (var line in lines)
+        {
+            Line(string.Join("  ", line.Select((text, column) => text.PadRight(widths[column]))).TrimEnd());
+        }
+    }
+
+    private static void ToErrors(string text, string colour)
+    {
+        Transcript.Current?.Keep(text);
+        if (Console.IsErrorRedirected)
+        {
+            Console.Error.WriteLine(text);
+        }
+        else
+        {
+            Errors.MarkupLine($"[{colour}]{Markup.Escape(text)}[/]");
+        }
+    }
+
+    // The library breaks lines at the terminal's width, and a command that is copied from two lines does not run. With this width it breaks no lines. The
+    // terminal still wraps long lines, but they are copied as one line.
+    private static IAnsiConsole Unwrapped(TextWriter to)
+    {
+        var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(to) });
+        console.Profile.Width = 100_000;
+        return console;
+    }
+
+    private static Style Tint(Tone tone) =>
+        tone switch
+        {
+            Tone.Good => new Style(Color.Green),
+            Tone.Waiting => new Style(Color.Yellow),
+            Tone.Bad => new Style(Color.Red),
+            _ => Style.Plain,
+        };
+}

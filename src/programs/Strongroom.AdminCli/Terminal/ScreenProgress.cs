@@ -1,0 +1,38 @@
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.AdminCli.Terminal;
+
+/// <summary>Prints the reports of the libraries at once, so that they stay in order with prompts and results.</summary>
+internal sealed class ScreenProgress : IProgress<ProgressReport>
+{
+    private Spinner? _spinner;
+
+    public void Report(ProgressReport value)
+    {
+        Action<string> show = value.Kind switch
+        {
+            ProgressKind.Heading => Screen.Heading,
+            ProgressKind.Command => Screen.Command,
+            ProgressKind.Done => Screen.Done,
+            ProgressKind.Note => Screen.Note,
+            ProgressKind.Warning => Screen.Warning,
+            ProgressKind.StepBegan => BeginStep,
+            ProgressKind.Working => text => _spinner?.Show(text),
+            ProgressKind.StepEnded => EndStep,
+            _ => Screen.Line,
+        };
+        show(value.Text);
+    }
+
+    private void BeginStep(string text) => _spinner ??= Console.IsOutputRedirected ? null : new Spinner(text);
+
+    private void EndStep(string result)
+    {
+        Interlocked.Exchange(ref _spinner, null)?.Dispose();
+        if (result.Length > 0)
+        {
+            Screen.StepResult(result);
+        }
+    }
+}

@@ -1,0 +1,139 @@
+using System.Security.Cryptography;
+using System.Text;
+using Strongroom.Deployment;
+using Strongroom.Files;
+
+namespace Strongroom.AdminCli.Terminal;
+
+/// <summary>
+/// Reads a password or code from a file or a pipe, or lets the user type it without echo. It never reads secrets from the command line, because everyone on the
+/// machine can see command lines. The caller must clear the returned bytes.
+/// </summary>
+internal static class SecretInput
+{
+    private const int LongestSecret = 1024;
+
+    /// <summary>
+    /// Reads the first line of <paramref name="file"/>. Without a file, reads a line from the pipe on standard input, or asks the user on a terminal.
+    /// </summary>
+    /// <param name="file">The path of a file, or null.</param>
+    /// <param name="prompt">The text of the prompt, such as "Password of admin".</param>
+    /// <param name="confirm">Whether the user has to type the secret twice, because it is new.</param>
+    /// <returns>The secret in UTF-8, without the end of the line.</returns>
+    public static byte[] Read(string? file, string prompt, bool confirm = false) => ReadAll(file, prompt, confirm)[0];
+
+    /// <summary>
+    /// Reads a secret that was set earlier. Returns the forms in which different releases stored it: converted to one Unicode form, as it was typed, and, if
+    /// the file is not plain UTF-8, as the bytes of the file.
+    /// </summary>
+    /// <returns>One to three forms in UTF-8. Try them in this order.</returns>
+    public static byte[][] ReadExisting(string? file, string prompt) => ReadAll(file, prompt, confirm: false);
+
+    /// <summary>Waits until the user presses Enter. Reads only to the end of the line, because the next line of a pipe may be a password.</summary>
+    /// <returns>False if the input ended first.</returns>
+    public static bool AwaitEnter()
+    {
+        if (!Console.IsInputRedirected)
+        {
+            return Console.ReadLine() is not null;
+        }
+
+        using var input = Console.OpenStandardInput();
+        int next;
+        do
+        {
+            next = input.ReadByte();
+        } while (next >= 0 && next != '\n');
+        return next >= 0;
+    }
+
+    private static byte[][] ReadAll(string? file, string prompt, bool confirm)
+    {
+        if (file is not null)
+        {
+            using var stream = Open(file);
+            return FirstLine(stream, file, isNew: confirm);
+        }
+
+        if (Console.IsInputRedirected)
+        {
+            return FirstLine(Console.OpenStandardInput(), "standard input", isNew: confirm);
+        }
+
+        var secret = Type(prompt);
+        if (confirm)
+        {
+            var again = Type(prompt + ", again");
+            var same = CryptographicOperations.FixedTimeEquals(secret, again);
+            CryptographicOperations.ZeroMemory(again);
+            if (!same)
+            {
+                CryptographicOperations.ZeroMemory(secret);
+                throw new RefusalException("The two entries differ.", "Nothing was changed; try again.");
+            }
+        }
+
+        return Forms(secret);
+    }
+
+    private static byte[][] Forms(byte[] text) =>
+        TypedText.Normalize(text) is var composed && composed.AsSpan().SequenceEqual(text) ? [text] : [composed, text];
+
+    private static FileStream Open(string file)
+    {
+        try
+        {
+            return File.OpenRead(file);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new RefusalException($"{file} can't be read: {error.Message}", inner: error);
+        }
+    }
+
+    private static byte[][] FirstLine(Stream stream, string origin, bool isNew)
+    {
+        using var line = SecretLine.Read(stream, LongestSecret)
+            ?? throw new RefusalException($"The first line of {origin} is longer than {LongestSecret} bytes.");
+        if (isNew && SavedText.FaultOf(line.SavedBytes.Span) is { } fault)
+        {
+            throw new RefusalException($"Cannot read {origin}: {fault}");
+        }
+
+        if (isNew && !line.Text.IsEmpty && PublicText.Describe(line.Text.Span) is { } what)
+        {
+            throw new RefusalException($"The new password or passphrase from {origin} is refused, because it is {what}.", "Put the secret on that line.");
+        }
+
+        var text = NotEmpty(line.Text.ToArray(), $"the first line of {origin}");
+        var saved = line.SavedBytes.Span;
+        saved = saved.EndsWith("\r"u8) ? saved[..^1] : saved;
+        return saved.SequenceEqual(text) ? Forms(text) : [.. Forms(text), saved.ToArray()];
+    }
+
+    private static byte[] Type(string prompt)
+    {
+        Console.Error.Write(prompt + ": ");
+        var typed = new char[LongestSecret / 4];
+        var length = 0;
+        for (var key = Console.ReadKey(intercept: true); key.Key != ConsoleKey.Enter; key = Console.ReadKey(intercept: true))
+        {
+            if (key.Key == ConsoleKey.Backspace)
+            {
+                length = Math.Max(0, length - 1);
+            }
+            else if (key.KeyChar != '\0' && length < typed.Length)
+            {
+                typed[length++] = key.KeyChar;
+            }
+        }
+
+        Console.Error.WriteLine();
+        var secret = Encoding.UTF8.GetBytes(typed, 0, length);
+        Array.Clear(typed);
+        return NotEmpty(secret, "what was typed");
+    }
+
+    private static byte[] NotEmpty(byte[] secret, string origin) =>
+        secret.Length > 0 ? secret : throw new RefusalException($"There is no password: {origin} is empty.");
+}

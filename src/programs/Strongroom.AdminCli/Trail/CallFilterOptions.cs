@@ -1,0 +1,76 @@
+using System.CommandLine;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Aws.Services;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Files;
+
+namespace Strongroom.AdminCli.Trail;
+
+/// <summary>The options that select calls. They have the same names as those of <c>cloudhsm-cli audit list</c>.</summary>
+internal static class CallFilterOptions
+{
+    private static readonly Option<string> User = new Option<string>("--user")
+    {
+        Description = "only calls of this user or role: a name or an ARN",
+        HelpName = "USER",
+    }.WithOtherNames();
+    private static readonly Option<string?> Key = new("--key") { Description = "only calls with this key: an id, an ARN or alias/NAME", HelpName = "KEY" };
+    private static readonly Option<string?> Operation = new("--operation") { Description = "only this operation, such as Decrypt", HelpName = "OPERATION" };
+    private static readonly Option<string?> Result = new("--result")
+    {
+        Description = "only this result: ok, or an error such as AccessDenied",
+        HelpName = "RESULT",
+    };
+    private static readonly Option<bool> Failures = new("--failures") { Description = "only calls that were refused" };
+    private static readonly Option<string?> Since = new("--since") { Description = $"from this time on: {TypedTime.Forms}", HelpName = "TIME" };
+    private static readonly Option<string?> Until = new("--until") { Description = "events before this time, in the same forms as --since", HelpName = "TIME" };
+
+    public static Option[] WithoutTimes => [User, Key, Operation, Result, Failures];
+
+    public static Option[] All => [.. WithoutTimes, Since, Until];
+
+    /// <exception cref="RefusalException">The value of an option is not valid.</exception>
+    public static async Task<CallFilter> ReadAsync(ParseResult parsed, KeyAliases aliases, CancellationToken cancel)
+    {
+        var filter = new CallFilter
+        {
+            User = parsed.GetValue(User),
+            Key = parsed.GetValue(Key),
+            Operation = parsed.GetValue(Operation)?.Replace("-", "", StringComparison.Ordinal),
+            Result = parsed.GetValue(Result),
+            OnlyFailures = parsed.GetValue(Failures),
+            Since = Time(parsed, Since) ?? DateTimeOffset.MinValue,
+            Until = Time(parsed, Until) ?? DateTimeOffset.MaxValue,
+        };
+
+        // Only a warning, because the log also contains what the KMS does by itself.
+        if (filter.Operation is { } operation && !ServiceModel.Kms.Operations.Keys.Contains(operation, StringComparer.OrdinalIgnoreCase))
+        {
+            var nearest = Spelling.Nearest(operation, ServiceModel.Kms.Operations.Keys);
+            Screen.Warning($"The KMS API has no operation {operation}.{(nearest is null ? "" : $" Did you mean {nearest}?")}");
+        }
+
+        if (filter.Key is not { } key || !LoggedCall.ResourceOf(key).StartsWith(LoggedCall.AliasPrefix, StringComparison.Ordinal))
+        {
+            return filter;
+        }
+
+        var target = (await aliases.ReadAsync(cancel)).FirstOrDefault(alias => alias.Name == key || alias.Arn == key)?.KeyId;
+        if (target is null)
+        {
+            Screen.Warning($"The key of {key} was not found, so only calls that name this alias are shown. To see all calls, give the key's id.");
+        }
+
+        return filter with
+        {
+            KeyOfAlias = target,
+        };
+    }
+
+    private static DateTimeOffset? Time(ParseResult parsed, Option<string?> option) =>
+        parsed.GetValue(option) is { } text
+            ? TypedTime.Parse(text, TimeProvider.System.GetUtcNow())
+                ?? throw new RefusalException($"{option.Name}: {text} is not a time.", $"Write {TypedTime.Forms}.")
+            : null;
+}

@@ -1,0 +1,54 @@
+using System.Globalization;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.AdminCli.Trail;
+
+/// <summary>The table of <c>trail list</c>. A pipe gets whole ARNs. A terminal gets names, and only what fits its width.</summary>
+internal static class CallTable
+{
+    /// <param name="calls">The calls to show.</param>
+    /// <param name="aliases">The current aliases.</param>
+    /// <param name="width">The terminal's width. Null for a pipe.</param>
+    public static (string[] Headings, Cell[][] Rows) Of(IReadOnlyList<LoggedCall> calls, IReadOnlyList<KeyAliases.KeyAlias> aliases, int? width)
+    {
+        if (width is null)
+        {
+            return (
+                ["time", "caller", "operation", "key", "result", "request", "alias"],
+                Rows(call => [Time(call, "yyyy-MM-ddTHH:mm:ss.fffZ"), call.Caller, call.Operation, Key(call), Result(call), call.Request, Alias(call) ?? ""])
+            );
+        }
+
+        string[] headings = ["time (UTC)", "caller", "operation", "key", "result", "request"];
+        var rows = Rows(call => [.. Named(call, "yyyy-MM-dd HH:mm:ss", int.MaxValue), Result(call), call.Request]);
+        if (Screen.WidthOf(headings, rows) > width)
+        {
+            (headings, rows) = (headings[..^1], [.. rows.Select(row => row[..^1])]);
+        }
+
+        if (Screen.WidthOf(headings, rows) > width)
+        {
+            rows = Rows(call => [.. Named(call, "MM-dd HH:mm:ss", CallFilter.ShortId), Result(call) with { Text = ShortResult(call) }]);
+        }
+
+        return (headings, rows);
+
+        Cell[][] Rows(Func<LoggedCall, Cell[]> row) => [.. calls.Select(row)];
+
+        string? Alias(LoggedCall call) =>
+            call.NamedAlias is { } named ? Printable.Text(named) : aliases.FirstOrDefault(alias => alias.KeyId == LoggedCall.NameIn(Key(call)))?.Name;
+
+        Cell[] Named(LoggedCall call, string timeFormat, int idLength) =>
+            [Time(call, timeFormat), call.User, call.Operation, Alias(call) ?? string.Concat(LoggedCall.NameIn(Key(call)).Take(idLength))];
+    }
+
+    // A request that is refused can name a key by any text.
+    private static string Key(LoggedCall call) => call.Keys is [var first, ..] ? first : Printable.Text(call.NamedKey);
+
+    private static string Time(LoggedCall call, string format) => call.Time.UtcDateTime.ToString(format, CultureInfo.InvariantCulture);
+
+    private static Cell Result(LoggedCall call) => call.Error.Length > 0 ? new Cell(call.Error, Tone.Bad) : new Cell(CallFilter.Success, Tone.Good);
+
+    private static string ShortResult(LoggedCall call) => Result(call).Text.Replace("Exception", "", StringComparison.Ordinal);
+}

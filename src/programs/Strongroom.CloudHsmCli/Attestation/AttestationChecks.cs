@@ -1,0 +1,58 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.CloudHsmCli.Audit;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Attestation;
+
+/// <summary>Checks of certificates and signatures for attestations of keys and of HSMs. A check that fails ends the command.</summary>
+internal static class AttestationChecks
+{
+    public static void RequireOneKey(X509Certificate2[] certificates) =>
+        Require(
+            certificates.All(certificate => LogCertificates.KeySha256(certificate) == LogCertificates.KeySha256(certificates[0])),
+            "the identity's certificates are for different keys"
+        );
+
+    // The root of the owner or of the manufacturer is sufficient, because both certificates are for the same key.
+    public static void RequireValid(X509Certificate2[] certificates, X509Certificate2[] roots, string what, string file)
+    {
+        foreach (var certificate in certificates)
+        {
+            using var chain = new X509Chain();
+            chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+            chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
+            chain.ChainPolicy.DisableCertificateDownloads = true;
+            foreach (var root in roots)
+            {
+                (
+                    root.SubjectName.RawData.AsSpan().SequenceEqual(root.IssuerName.RawData) ? chain.ChainPolicy.CustomTrustStore : chain.ChainPolicy.ExtraStore
+                ).Add(root);
+            }
+
+            if (chain.Build(certificate))
+            {
+                return;
+            }
+        }
+
+        throw new CommandRefusedException($"Attestation verification failed: {what} is not valid under {file}");
+    }
+
+    public static void RequireSigned(X509Certificate2 certificate, HashAlgorithmName hash, byte[] data, string signature, string who)
+    {
+        using var key = certificate.GetECDsaPublicKey();
+        Require(
+            key is not null && key.VerifyData(data, AttestationFiles.Read(signature), hash, DSASignatureFormat.Rfc3279DerSequence),
+            $"the signature in {signature} was not made by {who} for this statement"
+        );
+    }
+
+    public static void Require(bool holds, string otherwise)
+    {
+        if (!holds)
+        {
+            throw new CommandRefusedException($"Attestation verification failed: {otherwise}");
+        }
+    }
+}

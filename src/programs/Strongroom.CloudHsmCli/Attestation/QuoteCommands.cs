@@ -1,0 +1,92 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Strongroom.CloudHsmCli.Attributes;
+using Strongroom.CloudHsmCli.Clusters;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmCli.Attestation;
+
+/// <summary>cluster quote: gets and verifies the statement of an HSM's TPM on how its machine has booted.</summary>
+internal static class QuoteCommands
+{
+    private const int LongestNonce = 32;
+
+    private static readonly Option<string> Folder = CommonOptions.Path("the quote's folder");
+    private static readonly Option<string?> Hsm = new("--hsm-id") { Description = "the HSM; needed if the cluster has several", HelpName = "HSM" };
+    private static readonly Option<string?> Nonce = new("--nonce")
+    {
+        Description = "a random value from the verifier, which proves that the quote is new",
+        HelpName = "HEX",
+    };
+    private static readonly Option<string?> TpmCa = new("--tpm-ca")
+    {
+        Description = "the CA certificates of the TPM's maker, PEM. Checks that this maker has certified the TPM. Needs an admin's login",
+        HelpName = "PATH",
+    };
+    private static readonly Option<string> Root = new("--hardware-root")
+    {
+        Description = "the root of the HSM's owner or of its manufacturer, PEM",
+        HelpName = "PATH",
+        Required = true,
+    };
+
+    public static Command[] CreateAll(CommandShell shell) =>
+        [
+            shell.Define(
+                "get",
+                "Get a quote from the TPM of an HSM. Example: cluster quote get --path quote --nonce 5f1e09c2",
+                GetAsync,
+                Folder,
+                Hsm,
+                Nonce,
+                TpmCa
+            ),
+            shell.Define(
+                "verify",
+                "Verify a quote offline. Example: cluster quote verify --path quote --hardware-root owner-root.crt --nonce 5f1e09c2",
+                Verify,
+                Folder,
+                Root,
+                Nonce
+            ),
+        ];
+
+    private static async Task<JsonNode> GetAsync(Call call)
+    {
+        var nonce = NonceOf(call) ?? RandomNumberGenerator.GetBytes(LongestNonce);
+        var maker = call.Get(TpmCa) is { } file ? new TpmMakerCheck(file) : null;
+        var cluster = maker is null ? call.Cluster() : await call.LoggedInAsync();
+        var chosen = await EveryHsm.ChooseAsync(cluster, call.Get(Hsm), call.Cancel);
+        var answer = new JsonObject
+        {
+            ["hsm-id"] = chosen.Name,
+            ["nonce"] = Convert.ToHexStringLower(nonce),
+            ["path"] = call.Need(Folder),
+        };
+        var client = maker is null ? cluster.Single(chosen.Address) : cluster.Client.At(chosen.Address.Resolve(), TpmMakerCheck.AnswerWithin);
+        await using (client)
+        {
+            var reply = await client.CallAsync<GetQuoteRequest, GetQuoteReply>(new(nonce), call.Cancel);
+            if (maker is not null)
+            {
+                answer["tpm"] = await maker.RunAsync(client, reply.Key, call.Cancel);
+            }
+
+            await new QuoteFiles(call.Need(Folder)).WriteAsync(reply, call.Cancel);
+        }
+
+        return answer;
+    }
+
+    private static Task<JsonNode> Verify(Call call) =>
+        Task.FromResult<JsonNode>(
+            new JsonObject { ["message"] = "Quote verified successfully", ["quote"] = new QuoteFiles(call.Need(Folder)).Verify(call.Need(Root), NonceOf(call)) }
+        );
+
+    private static byte[]? NonceOf(Call call) =>
+        (call.Get(Nonce) is { } hex ? AttributeValue.ParseHex("--nonce", hex) : null) is var nonce && nonce is { Length: > LongestNonce }
+            ? throw new CommandRefusedException($"--nonce can have at most {LongestNonce} bytes")
+            : nonce;
+}

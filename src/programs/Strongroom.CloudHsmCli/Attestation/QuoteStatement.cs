@@ -1,0 +1,43 @@
+using System.Buffers.Binary;
+
+namespace Strongroom.CloudHsmCli.Attestation;
+
+/// <summary>The parts of a TPM's quote that are checked: TPMS_ATTEST in the TPM 2.0 Library, part 2, 10.12.</summary>
+/// <param name="Nonce">The verifier's nonce.</param>
+/// <param name="Pcrs">The numbers of the quoted PCRs in the SHA-256 bank, in ascending order.</param>
+/// <param name="PcrDigest">The SHA-256 of their values.</param>
+internal sealed record QuoteStatement(byte[] Nonce, int[] Pcrs, byte[] PcrDigest)
+{
+    private const int ClockAndFirmware = 17 + 8;
+
+    /// <summary>Returns null if the bytes are not a quote of one bank with SHA-256.</summary>
+    public static QuoteStatement? Parse(ReadOnlySpan<byte> bytes)
+    {
+        // A restricted key signs data with this beginning only if the TPM has produced the data.
+        if (
+            bytes is not [0xFF, 0x54, 0x43, 0x47, 0x80, 0x18, .. var rest]
+            || !TryTake(ref rest, out _)
+            || !TryTake(ref rest, out var nonce)
+            || rest.Length < ClockAndFirmware
+        )
+        {
+            return null;
+        }
+
+        if (rest[ClockAndFirmware..] is not [0, 0, 0, 1, 0, 0x0B, 3, var low, var middle, var high, 0, 32, .. { Length: 32 } digest])
+        {
+            return null;
+        }
+
+        var selected = low | (middle << 8) | (high << 16);
+        return new QuoteStatement(nonce, [.. Enumerable.Range(0, 24).Where(pcr => (selected & (1 << pcr)) != 0)], digest.ToArray());
+    }
+
+    private static bool TryTake(ref ReadOnlySpan<byte> rest, out byte[] content)
+    {
+        var isWhole = BinaryPrimitives.TryReadUInt16BigEndian(rest, out var length) && rest.Length >= 2 + length;
+        content = isWhole ? rest.Slice(2, length).ToArray() : [];
+        rest = isWhole ? rest[(2 + length)..] : [];
+        return isWhole;
+    }
+}

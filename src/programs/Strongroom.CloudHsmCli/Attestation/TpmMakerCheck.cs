@@ -1,0 +1,107 @@
+using System.Buffers.Binary;
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Audit;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Wire;
+using static Strongroom.CloudHsmCli.Attestation.AttestationChecks;
+
+namespace Strongroom.CloudHsmCli.Attestation;
+
+/// <summary>
+/// Checks that the key of a quote is in a TPM that its maker has certified. The maker's certificate is public, so anybody could present it.
+/// The TPM must therefore also open a challenge that is encrypted for the certified key and bound to the quote's key.
+/// </summary>
+/// <param name="caFile">The maker's root and intermediate certificates.</param>
+internal sealed class TpmMakerCheck(string caFile)
+{
+    /// <summary>A hardware TPM can need many seconds to derive its endorsement key.</summary>
+    public static readonly TimeSpan AnswerWithin = TimeSpan.FromMinutes(1);
+
+    // The start of the key's TPMT_PUBLIC: ECDSA on P-256; fixedTPM, fixedParent, sensitiveDataOrigin, userWithAuth, noDA, restricted, sign.
+    // The challenge is bound to this too. So an answer also proves that the key can't leave the TPM, and signs only the TPM's own statements.
+    private const string KeyProperties = "0023" + "000B" + "00050472" + "0000" + "0010" + "0018000B" + "0003" + "0010";
+
+    private readonly X509Certificate2[] _authorities = LogCertificates.Read(caFile);
+
+    /// <summary>Runs the check, and describes the TPM's certificate.</summary>
+    /// <param name="hsm">A client of the one HSM, logged in as an admin.</param>
+    /// <param name="quoteKey">The key of the quote, as SubjectPublicKeyInfo.</param>
+    /// <exception cref="CommandRefusedException">A check has failed.</exception>
+    public async Task<JsonObject> RunAsync(HsmClient hsm, ReadOnlyMemory<byte> quoteKey, CancellationToken cancel)
+    {
+        var stored = await hsm.CallAsync<GetTpmCertificateRequest, GetTpmCertificateReply>(new(), cancel);
+        try
+        {
+            using var certificate = X509CertificateLoader.LoadCertificate(stored.Certificate.Span);
+            RequireValid([certificate], _authorities, $"the TPM's certificate from {certificate.Issuer}", caFile);
+            using var endorsementKey = certificate.GetRSAPublicKey();
+            Require(endorsementKey?.KeySize == 2048, "the TPM's certificate is not for an RSA key of 2048 bits");
+
+            var secret = RandomNumberGenerator.GetBytes(32);
+            var challenge = await EncryptAsync(secret, endorsementKey!, NameOf(quoteKey.Span), cancel);
+            var opened = await hsm.CallAsync<OpenTpmChallengeRequest, OpenTpmChallengeReply>(challenge, cancel);
+            Require(CryptographicOperations.FixedTimeEquals(opened.Answer.Span, secret), "the key of the quote is not in the certified TPM");
+            return new JsonObject { ["certified-by"] = certificate.Issuer, ["serial"] = certificate.SerialNumber.ToLowerInvariant() };
+        }
+        catch (CryptographicException damaged)
+        {
+            throw new CommandRefusedException($"Attestation verification failed: the TPM's certificate or key can't be read: {damaged.Message}", damaged);
+        }
+    }
+
+    // TPM 2.0 Library, part 1, 16: the number of the hash algorithm, and the hash of the TPMT_PUBLIC.
+    private static string NameOf(ReadOnlySpan<byte> publicKey)
+    {
+        using var key = ECDsa.Create();
+        key.ImportSubjectPublicKeyInfo(publicKey, out _);
+        var point = key.ExportParameters(includePrivateParameters: false).Q;
+        return "000b" + Convert.ToHexStringLower(SHA256.HashData([.. Convert.FromHexString(KeyProperties), 0, 32, .. point.X!, 0, 32, .. point.Y!]));
+    }
+
+    // tpm2_makecredential computes TPM2_MakeCredential without a TPM.
+    private static async Task<OpenTpmChallengeRequest> EncryptAsync(byte[] secret, RSA endorsementKey, string name, CancellationToken cancel)
+    {
+        const int HeaderSize = 8;
+        var folder = Directory.CreateTempSubdirectory("cloudhsm-cli-").FullName;
+        try
+        {
+            await File.WriteAllTextAsync(Path.Combine(folder, "key"), endorsementKey.ExportSubjectPublicKeyInfoPem(), cancel);
+            await File.WriteAllBytesAsync(Path.Combine(folder, "secret"), secret, cancel);
+            string[] arguments =
+            [
+                "--tcti=none",
+                "--quiet",
+                "--public=key",
+                "--key-algorithm=rsa",
+                "--secret=secret",
+                $"--name={name}",
+                "--credential-blob=out",
+            ];
+            using var tool = Process.Start(new ProcessStartInfo("tpm2_makecredential", arguments) { WorkingDirectory = folder, RedirectStandardError = true })!;
+            var errors = await tool.StandardError.ReadToEndAsync(cancel);
+            await tool.WaitForExitAsync(cancel);
+            if (tool.ExitCode != 0)
+            {
+                throw new CommandRefusedException($"tpm2_makecredential has failed: {errors.Trim()}");
+            }
+
+            // After its header, the file has two fields that each begin with their length.
+            var fields = (await File.ReadAllBytesAsync(Path.Combine(folder, "out"), cancel)).AsMemory(HeaderSize);
+            var end = 2 + BinaryPrimitives.ReadUInt16BigEndian(fields.Span);
+            return new OpenTpmChallengeRequest(fields[2..end], fields[(end + 2)..]);
+        }
+        catch (Win32Exception missing)
+        {
+            throw new CommandRefusedException("--tpm-ca needs the program tpm2_makecredential. Run: apt-get install tpm2-tools", missing);
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+}

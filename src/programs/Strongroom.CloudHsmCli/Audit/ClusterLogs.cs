@@ -1,0 +1,153 @@
+using System.Collections.Concurrent;
+using System.CommandLine;
+using System.Runtime.CompilerServices;
+using System.Text.Json.Nodes;
+using Strongroom.Audit;
+using Strongroom.AuditClient;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Clusters;
+using Strongroom.CloudHsmCli.Configuration;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmCli.Audit;
+
+/// <summary>
+/// Reads the audit logs of the cluster's HSMs with one login of an admin: the logs of all HSMs, or only of the HSM in --hsm. If an HSM does
+/// not answer, the command's answer names it and the exit status is 2.
+/// </summary>
+internal sealed class ClusterLogs : IAsyncDisposable
+{
+    // HSMs that are down have already been found before this time limit applies.
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(30);
+
+    private readonly Call _call;
+    private readonly ClusterLink _link;
+    private readonly List<HsmClient> _clients = [];
+    private readonly List<HsmLog> _logs = [];
+    private readonly ConcurrentDictionary<string, string> _missing = new(StringComparer.Ordinal);
+
+    private ClusterLogs(Call call, ClusterLink link) => (_call, _link) = (call, link);
+
+    public static Option<string?> Hsm { get; } =
+        new("--hsm") { Description = "read only this HSM's log (default: the merged logs of all HSMs)", HelpName = "HSM" };
+
+    /// <summary>The logs of all HSMs, in the order of the HSM ids. Includes HSMs that do not answer.</summary>
+    public IReadOnlyList<HsmLog> All => _logs;
+
+    /// <summary>Whether the cluster has only this one HSM.</summary>
+    public bool IsOfOnlyHsm { get; private init; }
+
+    /// <summary>The logs of the HSMs that answer.</summary>
+    public IEnumerable<HsmLog> Reachable => _logs.Where(log => CauseOf(log) is null);
+
+    /// <summary>Returns why the HSM of this log does not answer, or null if it answers.</summary>
+    public string? CauseOf(HsmLog log) => _missing.GetValueOrDefault(log.Hsm);
+
+    /// <summary>Finds the HSMs and logs in.</summary>
+    /// <exception cref="CommandRefusedException">The cluster has no HSM with this id, or the HSM does not answer.</exception>
+    public static async Task<ClusterLogs> OpenAsync(Call call)
+    {
+        var link = await call.LoggedInAsync();
+        var wanted = call.Get(Hsm);
+        var hsms = await EveryHsm.FindAsync(link, wanted, call.Cancel);
+        var logs = new ClusterLogs(call, link) { IsOfOnlyHsm = hsms.Count == 1 };
+        foreach (var hsm in hsms.Where(hsm => wanted is null || hsm.Hsm == wanted))
+        {
+            logs.Add(hsm.Name, hsm.Address);
+            if (hsm.Cause is { } cause)
+            {
+                logs.Miss(hsm.Name, wanted is null ? cause : throw new CommandRefusedException($"{wanted} does not answer: {cause}"));
+            }
+        }
+
+        return logs._logs.Count > 0
+            ? logs
+            : throw new CommandRefusedException($"--hsm: the cluster has no HSM {wanted}. It has: {string.Join(", ", hsms.Select(hsm => hsm.Name))}");
+    }
+
+    /// <summary>Records that the events of an HSM are missing from the answer.</summary>
+    public void Miss(string hsm, string cause)
+    {
+        _missing[hsm] = cause;
+        _call.IsIncomplete = true;
+    }
+
+    /// <summary>Adds the missing HSMs to an answer, if there are any.</summary>
+    public JsonObject Complete(JsonObject answer)
+    {
+        if (!_missing.IsEmpty)
+        {
+            answer["missing_hsms"] = new JsonArray([
+                .. _missing.OrderBy(one => one.Key, StringComparer.Ordinal).Select(one => new JsonObject { ["hsm"] = one.Key, ["cause"] = one.Value }),
+            ]);
+        }
+
+        return answer;
+    }
+
+    /// <summary>Reads entries of a log. If the HSM stops answering, the entries end and the HSM is recorded as missing.</summary>
+    public async IAsyncEnumerable<AuditEntry> ReadAsync(
+        HsmLog log,
+        Func<AuditSource, IAsyncEnumerable<AuditEntry>> read,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
+    {
+        await using var entries = read(log.Source).GetAsyncEnumerator(cancel);
+        while (await MoveNextAsync(log, entries))
+        {
+            yield return entries.Current;
+        }
+    }
+
+    /// <summary>Finds HSMs that have joined the cluster in the meantime, and adds their logs.</summary>
+    /// <returns>The new logs.</returns>
+    public async Task<IReadOnlyList<HsmLog>> FindNewAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var places = _call.Get(Hsm) is null ? (await _link.Client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms : [];
+            return
+            [
+                .. places
+                    .Where(place => _logs.All(log => log.Hsm != place.Hsm))
+                    .ToArray()
+                    .Select(place => Add(place.Hsm, new HostAndPort(place.Address, (int)place.Port))),
+            ];
+        }
+        catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException)
+        {
+            return [];
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var client in _clients)
+        {
+            await client.DisposeAsync();
+        }
+    }
+
+    private HsmLog Add(string hsm, HostAndPort address)
+    {
+        var client = _link.Client.At(address.Resolve(), AnswerWithin);
+        _clients.Add(client);
+        var log = new HsmLog(hsm, new AuditSource(client));
+        _logs.Add(log);
+        return log;
+    }
+
+    private async Task<bool> MoveNextAsync(HsmLog log, IAsyncEnumerator<AuditEntry> entries)
+    {
+        try
+        {
+            return await entries.MoveNextAsync();
+        }
+        catch (HsmUnreachableException e) when (_logs.Count > 1)
+        {
+            Miss(log.Hsm, e.Message);
+            return false;
+        }
+    }
+}

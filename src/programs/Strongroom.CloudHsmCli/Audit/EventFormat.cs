@@ -1,0 +1,26 @@
+using System.CommandLine;
+using Strongroom.Audit;
+using Strongroom.Audit.Exports;
+
+namespace Strongroom.CloudHsmCli.Audit;
+
+/// <summary>The text formats of events.</summary>
+internal static class EventFormat
+{
+    public const string JsonLinesName = "json";
+    public const string AwsName = "aws";
+
+    /// <summary>Returns the function that writes an event in this format.</summary>
+    /// <param name="name">"json" or "aws".</param>
+    public static Action<TextWriter, AuditEntry> Writer(string name) =>
+        name == AwsName ? AwsText.Write : static (to, entry) => to.WriteLine(JsonLines.ToText(entry));
+
+    /// <summary>Creates the option that selects the format.</summary>
+    public static Option<string> Option(string description) =>
+        new Option<string>("--format")
+        {
+            Description = description,
+            HelpName = "FORMAT",
+            DefaultValueFactory = _ => JsonLinesName,
+        }.AcceptOnlyFromAmong(JsonLinesName, AwsName);
+}

@@ -1,0 +1,73 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Strongroom.Audit;
+using Strongroom.Audit.Exports;
+using Strongroom.CloudHsmCli.Keys;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Audit;
+
+/// <summary>The rows of <c>audit list --output table</c>. They name keys by label. They have only the columns that fit the terminal, or a mail if the output is a pipe.</summary>
+internal static class EventTable
+{
+    // From this width on, a terminal also has room for the HSM and the details.
+    private const int Wide = 130;
+
+    public static async Task<JsonArray> RowsAsync(Call call, IReadOnlyCollection<AuditEntry> entries)
+    {
+        var labels = await LabelsAsync(call, entries.Select(entry => entry.Event.Key).OfType<ulong>().Distinct());
+        return new JsonArray([
+            .. entries.Select(entry =>
+            {
+                var row = JsonNode.Parse(JsonLines.ToText(entry))!.AsObject();
+                if (entry.Event.Key is { } key && labels.TryGetValue(key, out var label))
+                {
+                    row["keyLabel"] = label;
+                }
+
+                return Shorten(row);
+            }),
+        ]);
+    }
+
+    private static JsonObject Shorten(JsonObject row)
+    {
+        var isWide = !Console.IsOutputRedirected && Console.WindowWidth >= Wide;
+        var shown = new JsonObject
+        {
+            ["time (UTC)"] = Text("time")[(isWide ? 0 : "yyyy-".Length).."yyyy-MM-ddTHH:mm:ss".Length].Replace('T', ' '),
+            ["user"] = Text("user"),
+            ["operation"] = Text("operation"),
+            ["key or user"] = Text("keyLabel", "keyReference", "targetUser"),
+            ["result"] = Text("result"),
+        };
+        if (isWide)
+        {
+            shown["hsm"] = Text("hsm");
+            shown["detail"] = Text("detail");
+        }
+
+        return shown;
+
+        string Text(params string[] names) => names.Select(name => (string?)row[name]).FirstOrDefault(text => text is not null) ?? "";
+    }
+
+    // The log has no labels, so these are the current ones. Keys that were deleted have none.
+    private static async Task<Dictionary<ulong, string>> LabelsAsync(Call call, IEnumerable<ulong> handles)
+    {
+        var labels = new Dictionary<ulong, string>();
+        var link = await call.LoggedInAsync();
+        foreach (var handle in handles)
+        {
+            var (_, keys) = await KeyFilter
+                .Parse([$"key-reference={KeyReference.Text(handle)}"])
+                .FindAsync(await link.SessionAsync(call.Cancel), 0, 1, KeyView.BriefTypes, call.Cancel);
+            if (keys is [{ Attributes: [{ Value: { IsEmpty: false } label }] }])
+            {
+                labels[handle] = Encoding.UTF8.GetString(label.Span);
+            }
+        }
+
+        return labels;
+    }
+}

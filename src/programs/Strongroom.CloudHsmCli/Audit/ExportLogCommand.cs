@@ -1,0 +1,215 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Strongroom.Audit;
+using Strongroom.AuditClient;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Files;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmCli.Audit;
+
+/// <summary>
+/// audit export: copies the log of each HSM unchanged into a folder, together with the HSM's certificates and the signed end of the log.
+/// Then it verifies the copy. If the folder contains an earlier export, the command updates it and uses the end of the earlier export as an
+/// anchor for verification.
+/// </summary>
+internal static class ExportLogCommand
+{
+    private const string None = "none";
+
+    private static readonly Option<string> Directory = CommonOptions.Path("the output folder; created if missing");
+    private static readonly Option<string> Text = new Option<string>("--text")
+    {
+        Description = "also write all events as text: events.jsonl, or HSM-ID.log in CloudHSM's format",
+        HelpName = "FORMAT",
+        DefaultValueFactory = _ => None,
+    }.AcceptOnlyFromAmong(None, EventFormat.JsonLinesName, EventFormat.AwsName);
+
+    public static Command Create(CommandShell shell) =>
+        shell.Define(
+            "export",
+            "Copy the log into a folder, where it can be verified offline. Example: audit export --path export",
+            RunAsync,
+            Directory,
+            ClusterLogs.Hsm,
+            Text
+        );
+
+    private static async Task<JsonNode> RunAsync(Call call)
+    {
+        var (directory, text) = (call.Need(Directory), call.Need(Text));
+        await using var logs = await ClusterLogs.OpenAsync(call);
+        var isOnly = logs.All.Count == 1;
+        var exported = new List<JsonObject>();
+        var faults = new List<string>();
+        foreach (var log in logs.Reachable.ToArray())
+        {
+            try
+            {
+                exported.Add(await ExportAsync(log.Source, ExportFolders.Of(directory, log.Hsm, logs.IsOfOnlyHsm), call.Cancel));
+            }
+            catch (HsmUnreachableException e) when (!isOnly)
+            {
+                logs.Miss(log.Hsm, e.Message);
+            }
+            catch (CommandRefusedException e) when (!isOnly)
+            {
+                // Continue with the other logs.
+                faults.Add($"{log.Hsm}: {e.Message}");
+            }
+        }
+
+        if (faults.Count > 0 || exported.Count == 0)
+        {
+            throw new CommandRefusedException(faults.Count > 0 ? string.Join('\n', faults) : "no HSM answers any more; nothing was exported");
+        }
+
+        var answer = isOnly
+            ? exported[0]
+            : new JsonObject
+            {
+                ["intact"] = true,
+                ["hsms"] = new JsonArray([.. exported]),
+                ["path"] = directory,
+            };
+        if (text == EventFormat.JsonLinesName)
+        {
+            answer["text"] = await WriteAllAsync(directory, call.Cancel);
+        }
+        else if (text == EventFormat.AwsName)
+        {
+            foreach (var hsm in exported)
+            {
+                hsm["text"] = await WriteAwsAsync(directory, (string)hsm["path"]!, (string)hsm["hsm"]!);
+            }
+        }
+
+        return logs.Complete(answer);
+    }
+
+    // Exports the log of one HSM into its own folder.
+    private static async Task<JsonObject> ExportAsync(AuditSource source, string directory, CancellationToken cancel)
+    {
+        var listed = await source.ListAsync(cancel);
+        System.IO.Directory.CreateDirectory(directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        var newest = AuditHead.FromJson(listed.Head);
+        var before = Earlier(directory, newest);
+
+        foreach (var segment in listed.Segments.Where(s => !IsThere(directory, s)))
+        {
+            await CopyAsync(source, segment, directory, cancel);
+        }
+
+        // Keep the certificates of an earlier export, so that verification fails if there is now another HSM at this address.
+        var certificates = Path.Combine(directory, LogFiles.Certificates);
+        if (!File.Exists(certificates))
+        {
+            await WriteAsync(certificates, to => to.WriteAsync(listed.Certificates));
+        }
+
+        await WriteAsync(Path.Combine(directory, LogFiles.End), to => to.WriteLineAsync(listed.Head));
+        var answer = VerifyLogCommand.Verify(directory, certificates, before is null ? [newest] : [newest, before]);
+        answer["path"] = directory;
+        return answer;
+    }
+
+    private static AuditHead? Earlier(string directory, AuditHead newest)
+    {
+        var end = Path.Combine(directory, LogFiles.End);
+        if (!File.Exists(end))
+        {
+            return LogFiles.Segments(directory).Count == 0
+                ? null
+                : throw new CommandRefusedException($"{directory} is not an export: it has segments of a log, but no {LogFiles.End}");
+        }
+
+        var before = AuditHead.FromJson(SavedText.ReadFile(end));
+        return (before.Cluster, before.Hsm) == (newest.Cluster, newest.Hsm)
+            ? before
+            : throw new CommandRefusedException($"{directory} already contains an export of {before.Hsm} of {before.Cluster}");
+    }
+
+    // A finished segment changes only when it is compressed, so an earlier copy is still valid.
+    private static bool IsThere(string directory, WireAuditSegment segment) =>
+        segment.Finished
+        && (
+            File.Exists(PathOf(directory, segment, compressed: true))
+            || (
+                !segment.Compressed
+                && new FileInfo(PathOf(directory, segment, compressed: false)) is { Exists: true } plain
+                && (ulong)plain.Length == segment.Bytes
+            )
+        );
+
+    private static async Task CopyAsync(AuditSource source, WireAuditSegment segment, string directory, CancellationToken cancel)
+    {
+        var temporary = PathOf(directory, segment, compressed: false) + ".tmp";
+        bool compressed;
+        using (var file = new FileStream(temporary, FileMode.Create, FileAccess.ReadWrite))
+        {
+            compressed = await source.CopyAsync(segment, file, cancel);
+            file.Flush();
+            DiskSync.File(file.SafeFileHandle, temporary);
+        }
+
+        DurableFile.Rename(temporary, PathOf(directory, segment, compressed));
+        if (compressed)
+        {
+            File.Delete(PathOf(directory, segment, compressed: false));
+        }
+    }
+
+    // Writes the events of all HSMs, in the order of their time.
+    private static async Task<string> WriteAllAsync(string directory, CancellationToken cancel)
+    {
+        var path = Path.Combine(directory, "events.jsonl");
+        var events = EventOrder.MergeAsync(ExportFolders.All(directory).Select(folder => SegmentEntries.Of(folder).ToAsyncEnumerable()), cancel);
+        var write = EventFormat.Writer(EventFormat.JsonLinesName);
+        await WriteAsync(path, async to =>
+        {
+            await foreach (var entry in events)
+            {
+                write(to, entry);
+            }
+        });
+        return path;
+    }
+
+    // Writes one file for each HSM, because CloudHSM has a separate text stream for each HSM.
+    private static async Task<string> WriteAwsAsync(string directory, string folder, string hsm)
+    {
+        var path = Path.Combine(directory, hsm + ".log");
+        var write = EventFormat.Writer(EventFormat.AwsName);
+        await WriteAsync(path, to =>
+        {
+            foreach (var entry in SegmentEntries.Of(folder))
+            {
+                write(to, entry);
+            }
+
+            return Task.CompletedTask;
+        });
+        return path;
+    }
+
+    private static async Task WriteAsync(string path, Func<TextWriter, Task> write)
+    {
+        var temporary = path + ".tmp";
+        using (var file = new FileStream(temporary, FileMode.Create, FileAccess.Write))
+        {
+            using (var to = new StreamWriter(file, leaveOpen: true))
+            {
+                await write(to);
+            }
+
+            file.Flush();
+            DiskSync.File(file.SafeFileHandle, temporary);
+        }
+
+        DurableFile.Rename(temporary, path);
+    }
+
+    private static string PathOf(string directory, WireAuditSegment segment, bool compressed) =>
+        Path.Combine(directory, LogFiles.NameOf((uint)segment.Number, compressed));
+}

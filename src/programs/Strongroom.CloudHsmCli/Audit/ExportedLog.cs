@@ -1,0 +1,45 @@
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Audit;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Audit;
+
+/// <summary>The log of one HSM in an export, or a copy of a log.</summary>
+/// <param name="Directory">The folder of the log.</param>
+/// <param name="Hsm">The id of the HSM whose log this must be. Null if nothing in the folder names the HSM.</param>
+/// <param name="End">The signed end of the log at the time of the export. Null in a copy of a log.</param>
+/// <param name="CertificateFile">A file with the identity certificates of one or more HSMs. Null: use the certificates in the log's
+/// folder.</param>
+internal sealed record ExportedLog(string Directory, string? Hsm, AuditHead? End, string? CertificateFile)
+{
+    /// <summary>Returns the logs in a folder.</summary>
+    /// <param name="directory">The folder of the export.</param>
+    /// <param name="hsm">The id of an HSM, to return only its log. Null: return all logs.</param>
+    /// <param name="certificateFile">See <see cref="CertificateFile"/>.</param>
+    /// <exception cref="CommandRefusedException">The folder does not contain a log of this HSM.</exception>
+    public static IReadOnlyList<ExportedLog> Find(string directory, string? hsm, string? certificateFile)
+    {
+        ExportedLog[] all = [.. ExportFolders.All(directory).Select(folder => Of(folder, folder == directory))];
+        ExportedLog[] wanted = [.. all.Where(log => hsm is null || log.Hsm == hsm)];
+        return wanted.Length > 0
+            ? wanted
+            : throw new CommandRefusedException(
+                $"--hsm: there is no log of {hsm} in {directory}. It has the logs of {string.Join(", ", all.Select(log => log.Hsm ?? "an HSM that is not named"))}"
+            );
+
+        ExportedLog Of(string folder, bool isWhole)
+        {
+            var end = ExportFolders.End(folder);
+            return new ExportedLog(folder, isWhole ? end?.Hsm : Path.GetFileName(folder), end, certificateFile);
+        }
+    }
+
+    /// <summary>Returns the HSM's certificates.</summary>
+    /// <exception cref="CommandRefusedException">The file does not contain a certificate.</exception>
+    public X509Certificate2[] Certificates()
+    {
+        var all = LogCertificates.Read(CertificateFile ?? Path.Combine(Directory, LogFiles.Certificates));
+        X509Certificate2[] own = [.. all.Where(certificate => certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false) == $"HSM:{Hsm}")];
+        return own.Length > 0 ? own : all;
+    }
+}

@@ -1,0 +1,116 @@
+using System.CommandLine;
+using System.Diagnostics;
+using Strongroom.Audit;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Audit;
+
+/// <summary>audit follow: prints the events of all HSMs when they are logged, until the user interrupts it.</summary>
+internal static class FollowEventsCommand
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
+
+    // If an HSM does not answer for longer than this, the events of the others are printed without waiting for it.
+    private static readonly TimeSpan PollTimer = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan SearchInterval = TimeSpan.FromSeconds(10);
+
+    private static readonly Option<string> Format = EventFormat.Option("json: one object per line; aws: CloudHSM's text blocks");
+    private static readonly Option<int?> MaxItems = new("--max-items") { Description = "stop after this many events", HelpName = "N" };
+
+    public static Command Create(CommandShell shell) =>
+        shell.DefineStream(
+            "follow",
+            "Print events as they are logged; --since also prints earlier ones. Example: audit follow --failures",
+            RunAsync,
+            [.. FilterOptions.All, ClusterLogs.Hsm, Format, MaxItems]
+        );
+
+    private static async Task RunAsync(Call call)
+    {
+        var (filter, write) = (await FilterOptions.ReadAsync(call), EventFormat.Writer(call.Need(Format)));
+        var started = DateTimeOffset.UtcNow;
+        await using var logs = await ClusterLogs.OpenAsync(call);
+        List<FollowedLog> followed =
+        [
+            .. logs.All.Select(log => logs.CauseOf(log) is { } cause ? new FollowedLog(log, filter.From ?? started, cause) : new FollowedLog(log, filter.From)),
+        ];
+        followed.ForEach(log => Report(log, null));
+        try
+        {
+            await FollowAsync(call, logs, followed, filter, write);
+        }
+        catch (OperationCanceledException) when (call.Cancel.IsCancellationRequested)
+        {
+            // The user has interrupted the command. This is its normal end.
+        }
+        finally
+        {
+            call.IsIncomplete = followed.Exists(log => log.Trouble is not null);
+            followed.ForEach(log => log.Dispose());
+        }
+    }
+
+    private static async Task FollowAsync(Call call, ClusterLogs logs, List<FollowedLog> followed, EntryFilter filter, Action<TextWriter, AuditEntry> write)
+    {
+        var (left, searched) = (call.Get(MaxItems) ?? int.MaxValue, Stopwatch.GetTimestamp());
+        for (var round = 0; left > 0; round++)
+        {
+            followed.ForEach(log => log.BeginReading(call.Cancel));
+            await Task.WhenAny(Task.WhenAll(followed.Where(log => log.Trouble is null).Select(log => log.Reading)), Task.Delay(PollTimer, call.Cancel));
+            call.Cancel.ThrowIfCancellationRequested();
+            foreach (var log in followed)
+            {
+                var before = log.Trouble;
+                log.Collect(round, filter, isOnly: followed.Count == 1);
+                Report(log, before);
+            }
+
+            foreach (var entry in InOrder(followed, round).Take(left))
+            {
+                write(call.Shell.Output, entry);
+                left--;
+            }
+
+            await call.Shell.Output.FlushAsync(call.Cancel);
+            if (Stopwatch.GetElapsedTime(searched) > SearchInterval)
+            {
+                searched = Stopwatch.GetTimestamp();
+                followed.AddRange((await logs.FindNewAsync(call.Cancel)).Select(log => new FollowedLog(log, DateTimeOffset.MinValue)));
+            }
+
+            await Task.Delay(followed.TrueForAll(log => log.IsAtEnd || log.Trouble is not null) ? Pause : TimeSpan.Zero, call.Cancel);
+        }
+    }
+
+    // Returns the events that can be printed now, because no HSM that answers can still send an earlier one. If the clocks of the HSMs
+    // differ, an event waits for at most one more round.
+    private static IEnumerable<AuditEntry> InOrder(List<FollowedLog> followed, int round)
+    {
+        var answering = followed.Where(log => log.Trouble is null).ToList();
+        var upTo = answering.Count > 0 ? answering.Min(log => log.UpTo) : DateTimeOffset.MaxValue;
+        var areAtEnd = answering.TrueForAll(log => log.IsAtEnd);
+        while (followed.Where(log => log.Next is not null).MinBy(log => log.Next!.Value.Entry.Event.Time) is { } first)
+        {
+            var (entry, read) = first.Next!.Value;
+            if (entry.Event.Time > upTo && !(areAtEnd && read < round))
+            {
+                yield break;
+            }
+
+            first.Take();
+            yield return entry;
+        }
+    }
+
+    private static void Report(FollowedLog log, string? before)
+    {
+        if (log.Trouble is { } cause && before is null)
+        {
+            Console.Error.WriteLine($"{log.Hsm} does not answer; its events follow when it is back: {cause}");
+        }
+        else if (log.Trouble is null && before is not null)
+        {
+            Console.Error.WriteLine($"{log.Hsm} answers again");
+        }
+    }
+}

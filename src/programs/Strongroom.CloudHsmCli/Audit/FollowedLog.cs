@@ -1,0 +1,108 @@
+using Strongroom.Audit;
+using Strongroom.Audit.Following;
+using Strongroom.AuditClient;
+using Strongroom.Client;
+
+namespace Strongroom.CloudHsmCli.Audit;
+
+/// <summary>
+/// The log of one HSM while the command follows it. Its events wait here until they can be printed in order with the events of the other
+/// HSMs.
+/// </summary>
+/// <param name="log">The log to follow.</param>
+/// <param name="since">The time of the first event to print. Null: only events that are logged from now on.</param>
+/// <param name="trouble">Why the HSM does not answer. Null if it answers.</param>
+internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? trouble = null) : IDisposable
+{
+    private const int Batch = 1000;
+
+    private readonly Queue<(AuditEntry Entry, int Round)> _waiting = new();
+    private AuditFollower? _follower;
+    private Task<IReadOnlyList<FollowedItem>>? _reading;
+    private DateTimeOffset _readingSince;
+
+    public string Hsm => log.Hsm;
+
+    /// <summary>Why the HSM does not answer. Null if it answers.</summary>
+    public string? Trouble { get; private set; } = trouble;
+
+    /// <summary>Whether everything in the log has been read.</summary>
+    public bool IsAtEnd { get; private set; }
+
+    /// <summary>All events before this time have been read.</summary>
+    public DateTimeOffset UpTo { get; private set; }
+
+    /// <summary>The next event and the round in which it was read. Null if there is none.</summary>
+    public (AuditEntry Entry, int Round)? Next => _waiting.TryPeek(out var next) ? next : null;
+
+    public void Take() => _waiting.Dequeue();
+
+    /// <summary>Completes when there is something to <see cref="Collect"/>. Never fails.</summary>
+    public Task Reading => _reading is null ? Task.CompletedTask : Task.WhenAny(_reading);
+
+    /// <summary>Starts reading, unless a read is already running or enough events are waiting.</summary>
+    public void BeginReading(CancellationToken cancel)
+    {
+        if (_reading is null && _waiting.Count < Batch)
+        {
+            _readingSince = DateTimeOffset.UtcNow;
+            _reading = ReadAsync(cancel);
+        }
+    }
+
+    /// <summary>Adds the events that have been read to those that are waiting.</summary>
+    /// <param name="round">The number of the current round. All logs are read once in each round.</param>
+    /// <param name="filter">Selects the events to print.</param>
+    /// <param name="isOnly">Whether this is the only log that the command follows.</param>
+    /// <exception cref="HsmUnreachableException">This is the only log, and its HSM does not answer.</exception>
+    public void Collect(int round, EntryFilter filter, bool isOnly)
+    {
+        if (_reading is null)
+        {
+            return;
+        }
+
+        if (!_reading.IsCompleted)
+        {
+            Trouble ??= isOnly ? null : "it is silent";
+            return;
+        }
+
+        try
+        {
+            var items = _reading.GetAwaiter().GetResult();
+            Trouble = null;
+            IsAtEnd = items.Count < Batch;
+            var events = items.Select(item => item.Entry).OfType<AuditEntry>().ToList();
+            UpTo =
+                IsAtEnd ? _readingSince
+                : events.Count > 0 ? events[^1].Event.Time
+                : UpTo;
+            events.Where(entry => filter.Takes(entry) && !(entry.Event.Time < since)).ToList().ForEach(entry => _waiting.Enqueue((entry, round)));
+        }
+        catch (HsmUnreachableException e) when (!isOnly)
+        {
+            Trouble = e.Message;
+        }
+        finally
+        {
+            _reading = null;
+        }
+    }
+
+    public void Dispose() => _follower?.Dispose();
+
+    private async Task<IReadOnlyList<FollowedItem>> ReadAsync(CancellationToken cancel)
+    {
+        _follower ??= await FollowAsync(cancel);
+        return await _follower.NextAsync(Batch, cancel);
+    }
+
+    private async Task<AuditFollower> FollowAsync(CancellationToken cancel)
+    {
+        var listed = await log.Source.ListAsync(cancel);
+        return since is null
+            ? new AuditFollower(log.Source, (uint)listed.Segments[^1].Number, AuditHead.FromJson(listed.Head).Sequence)
+            : new AuditFollower(log.Source, (uint)AuditSource.Wanted(listed.Segments, 0, since).First().Number, 0);
+    }
+}

@@ -1,0 +1,92 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Strongroom.Audit;
+using Strongroom.Audit.Exports;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Audit;
+
+/// <summary>audit list: prints a page of the events of all HSMs that match, oldest first.</summary>
+internal static class ListEventsCommand
+{
+    private static readonly Option<int> MaxItems = new("--max-items")
+    {
+        Description = "events in a page",
+        HelpName = "N",
+        DefaultValueFactory = _ => 100,
+    };
+    private static readonly Option<bool> Last = new("--last") { Description = "list the newest matching events instead of the oldest" };
+    private static readonly Option<string?> StartingToken = new("--starting-token") { Description = "next_token of the previous page", HelpName = "TOKEN" };
+    private static readonly Option<bool> Json = new("--json") { Description = "print JSON, which is the default" };
+
+    public static Command Create(CommandShell shell) =>
+        shell.Define(
+            "list",
+            "List events. Example: audit list --user alice --operation sign --since 24h",
+            RunAsync,
+            [.. FilterOptions.All, ClusterLogs.Hsm, MaxItems, Last, StartingToken, Json]
+        );
+
+    private static async Task<JsonNode> RunAsync(Call call)
+    {
+        var (count, last) = (call.Get(MaxItems), call.Get(Last));
+        if (count < 1)
+        {
+            throw new CommandRefusedException("--max-items must be at least 1");
+        }
+
+        if (call.Get(Json) && call.Get(CommonOptions.Output) == CommonOptions.Table)
+        {
+            throw new CommandRefusedException("Give either --json or --output table");
+        }
+
+        var filter = await FilterOptions.ReadAsync(call);
+        await using var logs = await ClusterLogs.OpenAsync(call);
+        var position = new ListPosition(call.Get(StartingToken), [.. logs.All.Select(log => log.Hsm)]);
+        var matching = logs
+            .Reachable.Select(log =>
+                logs.ReadAsync(
+                    log,
+                    source =>
+                        last
+                            ? source.NewestAsync(count, position.Of(log.Hsm), filter, call.Cancel)
+                            : source.EntriesAsync(position.Of(log.Hsm), filter.From, call.Cancel).Where(filter.Takes),
+                    call.Cancel
+                )
+            )
+            .ToList();
+        var page = new Queue<AuditEntry>();
+        string? next = null;
+        await foreach (var entry in EventOrder.MergeAsync(matching, call.Cancel))
+        {
+            if (page.Count == count && !last)
+            {
+                position.StopAt(entry);
+                next = position.ToString();
+                break;
+            }
+
+            position.Pass(entry);
+            page.Enqueue(entry);
+            if (page.Count > count)
+            {
+                page.Dequeue();
+            }
+        }
+
+        var answer = new JsonObject
+        {
+            ["events"] =
+                call.Get(CommonOptions.Output) == CommonOptions.Table
+                    ? await EventTable.RowsAsync(call, page)
+                    : new JsonArray([.. page.Select(e => JsonNode.Parse(JsonLines.ToText(e)))]),
+            ["returned_event_count"] = page.Count,
+        };
+        if (next is not null)
+        {
+            answer["next_token"] = next;
+        }
+
+        return logs.Complete(answer);
+    }
+}

@@ -1,0 +1,60 @@
+using System.Globalization;
+using Strongroom.Audit;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Audit;
+
+/// <summary>
+/// The position of a listing in each HSM's log. Its text is the token for the next page: the number of an event, or HSM=NUMBER for each of
+/// several HSMs.
+/// </summary>
+internal sealed class ListPosition
+{
+    // The number of the next event of each HSM. The key is the HSM's id.
+    private readonly SortedDictionary<string, ulong> _next = new(StringComparer.Ordinal);
+
+    /// <param name="token">The token from the previous page. Null for the first page.</param>
+    /// <param name="hsms">The ids of the HSMs whose logs are listed.</param>
+    /// <exception cref="CommandRefusedException">The text is not such a token.</exception>
+    public ListPosition(string? token, IReadOnlyList<string> hsms)
+    {
+        foreach (var hsm in hsms)
+        {
+            _next[hsm] = 0;
+        }
+
+        foreach (var part in token?.Split(',') ?? [])
+        {
+            var (hsm, number) = part.Split('=') switch
+            {
+                [var only] when hsms.Count == 1 => (hsms[0], only),
+                [var one, var its] => (one, its),
+                _ => ("", ""),
+            };
+            if (!ulong.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var next))
+            {
+                throw new CommandRefusedException(
+                    $"--starting-token: {token} is not the next_token of a page{(hsms.Count > 1 ? "; for an event's number, also give --hsm" : "")}"
+                );
+            }
+
+            if (_next.ContainsKey(hsm))
+            {
+                _next[hsm] = next;
+            }
+        }
+    }
+
+    public ulong Of(string hsm) => _next[hsm];
+
+    /// <summary>Makes this event the next one of its log to be listed.</summary>
+    public void StopAt(AuditEntry entry) => _next[entry.Log.Hsm] = entry.Event.Sequence;
+
+    /// <summary>Continues after this event, which was listed.</summary>
+    public void Pass(AuditEntry entry) => _next[entry.Log.Hsm] = entry.Event.Sequence + 1;
+
+    public override string ToString() =>
+        _next.Count == 1
+            ? _next.Values.Single().ToString(CultureInfo.InvariantCulture)
+            : string.Join(',', _next.Select(one => string.Create(CultureInfo.InvariantCulture, $"{one.Key}={one.Value}")));
+}

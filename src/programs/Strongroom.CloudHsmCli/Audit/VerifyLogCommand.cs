@@ -1,0 +1,164 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
+using Strongroom.Audit;
+using Strongroom.Audit.Verification;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Files;
+
+namespace Strongroom.CloudHsmCli.Audit;
+
+/// <summary>
+/// audit verify: checks an export or a copy of a log offline. An export contains the logs of several HSMs, and all are checked. If a log
+/// was changed, the command fails and lists the findings.
+/// </summary>
+internal static class VerifyLogCommand
+{
+    private const string LiveAnchor = "live";
+
+    private static readonly Option<string> Directory = CommonOptions.Path("the folder of the export, or of a log");
+    private static readonly Option<string?> Certificate = new("--certificate")
+    {
+        Description = "the HSMs' identity certificates, PEM (default: hsm.crt beside each log). Pass your own copy to be sure which HSMs wrote the logs",
+        HelpName = "FILE",
+    };
+    private static readonly Option<string[]> Anchor = CommonOptions.Several(
+        "--anchor",
+        "a log head that you trust: a file (end.json of an earlier export, or a forwarded head), or 'live' to ask the HSMs where their logs end",
+        "ANCHOR",
+        required: false
+    );
+
+    public static Command Create(CommandShell shell) =>
+        shell.Define(
+            "verify",
+            "Verify an export of the log offline. Example: audit verify --path export --anchor earlier/end.json",
+            RunAsync,
+            Directory,
+            ClusterLogs.Hsm,
+            Certificate,
+            Anchor
+        );
+
+    /// <summary>Verifies the log of one HSM. Returns the result, or throws an exception with the findings.</summary>
+    public static JsonObject Verify(string directory, string certificateFile, IReadOnlyList<AuditHead> anchors) =>
+        Verify(directory, LogCertificates.Read(certificateFile), anchors);
+
+    private static JsonObject Verify(string directory, X509Certificate2[] certificates, IReadOnlyList<AuditHead> anchors)
+    {
+        var report = LogVerifier.Verify(directory, certificates, anchors);
+        return report.IsIntact ? Describe(report, LogCertificates.KeySha256(certificates[0])) : throw new CommandRefusedException(report.ToString());
+    }
+
+    private static async Task<JsonNode> RunAsync(Call call)
+    {
+        var directory = call.Need(Directory);
+        if (!System.IO.Directory.Exists(directory))
+        {
+            throw new CommandRefusedException($"{directory}: there is no such folder");
+        }
+
+        var named = call.Get(Anchor) ?? [];
+        var anchors = named.Where(anchor => anchor != LiveAnchor).Select(Read).ToList();
+        var found = ExportedLog.Find(directory, call.Get(ClusterLogs.Hsm), call.Get(Certificate));
+        if (found.Count > 1 && anchors.Find(anchor => found.All(log => log.Hsm != anchor.Hsm)) is { } stray)
+        {
+            throw new CommandRefusedException($"--anchor: the head belongs to {stray.Hsm}, whose log is not in {directory}");
+        }
+
+        var answers = VerifyAll(found, anchors);
+        return named.Contains(LiveAnchor) ? await CompareAsync(call, found, answers, anchors) : Join(answers);
+    }
+
+    // Verifies all logs, even after one has failed, so that every change is reported.
+    private static List<JsonObject> VerifyAll(IReadOnlyList<ExportedLog> logs, IReadOnlyList<AuditHead> anchors)
+    {
+        var (answers, faults) = (new List<JsonObject>(), new List<string>());
+        foreach (var log in logs)
+        {
+            try
+            {
+                answers.Add(Verify(log, logs.Count == 1 ? anchors : [.. anchors.Where(anchor => anchor.Hsm == log.Hsm)]));
+            }
+            catch (CommandRefusedException fault) when (logs.Count > 1)
+            {
+                faults.Add($"{log.Directory}: {fault.Message}");
+            }
+        }
+
+        return faults.Count == 0 ? answers : throw new CommandRefusedException(string.Join('\n', faults));
+    }
+
+    private static JsonObject Verify(ExportedLog log, IReadOnlyList<AuditHead> anchors)
+    {
+        var answer = Verify(log.Directory, log.Certificates(), log.End is { } end ? [.. anchors, end] : anchors);
+        answer["path"] = log.Directory;
+        return log.Hsm is not null && (string?)answer["hsm"] is { } hsm && hsm != log.Hsm
+            ? throw new CommandRefusedException($"NOT INTACT: the log of {hsm} is in the folder of {log.Hsm}")
+            : answer;
+    }
+
+    private static JsonObject Join(List<JsonObject> answers) =>
+        answers is [var only] ? only : new JsonObject { ["intact"] = true, ["hsms"] = new JsonArray([.. answers]) };
+
+    // The live log is always longer than the copy, because it also contains this login. The events that are missing in the copy are only
+    // counted. If the live log is not longer, verification with its head as an anchor shows whether it is another log.
+    private static async Task<JsonObject> CompareAsync(Call call, IReadOnlyList<ExportedLog> found, List<JsonObject> answers, IReadOnlyList<AuditHead> anchors)
+    {
+        await using var logs = await ClusterLogs.OpenAsync(call);
+        foreach (var log in logs.Reachable.ToArray())
+        {
+            // If there is only one copy and one HSM, the verifier checks whether they belong together.
+            var index = found.Count == 1 && logs.All.Count == 1 ? 0 : answers.FindIndex(answer => (string?)answer["hsm"] == log.Hsm);
+            if (index < 0)
+            {
+                logs.Miss(log.Hsm, $"its log is not in {call.Need(Directory)}");
+                continue;
+            }
+
+            try
+            {
+                var live = AuditHead.FromJson((await log.Source.ListAsync(call.Cancel)).Head);
+                var last = answers[index]["last_event"]!.GetValue<ulong>();
+                answers[index] =
+                    live.Sequence > last && (string?)answers[index]["hsm"] == live.Hsm
+                        ? answers[index]
+                        : Verify(found[index], [.. anchors.Where(anchor => found.Count == 1 || anchor.Hsm == live.Hsm), live]);
+                answers[index]["behind_live"] = live.Sequence - Math.Min(last, live.Sequence);
+            }
+            catch (HsmUnreachableException e) when (logs.All.Count > 1)
+            {
+                logs.Miss(log.Hsm, e.Message);
+            }
+        }
+
+        return logs.Complete(Join(answers));
+    }
+
+    private static AuditHead Read(string path)
+    {
+        try
+        {
+            return AuditHead.FromJson(SavedText.ReadFile(path));
+        }
+        catch (AuditFormatException e)
+        {
+            throw new CommandRefusedException($"{path}: {e.Message}", e);
+        }
+    }
+
+    private static JsonObject Describe(VerificationReport report, string keySha256) =>
+        new()
+        {
+            ["intact"] = true,
+            ["complete_up_to"] = report.CompleteUpTo?.Sequence,
+            ["signed_at"] = report.CompleteUpTo?.Time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.ffffffZ", CultureInfo.InvariantCulture),
+            ["cluster"] = report.CompleteUpTo?.Cluster,
+            ["hsm"] = report.CompleteUpTo?.Hsm,
+            ["hsm_key_sha256"] = keySha256,
+            ["last_event"] = report.LastSequence,
+            ["notes"] = new JsonArray([.. report.Notes.Select(note => JsonValue.Create(note))]),
+        };
+}

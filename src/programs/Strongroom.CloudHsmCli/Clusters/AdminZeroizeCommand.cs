@@ -1,0 +1,78 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Quorum;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmCli.Clusters;
+
+/// <summary>cluster zeroize: an admin destroys the root key of one HSM, without access to its machine. CloudHSM's tool does not have this command.</summary>
+internal static class AdminZeroizeCommand
+{
+    // The HSM first completes a backup that it is writing, and then asks the other HSMs.
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromMinutes(2);
+
+    private static readonly Option<string> Hsm = new("--hsm-id")
+    {
+        Description = "the HSM to zeroize",
+        HelpName = "HSM",
+        Required = true,
+    };
+    private static readonly Option<string?> Token = new("--token")
+    {
+        Description = "if the quorum service cluster needs approvals: the token file to write. The command waits until it is signed",
+        HelpName = "PATH",
+    };
+
+    public static Command Create(CommandShell shell) =>
+        shell.Define("zeroize", "Destroy the keys of one HSM permanently. Another HSM must have the cluster's keys", RunAsync, Hsm, Token);
+
+    private static async Task<JsonNode> RunAsync(Call call)
+    {
+        var cluster = await call.LoggedInAsync();
+        var hsm = await EveryHsm.ChooseAsync(cluster, call.Need(Hsm), call.Cancel);
+        if (hsm.Cause is { } cause)
+        {
+            throw new CommandRefusedException($"{hsm.Name} does not answer: {cause}. Run strongroom hsm zeroize on its machine");
+        }
+
+        await using var client = cluster.Client.At(hsm.Address.Resolve(), AnswerWithin);
+        if (call.Get(Token) is { } path)
+        {
+            await CollectApprovalsAsync(call, client, path);
+        }
+
+        var reply = await SendAsync(client, hsm.Name, call.Cancel);
+        call.IsIncomplete = !reply.Complete;
+        return Call.Message(
+            reply.Complete
+                ? $"{hsm.Name} is zeroized. Remove it from the cluster with strongroom hsm remove"
+                : $"{hsm.Name} has stopped, but its TPM or its disk has not confirmed the zeroization. Run strongroom hsm zeroize on its machine"
+        );
+    }
+
+    private static async Task<ZeroizeAsAdminReply> SendAsync(HsmClient client, string hsm, CancellationToken cancel)
+    {
+        try
+        {
+            return await client.CallAsync<ZeroizeAsAdminRequest, ZeroizeAsAdminReply>(new(hsm), cancel);
+        }
+        catch (HsmRefusedException refused) when (refused.Cause.StartsWith("Quorum approval is required", StringComparison.Ordinal))
+        {
+            throw new CommandRefusedException("Several admins must approve this. Repeat the command with --token PATH, and let them sign that file", refused);
+        }
+    }
+
+    // A token is valid only on the HSM that has generated it, and `quorum token-sign generate` can't choose the HSM.
+    private static async Task CollectApprovalsAsync(Call call, HsmClient hsm, string path)
+    {
+        // An admin can have only one token for a service, and a refused attempt may have left one.
+        await hsm.DeleteQuorumTokensAsync(all: false, call.Cancel);
+        var service = Service.Named("cluster");
+        var token = await hsm.GenerateQuorumTokenAsync(service.Number, null, call.Cancel);
+        await QuorumTokenFile.WriteAsync(path, QuorumTokenFile.New(service.InFile, token, null), call.Cancel);
+        var (approvalData, approvals) = QuorumTokenFile.ReadApproved(ChallengeFiles.AskForSignedFile(call.Prompt, path));
+        await hsm.ApproveQuorumTokenAsync(approvalData, approvals, call.Cancel);
+    }
+}

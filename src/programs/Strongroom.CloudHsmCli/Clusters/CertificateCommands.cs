@@ -1,0 +1,99 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Strongroom.CloudHsmCli.Quorum;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Files;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmCli.Clusters;
+
+/// <summary>
+/// cluster certificate request and install: an admin gets a new certificate for the cluster, from the same or another customer CA. The
+/// cluster's key stays the same, so the key pins in the clients' configurations remain valid. To move clients to another CA, first put both
+/// CAs into their files, and later remove the old one. With --next-key, the certificate is for a new key, which clients must know in
+/// advance.
+/// </summary>
+internal static class CertificateCommands
+{
+    private const int MaxSize = 20000;
+
+    private static readonly Option<string> RequestPath = CommonOptions.Path("the file for the request, PEM");
+    private static readonly Option<string> Certificate = new("--certificate")
+    {
+        Description = "the certificate that your CA issued for the request, PEM",
+        HelpName = "PATH",
+        Required = true,
+    };
+    private static readonly Option<string> Anchor = new("--trust-anchor")
+    {
+        Description = "the customer's CA, PEM: issuing CA first, root last",
+        HelpName = "PATH",
+        Required = true,
+    };
+
+    private static readonly Option<bool> NextKey = new("--next-key")
+    {
+        Description =
+            "request a certificate for a new key pair, which replaces the current pair when the certificate is installed; repeating the command returns the same request",
+    };
+
+    public static IEnumerable<Command> CreateAll(CommandShell shell)
+    {
+        yield return shell.Define(
+            "request",
+            "Get a request for a new certificate of the cluster's key. Example: cluster certificate request --path cluster.csr",
+            RequestAsync,
+            RequestPath,
+            NextKey
+        );
+        yield return shell.Define(
+            "install",
+            "Install a new certificate, from the same or another CA. Example: cluster certificate install --certificate cluster.crt --trust-anchor customerCA.crt",
+            InstallAsync,
+            Certificate,
+            Anchor,
+            ApprovalFile.Option
+        );
+    }
+
+    private static async Task<JsonNode> RequestAsync(Call call)
+    {
+        var cluster = await LoggedInAsync(call);
+        if (call.Parsed.GetValue(NextKey))
+        {
+            var next = await cluster.Client.CallAsync<RequestNextKeyRequest, RequestNextKeyReply>(new(), call.Cancel);
+            await File.WriteAllTextAsync(call.Need(RequestPath), next.Csr, call.Cancel);
+            return new JsonObject
+            {
+                ["path"] = call.Need(RequestPath),
+                ["next-cluster-key"] = next.KeySha256,
+                ["message"] =
+                    $"Before you install its certificate, let every client accept the key: configure-cli --next-cluster-key {next.KeySha256}. Do the same with configure-pkcs11",
+            };
+        }
+
+        var reply = await cluster.Client.CallAsync<RequestCertificateRequest, RequestCertificateReply>(new(), call.Cancel);
+        await File.WriteAllTextAsync(call.Need(RequestPath), reply.Csr, call.Cancel);
+        return new JsonObject { ["path"] = call.Need(RequestPath), ["message"] = "Certificate request written successfully" };
+    }
+
+    private static async Task<JsonNode> InstallAsync(Call call)
+    {
+        var request = new InstallCertificateRequest(Read(call.Need(Certificate)), Read(call.Need(Anchor)));
+        var cluster = await LoggedInAsync(call);
+        await ApprovalFile.ShowAsync(call, cluster);
+        await cluster.Client.CallAsync<InstallCertificateRequest, InstallCertificateReply>(request, call.Cancel);
+        return Call.Message("Certificate installed successfully");
+    }
+
+    private static Task<ClusterLink> LoggedInAsync(Call call)
+    {
+        call.Shell.RenewsCertificate = true;
+        return call.LoggedInAsync();
+    }
+
+    private static string Read(string path) =>
+        new FileInfo(path) is { Exists: true, Length: > MaxSize }
+            ? throw new CommandRefusedException($"{path} is larger than {MaxSize} bytes")
+            : SavedText.ReadPemFile(path);
+}

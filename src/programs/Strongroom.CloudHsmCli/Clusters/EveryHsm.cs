@@ -1,0 +1,168 @@
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Configuration;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.CloudHsmCli.Terminal;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmCli.Clusters;
+
+/// <summary>
+/// Asks all HSMs of the cluster at the same time, without a login: the HSMs in this program's configuration, and the HSMs that these name.
+/// </summary>
+internal static class EveryHsm
+{
+    /// <summary>The time limit for all answers of an HSM.</summary>
+    public static readonly TimeSpan Within = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan SecondAttemptWithin = TimeSpan.FromSeconds(9);
+
+    /// <summary>
+    /// Returns the HSMs of the cluster, and whether they answer. This is for commands that fail without an HSM, so an HSM that is busy or
+    /// restarts gets a second, longer attempt.
+    /// </summary>
+    /// <param name="cluster">The cluster whose HSMs are asked.</param>
+    /// <param name="needed">The id of the only HSM that the command needs. Null if it needs all.</param>
+    /// <exception cref="CommandRefusedException">No HSM answers.</exception>
+    public static async Task<IReadOnlyList<HsmAnswer<string>>> FindAsync(ClusterLink cluster, string? needed, CancellationToken cancel)
+    {
+        var triesAgain = cluster.Configuration.TriesAgain;
+        try
+        {
+            var hsms = await AskAsync(cluster, IdOf, Within, cancel);
+            if (!triesAgain || !hsms.Any(hsm => hsm.Cause is not null && (needed is null || hsm.Hsm == needed)))
+            {
+                return hsms;
+            }
+        }
+        catch (CommandRefusedException) when (triesAgain) { }
+
+        return await AskAsync(cluster, IdOf, SecondAttemptWithin, cancel);
+
+        static Task<string> IdOf(HsmClient hsm, GetClusterInfoReply info, CancellationToken cancel) => Task.FromResult(info.Hsm);
+    }
+
+    /// <summary>Returns the HSM that the option --hsm-id names. Without a name, returns the cluster's only HSM.</summary>
+    /// <exception cref="CommandRefusedException">The cluster has no such HSM.</exception>
+    public static async Task<HsmAnswer<string>> ChooseAsync(ClusterLink cluster, string? name, CancellationToken cancel)
+    {
+        var hsms = await FindAsync(cluster, name, cancel);
+        return hsms.Where(hsm => name is null || hsm.Hsm == name).ToArray() is [var chosen]
+            ? chosen
+            : throw new CommandRefusedException($"Choose one of these HSMs with --hsm-id: {string.Join(", ", hsms.Select(hsm => hsm.Name))}");
+    }
+
+    /// <summary>Returns the answers, in the order of the HSM ids. An HSM that is down delays them by <see cref="Within"/>.</summary>
+    /// <param name="cluster">The cluster whose HSMs are asked.</param>
+    /// <param name="ask">Asks one HSM. The client is connected to this HSM and not logged in. The HSM has already described itself.</param>
+    /// <exception cref="CommandRefusedException">No HSM answers.</exception>
+    public static Task<IReadOnlyList<HsmAnswer<T>>> AskAsync<T>(
+        ClusterLink cluster,
+        Func<HsmClient, GetClusterInfoReply, CancellationToken, Task<T>> ask,
+        CancellationToken cancel
+    )
+        where T : class => AskAsync(cluster, ask, Within, cancel);
+
+    private static async Task<IReadOnlyList<HsmAnswer<T>>> AskAsync<T>(
+        ClusterLink cluster,
+        Func<HsmClient, GetClusterInfoReply, CancellationToken, Task<T>> ask,
+        TimeSpan within,
+        CancellationToken cancel
+    )
+        where T : class
+    {
+        var configured = cluster.Configuration.Hsms;
+        List<Task<Reply<T>>> replies = [.. configured.Select(hsm => AskOneAsync(cluster, hsm, ask, within, cancel))];
+        WireHsmPlace[] places = [];
+        await foreach (var reply in Task.WhenEach(replies.ToArray()))
+        {
+            if ((await reply).Places is { Length: > 0 } listed)
+            {
+                places = listed;
+                var known = configured.Select(hsm => hsm.TryResolve()).ToHashSet();
+                replies.AddRange(
+                    listed.Select(AddressOf).Where(hsm => !known.Contains(hsm.Resolve())).Select(hsm => AskOneAsync(cluster, hsm, ask, within, cancel))
+                );
+                break;
+            }
+        }
+
+        var all = await Task.WhenAll(replies);
+        return all.Any(reply => reply.Value is not null)
+            ? [.. Merge(all, places).OrderBy(hsm => hsm.Name, StringComparer.Ordinal)]
+            : throw new CommandRefusedException(string.Join("; ", all.Select(reply => reply.Cause).Distinct()));
+    }
+
+    // Returns one answer for each HSM. An HSM may have been asked at two addresses: the one in the configuration, and the one that the HSM
+    // reports.
+    private static IEnumerable<HsmAnswer<T>> Merge<T>(Reply<T>[] replies, WireHsmPlace[] places)
+        where T : class
+    {
+        foreach (var place in places)
+        {
+            var at = AddressOf(place).Resolve();
+            var reply = replies.FirstOrDefault(reply => reply.Hsm == place.Hsm) ?? replies.First(reply => at.Equals(reply.Address.TryResolve()));
+            yield return new HsmAnswer<T>(reply.Address, place.Hsm, place.Zone, reply.Value, reply.Cause);
+        }
+
+        // HSMs of the first release do not name the others. If the cluster has named its HSMs, then an address in the configuration that
+        // does not answer does not belong to any of them.
+        foreach (
+            var reply in replies
+                .Where(reply => places.Length == 0 || (reply.Value is not null && places.All(place => place.Hsm != reply.Hsm)))
+                .DistinctBy(reply => reply.Hsm ?? reply.Address.ToString())
+        )
+        {
+            yield return new HsmAnswer<T>(reply.Address, reply.Hsm, null, reply.Value, reply.Cause);
+        }
+    }
+
+    private static async Task<Reply<T>> AskOneAsync<T>(
+        ClusterLink cluster,
+        HostAndPort address,
+        Func<HsmClient, GetClusterInfoReply, CancellationToken, Task<T>> ask,
+        TimeSpan within,
+        CancellationToken cancel
+    )
+        where T : class
+    {
+        if (address.TryResolve() is null)
+        {
+            return new Reply<T>(address, null, [], null, $"The HSM's name {address.Host} does not resolve");
+        }
+
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(within);
+        await using var client = cluster.Single(address, within);
+        try
+        {
+            var info = await client.GetClusterInfoAsync(deadline.Token);
+            var places = await ListAsync(client, deadline.Token);
+            return new Reply<T>(address, info.Hsm, places, await ask(client, info, deadline.Token), null);
+        }
+        catch (Exception e) when (e is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
+        {
+            return new Reply<T>(address, null, [], null, e is HsmRefusedException refused ? RefusalText.Of(refused) : e.Message);
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            return new Reply<T>(address, null, [], null, $"{address}: no answer within {within.TotalSeconds:0} s");
+        }
+    }
+
+    private static async Task<WireHsmPlace[]> ListAsync(HsmClient client, CancellationToken cancel)
+    {
+        try
+        {
+            return (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms;
+        }
+        catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
+        {
+            return [];
+        }
+    }
+
+    private static HostAndPort AddressOf(WireHsmPlace place) => new(place.Address, (int)place.Port);
+
+    private sealed record Reply<T>(HostAndPort Address, string? Hsm, WireHsmPlace[] Places, T? Value, string? Cause);
+}

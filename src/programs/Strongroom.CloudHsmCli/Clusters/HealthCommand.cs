@@ -1,0 +1,240 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Audit;
+using Strongroom.CloudHsmCli.Configuration;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmCli.Clusters;
+
+/// <summary>
+/// cluster health: shows for each HSM whether and how fast it answers, whether it can read the store, how far it is behind, and the state
+/// of its audit log. It also shows when certificates expire (those of the HSMs and those in this program's configuration), and recommends
+/// settings that protect keys better. Needs no login.
+/// </summary>
+internal static class HealthCommand
+{
+    private const string WrapWithTrusted = "wrap-with-trusted";
+    private const string RevocationWithin = "revocation-within";
+    private const string UsualRevocation = "1s";
+    private const string AutoJoin = "auto-join";
+
+    // The prefix of certificates that each HSM has for itself. All other certificates belong to the cluster.
+    private const string OfHardware = "hardware-";
+
+    /// <summary>The warning for a cluster that has only one admin.</summary>
+    public const string OnlyAdmin =
+        "The cluster has only one admin. If the password is lost, nobody can manage users, accept a restored store or set a new password. Create a second admin: user create --username NAME --role admin";
+
+    private static readonly int[] WarningDays = [7, 30, 60, 90];
+
+    public static Command Create(CommandShell shell) =>
+        shell.Define("health", "Show the health of each HSM, the certificates that expire soon, and recommendations", RunAsync);
+
+    private static async Task<JsonNode> RunAsync(Call call)
+    {
+        var cluster = call.Cluster();
+        var hsms = await EveryHsm.AskAsync(cluster, (hsm, _, cancel) => HsmHealth.AskAsync(hsm, cancel), call.Cancel);
+        var answers = hsms.Select(hsm => hsm.Value).OfType<HsmHealth>().ToArray();
+        var settings = answers.Select(answer => answer.Settings).FirstOrDefault(known => known.Length > 0)
+            ?? await SettingsAsync(cluster, hsms.First(hsm => hsm.Value is not null).Address, call.Cancel);
+        var admins = await CountAdminsAsync(cluster, hsms.First(hsm => hsm.Value is not null).Address, call.Cancel);
+        string[] warnings = [.. hsms.SelectMany(hsm => Trouble(hsm, hsms.Count, settings)).Concat(OwnCertificates(cluster.Configuration)).Distinct()];
+        return new JsonObject
+        {
+            ["cluster-id"] = answers[0].Health.Cluster,
+            ["status"] =
+                hsms.Any(hsm => hsm.Value is null or { IsStoreAway: true }) ? "degraded"
+                : warnings.Length > 0 ? "warning"
+                : "ok",
+            ["hsms"] = new JsonArray([.. hsms.Select(hsm => Describe(hsm, HsmHealth.Behind(hsm.Value, answers), Trouble(hsm, hsms.Count, settings).Any()))]),
+            ["warnings"] = new JsonArray([.. warnings.Select(warning => JsonValue.Create(warning))]),
+            ["settings"] = new JsonObject(settings.Select(setting => KeyValuePair.Create(setting.Name, (JsonNode?)setting.Value))),
+            ["record-form"] = answers.Max(answer => answer.WrittenForm),
+            ["recommendations"] = new JsonArray([
+                .. UpgradeProgress
+                    .Pending(answers)
+                    .Concat(admins == 1 ? [OnlyAdmin] : [])
+                    .Concat(Recommendations(settings, hsms.Count))
+                    .Concat(Unerased(answers))
+                    .Concat(EarlierGcm(answers))
+                    .Select(text => JsonValue.Create(text)),
+            ]),
+        };
+    }
+
+    // Recommendations are not faults, so they do not change the status.
+    private static IEnumerable<string> Recommendations(WireSetting[] settings, int hsms)
+    {
+        if (Value(settings, WrapWithTrusted) == "off")
+        {
+            yield return $"An application can export the extractable keys that it owns. If no application needs that, run: cluster setting set --{WrapWithTrusted} on";
+        }
+
+        if (hsms > 1 && Value(settings, RevocationWithin) is { } time and not UsualRevocation)
+        {
+            yield return $"A deleted key, a changed password or a locked user may still work on some HSMs for {time}. In return, HSMs keep serving that long while the store is unavailable. To go back to the default, run: cluster setting set --{RevocationWithin} {UsualRevocation}";
+        }
+
+        if (Value(settings, AutoJoin) == "on")
+        {
+            yield return $"Any HSM that was certified under the same roots can join and gets the cluster's keys, without an admin's approval. When all HSMs have joined, run: cluster setting set --{AutoJoin} off";
+        }
+    }
+
+    private static IEnumerable<string> Unerased(HsmHealth[] answers) =>
+        answers
+            .SelectMany(answer => answer.Unerased)
+            .Distinct()
+            .Select(lost =>
+                $"{lost.Hsm} was removed on {Day(DateTimeOffset.FromUnixTimeSeconds((long)lost.Removed))} while it did not answer, so it may still have the cluster's TLS key and the keys of that time. Destroy its disk. If somebody else may have it, generate new keys and replace the TLS key: cluster certificate request --next-key"
+            );
+
+    private static IEnumerable<string> EarlierGcm(HsmHealth[] answers) =>
+        answers
+            .Where(answer => answer.EarlierGcm is { Complete: false } or { Keys: > 0 })
+            .Select(answer =>
+                answer.EarlierGcm!.Value.Complete
+                    ? $"{answer.Health.Hsm}: an earlier release encrypted or wrapped by CKM_AES_GCM with {answer.EarlierGcm.Value.Keys} of the present keys, the last time on {Day(DateTimeOffset.FromUnixTimeSeconds((long)answer.EarlierGcm.Value.Last))}. If the program passed an IV of 12 zero bytes, as programs written for CloudHSM do, these messages can be compared and forged. The audit log does not record IVs, and knows nothing of uses before its first event. How to check and replace the keys: docs/operate/upgrading.md"
+                    : $"{answer.Health.Hsm} is still looking in its audit log for keys that an earlier release used with CKM_AES_GCM. Ask again in some minutes"
+            );
+
+    private static string? Value(WireSetting[] settings, string name) =>
+        settings.Where(setting => setting.Name == name).Select(setting => setting.Value).FirstOrDefault();
+
+    // Listing users needs no login. Returns 0 if the HSM does not answer.
+    private static async Task<int> CountAdminsAsync(ClusterLink cluster, HostAndPort hsm, CancellationToken cancel)
+    {
+        await using var client = cluster.Single(hsm, EveryHsm.Within);
+        try
+        {
+            return (await client.ListUsersAsync(cancel)).Count(user => user.Role == (ulong)Role.Admin);
+        }
+        catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException)
+        {
+            return 0;
+        }
+    }
+
+    // HSMs of older releases do not send their settings with their health. HSMs of the first release do not send them at all.
+    private static async Task<WireSetting[]> SettingsAsync(ClusterLink cluster, HostAndPort hsm, CancellationToken cancel)
+    {
+        await using var client = cluster.Single(hsm, EveryHsm.Within);
+        try
+        {
+            return [.. await client.ListSettingsAsync(cancel)];
+        }
+        catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException)
+        {
+            return [];
+        }
+    }
+
+    private static IEnumerable<string> Trouble(HsmAnswer<HsmHealth> hsm, int hsms, WireSetting[] settings)
+    {
+        if (hsm.Value is not { Health: var health } answer)
+        {
+            return
+            [
+                hsm.Hsm is null
+                    ? hsm.Cause!
+                    : $"{hsm.Hsm} does not answer: {hsm.Cause}. If it is sealed, `strongroom status` on its machine prints the command that unseals it",
+            ];
+        }
+
+        var meanwhile =
+            hsms == 1
+                ? "keys are used, but changes are refused until it is back"
+                : $"keys are used for {Value(settings, RevocationWithin) ?? UsualRevocation} after it became unavailable, then everything is refused until it is back";
+        return
+        [
+            .. health.State == (ulong)HsmState.Active ? [] : new[] { $"{health.Hsm}: the cluster is not activated" },
+            .. answer.IsStoreAway ? new[] { $"{health.Hsm} can't read the cluster's store: {meanwhile}. On its machine, `strongroom status` says why" } : [],
+            .. answer.IsStoreAway
+                ? []
+                : answer.LostStoreMembers.Select(member =>
+                    $"{member} of the cluster's etcd does not answer. Changes work as long as a majority of the members answers. To start or replace it: docs/operate/etcd.md"
+                ),
+            .. health.AuditFull ? new[] { $"{health.Hsm}: the audit log has no room" } : [],
+            .. health.AuditFailing ? new[] { $"{health.Hsm}: the audit log can't be written" } : [],
+            .. answer.FullDisks.Select(disk => $"{health.Hsm}: the disk of its {disk} is full; keys are used, but changes are refused until there is room"),
+            .. health
+                .Certificates.Where(life => life.Warning > 0)
+                .Select(life =>
+                    Ends(
+                        $"{(hsms == 1 || life.Name.StartsWith(OfHardware, StringComparison.Ordinal) ? $"{health.Hsm}: " : "")}the {life.Name} certificate",
+                        DateTimeOffset.FromUnixTimeSeconds((long)life.NotAfter)
+                    )
+                ),
+        ];
+    }
+
+    // Checks the CA that this client uses to verify the cluster, and the certificate that this client presents to the cluster.
+    private static IEnumerable<string> OwnCertificates(ClusterConfiguration configuration)
+    {
+        foreach (var path in new[] { configuration.CaFile, configuration.Client?.Certificate }.OfType<string>())
+        {
+            foreach (var certificate in LogCertificates.Read(path))
+            {
+                var ends = new DateTimeOffset(certificate.NotAfter.ToUniversalTime());
+                if (WarningDays.Any(days => ends - DateTimeOffset.UtcNow < TimeSpan.FromDays(days)))
+                {
+                    yield return Ends($"{path}: {certificate.Subject}", ends);
+                }
+            }
+        }
+    }
+
+    private static string Ends(string what, DateTimeOffset when)
+    {
+        var left = when - DateTimeOffset.UtcNow;
+        var soon = WarningDays.FirstOrDefault(days => left < TimeSpan.FromDays(days));
+        return left < TimeSpan.Zero ? $"{what} has ended on {Day(when)}" : $"{what} ends within {soon} days, on {Day(when)}";
+    }
+
+    private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+
+    private static JsonObject Describe(HsmAnswer<HsmHealth> hsm, ulong? behind, bool isInTrouble)
+    {
+        var json = new JsonObject
+        {
+            ["address"] = hsm.Address.ToString(),
+            ["hsm-id"] = hsm.Hsm,
+            ["zone"] = hsm.Zone,
+        };
+        if (hsm.Value is not { Health: var health } answer)
+        {
+            json["status"] = "unreachable";
+            json["cause"] = hsm.Cause;
+            return json;
+        }
+
+        json["status"] = isInTrouble ? "warning" : "ok";
+        json["state"] = ((HsmState)health.State).ToString().ToLowerInvariant();
+        json["version"] = health.Version;
+        json["root-of-trust"] = answer.RootOfTrust;
+        json["reads-record-form"] = answer.ReadForm;
+        json["uptime-seconds"] = health.Uptime;
+        json["latency-microseconds"] = (long)answer.Latency.TotalMicroseconds;
+        json["epoch"] = health.Epoch;
+        json["sequence"] = health.Sequence;
+        json["commits-behind"] = behind;
+        json["certificates"] = new JsonArray([.. health.Certificates.Select(Describe)]);
+        return json;
+    }
+
+    private static JsonObject Describe(WireCertificateLife life)
+    {
+        var ends = DateTimeOffset.FromUnixTimeSeconds((long)life.NotAfter);
+        return new JsonObject
+        {
+            ["name"] = life.Name,
+            ["subject"] = life.Subject,
+            ["not-after"] = HsmHealth.Text(ends),
+            ["days-left"] = (long)Math.Floor((ends - DateTimeOffset.UtcNow).TotalDays),
+            ["warning-days"] = life.Warning,
+        };
+    }
+}

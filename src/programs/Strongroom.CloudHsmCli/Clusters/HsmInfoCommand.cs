@@ -1,0 +1,85 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmCli.Clusters;
+
+/// <summary>
+/// cluster hsm-info: shows what each HSM reports about itself, in the format of CloudHSM's command, and also its address and how far it is
+/// behind. Needs no login.
+/// </summary>
+internal static class HsmInfoCommand
+{
+    private const string FipsMode = "2 [FIPS mode with single factor authentication]";
+    private const string NonFipsMode = "0 [non-FIPS mode with single factor authentication]";
+
+    public static Command Create(CommandShell shell) => shell.Define("hsm-info", "Show the HSMs of the cluster", RunAsync);
+
+    private static async Task<JsonNode> RunAsync(Call call)
+    {
+        var hsms = await EveryHsm.AskAsync(call.Cluster(), AskAsync, call.Cancel);
+        return new JsonObject
+        {
+            ["hsms"] = new JsonArray([.. hsms.Select(hsm => Describe(hsm, HsmHealth.Behind(hsm.Value?.Health, hsms.Select(other => other.Value?.Health))))]),
+        };
+    }
+
+    private static async Task<Description> AskAsync(HsmClient client, GetClusterInfoReply info, CancellationToken cancel) =>
+        new(
+            info,
+            await client.CallAsync<GetTokenInfoRequest, GetTokenInfoReply>(new(), cancel),
+            await HsmHealth.AskAsync(client, cancel),
+            info.FipsProvider ? await HsmHealth.OptionalAsync<GetFipsModuleRequest, GetFipsModuleReply>(client, new(), cancel) : null
+        );
+
+    private static JsonObject Describe(HsmAnswer<Description> hsm, ulong? behind)
+    {
+        var json = hsm.Value is { } known ? Describe(known.Info, known.Token) : [];
+        if (hsm.Value?.Fips is { } fips)
+        {
+            json["fips-module"] = new JsonObject
+            {
+                ["name"] = fips.Name,
+                ["version"] = fips.Version,
+                ["certificate"] = fips.Certificate == 0 ? null : fips.Certificate,
+            };
+        }
+
+        json["hsm-id"] = hsm.Hsm;
+        json["address"] = hsm.Address.ToString();
+        json["zone"] = hsm.Zone;
+        json["state"] = hsm.Value is { } answer ? ((HsmState)answer.Info.State).ToString().ToLowerInvariant() : "unreachable";
+        if (hsm.Value is { } there)
+        {
+            json["commits-behind"] = behind;
+            json["certificate-ends"] = there.Health.CertificateEnds is { } ends ? HsmHealth.Text(ends) : null;
+        }
+        else
+        {
+            json["cause"] = hsm.Cause;
+        }
+
+        return json;
+    }
+
+    // The hardware versions are zero, because there is no hardware.
+    private static JsonObject Describe(GetClusterInfoReply info, GetTokenInfoReply token) =>
+        new()
+        {
+            ["vendor"] = "Strongroom",
+            ["model"] = token.Model.TrimEnd(),
+            ["serial-number"] = token.Serial.TrimEnd(),
+            ["hardware-version-major"] = "0",
+            ["hardware-version-minor"] = "0",
+            ["firmware-version-major"] = token.FirmwareMajor.ToString(CultureInfo.InvariantCulture),
+            ["firmware-version-minor"] = token.FirmwareMinor.ToString(CultureInfo.InvariantCulture),
+            ["firmware-build-number"] = info.Version,
+            ["firmware-id"] = info.Hsm,
+            ["fips-state"] = info.FipsProvider && info.Mode == "FIPS" ? FipsMode : NonFipsMode,
+        };
+
+    private sealed record Description(GetClusterInfoReply Info, GetTokenInfoReply Token, HsmHealth Health, GetFipsModuleReply? Fips);
+}

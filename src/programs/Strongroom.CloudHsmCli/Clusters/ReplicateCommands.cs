@@ -1,0 +1,77 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Strongroom.CloudHsmCli.Configuration;
+using Strongroom.CloudHsmCli.Keys;
+using Strongroom.CloudHsmCli.Logins;
+using Strongroom.CloudHsmCli.Quorum;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmCli.Clusters;
+
+/// <summary>
+/// key replicate and user replicate: copy a key or a user from a cluster to a cluster that was created from its backup, or back. This needs
+/// an admin of both clusters. Both clusters have the same id, so the other one is named by its configuration file. The login for the other
+/// cluster comes from DESTINATION_CLOUDHSM_ROLE and DESTINATION_CLOUDHSM_PIN. If they are not set, the login for the first cluster is used.
+/// </summary>
+internal static class ReplicateCommands
+{
+    private const string OfDestination = "DESTINATION_";
+    private static readonly Option<string[]> Filter = CommonOptions.Filter();
+    private static readonly Option<string> Username = CommonOptions.Username();
+    private static readonly Option<string> Role = CommonOptions.Role();
+    private static readonly Option<string> Destination = new("--destination-config")
+    {
+        Description = "configuration of the other cluster, as configure-cli writes it",
+        HelpName = "PATH",
+        Required = true,
+    };
+    private static readonly Option<string?> Approval = ApprovalFile.Named("--approval", "sending");
+    private static readonly Option<string?> DestinationApproval = ApprovalFile.Named("--destination-approval", "taking");
+
+    public static Command Key(CommandShell shell) =>
+        shell.Define("replicate", "Copy a key to a clone of the cluster", KeyAsync, Filter, Destination, Approval, DestinationApproval);
+
+    public static Command User(CommandShell shell) =>
+        shell.Define("replicate", "Copy a user to a clone of the cluster", UserAsync, Username, Role, Destination, Approval, DestinationApproval);
+
+    private static async Task<JsonNode> KeyAsync(Call call)
+    {
+        var filter = KeyFilter.Parse(call.Need(Filter));
+        var source = await call.LoggedInAsync();
+        var key = await filter.FindOneAsync(await source.SessionAsync(call.Cancel), call.Cancel);
+        return await CopyAsync(call, source, new SendReplicaRequest(key, 0, ""), async (there, handle) =>
+            new JsonObject
+            {
+                ["key"] = await KeyView.ReadAsync(await there.SessionAsync(call.Cancel), handle, call.Cancel),
+                ["message"] = "Successfully replicated key",
+            }
+        );
+    }
+
+    private static async Task<JsonNode> UserAsync(Call call)
+    {
+        var identity = Identity.Of(call.Need(Username), call.Need(Role));
+        var source = await call.LoggedInAsync();
+        return await CopyAsync(call, source, new SendReplicaRequest(0, (ulong)identity.Role, identity.Name), (_, _) =>
+            Task.FromResult(new JsonObject { ["user"] = identity.ToJson(), ["message"] = "Successfully replicated user" })
+        );
+    }
+
+    private static async Task<JsonNode> CopyAsync(Call call, ClusterLink source, SendReplicaRequest wanted, Func<ClusterLink, ulong, Task<JsonObject>> answer)
+    {
+        var path = call.Need(Destination);
+        var other = new CommandShell(call.Prompt, call.Shell.Output, name =>
+            name == CliConfiguration.Variable ? path : call.Shell.Variable(OfDestination + name) ?? call.Shell.Variable(name)
+        );
+        await using (other)
+        {
+            var there = await other.LoggedInAsync(null, call.Cancel);
+            await ApprovalFile.ShowAsync(call, source, Approval);
+            var sent = await source.Client.CallAsync<SendReplicaRequest, SendReplicaReply>(wanted, call.Cancel);
+            await ApprovalFile.ShowAsync(call, there, DestinationApproval);
+            var taken = await there.Client.CallAsync<ReceiveReplicaRequest, ReceiveReplicaReply>(new(sent.Path, sent.Content), call.Cancel);
+            return await answer(there, taken.Key);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Strongroom.CloudHsmCli.Quorum;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmCli.Clusters;
+
+/// <summary>
+/// cluster setting: lists and changes the cluster's settings. CloudHSM's tool does not have this command. Each option of `set` has the name
+/// of its setting. Settings that are not given keep their values.
+/// </summary>
+internal static class SettingCommand
+{
+    private static readonly Option<string?>[] Settings =
+    [
+        Switch(
+            "--pkcs1-decryption",
+            "whether RSA PKCS#1 v1.5 decryption is allowed. Older applications need it, but its errors can reveal plaintexts to an attacker"
+        ),
+        new("--login-age") { Description = "how long a login lasts after the password was entered: 30m, 12h, 90d, or off for no limit", HelpName = "AGE" },
+        Switch("--wrap-with-trusted", "whether sensitive keys can be wrapped only by trusted keys, so that an application can't export them"),
+        new("--revocation-within")
+        {
+            Description =
+                "how soon every HSM refuses a revoked key, password or share: 1s to 1d. HSMs also keep serving this long while the store is unavailable",
+            HelpName = "TIME",
+        },
+        Switch("--auto-join", "whether HSMs that are certified under the cluster's roots can join and get its keys without an admin's approval"),
+        new("--kms-retention")
+        {
+            Description = "how long copies of the KMS records stay usable: 1d to 3650d. A deleted KMS key can be recovered from them for this long",
+            HelpName = "TIME",
+        },
+    ];
+
+    public static IEnumerable<Command> CreateAll(CommandShell shell)
+    {
+        yield return shell.Define("list", "Show the cluster's settings", ListAsync);
+        var set = shell.Define(
+            "set",
+            "Change settings of the cluster. Settings that you leave out keep their values",
+            SetAsync,
+            [.. Settings, ApprovalFile.Option]
+        );
+        set.Validators.Add(result =>
+        {
+            if (!Settings.Any(setting => result.GetResult(setting) is { Implicit: false }))
+            {
+                result.AddError($"Give at least one of {string.Join(", ", Settings.Select(setting => setting.Name))}");
+            }
+        });
+        yield return set;
+    }
+
+    private static async Task<JsonNode> ListAsync(Call call) => await DescribeAsync(await call.LoggedInAsync(), call.Cancel);
+
+    private static async Task<JsonNode> SetAsync(Call call)
+    {
+        WireSetting[] changes =
+        [
+            .. Settings.Where(setting => call.Get(setting) is not null).Select(setting => new WireSetting(setting.Name[2..], call.Get(setting)!)),
+        ];
+        var cluster = await call.LoggedInAsync();
+        await ApprovalFile.ShowAsync(call, cluster);
+        await cluster.Client.ChangeSettingsAsync(changes, call.Cancel);
+        return await DescribeAsync(cluster, call.Cancel);
+    }
+
+    private static async Task<JsonNode> DescribeAsync(ClusterLink cluster, CancellationToken cancel)
+    {
+        var json = new JsonObject();
+        foreach (var setting in await cluster.Client.ListSettingsAsync(cancel))
+        {
+            json[setting.Name] = setting.Value;
+        }
+
+        return json;
+    }
+
+    private static Option<string?> Switch(string name, string description) =>
+        new Option<string?>(name) { Description = description, HelpName = "on|off" }.AcceptOnlyFromAmong("on", "off");
+}

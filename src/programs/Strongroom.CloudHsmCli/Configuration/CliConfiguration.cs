@@ -1,0 +1,120 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.CloudHsmCli.Logging;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Files;
+
+namespace Strongroom.CloudHsmCli.Configuration;
+
+/// <summary>
+/// The configured clusters, from the file in $STRONGROOM_CLI_CONFIG, or from /opt/cloudhsm/etc/cloudhsm-cli.cfg. Two formats are supported:
+/// - that of CloudHSM: {"clusters":[{"type":"hsm1","cluster":{"hsm_ca_file":…,"servers":[…]}}]}. configure-cli adds the key pin to it.
+/// - that of the PKCS#11 library: {"clusters":[{"cluster_id":…,"ca_file":…,"cluster_key_sha256":…,"hsms":[…]}]}.
+/// </summary>
+internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfiguration> clusters)
+{
+    public const string Variable = "STRONGROOM_CLI_CONFIG";
+    public const string UsualPath = "/opt/cloudhsm/etc/cloudhsm-cli.cfg";
+    private const int MaxSize = 1 << 20;
+    private const int MaxClusters = 64;
+    private const int MaxHsms = 64;
+
+    public IReadOnlyList<ClusterConfiguration> Clusters { get; } = clusters;
+
+    /// <summary>The settings of this program's log. Null if it does not write one.</summary>
+    public LogSettings? Log { get; private init; }
+
+    public static CliConfiguration Load(Func<string, string?> environment)
+    {
+        var path = environment(Variable) is { Length: > 0 } given ? given : UsualPath;
+        return Load(path);
+    }
+
+    public static CliConfiguration Load(string path)
+    {
+        if (!File.Exists(path))
+        {
+            throw new CommandRefusedException(
+                $"There is no configuration {path}. Create it with: configure-cli -a ADDRESS --hsm-ca-cert FILE (or name another file in {Variable})"
+            );
+        }
+
+        if (new FileInfo(path).Length > MaxSize)
+        {
+            throw new CommandRefusedException($"The configuration {path} is larger than {MaxSize} bytes");
+        }
+
+        try
+        {
+            var document = SavedJson.ReadNode(path);
+            var clusters = document?["clusters"]?.AsArray() ?? throw new JsonException("it has no \"clusters\"");
+            return clusters.Count is > 0 and <= MaxClusters
+                ? new CliConfiguration(path, [.. clusters.Select(entry => Read(entry ?? throw new JsonException("a cluster is null")))])
+                {
+                    Log = LogSettings.Of(document!),
+                }
+                : throw new JsonException($"it has {clusters.Count} clusters; 1 to {MaxClusters} are possible");
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException)
+        {
+            throw new CommandRefusedException($"The configuration {path} is not usable: {e.Message}", e);
+        }
+    }
+
+    /// <summary>Returns the cluster with this id. If the id is null, returns the only cluster.</summary>
+    public ClusterConfiguration Find(string? id)
+    {
+        if (id is null)
+        {
+            return Clusters.Count == 1
+                ? Clusters[0]
+                : throw new CommandRefusedException(
+                    $"Several clusters are configured; choose one by --cluster-id: {string.Join(", ", Clusters.Select(cluster => cluster.ClusterId ?? $"({cluster.Hsms[0].Host}, without cluster_id)"))}"
+                );
+        }
+
+        // If the file does not contain the cluster's id, use the given id. The client then refuses an HSM of any other cluster.
+        return Clusters.FirstOrDefault(cluster => cluster.ClusterId == id)
+            ?? (Clusters is [{ ClusterId: null } only] ? only with { ClusterId = id } : null)
+            ?? throw new CommandRefusedException($"{path} has no cluster {id}");
+    }
+
+    private static ClusterConfiguration Read(JsonNode entry)
+    {
+        var ours = entry["hsms"] is not null;
+        var cluster = ours ? entry : entry["cluster"] ?? throw new JsonException("a cluster has neither \"hsms\" nor \"cluster\"");
+        var hsms = (ours ? cluster["hsms"] : cluster["servers"])?.AsArray() ?? throw new JsonException("a cluster has no \"servers\"");
+        HostAndPort[] addresses =
+        [
+            .. hsms.Where(hsm => (bool?)hsm?["enable"] ?? true)
+                .Select(hsm => ReadAddress(hsm ?? throw new JsonException("an HSM is null"), ours ? "address" : "hostname")),
+        ];
+        return addresses.Length is > 0 and <= MaxHsms
+            ? new ClusterConfiguration(
+                (string?)cluster["cluster_id"] is { Length: > 0 } id ? id : null,
+                Text(cluster, ours ? "ca_file" : "hsm_ca_file"),
+                (string?)cluster[ConfiguredKeys.Present],
+                addresses
+            )
+            {
+                NextKeySha256 = (string?)cluster[ConfiguredKeys.Next],
+                Client = MtlsFiles.Of(cluster),
+                Zone = (string?)cluster["zone"],
+                TriesAgain = (string?)cluster["options"]?["retry_mode"] != "off",
+            }
+            : throw new JsonException($"a cluster has {addresses.Length} HSMs; 1 to {MaxHsms} are allowed");
+    }
+
+    private static HostAndPort ReadAddress(JsonNode hsm, string name) =>
+        new(Text(hsm, name), Port(hsm["port"]) is { } port and > 0 and <= ushort.MaxValue ? port : HostAndPort.UsualPort);
+
+    // The port is a number, but some tools write it as text.
+    private static int? Port(JsonNode? port) =>
+        port?.GetValueKind() != JsonValueKind.String ? (int?)port
+        : int.TryParse((string?)port, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number
+        : throw new JsonException($"the port \"{port}\" is not a number");
+
+    private static string Text(JsonNode node, string name) =>
+        (string?)node[name] is { Length: > 0 } text ? text : throw new JsonException($"\"{name}\" is missing or empty");
+}

@@ -1,0 +1,120 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.CloudHsmCli.Terminal;
+using Strongroom.Files;
+
+namespace Strongroom.CloudHsmCli.Configuration;
+
+/// <summary>
+/// The configuration file of a component, while a configure tool changes it. It is written in CloudHSM's format, with a pin for the
+/// cluster's key. Settings that the tool does not know are kept.
+/// </summary>
+internal sealed class ConfigurationFile
+{
+    private const int MaxSize = 1 << 20;
+
+    private readonly string _path;
+    private readonly JsonObject _document;
+
+    private ConfigurationFile(string path, JsonObject document, bool isNew) => (_path, _document, IsNew) = (path, document, isNew);
+
+    /// <summary>Whether the file did not exist.</summary>
+    public bool IsNew { get; }
+
+    /// <summary>The clusters. Each is the JSON object that contains cluster_id.</summary>
+    public IReadOnlyList<JsonObject> Clusters => [.. Entries.OfType<JsonObject>().Select(Inner)];
+
+    private JsonArray Entries => (JsonArray)_document["clusters"]!;
+
+    /// <exception cref="CommandRefusedException">The file exists, but is not a configuration.</exception>
+    public static ConfigurationFile Open(string path)
+    {
+        if (!File.Exists(path))
+        {
+            return new ConfigurationFile(path, new JsonObject { ["clusters"] = new JsonArray() }, isNew: true);
+        }
+
+        try
+        {
+            return new FileInfo(path).Length <= MaxSize && SavedJson.ReadNode(path) is JsonObject document && document["clusters"] is JsonArray
+                ? new ConfigurationFile(path, document, isNew: false)
+                : throw new CommandRefusedException($"{path} already exists and is not a configuration (it has no \"clusters\"); nothing was changed");
+        }
+        catch (JsonException e)
+        {
+            throw new CommandRefusedException($"{path} already exists and is not a configuration: {e.Message}; nothing was changed", e);
+        }
+    }
+
+    /// <summary>
+    /// Returns the id of a cluster. Returns null if the file does not contain it, as in CloudHSM's own file for a single cluster.
+    /// </summary>
+    public static string? IdOf(JsonObject cluster) => (string?)cluster["cluster_id"] is { Length: > 0 } id ? id : null;
+
+    /// <summary>Returns the cluster with this id. If the id is null, returns the only cluster.</summary>
+    public JsonObject? Find(string? clusterId) =>
+        clusterId is null
+            ? Clusters is [{ } only]
+                ? only
+                : null
+            : Clusters.FirstOrDefault(cluster => IdOf(cluster) == clusterId);
+
+    /// <summary>Adds a new cluster to the file and returns its JSON object.</summary>
+    public JsonObject Add(string clusterId)
+    {
+        var cluster = new JsonObject { ["cluster_id"] = clusterId };
+        Entries.Add((JsonNode)new JsonObject { ["type"] = "hsm1", ["cluster"] = cluster });
+        return cluster;
+    }
+
+    /// <summary>Removes one of <see cref="Clusters"/>.</summary>
+    public void Remove(JsonObject cluster) => Entries.Remove(Entries.OfType<JsonObject>().First(entry => Inner(entry) == cluster));
+
+    /// <summary>
+    /// Changes settings of the log. If the file has none, the defaults are added. The file that DIR/env names has log settings in its own
+    /// format. They are replaced only when a setting is changed.
+    /// </summary>
+    /// <param name="component">The component whose log this is.</param>
+    /// <param name="changes">The settings to change, with their new values.</param>
+    public void ChangeLog(Component component, IReadOnlyDictionary<string, string> changes)
+    {
+        var own = _document["log"] as JsonObject;
+        if (own is not null && changes.Count == 0)
+        {
+            return;
+        }
+
+        if (_document["logging"] is not JsonObject logging)
+        {
+            _document["logging"] = logging = new JsonObject
+            {
+                ["log_type"] =
+                    own is null ? component.UsualLogType
+                    : own["file"] is null ? "term"
+                    : "file",
+                ["log_file"] = (string?)own?["file"] ?? component.UsualLog,
+                ["log_level"] = (string?)own?["level"] ?? "info",
+                ["log_interval"] = own is null ? "daily" : "never",
+            };
+        }
+
+        _document.Remove("log");
+        foreach (var (setting, value) in changes)
+        {
+            logging[setting] = value;
+        }
+    }
+
+    /// <summary>Writes the file. Other programs read either the old file or the new one, never a partial file.</summary>
+    public Task SaveAsync(CancellationToken cancel)
+    {
+        cancel.ThrowIfCancellationRequested();
+        Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
+        DurableFile.Replace(_path, Encoding.UTF8.GetBytes(Envelope.Text(_document) + "\n"), mode: null);
+        return Task.CompletedTask;
+    }
+
+    private static JsonObject Inner(JsonObject entry) => entry["cluster"] as JsonObject ?? entry;
+}

@@ -1,0 +1,78 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Configuration;
+
+/// <summary>
+/// A pair of options, --enable-NAME and --disable-NAME. In CloudHSM, most of them work around properties of its HSMs. Here they are only
+/// written to the file, for tools that read it, because:
+/// - an acknowledged key is always available;
+/// - a key is checked at every use;
+/// - certificates are always stored;
+/// - the cluster's mode decides which hashes can be signed.
+/// The last three pairs change how a library works. CloudHSM has only the last pair.
+/// </summary>
+/// <param name="Name">The name without "enable" and "disable".</param>
+/// <param name="Setting">The name of the setting in the file, under "options".</param>
+/// <param name="Enabled">The value of the setting when it is enabled.</param>
+/// <param name="Description">The text for --help.</param>
+/// <param name="OnlyFor">The only component that has these options, or null if all have them.</param>
+internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled, string Description, Component? OnlyFor = null)
+{
+    public static IReadOnlyList<ConfigureSwitch> All { get; } =
+    [
+        new("key-availability-check", "disable_key_availability_check", false, "accepted for compatibility: a key is always available"),
+        new("validate-key-at-init", "disable_validate_key_at_init", false, "accepted for compatibility: permissions are checked at every use of a key"),
+        new("certificate-storage", "enable_certificate_storage", true, "accepted for compatibility: certificates are always stored", OnlyFor: Component.Pkcs11),
+        new(
+            "ecdh-without-kdf",
+            "enable_ecdh_without_kdf",
+            true,
+            "accepted for compatibility: ECDH works with and without a key derivation function",
+            OnlyFor: Component.Pkcs11
+        ),
+        new("ecdsa-with-weak-hash-function", "enable_ecdsa_with_weak_hash_function", true, "accepted for compatibility: the cluster's mode decides"),
+        new(
+            "default-key-uses",
+            "enable_default_key_uses",
+            true,
+            "allow all uses except derive that a new key's template leaves out, as SoftHSM does (default: uses that are left out are not allowed)",
+            OnlyFor: Component.Pkcs11
+        ),
+        new(
+            "zero-gcm-iv",
+            "enable_zero_gcm_iv",
+            true,
+            "use an AES-GCM IV of 12 zero bytes as it is (default: the HSM generates an IV and returns it in that buffer). Only for programs whose keys encrypt a single message",
+            OnlyFor: Component.Pkcs11
+        ),
+        new(
+            "clear-key-extraction-in-software",
+            "enable_clear_key_extraction_in_software",
+            true,
+            "getEncoded() returns private and secret keys that are extractable; without it the result is null",
+            OnlyFor: Component.Jce
+        ),
+    ];
+
+    private readonly Option<bool> _enable = new($"--enable-{Name}") { Description = Description };
+    private readonly Option<bool> _disable = new($"--disable-{Name}") { Description = Description };
+
+    public IEnumerable<Option> Options => [_enable, _disable];
+
+    /// <summary>Writes the given option into the settings of a cluster.</summary>
+    public void Apply(ParseResult parsed, JsonObject settings)
+    {
+        var (enable, disable) = (parsed.GetValue(_enable), parsed.GetValue(_disable));
+        if (enable && disable)
+        {
+            throw new CommandRefusedException($"Give either {_enable.Name} or {_disable.Name}");
+        }
+
+        if (enable || disable)
+        {
+            settings[Setting] = enable == Enabled;
+        }
+    }
+}

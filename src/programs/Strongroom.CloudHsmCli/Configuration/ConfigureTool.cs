@@ -1,0 +1,159 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Configuration;
+
+/// <summary>
+/// configure-cli, configure-pkcs11, configure-dyn, configure-openssl-provider and configure-jce: write the configuration of a component in
+/// CloudHSM's format, with the cluster's id and a pin for its key. The key is read from the HSM at the given address. It must be certified
+/// by the customer's CA. Without an address or a cluster, the tools change settings in the existing file.
+/// </summary>
+internal static class ConfigureTool
+{
+    public static async Task<int> RunAsync(Component component, string[] args)
+    {
+        Option[] options = [.. ConfigureOptions.OfCluster(component), .. ConfigureOptions.OfLog, ConfigureOptions.File];
+        var root = With(
+            new RootCommand(
+                $"Write the configuration of {component.Tool["configure-".Length..]}. Example: {component.Tool} -a 10.0.0.9 --hsm-ca-cert customerCA.crt"
+            ),
+            options
+        );
+        root.SetAction((parsed, cancel) => SetAsync(component, parsed, cancel));
+        var add = With(
+            new Command("add-cluster", $"Add a cluster. Example: {component.Tool} add-cluster --cluster-id cluster-1234567abcd -a 10.0.0.9"),
+            [.. ConfigureOptions.OfCluster(component), ConfigureOptions.File]
+        );
+        add.SetAction((parsed, cancel) => AddAsync(component, parsed, cancel));
+        var remove = With(
+            new Command("remove-cluster", $"Remove a cluster. Example: {component.Tool} remove-cluster --cluster-id cluster-1234567abcd"),
+            [ConfigureOptions.ClusterId, ConfigureOptions.File]
+        );
+        remove.SetAction((parsed, cancel) => RemoveAsync(component, parsed, cancel));
+        root.Add(add);
+        root.Add(remove);
+        var parsed = root.Parse(args);
+        try
+        {
+            return await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false });
+        }
+        catch (Exception e)
+            when (e is CommandRefusedException or HsmUnreachableException or HsmNotTrustedException or IOException or UnauthorizedAccessException)
+        {
+            await Console.Error.WriteLineAsync($"{component.Tool}: {e.Message}");
+            return 1;
+        }
+    }
+
+    private static Command With(Command command, IEnumerable<Option> options)
+    {
+        foreach (var option in options)
+        {
+            command.Add(option);
+        }
+
+        return command;
+    }
+
+    // If the file contains one cluster, the given cluster replaces it. If the file contains several clusters, the given cluster must be one
+    // of them.
+    private static async Task<int> SetAsync(Component component, ParseResult parsed, CancellationToken cancel)
+    {
+        var (path, file) = Open(component, parsed);
+        if (
+            parsed.GetValue(ConfigureOptions.ClusterId) is null
+            && (parsed.GetValue(ConfigureOptions.Region) ?? parsed.GetValue(ConfigureOptions.Endpoint)) is not null
+        )
+        {
+            throw new CommandRefusedException(
+                $"{ConfigureOptions.Region.Name} and {ConfigureOptions.Endpoint.Name} say where to ask for a cluster's addresses: name the cluster with {ConfigureOptions.ClusterId.Name} ID"
+            );
+        }
+
+        if (!ConfiguredCluster.IsAddressed(parsed))
+        {
+            return await ChangeSettingsAsync(component, parsed, path, file, cancel);
+        }
+
+        var wanted = parsed.GetValue(ConfigureOptions.ClusterId);
+        var found = await ConfiguredCluster.FindAsync(parsed, file.Find(wanted) ?? file.Find(null), cancel);
+        var cluster = file.Find(found.Id);
+        if (cluster is null && file.Clusters.Count > 1)
+        {
+            throw new CommandRefusedException(
+                $"{path} has {file.Clusters.Count} clusters and {found.Id} is not one of them. Add it with: {component.Tool} add-cluster --cluster-id {found.Id}"
+            );
+        }
+
+        if (cluster is null && file.Find(null) is { } only)
+        {
+            if (found.CanBe(only))
+            {
+                cluster = only;
+            }
+            else
+            {
+                file.Remove(only);
+            }
+        }
+
+        found.WriteTo(cluster ?? file.Add(found.Id), component, parsed);
+        file.ChangeLog(component, ConfigureOptions.LogChanges(parsed));
+        return await SaveAsync(path, file, found, cancel);
+    }
+
+    private static async Task<int> AddAsync(Component component, ParseResult parsed, CancellationToken cancel)
+    {
+        var (path, file) = Open(component, parsed);
+        var found = ConfiguredCluster.IsAddressed(parsed)
+            ? await ConfiguredCluster.FindAsync(parsed, parsed.GetValue(ConfigureOptions.ClusterId) is { } wanted ? file.Find(wanted) : null, cancel)
+            : throw new CommandRefusedException("Name the cluster: --cluster-id ID, with -a ADDRESS if the CloudHSM API does not know it");
+        found.WriteTo(file.Find(found.Id) ?? file.Add(found.Id), component, parsed);
+        file.ChangeLog(component, new Dictionary<string, string>());
+        return await SaveAsync(path, file, found, cancel);
+    }
+
+    private static async Task<int> RemoveAsync(Component component, ParseResult parsed, CancellationToken cancel)
+    {
+        var (path, file) = Open(component, parsed);
+        var id = parsed.GetValue(ConfigureOptions.ClusterId) ?? throw new CommandRefusedException("Name the cluster: --cluster-id ID");
+        file.Remove(file.Find(id) ?? throw new CommandRefusedException($"{path} has no cluster {id}"));
+        await file.SaveAsync(cancel);
+        await Console.Out.WriteLineAsync($"Removed {id} from {path}");
+        return 0;
+    }
+
+    private static async Task<int> ChangeSettingsAsync(Component component, ParseResult parsed, string path, ConfigurationFile file, CancellationToken cancel)
+    {
+        if (file.IsNew)
+        {
+            throw new CommandRefusedException($"There is no {path} yet. Give the address of at least one HSM: -a ADDRESS");
+        }
+
+        foreach (var cluster in file.Clusters)
+        {
+            await ConfiguredCluster.ChangeAsync(cluster, component, parsed, cancel);
+        }
+
+        file.ChangeLog(component, ConfigureOptions.LogChanges(parsed));
+        await file.SaveAsync(cancel);
+        await Console.Out.WriteLineAsync($"Wrote {path}");
+        return 0;
+    }
+
+    private static (string Path, ConfigurationFile File) Open(Component component, ParseResult parsed)
+    {
+        var named = Environment.GetEnvironmentVariable(component.Variable) is { Length: > 0 } variable ? variable : component.UsualPath;
+        var path = Path.GetFullPath(parsed.GetValue(ConfigureOptions.File) ?? named);
+        return (path, ConfigurationFile.Open(path));
+    }
+
+    private static async Task<int> SaveAsync(string path, ConfigurationFile file, ConfiguredCluster found, CancellationToken cancel)
+    {
+        await file.SaveAsync(cancel);
+        await Console.Out.WriteLineAsync($"Wrote {path}: {found.Id}, key SHA-256 {found.KeySha256}");
+        return 0;
+    }
+}

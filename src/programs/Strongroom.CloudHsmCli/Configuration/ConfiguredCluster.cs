@@ -1,0 +1,224 @@
+using System.CommandLine;
+using System.Net;
+using System.Net.Security;
+using System.Text.Json.Nodes;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Configuration;
+
+/// <summary>The cluster at the addresses that a configure tool was given. The tool has asked the cluster for its id and key.</summary>
+/// <param name="Id">The id that the HSM reports, cluster-….</param>
+/// <param name="KeySha256">The SHA-256 of the key in the certificate that the HSM presented. The certificate is valid under the customer's
+/// CA.</param>
+/// <param name="CaFile">The file with the customer's CA.</param>
+/// <param name="Hsms">The addresses of the HSMs.</param>
+internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaFile, HostAndPort[] Hsms)
+{
+    /// <summary>Whether the options contain an address or a cluster id.</summary>
+    public static bool IsAddressed(ParseResult parsed) =>
+        parsed.GetValue(ConfigureOptions.Addresses) is { Length: > 0 } || parsed.GetValue(ConfigureOptions.ClusterId) is not null;
+
+    /// <summary>Asks the HSMs that the options describe.</summary>
+    /// <param name="parsed">The options.</param>
+    /// <param name="present">The existing configuration of the cluster, or null. Its CA and client certificate are used if the options do
+    /// not contain others.</param>
+    /// <exception cref="CommandRefusedException">The HSM belongs to another cluster than the one in the options.</exception>
+    public static async Task<ConfiguredCluster> FindAsync(ParseResult parsed, JsonObject? present, CancellationToken cancel)
+    {
+        var wanted = parsed.GetValue(ConfigureOptions.ClusterId);
+        var addresses = parsed.GetValue(ConfigureOptions.Addresses) is { Length: > 0 } given
+            ? [.. given.Select(ParseAddress)]
+            : await ClusterDirectory.AddressesAsync(wanted!, parsed.GetValue(ConfigureOptions.Region), parsed.GetValue(ConfigureOptions.Endpoint), cancel);
+        var caFile = Path.GetFullPath(
+            parsed.GetValue(ConfigureOptions.CaFile) ?? (string?)present?["hsm_ca_file"] ?? (string?)present?["ca_file"] ?? ConfigureOptions.UsualCa
+        );
+        var probe = await ProbeAsync(addresses, new ClusterConfiguration(null, caFile, null, addresses).Trust(), ClientCertificate(parsed, present), cancel);
+        return wanted is null || wanted == probe.ClusterId
+            ? new ConfiguredCluster(probe.ClusterId, probe.KeySha256, caFile, addresses)
+            : throw new CommandRefusedException($"The HSM serves {probe.ClusterId}, not {wanted}");
+    }
+
+    /// <summary>Whether a configured cluster without an id can be this cluster. It can't if another key is pinned.</summary>
+    public bool CanBe(JsonObject cluster) => ConfigurationFile.IdOf(cluster) is null && ConfiguredKeys.Of(cluster).Accept(KeySha256);
+
+    /// <summary>Writes the cluster into its JSON object in the file.</summary>
+    public void WriteTo(JsonObject cluster, Component component, ParseResult parsed)
+    {
+        if (ConfiguredKeys.Of(cluster) is var keys && !keys.Accept(KeySha256))
+        {
+            throw new CommandRefusedException(
+                $"{Id} is already configured with another key: SHA-256 {keys}; this HSM has {KeySha256}. If the cluster was created again, remove it first: {component.Tool} remove-cluster --cluster-id {Id}"
+            );
+        }
+
+        cluster["cluster_id"] = Id;
+        ConfiguredKeys.Pin(cluster, KeySha256);
+
+        // There are two formats. In the file that DIR/env names, the cluster's object is an element of the array itself. In CloudHSM's
+        // format, the element contains the cluster's object.
+        string[] others;
+        if (cluster.Parent is JsonArray)
+        {
+            cluster["ca_file"] = CaFile;
+            cluster["hsms"] = new JsonArray([.. Hsms.Select(address => new JsonObject { ["address"] = address.Host, ["port"] = address.Port })]);
+            others = ["hsm_ca_file", "servers"];
+        }
+        else
+        {
+            cluster["hsm_ca_file"] = CaFile;
+            cluster["servers"] = new JsonArray([
+                .. Hsms.Select(address => new JsonObject
+                {
+                    ["hostname"] = address.Host,
+                    ["port"] = address.Port,
+                    ["enable"] = true,
+                }),
+            ]);
+            others = ["ca_file", "hsms"];
+        }
+
+        Array.ForEach(others, other => cluster.Remove(other));
+
+        ChangeSettings(cluster, component, parsed);
+    }
+
+    /// <summary>
+    /// Changes the settings of a configured cluster to those in the options. A new CA is written only if the cluster's certificate is valid
+    /// under it.
+    /// </summary>
+    public static async Task ChangeAsync(JsonObject cluster, Component component, ParseResult parsed, CancellationToken cancel)
+    {
+        if (parsed.GetValue(ConfigureOptions.CaFile) is { } given)
+        {
+            var caFile = Path.GetFullPath(given);
+            var isOurs = cluster["hsms"] is not null;
+            HostAndPort[] hsms =
+            [
+                .. ((isOurs ? cluster["hsms"] : cluster["servers"]) as JsonArray ?? []).Select(hsm => new HostAndPort(
+                    (string)hsm![isOurs ? "address" : "hostname"]!,
+                    (int?)hsm["port"] ?? HostAndPort.UsualPort
+                )),
+            ];
+            _ = await ProbeAsync(
+                hsms,
+                new ClusterConfiguration(null, caFile, (string?)cluster[ConfiguredKeys.Present], hsms)
+                {
+                    NextKeySha256 = (string?)cluster[ConfiguredKeys.Next],
+                }.Trust(),
+                ClientCertificate(parsed, cluster),
+                cancel
+            );
+            cluster[isOurs ? "ca_file" : "hsm_ca_file"] = caFile;
+        }
+
+        ChangeSettings(cluster, component, parsed);
+    }
+
+    private static void ChangeSettings(JsonObject cluster, Component component, ParseResult parsed)
+    {
+        if (parsed.GetValue(ConfigureOptions.ClientCertificate) is not null != parsed.GetValue(ConfigureOptions.ClientKey) is not null)
+        {
+            throw new CommandRefusedException($"{ConfigureOptions.ClientCertificate.Name} and {ConfigureOptions.ClientKey.Name} go together");
+        }
+
+        foreach (
+            var (setting, other, option) in new[]
+            {
+                ("client_cert_path", "client_cert_hsm_tls_path", ConfigureOptions.ClientCertificate),
+                ("client_key_path", "client_key_hsm_tls_path", ConfigureOptions.ClientKey),
+            }
+        )
+        {
+            if (parsed.GetValue(option) is { } path)
+            {
+                cluster[setting] = File.Exists(path) ? Path.GetFullPath(path) : throw new CommandRefusedException($"{option.Name}: there is no file {path}");
+                cluster.Remove(other);
+            }
+        }
+
+        if (parsed.GetValue(ConfigureOptions.NextKey) is { } next)
+        {
+            ConfiguredKeys.AcceptNext(cluster, next);
+        }
+
+        if (cluster["options"] is not JsonObject options)
+        {
+            cluster["options"] = options = new JsonObject();
+        }
+
+        foreach (var one in ConfigureOptions.Switches(component))
+        {
+            one.Apply(parsed, options);
+        }
+
+        if (parsed.GetValue(ConfigureOptions.RetryMode) is { } mode)
+        {
+            options["retry_mode"] = mode;
+        }
+
+        if (component == Component.Pkcs11 && parsed.GetValue(ConfigureOptions.KeyTypes) is { Length: > 0 } types)
+        {
+            cluster.Remove("key_types");
+            if (!types.Contains("ALL"))
+            {
+                cluster["key_types"] = new JsonArray([.. types.Select(type => (JsonNode)type)]);
+            }
+        }
+    }
+
+    // A cluster that requires mTLS shows its key only to clients that present a certificate.
+    private static SslStreamCertificateContext? ClientCertificate(ParseResult parsed, JsonObject? cluster)
+    {
+        var files =
+            parsed.GetValue(ConfigureOptions.ClientCertificate) is { } certificate ? new MtlsFiles(certificate, parsed.GetValue(ConfigureOptions.ClientKey))
+            : cluster is null ? null
+            : MtlsFiles.Of(cluster);
+        return files is null ? null : ClusterConfiguration.ReadClientCertificate(files);
+    }
+
+    // All HSMs of a cluster have the same key, so the first answer is sufficient. The other addresses may belong to HSMs that are down.
+    private static async Task<ClusterProbe> ProbeAsync(
+        HostAndPort[] addresses,
+        ClusterTrust trust,
+        SslStreamCertificateContext? client,
+        CancellationToken cancel
+    )
+    {
+        HsmUnreachableException? last = null;
+        foreach (var address in HostAndPort.ResolveAny(addresses))
+        {
+            try
+            {
+                return await ClusterProbe.AskAsync(address, trust, client, cancel);
+            }
+            catch (HsmUnreachableException e)
+            {
+                last = e;
+            }
+        }
+
+        throw last ?? (Exception)new CommandRefusedException("The cluster has no HSM whose key could be read");
+    }
+
+    private static HostAndPort ParseAddress(string text)
+    {
+        if (IPAddress.TryParse(text, out _))
+        {
+            return new HostAndPort(text, HostAndPort.UsualPort);
+        }
+
+        if (IPEndPoint.TryParse(text, out var endpoint))
+        {
+            return new HostAndPort(endpoint.Address.ToString(), endpoint.Port);
+        }
+
+        var colon = text.LastIndexOf(':');
+        return
+            colon > 0
+            && ushort.TryParse(text.AsSpan(colon + 1), System.Globalization.NumberStyles.None, System.Globalization.CultureInfo.InvariantCulture, out var port)
+            && port > 0
+            ? new HostAndPort(text[..colon], port)
+            : new HostAndPort(text, HostAndPort.UsualPort);
+    }
+}

@@ -1,0 +1,56 @@
+using System.Text.Json.Nodes;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Configuration;
+
+/// <summary>
+/// The keys that a configuration accepts from its cluster, each as the SHA-256 of a SubjectPublicKeyInfo in hexadecimal. There are two keys
+/// only while the cluster's key is being replaced.
+/// </summary>
+internal sealed record ConfiguredKeys(string? PresentKey, string? NextKey)
+{
+    public const string Present = "cluster_key_sha256";
+    public const string Next = "next_cluster_key_sha256";
+
+    private const int HexDigits = 64;
+
+    public static ConfiguredKeys Of(JsonObject cluster) => new((string?)cluster[Present], (string?)cluster[Next]);
+
+    /// <summary>Whether a server with this key may be the cluster. If no key is configured, every key is accepted.</summary>
+    public bool Accept(string key) =>
+        PresentKey is null
+        || string.Equals(PresentKey, key, StringComparison.OrdinalIgnoreCase)
+        || string.Equals(NextKey, key, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>
+    /// Pins the key that the cluster has presented. If it is the expected next key, the replacement is complete, and the former key is no
+    /// longer accepted.
+    /// </summary>
+    public static void Pin(JsonObject cluster, string key)
+    {
+        if (string.Equals((string?)cluster[Next], key, StringComparison.OrdinalIgnoreCase))
+        {
+            cluster.Remove(Next);
+        }
+
+        cluster[Present] = key;
+    }
+
+    /// <summary>Also accepts the key that will replace the present one.</summary>
+    public static void AcceptNext(JsonObject cluster, string key)
+    {
+        if (cluster[Present] is null)
+        {
+            throw new CommandRefusedException(
+                $"No key of the cluster is configured yet, so a next key can't be added. First run the command with {ConfigureOptions.Addresses.Name} ADDRESS"
+            );
+        }
+
+        cluster[Next] =
+            key.Length == HexDigits && key.All(char.IsAsciiHexDigit)
+                ? key.ToLowerInvariant()
+                : throw new CommandRefusedException($"{ConfigureOptions.NextKey.Name}: {key} is not {HexDigits} hexadecimal digits");
+    }
+
+    public override string ToString() => NextKey is null ? $"{PresentKey}" : $"{PresentKey} or {NextKey}";
+}

@@ -1,0 +1,51 @@
+using System.Net;
+using System.Net.Sockets;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Configuration;
+
+/// <summary>The address of an HSM.</summary>
+/// <param name="Host">The IP address or name.</param>
+/// <param name="Port">The port, 2223 by default.</param>
+internal sealed record HostAndPort(string Host, int Port)
+{
+    public const int UsualPort = 2223;
+
+    public override string ToString() => $"{Host}:{Port}";
+
+    /// <summary>
+    /// Resolves the names of the HSMs. HSMs whose names do not resolve are left out, as in the PKCS#11 library, because an HSM may have
+    /// been removed from DNS.
+    /// </summary>
+    /// <exception cref="CommandRefusedException">None of the names resolves.</exception>
+    public static IPEndPoint[] ResolveAny(IReadOnlyList<HostAndPort> hsms)
+    {
+        IPEndPoint[] found = [.. hsms.Select(hsm => hsm.TryResolve()).OfType<IPEndPoint>()];
+        return found.Length == 0 && hsms.Count > 0 ? [hsms[0].Resolve()] : found;
+    }
+
+    /// <returns>Null if the name does not resolve.</returns>
+    public IPEndPoint? TryResolve()
+    {
+        try
+        {
+            return Resolve();
+        }
+        catch (CommandRefusedException)
+        {
+            return null;
+        }
+    }
+
+    public IPEndPoint Resolve()
+    {
+        try
+        {
+            return IPAddress.TryParse(Host, out var address) ? new IPEndPoint(address, Port) : new IPEndPoint(Dns.GetHostAddresses(Host)[0], Port);
+        }
+        catch (SocketException e)
+        {
+            throw new CommandRefusedException($"The HSM's name {Host} does not resolve: {e.Message}", e);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Strongroom.CloudHsmCli.Keys;
+using Strongroom.CloudHsmCli.Quorum;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Crypto;
+
+/// <summary>crypto sign: signs data with a private key of the cluster.</summary>
+internal static class SignCommand
+{
+    public static IEnumerable<Command> CreateAll(CommandShell shell) =>
+        SignatureAlgorithm.All.Select(algorithm =>
+            shell.Define(
+                algorithm.Name,
+                algorithm.Description,
+                call => RunAsync(call, algorithm),
+                [.. SignatureInput.Options, ApprovalFile.Option, .. algorithm.Options]
+            )
+        );
+
+    private static async Task<JsonNode> RunAsync(Call call, SignatureAlgorithm algorithm)
+    {
+        var (session, key, mechanism, input) = await SignatureInput.ReadAsync(call, algorithm);
+        await ApprovalFile.ShowAsync(call, await call.LoggedInAsync());
+        var signature = await session.SignAsync(mechanism, key, input, call.Cancel);
+        return new JsonObject { ["key-reference"] = KeyReference.Text(key), ["signature"] = Convert.ToBase64String(signature.Span) };
+    }
+}

@@ -1,0 +1,32 @@
+using System.CommandLine;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Keys;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmCli.Crypto;
+
+/// <summary>The input that signing and verifying have in common: the key, and the data or its digest.</summary>
+internal static class SignatureInput
+{
+    private static readonly Option<string[]> KeyFilterOption = CommonOptions.Filter("--key-filter");
+    private static readonly BinaryInput Data = new("--data", "the data");
+
+    public static Option[] Options => [KeyFilterOption, .. Data.Options];
+
+    public static async Task<(HsmSession Session, ulong Key, WireMechanism Mechanism, byte[] Input)> ReadAsync(Call call, SignatureAlgorithm algorithm)
+    {
+        var filter = KeyFilter.Parse(call.Need(KeyFilterOption));
+        var plan = algorithm.Plan(call);
+        var given =
+            plan.Hash is null ? plan.Check(Data.Read(call))
+            : plan.IsDigest ? plan.Hash.Check(Data.Read(call))
+            : null;
+        using var data = given is null ? Data.Open(call) : Stream.Null;
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
+        var key = await filter.FindOneAsync(session, call.Cancel);
+        var input = given ?? await plan.Hash!.ComputeAsync(data, session, cluster.Client, call.Cancel);
+        return (session, key, plan.Mechanism, [.. plan.Prefix, .. input]);
+    }
+}

@@ -1,0 +1,98 @@
+using System.Security.Cryptography;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Attributes;
+using Strongroom.CloudHsmCli.Crypto;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmCli.Importing;
+
+/// <summary>
+/// Sends a key to the HSM in wrapped form:
+/// 1. The HSM generates a key pair on P-256, which is used only for this import.
+/// 2. Both sides agree on an AES-256 key (ECDH with the key derivation function of X9.63 and SHA-256, SP 800-56A section 5.7.1.2).
+/// 3. This program wraps the key with it (RFC 5649), and the HSM unwraps it.
+/// So the unencrypted key exists only in this process and in the HSM, never in a frame or a buffer of the connection. The connection has
+/// already checked that the HSM has the cluster's pinned key.
+/// </summary>
+internal static class SecureImport
+{
+    private const int AesKeySize = 32;
+    private static readonly byte[] SharedInfo = "strongroom key import v1"u8.ToArray();
+
+    /// <summary>Imports a key.</summary>
+    /// <param name="session">The session of the user who imports the key.</param>
+    /// <param name="key">The key to import.</param>
+    /// <param name="template">The attributes of the new key, without class and type.</param>
+    /// <param name="cancel">Cancels the import. The key may then exist.</param>
+    /// <returns>The handle of the new key.</returns>
+    public static async Task<ulong> RunAsync(HsmSession session, ClearKey key, AttributeList template, CancellationToken cancel)
+    {
+        var pair = await session.GenerateKeyPairAsync(
+            Mechanisms.Plain(Mechanisms.EcKeyPairGen),
+            new AttributeList().Set(Cka.Token, false).Set(AttributeValue.Bytes(Cka.EcParams, Curve.Named("secp256r1").Parameters)).ToArray(),
+            new AttributeList().Set(Cka.Token, false).Set(Cka.Derive, true).Set(Cka.Extractable, false).ToArray(),
+            cancel
+        );
+        var temporary = new List<ulong> { pair.PublicHandle, pair.PrivateHandle };
+        try
+        {
+            var read = await session.GetAttributesAsync(pair.PublicHandle, [Cka.EcPoint], cancel);
+            var (mine, wrapped) = Wrap(AttributeValue.WithoutOctetString((read[0].Value ?? default).Span), key.Bytes);
+            var agreed = await session.DeriveKeyAsync(Mechanisms.EcdhX963Sha256(mine, SharedInfo), pair.PrivateHandle, AgreedKey().ToArray(), cancel);
+            temporary.Add(agreed);
+            return await session.UnwrapKeyAsync(
+                Mechanisms.Plain(Mechanisms.AesKeyWrapKwp),
+                agreed,
+                wrapped,
+                template.Set(Cka.Class, key.Class.Number).Set(Cka.KeyType, key.Type).ToArray(),
+                cancel
+            );
+        }
+        finally
+        {
+            foreach (var handle in temporary)
+            {
+                await session.DestroyObjectAsync(handle, CancellationToken.None);
+            }
+        }
+    }
+
+    private static AttributeList AgreedKey() =>
+        new AttributeList()
+            .Set(Cka.Class, KeyClass.Secret.Number)
+            .Set(Cka.KeyType, KeyKind.Aes.Number)
+            .Set(Cka.ValueLen, AesKeySize)
+            .Set(Cka.Token, false)
+            .Set(Cka.Extractable, false)
+            .Set(Cka.Unwrap, true)
+            .Set(Cka.Sign, false)
+            .Set(Cka.Verify, false);
+
+    private static (byte[] Point, byte[] Wrapped) Wrap(ReadOnlySpan<byte> hsmPoint, ReadOnlySpan<byte> key)
+    {
+        var half = (hsmPoint.Length - 1) / 2;
+        using var mine = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
+        using var theirs = ECDiffieHellman.Create(
+            new ECParameters
+            {
+                Curve = ECCurve.NamedCurves.nistP256,
+                Q = new ECPoint { X = hsmPoint[1..(1 + half)].ToArray(), Y = hsmPoint[(1 + half)..].ToArray() },
+            }
+        );
+
+        // The key derivation function of X9.63 with one block: the SHA-256 of the shared secret, a counter of 1, and the shared info.
+        var agreed = mine.DeriveKeyFromHash(theirs.PublicKey, HashAlgorithmName.SHA256, null, [0, 0, 0, 1, .. SharedInfo]);
+        try
+        {
+            using var aes = Aes.Create();
+            aes.SetKey(agreed);
+            var point = mine.ExportParameters(includePrivateParameters: false).Q;
+            return ([4, .. point.X!, .. point.Y!], aes.EncryptKeyWrapPadded(key));
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(agreed);
+        }
+    }
+}

@@ -1,0 +1,34 @@
+namespace Strongroom.CloudHsmCli.Interactive;
+
+/// <summary>
+/// The lines that the user has typed, newest last. They are kept until the program ends. Lines that contain a secret are not kept.
+/// </summary>
+internal sealed class History
+{
+    private const int Capacity = 1000;
+    private static readonly string[] SecretOptions = ["--password", "--change-password", "--activation-code", "--passphrase"];
+    private readonly List<string> _lines = [];
+
+    public int Count => _lines.Count;
+
+    public string this[int index] => _lines[index];
+
+    public void Add(string line)
+    {
+        if (
+            string.IsNullOrWhiteSpace(line)
+            || SecretOptions.Any(option => line.Contains(option, StringComparison.Ordinal))
+            || (_lines.Count > 0 && _lines[^1] == line)
+        )
+        {
+            return;
+        }
+
+        if (_lines.Count == Capacity)
+        {
+            _lines.RemoveAt(0);
+        }
+
+        _lines.Add(line);
+    }
+}

@@ -1,0 +1,94 @@
+using System.CommandLine;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.CloudHsmCli.Terminal;
+
+namespace Strongroom.CloudHsmCli.Interactive;
+
+/// <summary>
+/// interactive: runs several commands with one login, until the user types `quit`. The lines and the answers to questions can also come
+/// from a pipe.
+/// </summary>
+internal static class InteractiveCommand
+{
+    public static Command Create(CommandShell shell)
+    {
+        var command = new Command("interactive", "Run several commands with one login");
+        command.SetAction((parsed, cancel) => RunAsync(shell, parsed.GetValue(CommonOptions.ClusterId), cancel));
+        return command;
+    }
+
+    private static async Task<int> RunAsync(CommandShell shell, string? cluster, CancellationToken cancel)
+    {
+        (shell.IsInteractive, shell.DefaultCluster) = (true, cluster);
+        var root = CommandTree.Create(shell);
+        root.Subcommands.Single(command => command.Name == "interactive").Hidden = true;
+        var history = new History();
+        var editor = new LineEditor(history, text => [.. root.Parse(text).GetCompletions(text.Length).Select(item => item.Label)]);
+        var status = 0;
+        while (!cancel.IsCancellationRequested && ReadLine(shell, editor) is { } line)
+        {
+            history.Add(line);
+            switch (Words(shell, root, line))
+            {
+                case null:
+                    status = 1;
+                    break;
+                case []:
+                    break;
+                case ["quit" or "exit"]:
+                    return status;
+                case ["help", .. var about]:
+                    status = await CommandLineRun.RunAsync(root, shell, [.. about, "--help"]);
+                    break;
+                case ["interactive", ..]:
+                    status = Envelope.Refuse(shell, "You are already in interactive mode");
+                    break;
+                case var words:
+                    status = await CommandLineRun.RunAsync(root, shell, words);
+                    break;
+            }
+        }
+
+        return status;
+    }
+
+    private static string[]? Words(CommandShell shell, RootCommand root, string line)
+    {
+        try
+        {
+            return [.. WordSplitter.Split(line)];
+        }
+        catch (CommandRefusedException e)
+        {
+            Envelope.Refuse(shell, e.Message);
+            return null;
+        }
+    }
+
+    // As in a shell, a line that ends with a backslash continues on the next line.
+    private static string? ReadLine(CommandShell shell, LineEditor editor)
+    {
+        var line = ReadPart(editor, PromptText(shell));
+        while (line is not null && WordSplitter.GoesOn(line))
+        {
+            line = line[..^1] + ReadPart(editor, "> ");
+        }
+
+        return line;
+    }
+
+    private static string? ReadPart(LineEditor editor, string prompt) =>
+        Console.IsInputRedirected || Console.IsOutputRedirected ? Console.In.ReadLine() : editor.Read(prompt);
+
+    private static string PromptText(CommandShell shell)
+    {
+        if (shell.Configuration.Clusters.Count == 1)
+        {
+            return "aws-cloudhsm > ";
+        }
+
+        var cluster = shell.DefaultCluster ?? "";
+        var user = cluster.Length > 0 ? shell.Cluster(cluster).Login?.Name : null;
+        return $"{(user is null ? "" : user + "@")}{(cluster.Length > 0 ? cluster : "aws-cloudhsm")} > ";
+    }
+}

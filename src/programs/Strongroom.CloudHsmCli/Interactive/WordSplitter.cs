@@ -1,0 +1,80 @@
+using System.Text;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Interactive;
+
+/// <summary>
+/// Splits a line into words as a shell does. Text in quotes belongs to one word. A backslash makes the next character literal. In double
+/// quotes it does this only before " and \.
+/// </summary>
+internal static class WordSplitter
+{
+    private const int MaxLine = 1 << 16;
+
+    /// <summary>
+    /// Whether the line ends with a backslash that is not escaped by another one. Always false if the line is longer than
+    /// <see cref="Split"/> accepts.
+    /// </summary>
+    public static bool GoesOn(string line) => line.Length <= MaxLine && (line.Length - line.AsSpan().TrimEnd('\\').Length) % 2 == 1;
+
+    public static IReadOnlyList<string> Split(string line)
+    {
+        if (line.Length > MaxLine)
+        {
+            throw new CommandRefusedException($"The line is longer than {MaxLine} characters");
+        }
+
+        var words = new List<string>();
+        var word = new StringBuilder();
+        var inWord = false;
+        var quote = '\0';
+        for (var i = 0; i < line.Length; i++)
+        {
+            var c = line[i];
+            if (c == '\\' && quote != '\'' && i + 1 < line.Length && (quote == '\0' || line[i + 1] is '"' or '\\'))
+            {
+                word.Append(line[++i]);
+                inWord = true;
+            }
+            else if (quote != '\0')
+            {
+                if (c == quote)
+                {
+                    quote = '\0';
+                }
+                else
+                {
+                    word.Append(c);
+                }
+            }
+            else if (c is '"' or '\'')
+            {
+                quote = c;
+                inWord = true;
+            }
+            else if (!char.IsWhiteSpace(c))
+            {
+                word.Append(c);
+                inWord = true;
+            }
+            else if (inWord)
+            {
+                words.Add(word.ToString());
+                word.Clear();
+                inWord = false;
+            }
+        }
+
+        if (quote != '\0')
+        {
+            throw new CommandRefusedException($"A quotation mark {quote} is not closed");
+        }
+
+        if (inWord)
+        {
+            words.Add(word.ToString());
+        }
+
+        return words;
+    }
+}

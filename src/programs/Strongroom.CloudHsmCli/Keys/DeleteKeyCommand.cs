@@ -1,0 +1,23 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Keys;
+
+/// <summary>key delete: deletes exactly one key. Only its owner can do this. The two keys of a pair are deleted separately.</summary>
+internal static class DeleteKeyCommand
+{
+    private static readonly Option<string[]> Filter = CommonOptions.Filter();
+
+    public static Command Create(CommandShell shell) => shell.Define("delete", "Delete a key", RunAsync, Filter);
+
+    private static async Task<JsonNode> RunAsync(Call call)
+    {
+        var filter = KeyFilter.Parse(call.Need(Filter));
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
+        var key = await filter.FindOneAsync(session, call.Cancel);
+        await session.DestroyObjectAsync(key, call.Cancel);
+        return Call.Message("Key deleted successfully");
+    }
+}

@@ -1,0 +1,99 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Attributes;
+using Strongroom.CloudHsmCli.Crypto;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Files;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmCli.Keys;
+
+/// <summary>
+/// key export: exports a key for use elsewhere, encrypted with a key of the cluster or with the recipient's public RSA key. Private keys
+/// are exported as PKCS#8, secret keys as their bytes. With RSA, the key is wrapped by CKM_RSA_AES_KEY_WRAP (PKCS#11 3.2, 6.1.22: an
+/// AES-256 key encrypted with OAEP, then RFC 5649), which cloud providers accept for imports. With AES, it is wrapped by RFC 5649. The HSM
+/// applies the same rules as for `key wrap`.
+/// </summary>
+internal static class ExportKeyCommand
+{
+    private static readonly Option<string[]> Filter = CommonOptions.Filter();
+    private static readonly Option<string[]> Wrapping = CommonOptions.Filter("--wrapping-filter", required: false);
+    private static readonly Option<string?> Recipient = new("--recipient") { Description = "the recipient's RSA public key, PEM", HelpName = "PATH" };
+    private static readonly Option<string> Path = CommonOptions.Path("the file for the wrapped key");
+    private static readonly Option<string> Hash = new Option<string>("--hash-function")
+    {
+        Description = "the hash of OAEP and its mask",
+        HelpName = "HASH",
+        DefaultValueFactory = _ => "sha256",
+    }.AcceptOnlyFromAmong([.. HashFunction.All.Select(hash => hash.Name)]);
+
+    public static Command Create(CommandShell shell) =>
+        shell.Define(
+            "export",
+            "Export a key, wrapped for a recipient. Example: key export --filter attr.label=data --recipient their-public.pem --path data.wrapped",
+            RunAsync,
+            Filter,
+            Wrapping,
+            Recipient,
+            Path,
+            Hash
+        );
+
+    private static async Task<JsonNode> RunAsync(Call call)
+    {
+        var filter = KeyFilter.Parse(call.Need(Filter));
+        var wrappingTerms = call.Get(Wrapping) is { Length: > 0 } terms ? terms : null;
+        var recipient = call.Get(Recipient);
+        if (wrappingTerms is null == recipient is null)
+        {
+            throw new CommandRefusedException($"Give either {Recipient.Name} or {Wrapping.Name}");
+        }
+
+        var components = recipient is null ? null : PublicKeyFile.Read(recipient, type => type == KeyKind.Rsa.Number, "RSA public");
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
+        var key = await filter.FindOneAsync(session, call.Cancel);
+        var wrapping = components is null
+            ? await KeyFilter.Parse(wrappingTerms!).FindOneAsync(session, call.Cancel)
+            : await session.CreateObjectAsync(Temporary(components), call.Cancel);
+        try
+        {
+            var (name, mechanism) = await ChooseAsync(session, wrapping, HashFunction.Named(call.Need(Hash)), call.Cancel);
+            var reply = await session.WrapKeyAsync(mechanism, wrapping, key, call.Cancel);
+            DurableFile.WriteOutput(call.Need(Path), reply.Wrapped.Span); // The user may delete the key next, so the file must be safely on disk.
+            return new JsonObject
+            {
+                ["key-reference"] = KeyReference.Text(key),
+                ["method"] = name,
+                ["path"] = call.Need(Path),
+                ["message"] = "Key exported successfully",
+            };
+        }
+        finally
+        {
+            if (components is not null)
+            {
+                await session.DestroyObjectAsync(wrapping, CancellationToken.None);
+            }
+        }
+    }
+
+    private static async Task<(string Name, WireMechanism Mechanism)> ChooseAsync(
+        HsmSession session,
+        ulong wrapping,
+        HashFunction hash,
+        CancellationToken cancel
+    )
+    {
+        var read = await session.GetAttributesAsync(wrapping, [Cka.KeyType], cancel);
+        var type = AttributeValue.ReadNumber((read[0].Value ?? default).Span);
+        return type == KeyKind.Rsa.Number ? ("rsa-aes", Mechanisms.RsaAes(hash.Mechanism, hash.Mgf))
+            : type == KeyKind.Aes.Number ? ("aes-zero-pad", Mechanisms.Plain(Mechanisms.AesKeyWrapKwp))
+            : throw new CommandRefusedException("The wrapping key is neither AES nor RSA");
+    }
+
+    private static WireAttribute[] Temporary(WireAttribute[] components) =>
+        new AttributeList().Set(Cka.Class, KeyClass.Public.Number).Set(Cka.Token, false).Set(Cka.Wrap, true).Set(components).ToArray();
+}

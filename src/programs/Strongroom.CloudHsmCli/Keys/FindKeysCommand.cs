@@ -1,0 +1,28 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Keys;
+
+/// <summary>
+/// key find: like `key list`, but with any combination of attributes. The HSM searches. It uses an index for label, id and class.
+/// </summary>
+internal static class FindKeysCommand
+{
+    private static readonly Option<string> Where = new("--where")
+    {
+        Description = "comparisons NAME = VALUE, !=, <, >, <=, >=, like PATTERN, in (VALUE, …), or just a NAME; join them with and, or, not and parentheses",
+        HelpName = "CONDITION",
+        Required = true,
+    };
+
+    public static Command Create(CommandShell shell) =>
+        shell.Define(
+            "find",
+            "Find keys by any condition. Example: key find --where \"label like 'web-*' and key-type in (ec, rsa) and not extractable\"",
+            RunAsync,
+            [Where, .. ListKeysCommand.PageOptions]
+        );
+
+    private static Task<JsonNode> RunAsync(Call call) => ListKeysCommand.PageAsync(call, KeyFilter.Where(SearchCondition.Parse(call.Need(Where))));
+}

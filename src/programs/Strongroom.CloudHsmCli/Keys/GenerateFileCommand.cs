@@ -1,0 +1,152 @@
+using System.CommandLine;
+using System.Formats.Asn1;
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Attributes;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmCli.Keys;
+
+/// <summary>
+/// key generate-file: writes either the public key as PEM (SubjectPublicKeyInfo, RFC 7468), or a reference file for programs that require a
+/// file with the private key. The public key can be written from either key of a pair.
+/// Only our OpenSSL engine and provider can use reference-pem (<see cref="ReferencePem"/>). A cloudhsm-reference-pem file names the key
+/// three times:
+/// - as a PKCS#11 URI (RFC 7512) in plain text, for the pkcs11 engine and other programs that accept one;
+/// - as the same URI in the format that OpenSSL's pkcs11-provider reads as a key;
+/// - as a reference for our provider (<see cref="KeyReferencePem"/>).
+/// </summary>
+internal static class GenerateFileCommand
+{
+    private const string Pem = "pem";
+    private const string Reference = "reference-pem";
+    private const string CloudHsmReference = "cloudhsm-reference-pem";
+    private const string KspReference = "ksp-key-reference";
+
+    private static readonly Option<string> Encoding = new Option<string>("--encoding")
+    {
+        Description =
+            "pem: the public key; reference-pem: a reference to an RSA or EC private key, for the OpenSSL engine and provider; cloudhsm-reference-pem: a reference to a key of any type, with its PKCS#11 URI, for the OpenSSL provider",
+        HelpName = "ENCODING",
+        Required = true,
+    }.AcceptOnlyFromAmong(Pem, Reference, CloudHsmReference, KspReference);
+
+    private static readonly Option<string> Path = CommonOptions.Path("the file to write");
+    private static readonly Option<string[]> Filter = CommonOptions.Filter();
+
+    public static Command Create(CommandShell shell) =>
+        shell.Define("generate-file", "Write a key's public part, or a reference to it, to a file", RunAsync, Encoding, Path, Filter);
+
+    private static async Task<JsonNode> RunAsync(Call call)
+    {
+        var filter = KeyFilter.Parse(call.Need(Filter));
+        var encoding = call.Need(Encoding);
+        if (encoding == KspReference)
+        {
+            throw new CommandRefusedException($"{KspReference} is for Windows' key storage provider, which this program does not have");
+        }
+
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
+        var key = await filter.FindOneAsync(session, call.Cancel);
+        var text = encoding switch
+        {
+            Pem => PublicKeyPem(await PublicKeyAsync(session, key, call.Cancel)),
+            Reference => await EngineReferenceAsync(session, key, call.Cancel),
+            _ => await UriReferenceAsync(session, key, call.Cancel),
+        };
+        await File.WriteAllTextAsync(call.Need(Path), text, call.Cancel);
+        return Call.Message("Successfully generated key file");
+    }
+
+    private static string PublicKeyPem(ReadOnlyMemory<byte> info) => PemEncoding.WriteString("PUBLIC KEY", info.Span) + "\n";
+
+    private static async Task<ReadOnlyMemory<byte>> PublicKeyAsync(HsmSession session, ulong key, CancellationToken cancel)
+    {
+        var results = await session.GetAttributesAsync(key, [Cka.PublicKeyInfo], cancel);
+        return results is [{ Value: { Length: > 0 } info }] ? info : throw new CommandRefusedException($"The key {KeyReference.Text(key)} has no public part");
+    }
+
+    private static async Task<string> EngineReferenceAsync(HsmSession session, ulong key, CancellationToken cancel)
+    {
+        CheckPrivate(key, await session.GetAttributesAsync(key, [Cka.Class], cancel));
+        return ReferencePem.Write(key, await PublicKeyAsync(session, key, cancel))
+            ?? throw new CommandRefusedException($"The key {KeyReference.Text(key)} is neither an RSA nor an EC key; {CloudHsmReference} is for other kinds");
+    }
+
+    private static void CheckPrivate(ulong key, WireAttributeResult[] results)
+    {
+        if (AttributeValue.ReadNumber((results[0].Value ?? default).Span) != KeyClass.Private.Number)
+        {
+            throw new CommandRefusedException($"The key {KeyReference.Text(key)} is not a private key. Only private keys have references");
+        }
+    }
+
+    private static async Task<string> UriReferenceAsync(HsmSession session, ulong key, CancellationToken cancel)
+    {
+        var results = await session.GetAttributesAsync(key, [Cka.Class, Cka.Label, Cka.Id, Cka.PublicKeyInfo], cancel);
+        ReadOnlyMemory<byte> Value(int index) => results[index].Value ?? default;
+        CheckPrivate(key, results);
+        if (Value(1).IsEmpty && Value(2).IsEmpty)
+        {
+            throw new CommandRefusedException($"The key {KeyReference.Text(key)} has neither label nor id, so a reference can't name it");
+        }
+
+        // The label and id may not be unique, because other users can share keys with any label and id.
+        WireAttribute[] named =
+        [
+            AttributeValue.Number(Cka.Class, KeyClass.Private.Number),
+            .. Value(1).IsEmpty ? [] : new[] { AttributeValue.Bytes(Cka.Label, Value(1).ToArray()) },
+            .. Value(2).IsEmpty ? [] : new[] { AttributeValue.Bytes(Cka.Id, Value(2).ToArray()) },
+        ];
+        if (await session.FindAsync(named, cancel) is { Count: > 1 } several)
+        {
+            throw new CommandRefusedException(
+                $"{several.Count} private keys have this label and id, and programs would take any of them for the key that the reference names. Give the key an id of its own: key set-attribute --filter key-reference={KeyReference.Text(key)} --name id --value 0x…"
+            );
+        }
+
+        var token = await session.GetTokenAsync(cancel);
+        string[] parts =
+        [
+            $"token={Escape(System.Text.Encoding.UTF8.GetBytes(token.Label.TrimEnd()))}",
+            $"serial={Escape(System.Text.Encoding.UTF8.GetBytes(token.Serial.TrimEnd()))}",
+            .. Value(2).IsEmpty ? [] : new[] { $"id={Escape(Value(2).Span, all: true)}" },
+            .. Value(1).IsEmpty ? [] : new[] { $"object={Escape(Value(1).Span)}" },
+            "type=private",
+        ];
+        var uri = "pkcs11:" + string.Join(';', parts);
+        var reference = Value(3).IsEmpty ? "" : KeyReferencePem.Write(key, Value(3).Span);
+        return $"{uri}\n{PemEncoding.WriteString("PKCS#11 PROVIDER URI", Encoded(uri))}\n{reference}";
+    }
+
+    // The format that pkcs11-provider reads: SEQUENCE { VisibleString, UTF8String }.
+    private static byte[] Encoded(string uri)
+    {
+        var writer = new AsnWriter(AsnEncodingRules.DER);
+        using (writer.PushSequence())
+        {
+            writer.WriteCharacterString(UniversalTagNumber.VisibleString, "PKCS#11 Provider URI v1.0");
+            writer.WriteCharacterString(UniversalTagNumber.UTF8String, uri);
+        }
+
+        return writer.Encode();
+    }
+
+    // RFC 7512, section 2.3: reserved characters are written as %xx. In an id, every byte is written this way.
+    private static string Escape(ReadOnlySpan<byte> bytes, bool all = false)
+    {
+        var text = new System.Text.StringBuilder();
+        foreach (var b in bytes)
+        {
+            text.Append(
+                !all && (char.IsAsciiLetterOrDigit((char)b) || b is (byte)'-' or (byte)'.' or (byte)'_' or (byte)'~') ? ((char)b).ToString() : $"%{b:X2}"
+            );
+        }
+
+        return text.ToString();
+    }
+}

@@ -1,0 +1,133 @@
+using System.Globalization;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Attributes;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmCli.Keys;
+
+/// <summary>
+/// Selects the keys for a command: one key by its reference (key-reference=0x…, or decimal), or all keys that have all given attributes
+/// (attr.NAME=VALUE). The HSM searches. It finds the user's own keys, keys shared with the user, and public keys.
+/// </summary>
+internal sealed class KeyFilter
+{
+    private const string ReferencePrefix = "key-reference=";
+    private const string AttributePrefix = "attr.";
+    private const int LargestPage = 4096;
+
+    private readonly ulong? _reference;
+    private readonly WireQueryTerm[] _query;
+
+    private KeyFilter(ulong? reference, WireQueryTerm[] query) => (_reference, _query) = (reference, query);
+
+    /// <summary>Selects all keys that the user can see.</summary>
+    public static KeyFilter Everything { get; } = new(null, []);
+
+    /// <summary>Selects the keys that match a query.</summary>
+    public static KeyFilter Where(QueryBuilder query) => new(null, query.ToArray());
+
+    public static KeyFilter Parse(IReadOnlyList<string> terms)
+    {
+        if (terms.FirstOrDefault(term => term.StartsWith(ReferencePrefix, StringComparison.Ordinal)) is { } reference)
+        {
+            return terms.Count == 1
+                ? new KeyFilter(ParseReference(reference[ReferencePrefix.Length..]), [])
+                : throw new CommandRefusedException("A filter is either one key-reference or attributes, not both");
+        }
+
+        var query = new QueryBuilder();
+        var seen = new HashSet<string>();
+        foreach (var term in terms)
+        {
+            var (attribute, value) = AttributeList.Split(AttributeTerm(term));
+            if (!seen.Add(attribute.Name))
+            {
+                throw new CommandRefusedException($"The attribute {attribute.Name} is given twice");
+            }
+
+            query.Equal(attribute, value);
+            if (seen.Count > 1)
+            {
+                query.And();
+            }
+        }
+
+        return new KeyFilter(null, query.ToArray());
+    }
+
+    /// <summary>Returns the keys that match, in the order of their references.</summary>
+    /// <param name="session">The session of the user who searches.</param>
+    /// <param name="skip">How many keys to skip.</param>
+    /// <param name="count">The maximum number of keys to return.</param>
+    /// <param name="types">The attributes to read from each key.</param>
+    /// <returns>How many keys match in total, and the requested keys.</returns>
+    public async Task<(long Total, IReadOnlyList<WireFoundKey> Keys)> FindAsync(
+        HsmSession session,
+        int skip,
+        int count,
+        ulong[] types,
+        CancellationToken cancel
+    )
+    {
+        if (_reference is { } reference)
+        {
+            return await FindReferenceAsync(session, reference, skip, count, types, cancel);
+        }
+
+        var page = await session.SearchAsync(_query, 0, (ulong)skip, Page(count), count: true, types, cancel);
+        var (total, keys) = ((long)page.Total, page.Keys.ToList());
+        while (page.More && keys.Count < count && page.Keys.Length > 0)
+        {
+            page = await session.SearchAsync(_query, keys[^1].Handle, 0, Page(count - keys.Count), count: false, types, cancel);
+            keys.AddRange(page.Keys);
+        }
+
+        return (total, keys);
+    }
+
+    /// <summary>Returns the only key that matches.</summary>
+    /// <exception cref="CommandRefusedException">No key matches, or several keys match.</exception>
+    public async Task<ulong> FindOneAsync(HsmSession session, CancellationToken cancel)
+    {
+        var (total, keys) = await FindAsync(session, 0, 1, [], cancel);
+        return total == 1 && keys.Count == 1
+            ? keys[0].Handle
+            : throw new CommandRefusedException($"Key selection criteria matched {total} keys. Refine selection criteria to select a single key.");
+    }
+
+    // Searches for the first key after the previous number. The key exists if the result has this reference.
+    private static async Task<(long Total, IReadOnlyList<WireFoundKey> Keys)> FindReferenceAsync(
+        HsmSession session,
+        ulong reference,
+        int skip,
+        int count,
+        ulong[] types,
+        CancellationToken cancel
+    )
+    {
+        var page = await session.SearchAsync([], reference == 0 ? 0 : reference - 1, 0, 1, count: false, types, cancel);
+        WireFoundKey[] found = [.. page.Keys.Where(key => key.Handle == reference)];
+        return (found.Length, [.. found.Skip(skip).Take(count)]);
+    }
+
+    private static ulong Page(int count) => (ulong)Math.Min(count, LargestPage);
+
+    private static string AttributeTerm(string term) =>
+        term.StartsWith(AttributePrefix, StringComparison.Ordinal)
+            ? term[AttributePrefix.Length..]
+            : throw new CommandRefusedException($"A filter is key-reference=0x… or attr.NAME=VALUE, not {term}");
+
+    private static ulong ParseReference(string text)
+    {
+        var hex = text.StartsWith("0x", StringComparison.OrdinalIgnoreCase);
+        return ulong.TryParse(
+            hex ? text.AsSpan(2) : text,
+            hex ? NumberStyles.AllowHexSpecifier : NumberStyles.None,
+            CultureInfo.InvariantCulture,
+            out var handle
+        )
+            ? handle
+            : throw new CommandRefusedException($"A key-reference is a number, 0x… or decimal, not {text}");
+    }
+}

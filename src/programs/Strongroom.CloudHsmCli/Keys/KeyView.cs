@@ -1,0 +1,110 @@
+using System.Text.Json.Nodes;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Attributes;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmCli.Keys;
+
+/// <summary>The form in which commands print a key: reference, key-info and attributes.</summary>
+internal static class KeyView
+{
+    // The maximum number of concurrent requests on the connection.
+    private const int Batch = 128;
+
+    /// <summary>The attributes that are needed to print all details of a key.</summary>
+    public static ulong[] Types { get; } = [.. KeyAttribute.All.Select(attribute => attribute.Type)];
+
+    /// <summary>The attributes that are needed to print a key in short form.</summary>
+    public static ulong[] BriefTypes { get; } = [Cka.Label];
+
+    /// <summary>Returns all details of a key.</summary>
+    public static async Task<JsonObject> ReadAsync(HsmSession session, ulong handle, CancellationToken cancel)
+    {
+        var attributes = session.GetAttributesAsync(handle, Types, cancel);
+        return await WholeAsync(session, new WireFoundKey(handle, await attributes), cancel);
+    }
+
+    /// <summary>Returns all details of keys whose <see cref="Types"/> have already been read.</summary>
+    public static async Task<IReadOnlyList<JsonObject>> WholeAsync(HsmSession session, IReadOnlyList<WireFoundKey> keys, CancellationToken cancel)
+    {
+        var whole = new List<JsonObject>(keys.Count);
+        foreach (var batch in keys.Chunk(Batch))
+        {
+            whole.AddRange(await Task.WhenAll(batch.Select(key => WholeAsync(session, key, cancel))));
+        }
+
+        return whole;
+    }
+
+    private static async Task<JsonObject> WholeAsync(HsmSession session, WireFoundKey key, CancellationToken cancel)
+    {
+        var info = await session.Client.GetKeyInfoAsync(key.Handle, cancel);
+        var values = key.Attributes.Where(result => result.Value is not null || result.Nested is not null).ToDictionary(result => result.Type);
+        return new JsonObject
+        {
+            ["key-reference"] = KeyReference.Text(key.Handle),
+            ["key-info"] = Info(info, values),
+            ["attributes"] = Attributes(values),
+        };
+    }
+
+    /// <summary>Returns only the reference and the label, as `key list` prints them without --verbose.</summary>
+    public static JsonObject Brief(ulong handle, WireAttributeResult[] results) =>
+        new()
+        {
+            ["key-reference"] = KeyReference.Text(handle),
+            ["attributes"] = new JsonObject { ["label"] = results is [{ Value: { } label }] ? System.Text.Encoding.UTF8.GetString(label.Span) : "" },
+        };
+
+    /// <summary>
+    /// Returns the value to print for a flag that a key does not have. In PKCS#11, a public key does not have attributes such as sensitive
+    /// or extractable, but CloudHSM prints them for every key.
+    /// </summary>
+    public static bool OfAbsent(KeyAttribute flag) => flag.Type == Cka.Extractable;
+
+    private static JsonObject Info(in GetKeyInfoReply info, Dictionary<ulong, WireAttributeResult> values) =>
+        new()
+        {
+            ["key-owners"] = new JsonArray(User(info.Owner)),
+            ["shared-users"] = new JsonArray([.. info.SharedWith.Select(user => User(user.Name))]),
+            ["key-quorum-values"] = new JsonObject { ["manage-key-quorum-value"] = info.ManageQuorum, ["use-key-quorum-value"] = info.UseQuorum },
+            ["cluster-coverage"] = values.TryGetValue(Cka.Token, out var token) && (token.Value ?? default).Span is [not 0] ? "full" : "session",
+        };
+
+    // All HSMs of a cluster have the same keys and shares, so the coverage is always "full".
+    private static JsonObject User(string name) => new() { ["username"] = name, ["key-coverage"] = "full" };
+
+    private static JsonObject Attributes(Dictionary<ulong, WireAttributeResult> values)
+    {
+        var json = new JsonObject();
+        foreach (var attribute in KeyAttribute.All)
+        {
+            if (Print(attribute, values) is { } printed)
+            {
+                json[attribute.Name] = printed;
+            }
+        }
+
+        return json;
+    }
+
+    private static JsonNode? Print(KeyAttribute attribute, Dictionary<ulong, WireAttributeResult> values)
+    {
+        if (values.TryGetValue(attribute.Type, out var result))
+        {
+            return result.Nested is { } members ? AttributeValue.PrintTemplate(members)
+                : attribute.MayBeAbsent && result.Value!.Value.IsEmpty ? null
+                : AttributeValue.Print(attribute, result.Value!.Value.Span);
+        }
+
+        return attribute.Type switch
+        {
+            Cka.Label => "",
+            Cka.Id => "0x",
+            Cka.ValueLen => KeyLength.Of(type => values.TryGetValue(type, out var value) ? value.Value ?? default : default),
+            _ when attribute.Form == AttributeForm.Flag => OfAbsent(attribute),
+            _ => null,
+        };
+    }
+}

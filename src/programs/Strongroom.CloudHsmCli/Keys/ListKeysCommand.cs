@@ -1,0 +1,65 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmCli.Keys;
+
+/// <summary>
+/// key list: prints a page of the keys that match, in the order of their references. The token for the next page is the offset of that
+/// page.
+/// </summary>
+internal static class ListKeysCommand
+{
+    private static readonly Option<string[]> Filter = CommonOptions.Filter(required: false);
+    private static readonly Option<int> MaxItems = new("--max-items")
+    {
+        Description = "keys in a page",
+        HelpName = "N",
+        DefaultValueFactory = _ => 10,
+    };
+    private static readonly Option<string?> StartingToken = new("--starting-token") { Description = "next_token of the previous page", HelpName = "TOKEN" };
+    private static readonly Option<bool> Verbose = new("--verbose", "-v") { Description = "show all attributes" };
+
+    /// <summary>The options that select the page and how much to print of each key.</summary>
+    public static Option[] PageOptions => [MaxItems, StartingToken, Verbose];
+
+    public static Command Create(CommandShell shell) => shell.Define("list", "List keys", RunAsync, [Filter, .. PageOptions]);
+
+    private static Task<JsonNode> RunAsync(Call call) =>
+        PageAsync(call, call.Get(Filter) is { Length: > 0 } terms ? KeyFilter.Parse(terms) : KeyFilter.Everything);
+
+    /// <summary>Returns the page that the options select.</summary>
+    public static async Task<JsonNode> PageAsync(Call call, KeyFilter filter)
+    {
+        var (start, count) = (ParseToken(call.Get(StartingToken)), call.Get(MaxItems));
+        if (count < 1)
+        {
+            throw new CommandRefusedException("--max-items must be at least 1");
+        }
+
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
+        var isWhole = call.Get(Verbose) && cluster.Login!.Role == Role.CryptoUser;
+        var (total, keys) = await filter.FindAsync(session, start, count, isWhole ? KeyView.Types : KeyView.BriefTypes, call.Cancel);
+        var shown = isWhole ? await KeyView.WholeAsync(session, keys, call.Cancel) : [.. keys.Select(key => KeyView.Brief(key.Handle, key.Attributes))];
+        var answer = new JsonObject
+        {
+            ["matched_keys"] = new JsonArray([.. shown]),
+            ["total_key_count"] = total,
+            ["returned_key_count"] = keys.Count,
+        };
+        if (start + keys.Count < total && keys.Count > 0)
+        {
+            answer["next_token"] = (start + keys.Count).ToString(CultureInfo.InvariantCulture);
+        }
+
+        return answer;
+    }
+
+    private static int ParseToken(string? token) =>
+        token is null ? 0
+        : int.TryParse(token, NumberStyles.None, CultureInfo.InvariantCulture, out var start) ? start
+        : throw new CommandRefusedException($"--starting-token must be the next_token of the previous page, not {token}");
+}

@@ -1,0 +1,54 @@
+using Strongroom.CloudHsmCli.Attributes;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmCli.Keys;
+
+/// <summary>Builds a search for keys as steps in reverse Polish notation, which is the format of the HSM.</summary>
+internal sealed class QueryBuilder
+{
+    private readonly List<WireQueryTerm> _steps = [];
+
+    public WireQueryTerm[] ToArray() => [.. _steps];
+
+    /// <summary>Matches keys for which commands print this text as the attribute's value.</summary>
+    public QueryBuilder Equal(KeyAttribute attribute, string text)
+    {
+        var choices = AttributeValue.Choices(attribute, text);
+        Compare(QueryOperator.Equal, attribute, choices[0]);
+        foreach (var choice in choices.Skip(1))
+        {
+            Compare(QueryOperator.Equal, attribute, choice).Or();
+        }
+
+        // KeyView also prints flags that a key does not have. A search for the printed value must find these keys too.
+        return attribute.Form == AttributeForm.Flag && choices[0] is [not 0] == KeyView.OfAbsent(attribute) ? Present(attribute).Not().Or() : this;
+    }
+
+    /// <summary>Matches keys whose attribute matches a pattern with * and ?.</summary>
+    public QueryBuilder Like(KeyAttribute attribute, string pattern) => Compare(QueryOperator.Like, attribute, System.Text.Encoding.UTF8.GetBytes(pattern));
+
+    public QueryBuilder Below(KeyAttribute attribute, string text) => Compare(QueryOperator.Below, attribute, AttributeValue.Choices(attribute, text)[0]);
+
+    public QueryBuilder Above(KeyAttribute attribute, string text) => Compare(QueryOperator.Above, attribute, AttributeValue.Choices(attribute, text)[0]);
+
+    /// <summary>Matches keys that have the attribute with a value that is not empty.</summary>
+    public QueryBuilder Present(KeyAttribute attribute) => Compare(QueryOperator.Present, attribute, null);
+
+    public QueryBuilder And() => Join(QueryOperator.And);
+
+    public QueryBuilder Or() => Join(QueryOperator.Or);
+
+    public QueryBuilder Not() => Join(QueryOperator.Not);
+
+    private QueryBuilder Compare(QueryOperator comparison, KeyAttribute attribute, byte[]? value)
+    {
+        _steps.Add(new WireQueryTerm((ulong)comparison, attribute.Type, value is null ? (ReadOnlyMemory<byte>?)null : value));
+        return this;
+    }
+
+    private QueryBuilder Join(QueryOperator join)
+    {
+        _steps.Add(new WireQueryTerm((ulong)join, null, null));
+        return this;
+    }
+}

@@ -1,0 +1,87 @@
+using System.Buffers.Binary;
+using System.Formats.Asn1;
+using System.Security.Cryptography;
+
+namespace Strongroom.CloudHsmCli.Keys;
+
+/// <summary>
+/// Writes a PEM file for a private key in the HSM. The public part in the file is real, and the private part is a reference to the key in
+/// the HSM. The OpenSSL engine (native/openssl-engine/reference.h) and the OpenSSL provider read it. CloudHSM's own format is not published. Every
+/// program that loads key files can load our file, but only our engine and provider can use the key.
+/// </summary>
+internal static class ReferencePem
+{
+    private const string Rsa = "1.2.840.113549.1.1.1";
+    private const string Ec = "1.2.840.10045.2.1";
+    private const int HandleOffset = 24;
+
+    /// <param name="handle">The handle of the private key.</param>
+    /// <param name="publicKeyInfo">The key's SubjectPublicKeyInfo (RFC 5280, 4.1) in DER.</param>
+    /// <returns>An RSA PRIVATE KEY (RFC 8017, A.1.2) or an EC PRIVATE KEY (RFC 5915). Null for other types of keys.</returns>
+    public static string? Write(ulong handle, ReadOnlyMemory<byte> publicKeyInfo)
+    {
+        var info = new AsnReader(publicKeyInfo, AsnEncodingRules.DER).ReadSequence();
+        var algorithm = info.ReadSequence();
+        var kind = algorithm.ReadObjectIdentifier();
+        var publicKey = info.ReadBitString(out _);
+        return kind switch
+        {
+            Rsa => Pem("RSA PRIVATE KEY", RsaKey(handle, publicKey)),
+            Ec => Pem("EC PRIVATE KEY", EcKey(handle, algorithm.ReadEncodedValue(), publicKey)),
+            _ => null,
+        };
+    }
+
+    private static AsnWriter RsaKey(ulong handle, byte[] publicKey)
+    {
+        var numbers = new AsnReader(publicKey, AsnEncodingRules.DER).ReadSequence();
+        var writer = new AsnWriter(AsnEncodingRules.DER);
+        using (writer.PushSequence())
+        {
+            writer.WriteInteger(0);
+            writer.WriteInteger(numbers.ReadInteger());
+            writer.WriteInteger(numbers.ReadInteger());
+            writer.WriteIntegerUnsigned(Reference(handle));
+
+            // The primes, their exponents and the coefficient. The primes are even, so that software that uses this as a real key fails
+            // instead of creating wrong signatures.
+            foreach (var number in (ReadOnlySpan<int>)[4, 4, 1, 1, 1])
+            {
+                writer.WriteInteger(number);
+            }
+        }
+
+        return writer;
+    }
+
+    private static AsnWriter EcKey(ulong handle, ReadOnlyMemory<byte> curve, byte[] point)
+    {
+        var writer = new AsnWriter(AsnEncodingRules.DER);
+        using (writer.PushSequence())
+        {
+            writer.WriteInteger(1);
+            writer.WriteOctetString(Reference(handle));
+            using (writer.PushSequence(new Asn1Tag(TagClass.ContextSpecific, 0)))
+            {
+                writer.WriteEncodedValue(curve.Span);
+            }
+
+            using (writer.PushSequence(new Asn1Tag(TagClass.ContextSpecific, 1)))
+            {
+                writer.WriteBitString(point);
+            }
+        }
+
+        return writer;
+    }
+
+    private static byte[] Reference(ulong handle)
+    {
+        var number = new byte[HandleOffset + sizeof(ulong)];
+        "strongroom-key-1"u8.CopyTo(number);
+        BinaryPrimitives.WriteUInt64BigEndian(number.AsSpan(HandleOffset), handle);
+        return number;
+    }
+
+    private static string Pem(string label, AsnWriter key) => PemEncoding.WriteString(label, key.Encode()) + "\n";
+}

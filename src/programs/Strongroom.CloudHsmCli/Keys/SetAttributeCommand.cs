@@ -1,0 +1,40 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Strongroom.CloudHsmCli.Attributes;
+using Strongroom.CloudHsmCli.Quorum;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Keys;
+
+/// <summary>key set-attribute: changes an attribute of a key. Only the owner can do this. Only an admin can change `trusted`.</summary>
+internal static class SetAttributeCommand
+{
+    private static readonly Option<string[]> Filter = CommonOptions.Filter();
+    private static readonly Option<string> Name = new("--name")
+    {
+        Description = "the attribute",
+        HelpName = "NAME",
+        Required = true,
+    };
+    private static readonly Option<string> Value = new("--value")
+    {
+        Description = "its new value",
+        HelpName = "VALUE",
+        Required = true,
+    };
+
+    public static Command Create(CommandShell shell) =>
+        shell.Define("set-attribute", "Change an attribute of a key", RunAsync, Filter, Name, Value, ApprovalFile.Option);
+
+    private static async Task<JsonNode> RunAsync(Call call)
+    {
+        var filter = KeyFilter.Parse(call.Need(Filter));
+        var attribute = AttributeValue.Parse(AttributeList.Named(call.Need(Name)), call.Need(Value));
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
+        var key = await filter.FindOneAsync(session, call.Cancel);
+        await ApprovalFile.ShowAsync(call, cluster);
+        await session.SetAttributesAsync(key, [attribute], call.Cancel);
+        return Call.Message("Attribute set successfully");
+    }
+}

@@ -1,0 +1,99 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Attributes;
+using Strongroom.CloudHsmCli.Crypto;
+using Strongroom.CloudHsmCli.Quorum;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Pkcs11;
+
+namespace Strongroom.CloudHsmCli.Keys;
+
+/// <summary>key unwrap: imports a wrapped key into the cluster. Its attribute `local` is false.</summary>
+internal static class UnwrapCommand
+{
+    private static readonly Dictionary<string, (KeyClass Class, KeyKind Kind)> Classes = new()
+    {
+        ["aes"] = (KeyClass.Secret, KeyKind.Aes),
+        ["des3"] = (KeyClass.Secret, KeyKind.Des3),
+        ["ec-private"] = (KeyClass.Private, KeyKind.Ec),
+        ["generic-secret"] = (KeyClass.Secret, KeyKind.GenericSecret),
+        ["rsa-private"] = (KeyClass.Private, KeyKind.Rsa),
+    };
+
+    private static readonly Option<string[]> Filter = CommonOptions.Filter();
+    private static readonly BinaryInput Data = new("--data", "the wrapped key");
+    private static readonly Option<string> KeyTypeClass = new Option<string>("--key-type-class")
+    {
+        Description = "the type of the wrapped key",
+        HelpName = "CLASS",
+        Required = true,
+    }.AcceptOnlyFromAmong([.. Classes.Keys]);
+
+    private static readonly Option<string> Label = NewKey.Label();
+    private static readonly Option<string[]> Attributes = CommonOptions.Attributes();
+
+    public static IEnumerable<Command> CreateAll(CommandShell shell) =>
+        WrapMethod.All.Select(method =>
+            shell.Define(
+                method.Name,
+                method.Description,
+                call => RunAsync(call, method),
+                [
+                    Filter,
+                    .. Data.Options,
+                    KeyTypeClass,
+                    Label,
+                    NewKey.Session,
+                    Attributes,
+                    .. NewKey.TermsOptions(),
+                    ApprovalFile.Option,
+                    .. method.UnwrapOptions,
+                ]
+            )
+        );
+
+    private static async Task<JsonNode> RunAsync(Call call, WrapMethod method)
+    {
+        var filter = KeyFilter.Parse(call.Need(Filter));
+        var (keyClass, kind) = Classes[call.Need(KeyTypeClass)];
+        var (label, isSession) = (call.Need(Label), call.Get(NewKey.Session));
+        var given = new AttributeList().Set(call.Get(Attributes) ?? []).ToArray();
+        var defaults = keyClass == KeyClass.Private ? NewKey.Private(label, isSession) : NewKey.Secret(label, isSession);
+        var (mechanism, wrapped) = (method.Mechanism(call), method.Join(call, Data.Read(call)));
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
+        var unwrapping = await filter.FindOneAsync(session, call.Cancel);
+        foreach (var type in await PrescribedAsync(session, unwrapping, call.Cancel))
+        {
+            defaults.Remove(type);
+        }
+
+        var template = defaults.Set(Cka.Class, keyClass.Number).Set(given);
+        await ApprovalFile.ShowAsync(call, cluster);
+        var key = await UnwrapAsync(kind.Numbers, number =>
+            session.UnwrapKeyAsync(mechanism, unwrapping, wrapped, template.Set(Cka.KeyType, number).ToArray(), NewKey.Terms(call), call.Cancel)
+        );
+        return new JsonObject { ["key"] = await KeyView.ReadAsync(session, key, call.Cancel) };
+    }
+
+    // If one name means several key types, try each of them. The HSM refuses the wrong ones.
+    private static async Task<ulong> UnwrapAsync(ulong[] numbers, Func<ulong, Task<ulong>> unwrap)
+    {
+        foreach (var number in numbers[..^1])
+        {
+            try
+            {
+                return await unwrap(number);
+            }
+            catch (HsmRefusedException e) when (e.Rv == Ckr.WrappedKeyInvalid) { }
+        }
+
+        return await unwrap(numbers[^1]);
+    }
+
+    // Returns the attributes that the unwrapping key's template sets. This program then leaves out its own defaults for them. So the HSM
+    // refuses the key only if an attribute from the user contradicts the template.
+    private static async Task<IEnumerable<ulong>> PrescribedAsync(HsmSession session, ulong unwrapping, CancellationToken cancel) =>
+        await session.GetAttributesAsync(unwrapping, [Cka.UnwrapTemplate], cancel) is [{ Nested: { } members }] ? members.Select(member => member.Type) : [];
+}

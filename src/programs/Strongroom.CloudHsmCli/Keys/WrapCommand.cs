@@ -1,0 +1,68 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Strongroom.CloudHsmCli.Attributes;
+using Strongroom.CloudHsmCli.Quorum;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Files;
+
+namespace Strongroom.CloudHsmCli.Keys;
+
+/// <summary>key wrap: encrypts a key with another key, for use elsewhere or later. Only the owner of the key can do this.</summary>
+internal static class WrapCommand
+{
+    private static readonly Option<string[]> Payload = CommonOptions.Filter("--payload-filter");
+    private static readonly Option<string[]> Wrapping = CommonOptions.Filter("--wrapping-filter");
+    private static readonly Option<string?> Path = new("--path")
+    {
+        Description = "the file for the wrapped key (default: print it in base64)",
+        HelpName = "PATH",
+    };
+
+    private static readonly Option<string?> WrappingApproval = ApprovalFile.Named("--wrapping-approval", "the wrapping key");
+    private static readonly Option<string?> PayloadApproval = ApprovalFile.Named("--payload-approval", "the payload key");
+
+    public static IEnumerable<Command> CreateAll(CommandShell shell) =>
+        WrapMethod.All.Select(method =>
+            shell.Define(
+                method.Name,
+                method.Description,
+                call => RunAsync(call, method),
+                [Payload, Wrapping, Path, WrappingApproval, PayloadApproval, .. method.Options]
+            )
+        );
+
+    private static async Task<JsonNode> RunAsync(Call call, WrapMethod method)
+    {
+        var (payloadFilter, wrappingFilter, mechanism) = (KeyFilter.Parse(call.Need(Payload)), KeyFilter.Parse(call.Need(Wrapping)), method.Mechanism(call));
+        var cluster = await call.LoggedInAsync();
+        var session = await cluster.SessionAsync(call.Cancel);
+        var payload = await payloadFilter.FindOneAsync(session, call.Cancel);
+        var wrapping = await wrappingFilter.FindOneAsync(session, call.Cancel);
+        await ApprovalFile.ShowAsync(call, cluster, WrappingApproval);
+        await ApprovalFile.ShowAsync(call, cluster, PayloadApproval);
+        var reply = await session.WrapKeyAsync(mechanism, wrapping, payload, call.Cancel);
+        var (iv, wrapped) = method.Part(reply.Wrapped.ToArray());
+        string Name(string words) => words.Replace(' ', method.Separator);
+        var answer = new JsonObject
+        {
+            [Name("payload key reference")] = KeyReference.Text(payload),
+            [Name("wrapping key reference")] = KeyReference.Text(wrapping),
+        };
+        if (iv is not null)
+        {
+            answer["iv"] = AttributeValue.Hex(iv);
+        }
+
+        if (call.Get(Path) is { } path)
+        {
+            DurableFile.WriteOutput(path, wrapped); // The user may delete the key next, so the file must be safely on disk.
+            answer["path"] = path;
+        }
+        else
+        {
+            answer[Name("wrapped key data")] = Convert.ToBase64String(wrapped);
+        }
+
+        return answer;
+    }
+}

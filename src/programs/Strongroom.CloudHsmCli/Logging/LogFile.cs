@@ -1,0 +1,62 @@
+using System.Globalization;
+using System.Text;
+
+namespace Strongroom.CloudHsmCli.Logging;
+
+/// <summary>
+/// A log file to which several processes write at the same time. Old files are named in the same way as those of the PKCS#11 library
+/// (native/pkcs11/log.h).
+/// </summary>
+internal static class LogFile
+{
+    /// <summary>Adds a line. If the last line is from an earlier hour, day or week, a new file is started.</summary>
+    /// <exception cref="IOException">The file can't be written.</exception>
+    /// <exception cref="UnauthorizedAccessException">The file can't be written.</exception>
+    public static void Append(string path, LogInterval interval, string line, DateTime now)
+    {
+        if (
+            interval != LogInterval.Never
+            && new FileInfo(path) is { Exists: true, Length: > 0 } file
+            && Beginning(interval, file.LastWriteTimeUtc) is var old
+            && old != Beginning(interval, now)
+        )
+        {
+            Rename(path, $"{path}.{old.ToString(interval == LogInterval.Hourly ? "yyyy-MM-dd-HH" : "yyyy-MM-dd", CultureInfo.InvariantCulture)}");
+        }
+
+        Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
+        using var stream = new FileStream(
+            path,
+            new FileStreamOptions
+            {
+                Mode = FileMode.Append,
+                Access = FileAccess.Write,
+                Share = FileShare.ReadWrite,
+                BufferSize = 0,
+                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead,
+            }
+        );
+        stream.Write(Encoding.UTF8.GetBytes(line + "\n"));
+    }
+
+    // Weeks begin on Monday.
+    private static DateTime Beginning(LogInterval interval, DateTime time) =>
+        interval switch
+        {
+            LogInterval.Hourly => time.Date.AddHours(time.Hour),
+            LogInterval.Weekly => time.Date.AddDays(-(((int)time.DayOfWeek + 6) % 7)),
+            _ => time.Date,
+        };
+
+    private static void Rename(string path, string old)
+    {
+        try
+        {
+            File.Move(path, old, overwrite: false);
+        }
+        catch (IOException)
+        {
+            // Another process has already renamed the file.
+        }
+    }
+}

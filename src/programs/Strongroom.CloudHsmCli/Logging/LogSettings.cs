@@ -1,0 +1,23 @@
+using System.Text.Json.Nodes;
+
+namespace Strongroom.CloudHsmCli.Logging;
+
+/// <summary>The settings of this program's log, under "logging" in a configuration file.</summary>
+/// <param name="File">The log file. Null: log to standard error.</param>
+/// <param name="Level">How much is logged.</param>
+/// <param name="Interval">How often a new file is started.</param>
+internal sealed record LogSettings(string? File, LogLevel Level, LogInterval Interval)
+{
+    /// <summary>Reads the settings. Returns null if the file has none. Then nothing is logged.</summary>
+    public static LogSettings? Of(JsonNode document) =>
+        document["logging"] is not JsonObject logging
+            ? null
+            : new LogSettings(
+                (string?)logging["log_type"] == "term" ? null : (string?)logging["log_file"],
+                Choice((string?)logging["log_level"], LogLevel.Info),
+                Choice((string?)logging["log_interval"], LogInterval.Never)
+            );
+
+    private static T Choice<T>(string? name, T usual)
+        where T : struct, Enum => Enum.TryParse(name, ignoreCase: true, out T value) ? value : usual;
+}

@@ -1,0 +1,58 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Quorum;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Logins;
+
+/// <summary>
+/// login: logs in for the next commands of interactive mode. Outside interactive mode, it only tests the password. With mfa-token-sign, the
+/// user also signs a challenge from the HSM.
+/// </summary>
+internal static class LoginCommand
+{
+    private static readonly Option<string> Username = CommonOptions.Username();
+    private static readonly Option<string> Role = CommonOptions.Role();
+    private static readonly Option<string?> Password = CommonOptions.Password();
+    private static readonly Option<string> Token = new("--token")
+    {
+        Description = "the token file to write, for you to sign",
+        HelpName = "PATH",
+        Required = true,
+    };
+
+    public static Command Create(CommandShell shell)
+    {
+        var command = shell.Define("login", "Log in to the cluster", RunAsync, Username, Role, Password);
+        command.Add(shell.Define("mfa-token-sign", "Log in with a password and a signature", RunWithMfaAsync, Token));
+        return command;
+    }
+
+    private static async Task<JsonNode> RunAsync(Call call)
+    {
+        using var credentials = Read(call);
+        await call.Cluster().LogInAsync(credentials, call.Cancel);
+        return credentials.Identity.ToJson();
+    }
+
+    private static async Task<JsonNode> RunWithMfaAsync(Call call)
+    {
+        using var credentials = Read(call);
+        var (cluster, path) = (call.Cluster(), call.Need(Token));
+        var challenge = (await cluster.Client.BeginMfaLoginAsync(credentials.Identity.UserType, credentials.Identity.Name, call.Cancel)).ToArray();
+        await QuorumTokenFile.WriteAsync(path, QuorumTokenFile.Unsigned(challenge), call.Cancel);
+        await cluster.LogInAsync(credentials, challenge, ChallengeFiles.AskForSignature(call.Prompt, path), call.Cancel);
+        return credentials.Identity.ToJson();
+    }
+
+    private static Credentials Read(Call call)
+    {
+        var identity = Identity.Of(Needed(call, Username), Needed(call, Role));
+        return new Credentials(identity, PasswordChoice.Existing(call.Prompt, call.Get(Password)));
+    }
+
+    // The parser can't require these options, because the command has a subcommand.
+    private static string Needed(Call call, Option<string> option) =>
+        call.Get(option) ?? throw new CommandRefusedException($"Option '{option.Name}' is required.");
+}

@@ -1,0 +1,34 @@
+using System.Security.Cryptography;
+using System.Text;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.CloudHsmCli.Terminal;
+using Strongroom.Files;
+
+namespace Strongroom.CloudHsmCli.Logins;
+
+/// <summary>Gets a password from the command line, or asks for it. The caller must clear the returned bytes.</summary>
+internal static class PasswordChoice
+{
+    public static byte[] Existing(Prompt prompt, string? given) => given is null ? prompt.Password("Enter password") : Encoding.UTF8.GetBytes(given);
+
+    /// <summary>Returns a new password, normalised to one Unicode form.</summary>
+    /// <exception cref="CommandRefusedException">The terminal or the pipe does not use UTF-8, so letters were lost. Or the text is public.</exception>
+    public static byte[] New(Prompt prompt, string? given)
+    {
+        var password = given is null ? prompt.NewPassword() : Encoding.UTF8.GetBytes(given);
+        try
+        {
+            return TypedText.HasLostLetters(password)
+                    ? throw new CommandRefusedException(
+                        "The password is not UTF-8, so some of its letters can't be read. Set the terminal or the file to UTF-8 and try again"
+                    )
+                : password.Length > 0 && PublicText.Describe(password) is { } text
+                    ? throw new CommandRefusedException($"The new password is {text}. Choose a secret one")
+                : TypedText.Normalize(password);
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(password);
+        }
+    }
+}

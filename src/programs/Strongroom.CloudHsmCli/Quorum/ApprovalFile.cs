@@ -1,0 +1,28 @@
+using System.CommandLine;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Quorum;
+
+/// <summary>
+/// The option --approval, for commands that may need approvals. The command sends the signed token file to the HSM just before the
+/// operation, and the HSM verifies it.
+/// </summary>
+internal static class ApprovalFile
+{
+    public static Option<string?> Option { get; } = Named("--approval", "the operation");
+
+    public static Option<string?> Named(string name, string what) => new(name) { Description = $"signed quorum token file for {what}", HelpName = "PATH" };
+
+    /// <summary>Sends the token file to the HSM, if the user has given one.</summary>
+    public static async Task ShowAsync(Call call, ClusterLink cluster, Option<string?>? option = null)
+    {
+        if (call.Get(option ?? Option) is not { } path)
+        {
+            return;
+        }
+
+        var (approvalData, approvals) = QuorumTokenFile.ReadApproved(path);
+        await cluster.Client.ApproveQuorumTokenAsync(approvalData, approvals, call.Cancel);
+    }
+}

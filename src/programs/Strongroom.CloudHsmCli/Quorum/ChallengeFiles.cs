@@ -1,0 +1,45 @@
+using System.Security.Cryptography;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Files;
+
+namespace Strongroom.CloudHsmCli.Quorum;
+
+/// <summary>The files with which a user shows that a key belongs to them: the public key, and a token file with their signature.</summary>
+internal static class ChallengeFiles
+{
+    private const int LongestKey = 65536;
+
+    /// <summary>Reads a public key from a PEM file.</summary>
+    /// <returns>The SubjectPublicKeyInfo.</returns>
+    public static byte[] PublicKey(string path)
+    {
+        if (new FileInfo(path) is { Exists: true, Length: > LongestKey })
+        {
+            throw new CommandRefusedException($"{path} is too large for a public key");
+        }
+
+        var pem = SavedText.ReadPemFile(path);
+        if (!PemEncoding.TryFind(pem, out var fields) || !pem.AsSpan()[fields.Label].SequenceEqual("PUBLIC KEY"))
+        {
+            throw new CommandRefusedException($"{path} contains no public key in PEM (BEGIN PUBLIC KEY)");
+        }
+
+        return Convert.FromBase64String(pem[fields.Base64Data]);
+    }
+
+    /// <summary>Waits until the user has signed the only token in the file.</summary>
+    /// <returns>The signature.</returns>
+    public static byte[] AskForSignature(Terminal.Prompt prompt, string path)
+    {
+        var signed = AskForSignedFile(prompt, path);
+        return QuorumTokenFile.Bytes(QuorumTokenFile.Only(QuorumTokenFile.Read(signed), signed), "signed", signed);
+    }
+
+    /// <summary>Waits until a token file is signed.</summary>
+    /// <returns>The path of the signed file.</returns>
+    public static string AskForSignedFile(Terminal.Prompt prompt, string path) =>
+        prompt.Line("Enter signed token file path (press enter if same as the unsigned token file)") is { Length: > 0 } answer ? answer : path;
+
+    public static byte[] Hash(ReadOnlySpan<byte> data) => SHA256.HashData(data);
+}

@@ -1,0 +1,66 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Keys;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Quorum;
+
+/// <summary>
+/// quorum token-sign generate: writes a token file that approvers sign. The token is valid only in this login, so use interactive mode for
+/// operations that need approvals.
+/// </summary>
+internal static class GenerateTokenCommand
+{
+    private static readonly Option<string> ServiceName = new Option<string>("--service")
+    {
+        Description = "what the token is for",
+        HelpName = "SERVICE",
+        Required = true,
+    }.AcceptOnlyFromAmong([.. Service.All.Select(service => service.Name), Service.Registration]);
+
+    private static readonly Option<string> Token = new("--token")
+    {
+        Description = "the token file to write",
+        HelpName = "PATH",
+        Required = true,
+    };
+    private static readonly Option<string[]> Filter = CommonOptions.Filter(required: false);
+
+    public static Command Create(CommandShell shell) => shell.Define("generate", "Generate a quorum token", RunAsync, ServiceName, Token, Filter);
+
+    private static async Task<JsonNode> RunAsync(Call call)
+    {
+        var (name, path) = (call.Need(ServiceName), call.Need(Token));
+        var cluster = await call.LoggedInAsync();
+        await QuorumTokenFile.WriteAsync(
+            path,
+            name == Service.Registration ? await RegistrationAsync(call, cluster) : await TokenAsync(call, cluster, Service.Named(name)),
+            call.Cancel
+        );
+        return new JsonObject { ["path"] = path };
+    }
+
+    private static async Task<JsonObject> RegistrationAsync(Call call, ClusterLink cluster)
+    {
+        var challenge = (await cluster.Client.BeginQuorumRegistrationAsync(call.Cancel)).ToArray();
+        return QuorumTokenFile.Unsigned(ChallengeFiles.Hash(challenge), challenge);
+    }
+
+    private static async Task<JsonObject> TokenAsync(Call call, ClusterLink cluster, Service service)
+    {
+        ulong? key = null;
+        if (service.IsOfKeys)
+        {
+            var filter = KeyFilter.Parse(
+                call.Get(Filter) is { Length: > 0 } terms
+                    ? terms
+                    : throw new CommandRefusedException($"The service {service.Name} applies to one key. Name the key with --filter")
+            );
+            key = await filter.FindOneAsync(await cluster.SessionAsync(call.Cancel), call.Cancel);
+        }
+
+        var data = await cluster.Client.GenerateQuorumTokenAsync(service.Number, key, call.Cancel);
+        return QuorumTokenFile.New(service.InFile, data, key is { } handle ? KeyReference.Text(handle) : null);
+    }
+}

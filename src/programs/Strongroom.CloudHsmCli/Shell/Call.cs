@@ -1,0 +1,33 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Strongroom.CloudHsmCli.Terminal;
+
+namespace Strongroom.CloudHsmCli.Shell;
+
+/// <summary>One run of a command: its arguments and its environment.</summary>
+internal sealed class Call(CommandShell shell, ParseResult parsed, CancellationToken cancel)
+{
+    public CommandShell Shell { get; } = shell;
+
+    public ParseResult Parsed { get; } = parsed;
+
+    public CancellationToken Cancel { get; } = cancel;
+
+    /// <summary>Whether something is missing in the answer because an HSM did not answer. Then the exit status is 2.</summary>
+    public bool IsIncomplete { get; set; }
+
+    public Prompt Prompt => Shell.Prompt;
+
+    public T? Get<T>(Option<T> option) => Parsed.GetValue(option);
+
+    public T Need<T>(Option<T> option) => Parsed.GetRequiredValue(option);
+
+    /// <summary>Returns the cluster, without logging in.</summary>
+    public ClusterLink Cluster() => Shell.Cluster(Get(CommonOptions.ClusterId));
+
+    /// <summary>Returns the cluster with a login: from `login` in interactive mode, otherwise from CLOUDHSM_ROLE and CLOUDHSM_PIN.</summary>
+    public Task<ClusterLink> LoggedInAsync() => Shell.LoggedInAsync(Get(CommonOptions.ClusterId), Cancel);
+
+    /// <summary>Returns the answer of commands that only print a sentence.</summary>
+    public static JsonObject Message(string text) => new() { ["message"] = text };
+}

@@ -1,0 +1,90 @@
+using System.Reflection;
+using System.Security.Cryptography;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Configuration;
+using Strongroom.CloudHsmCli.Logins;
+using Strongroom.Files;
+using Strongroom.Pkcs11;
+
+namespace Strongroom.CloudHsmCli.Shell;
+
+/// <summary>The connection to a cluster, with its login and its session. Each is created when it is first needed.</summary>
+internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDisposable
+{
+    // An HSM that does not answer within this time counts as down. The limit is short because a person or a script is waiting.
+    private static readonly TimeSpan ReachWithin = TimeSpan.FromSeconds(5);
+
+    private readonly HsmClient _client = new(Options(configuration, configuration.Hsms));
+    private HsmSession? _session;
+
+    public ClusterConfiguration Configuration { get; } = configuration;
+
+    public HsmClient Client => _client;
+
+    /// <summary>The user who is logged in. Null if nobody is.</summary>
+    public Identity? Login { get; private set; }
+
+    /// <summary>Creates a client that connects to only one of the cluster's HSMs.</summary>
+    /// <param name="hsm">The address of the HSM.</param>
+    /// <param name="reachWithin">The time limit for connecting. Null: the same as for the cluster.</param>
+    public HsmClient Single(HostAndPort hsm, TimeSpan? reachWithin = null) =>
+        new(Options(Configuration, [hsm]) with { FollowCluster = false, ReachWithin = reachWithin ?? ReachWithin });
+
+    /// <summary>Returns the read-write session in which this program manages keys.</summary>
+    public async Task<HsmSession> SessionAsync(CancellationToken cancel) => _session ??= await _client.OpenSessionAsync(readWrite: true, cancel);
+
+    public async Task LogInAsync(Credentials credentials, CancellationToken cancel)
+    {
+        await InOneFormAsync(credentials, password => _client.LoginAsync(credentials.Identity.UserType, credentials.Identity.Name, password, cancel));
+        Login = credentials.Identity;
+    }
+
+    public async Task LogInAsync(Credentials credentials, ReadOnlyMemory<byte> challenge, ReadOnlyMemory<byte> signature, CancellationToken cancel)
+    {
+        await InOneFormAsync(credentials, password =>
+            _client.LoginWithMfaAsync(credentials.Identity.UserType, credentials.Identity.Name, password, challenge, signature, cancel)
+        );
+        Login = credentials.Identity;
+    }
+
+    public async Task LogOutAsync(CancellationToken cancel)
+    {
+        Login = null;
+        _session = null;
+        await _client.LogoutAsync(cancel);
+    }
+
+    // Closing the connection also ends the session and the login.
+    public ValueTask DisposeAsync() => _client.DisposeAsync();
+
+    // New passwords are stored in one Unicode form, so this is tried first. Earlier releases stored them as they were typed.
+    private static async Task InOneFormAsync(Credentials credentials, Func<ReadOnlyMemory<byte>, Task> login)
+    {
+        var composed = TypedText.Normalize(credentials.Password.Span);
+        try
+        {
+            await login(composed);
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.PinIncorrect && !credentials.Password.Span.SequenceEqual(composed))
+        {
+            await login(credentials.Password);
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(composed);
+        }
+    }
+
+    private static HsmClientOptions Options(ClusterConfiguration cluster, IReadOnlyList<HostAndPort> hsms) =>
+        new()
+        {
+            ClusterId = cluster.ClusterId,
+            Hsms = HostAndPort.ResolveAny(hsms),
+            Zone = cluster.Zone,
+            Trust = cluster.Trust(),
+            ClientCertificate = cluster.ClientCertificate(),
+            Application = $"cloudhsm-cli/{Assembly.GetExecutingAssembly().GetName().Version?.ToString(3)}",
+            ReachWithin = ReachWithin,
+            TriesAgain = cluster.TriesAgain,
+        };
+}

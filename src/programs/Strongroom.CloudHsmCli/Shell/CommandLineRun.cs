@@ -1,0 +1,55 @@
+using System.CommandLine;
+using System.CommandLine.Invocation;
+using System.Diagnostics;
+using Strongroom.CloudHsmCli.Logging;
+using Strongroom.CloudHsmCli.Terminal;
+using Strongroom.Files;
+
+namespace Strongroom.CloudHsmCli.Shell;
+
+/// <summary>Parses the arguments of the program and runs the command.</summary>
+internal static class CommandLineRun
+{
+    // Words that start with @ are data here, not response files, and -ab does not mean -a -b.
+    private static readonly ParserConfiguration Parsing = new() { EnablePosixBundling = false, ResponseFileTokenReplacer = null };
+
+    public static async Task<int> RunAsync(string[] args)
+    {
+        await using var shell = new CommandShell(Prompt.OfThisProcess(), Console.Out, Environment.GetEnvironmentVariable);
+        return await RunAsync(CommandTree.Create(shell), shell, args);
+    }
+
+    /// <summary>Runs one command line.</summary>
+    /// <returns>The exit status.</returns>
+    public static async Task<int> RunAsync(RootCommand root, CommandShell shell, IReadOnlyList<string> words)
+    {
+        var begun = Stopwatch.GetTimestamp();
+        try
+        {
+            var parsed = root.Parse(words.Count == 0 ? ["--help"] : words, Parsing);
+            if (parsed.Action is ParseErrorAction)
+            {
+                return Envelope.Refuse(shell, string.Join(' ', parsed.Errors.Select(error => error.Message)) + Suggestion(parsed));
+            }
+
+            var status = await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false, Output = shell.Output });
+            if (shell.Log is { } log)
+            {
+                CommandLog.Write(log, parsed, status, shell.Refusal, Stopwatch.GetElapsedTime(begun));
+            }
+
+            return status;
+        }
+        catch (Exception e) when (e is not IOException)
+        {
+            return Envelope.Fail(shell, e);
+        }
+    }
+
+    // The suggestion is part of the message, because AWS's form of an error has no other member for it.
+    private static string Suggestion(ParseResult parsed) =>
+        parsed.UnmatchedTokens is [var unknown, ..]
+        && Spelling.Nearest(unknown, parsed.CommandResult.Command.Subcommands.Where(one => !one.Hidden).Select(one => one.Name)) is { } nearest
+            ? $" Did you mean '{nearest}'?"
+            : "";
+}

@@ -1,0 +1,79 @@
+using System.CommandLine;
+
+namespace Strongroom.CloudHsmCli.Shell;
+
+/// <summary>
+/// Options that several commands share. Methods create options whose help differs between commands. Properties are options that are the
+/// same everywhere.
+/// </summary>
+internal static class CommonOptions
+{
+    public const string Json = "json";
+    public const string Table = "table";
+    public const string AdminRole = "admin";
+    public const string CryptoUserRole = "crypto-user";
+
+    public static Option<string?> ClusterId { get; } =
+        new("--cluster-id")
+        {
+            Description = "the cluster, if several are configured",
+            HelpName = "ID",
+            Recursive = true,
+        };
+
+    public static Option<string> Output { get; } =
+        new Option<string>("--output")
+        {
+            Description = "json, or a table for people",
+            HelpName = "FORM",
+            Recursive = true,
+            DefaultValueFactory = _ => Json,
+        }.AcceptOnlyFromAmong(Json, Table);
+
+    public static Option<string> Username() =>
+        new("--username", "--user", "--name")
+        {
+            Description = "the user's name",
+            HelpName = "USERNAME",
+            Required = true,
+        };
+
+    public static Option<string> Role() =>
+        new Option<string>("--role")
+        {
+            Description = "the user's role",
+            HelpName = "ROLE",
+            Required = true,
+        }.AcceptOnlyFromAmong(AdminRole, CryptoUserRole);
+
+    public static Option<string?> Password(string description = "the password (default: ask)") =>
+        new("--password") { Description = description, HelpName = "PASSWORD" };
+
+    /// <summary>Creates a key filter: one key-reference, or attributes that must all match.</summary>
+    public static Option<string[]> Filter(string name = "--filter", bool required = true) =>
+        Several(name, "key-reference=0x… or attr.NAME=VALUE; a key must match all filters", "FILTER", required);
+
+    /// <summary>Creates an option for the attributes of a new key, a list of NAME=VALUE.</summary>
+    public static Option<string[]> Attributes(string name = "--attributes") =>
+        Several(name, "attributes of the new key, NAME=VALUE", "ATTRIBUTE", required: false);
+
+    /// <summary>Creates an option that takes all words up to the next option.</summary>
+    public static Option<string[]> Several(string name, string description, string helpName, bool required) =>
+        new(name)
+        {
+            Description = description,
+            HelpName = helpName,
+            Required = required,
+            AllowMultipleArgumentsPerToken = true,
+            Arity = ArgumentArity.OneOrMore,
+        };
+
+    /// <summary>Creates an option for a path in the file system.</summary>
+    public static Option<string> Path(string description) =>
+        new("--path")
+        {
+            Description = description,
+            HelpName = "PATH",
+            Required = true,
+        };
+}

@@ -1,0 +1,120 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Terminal;
+
+/// <summary>
+/// The answer of every command: {"error_code": 0, "data": …} with exit status 0, or {"error_code": 1, "data": "why"} with exit status 1. If
+/// an HSM did not answer and its part is missing, both are 2.
+/// </summary>
+internal static class Envelope
+{
+    private const int Incomplete = 2;
+
+    // The output is for terminals and scripts, not for HTML, so "+" and non-ASCII letters are not escaped.
+    private static readonly JsonWriterOptions Pretty = new() { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    /// <summary>Runs a command and prints its answer. All refusals and failures of commands are caught here.</summary>
+    public static async Task<int> RunAsync(Call call, Func<Call, Task<JsonNode>> command)
+    {
+        try
+        {
+            var data = await command(call);
+            return Print(call.Shell, call.Get(CommonOptions.Output) == CommonOptions.Table, Status(call), data);
+        }
+        catch (Exception e)
+        {
+            return Fail(call.Shell, e);
+        }
+    }
+
+    /// <summary>Runs a command that prints while it runs. Only a refusal is printed as an answer.</summary>
+    public static async Task<int> StreamAsync(Call call, Func<Call, Task> command)
+    {
+        try
+        {
+            await command(call);
+            return Status(call);
+        }
+        catch (Exception e)
+        {
+            return Fail(call.Shell, e);
+        }
+    }
+
+    /// <summary>Prints why a command failed. Details that only help to find the reason are printed to standard error.</summary>
+    /// <returns>The exit status, 1.</returns>
+    public static int Fail(CommandShell shell, Exception e)
+    {
+        var cause = Explain(e);
+        if (
+            (
+                cause is null ? e.ToString()
+                : e is HsmRefusedException refused ? RefusalText.Detail(refused)
+                : null
+            ) is
+            { } detail
+        )
+        {
+            Console.Error.WriteLine(detail);
+        }
+
+        return Refuse(
+            shell,
+            cause
+                ?? $"This is a bug in cloudhsm-cli, not a mistake in your input. The command may or may not have taken effect: {e.GetType().Name}: {e.Message}"
+        );
+    }
+
+    /// <summary>Prints a refusal.</summary>
+    /// <returns>The exit status, 1.</returns>
+    public static int Refuse(CommandShell shell, string cause)
+    {
+        shell.Refusal = cause;
+        return Print(shell, asTable: false, 1, JsonValue.Create(cause));
+    }
+
+    /// <summary>Formats a JSON document as this program prints it.</summary>
+    public static string Text(JsonNode node)
+    {
+        using var buffer = new MemoryStream();
+        using (var writer = new Utf8JsonWriter(buffer, Pretty))
+        {
+            node.WriteTo(writer);
+        }
+
+        return System.Text.Encoding.UTF8.GetString(buffer.GetBuffer(), 0, (int)buffer.Length);
+    }
+
+    private static int Status(Call call) => call.IsIncomplete ? Incomplete : 0;
+
+    private static int Print(CommandShell shell, bool asTable, int errorCode, JsonNode data)
+    {
+        if (asTable)
+        {
+            TableOutput.Write(shell.Output, data);
+        }
+        else
+        {
+            shell.Output.WriteLine(Text(new JsonObject { ["error_code"] = errorCode, ["data"] = data }));
+        }
+
+        shell.Output.Flush();
+        return errorCode;
+    }
+
+    // Returns null if the cause is a fault of this program.
+    private static string? Explain(Exception e) =>
+        e switch
+        {
+            CommandRefusedException => e.Message,
+            HsmRefusedException refused => RefusalText.Of(refused),
+            HsmUnreachableException or HsmNotTrustedException => e.Message,
+            IOException or UnauthorizedAccessException or InvalidDataException => e.Message,
+            OperationCanceledException => "Cancelled",
+            _ => null,
+        };
+}

@@ -1,0 +1,88 @@
+using System.Security.Cryptography;
+using System.Text;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Terminal;
+
+/// <summary>
+/// Asks the user for input. On a terminal, secrets are not shown while they are typed. Input from a pipe is read line by line. Questions
+/// are written to standard error, so that standard output contains only JSON.
+/// </summary>
+/// <param name="input">The input if it is not typed on a terminal.</param>
+/// <param name="questions">The output for questions.</param>
+/// <param name="isTerminal">Whether a user types the input.</param>
+internal sealed class Prompt(TextReader input, TextWriter questions, bool isTerminal)
+{
+    private const int MaxLength = 4096;
+
+    public static Prompt OfThisProcess() => new(Console.In, Console.Error, !Console.IsInputRedirected);
+
+    /// <summary>Asks for a password. The returned bytes (UTF-8) are pinned, and the caller must clear them.</summary>
+    public byte[] Password(string question)
+    {
+        questions.Write($"{question}: ");
+        var letters = isTerminal ? ReadHidden() : ReadFromPipe(question);
+        try
+        {
+            if (isTerminal)
+            {
+                questions.WriteLine();
+            }
+
+            var bytes = GC.AllocateUninitializedArray<byte>(Encoding.UTF8.GetByteCount(letters), pinned: true);
+            Encoding.UTF8.GetBytes(letters, bytes);
+            return bytes;
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(System.Runtime.InteropServices.MemoryMarshal.AsBytes(letters.AsSpan()));
+        }
+    }
+
+    /// <summary>Asks for a new password twice.</summary>
+    public byte[] NewPassword()
+    {
+        var password = Password("Enter password");
+        var again = Password("Confirm password");
+        var same = password.AsSpan().SequenceEqual(again);
+        CryptographicOperations.ZeroMemory(again);
+        if (!same)
+        {
+            CryptographicOperations.ZeroMemory(password);
+            throw new CommandRefusedException("The passwords are not the same");
+        }
+
+        return password;
+    }
+
+    /// <summary>Asks for a line that is not secret.</summary>
+    public string Line(string question)
+    {
+        questions.Write($"{question}: ");
+        return input.ReadLine()?.Trim() ?? throw new CommandRefusedException($"Input ended before this question was answered: {question}");
+    }
+
+    private char[] ReadFromPipe(string question) =>
+        input.ReadLine()?.ToCharArray() ?? throw new CommandRefusedException($"Input ended before this question was answered: {question}");
+
+    private static char[] ReadHidden()
+    {
+        var letters = new char[MaxLength];
+        var count = 0;
+        while (Console.ReadKey(intercept: true) is { Key: not ConsoleKey.Enter } key)
+        {
+            if (key.Key == ConsoleKey.Backspace)
+            {
+                count = Math.Max(0, count - 1);
+            }
+            else if (key.KeyChar >= ' ' && count < MaxLength)
+            {
+                letters[count++] = key.KeyChar;
+            }
+        }
+
+        var typed = letters[..count];
+        Array.Clear(letters);
+        return typed;
+    }
+}

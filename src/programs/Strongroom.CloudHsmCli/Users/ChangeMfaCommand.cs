@@ -1,0 +1,69 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using Strongroom.Client;
+using Strongroom.CloudHsmCli.Logins;
+using Strongroom.CloudHsmCli.Quorum;
+using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmCli.Users;
+
+/// <summary>
+/// user change-mfa token-sign: turns a user's second factor on (--token) or off (--deregister, or --disable as in some pages of AWS). The
+/// user or an admin can do this.
+/// </summary>
+internal static class ChangeMfaCommand
+{
+    private static readonly Option<string> Username = CommonOptions.Username();
+    private static readonly Option<string> Role = CommonOptions.Role();
+    private static readonly Option<string?> Password = new("--change-password") { Description = "also set this new password", HelpName = "PASSWORD" };
+    private static readonly Option<string?> Token = new("--token") { Description = "the token file to write, for the user to sign", HelpName = "PATH" };
+    private static readonly Option<bool> Deregister = new("--deregister", "--disable") { Description = "remove the second factor" };
+    private static readonly Option<bool> ChangeQuorum = new("--change-quorum") { Description = "also register the key for approvals" };
+
+    public static Command Create(CommandShell shell) =>
+        shell.Define("token-sign", "Change a user's second factor", RunAsync, Username, Role, Password, Token, Deregister, ChangeQuorum, ApprovalFile.Option);
+
+    private static async Task<JsonNode> RunAsync(Call call)
+    {
+        var (identity, token) = (Identity.Of(call.Need(Username), call.Need(Role)), call.Get(Token));
+        if (token is null != call.Get(Deregister))
+        {
+            throw new CommandRefusedException("Give either --token or --deregister");
+        }
+
+        var cluster = await call.LoggedInAsync();
+        var password = call.Get(Password) is { } given ? Encoding.UTF8.GetBytes(given) : null;
+        try
+        {
+            var change = new ChangeMfaRequest(
+                identity.Name,
+                (ulong)identity.Role,
+                call.Get(ChangeQuorum),
+                Password: password is null ? null : (ReadOnlyMemory<byte>?)password
+            );
+            if (token is not null)
+            {
+                change = await SignAsync(call, cluster, token, change);
+            }
+
+            await ApprovalFile.ShowAsync(call, cluster);
+            await cluster.Client.ChangeMfaAsync(change, call.Cancel);
+            return identity.ToJson();
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(password);
+        }
+    }
+
+    private static async Task<ChangeMfaRequest> SignAsync(Call call, ClusterLink cluster, string path, ChangeMfaRequest change)
+    {
+        var challenge = (await cluster.Client.BeginMfaRegistrationAsync(change.Name, (Role)change.Role, call.Cancel)).ToArray();
+        await QuorumTokenFile.WriteAsync(path, QuorumTokenFile.Unsigned(challenge), call.Cancel);
+        var signature = ChallengeFiles.AskForSignature(call.Prompt, path);
+        return change with { Key = ChallengeFiles.PublicKey(call.Prompt.Line("Enter public key PEM file path")), Challenge = challenge, Signature = signature };
+    }
+}

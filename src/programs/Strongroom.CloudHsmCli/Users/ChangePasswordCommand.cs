@@ -1,0 +1,42 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Strongroom.CloudHsmCli.Logins;
+using Strongroom.CloudHsmCli.Quorum;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Users;
+
+/// <summary>
+/// user change-password: changes a user's password. The user or an admin can do this. It unlocks a locked user and ends all logins of that
+/// user.
+/// </summary>
+internal static class ChangePasswordCommand
+{
+    private static readonly Option<string> Username = CommonOptions.Username();
+    private static readonly Option<string> Role = CommonOptions.Role();
+    private static readonly Option<string?> Password = CommonOptions.Password("the new password (default: ask twice)");
+
+    private static readonly Option<bool> DeregisterMfa = new("--deregister-mfa") { Description = "remove the second factor" };
+    private static readonly Option<bool> DeregisterQuorum = new("--deregister-quorum") { Description = "also remove the user's key for approvals" };
+
+    public static Command Create(CommandShell shell) =>
+        shell.Define("change-password", "Change a user's password", RunAsync, Username, Role, Password, DeregisterMfa, DeregisterQuorum, ApprovalFile.Option);
+
+    private static async Task<JsonNode> RunAsync(Call call)
+    {
+        var identity = Identity.Of(call.Need(Username), call.Need(Role));
+        var cluster = await call.LoggedInAsync();
+        var password = PasswordChoice.New(call.Prompt, call.Get(Password));
+        try
+        {
+            await ApprovalFile.ShowAsync(call, cluster);
+            await cluster.Client.ChangePasswordAsync(identity.Name, identity.Role, password, call.Get(DeregisterQuorum), call.Get(DeregisterMfa), call.Cancel);
+            return identity.ToJson();
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(password);
+        }
+    }
+}

@@ -1,0 +1,130 @@
+using System.Net.Sockets;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Strongroom.Aws.Delegation;
+
+/// <summary>
+/// The Unix socket between the console and the APIs' server. Each connection carries one call and its answer as JSON. Only the deployment's owner can
+/// connect. That user can read all access keys anyway, so the server believes which person a call names.
+/// For a permitted act, the server first sends an empty line. The console then acts and sends the outcome.
+/// </summary>
+public static class DelegationSocket
+{
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromMinutes(10);
+
+    /// <summary>Answers a call. Must not throw.</summary>
+    /// <param name="call">The call.</param>
+    /// <param name="letAct">Lets the console do an act. Returns null if the console does not report the outcome.</param>
+    /// <param name="cancel">Cancelled when the console no longer waits.</param>
+    public delegate Task<DelegatedAnswer> Answerer(DelegatedCall call, Func<Task<ActOutcome?>> letAct, CancellationToken cancel);
+
+    /// <summary>Serves until it is stopped.</summary>
+    /// <param name="path">The socket's path.</param>
+    /// <param name="answer">Answers each call.</param>
+    /// <param name="stop">Stops the server.</param>
+    public static async Task ServeAsync(string path, Answerer answer, CancellationToken stop)
+    {
+        using var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        File.Delete(path);
+        listener.Bind(new UnixDomainSocketEndPoint(path));
+        File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite); // before Listen, so nobody else can connect in between
+        listener.Listen();
+        try
+        {
+            while (true)
+            {
+                var connection = await listener.AcceptAsync(stop);
+                _ = Task.Run(() => AnswerAsync(connection, answer, stop), CancellationToken.None);
+            }
+        }
+        finally
+        {
+            File.Delete(path);
+        }
+    }
+
+    /// <param name="path">The socket's path.</param>
+    /// <param name="call">The call.</param>
+    /// <param name="act">Runs if the server permits the act. Must not throw. Null if the call is not an act.</param>
+    public static async Task<DelegatedAnswer> AskAsync(string path, DelegatedCall call, Func<Task<ActOutcome>>? act, CancellationToken cancel)
+    {
+        using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(AnswerWithin);
+        try
+        {
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), deadline.Token);
+            using var stream = new NetworkStream(socket);
+            await WriteLineAsync(stream, JsonSerializer.SerializeToUtf8Bytes(call, DelegationJson.Default.DelegatedCall), deadline.Token);
+            if (act is not null)
+            {
+                using var reader = new StreamReader(stream, leaveOpen: true);
+                if (await reader.ReadLineAsync(deadline.Token) is var refusal and not "")
+                {
+                    return JsonSerializer.Deserialize(refusal ?? "", DelegationJson.Default.DelegatedAnswer)!;
+                }
+
+                var outcome = JsonSerializer.SerializeToUtf8Bytes(await act(), DelegationJson.Default.ActOutcome);
+                await WriteLineAsync(stream, outcome, deadline.Token);
+            }
+
+            return (await JsonSerializer.DeserializeAsync(stream, DelegationJson.Default.DelegatedAnswer, deadline.Token))!;
+        }
+        catch (Exception failed)
+            when (failed is SocketException or IOException or JsonException or OperationCanceledException && !cancel.IsCancellationRequested)
+        {
+            return new DelegatedAnswer(null, "ServiceUnavailable", "The server of the APIs does not answer. Try again, or run: strongroom status");
+        }
+    }
+
+    private static async Task AnswerAsync(Socket connection, Answerer answer, CancellationToken stop)
+    {
+        using var stream = new NetworkStream(connection, ownsSocket: true);
+        using var reader = new StreamReader(stream);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        deadline.CancelAfter(AnswerWithin);
+        try
+        {
+            var line = await reader.ReadLineAsync(deadline.Token);
+            var call = JsonSerializer.Deserialize(line ?? "", DelegationJson.Default.DelegatedCall)!;
+
+            // This read ends with an act's outcome, or when the console leaves. The answer is computed on another thread, because it may block.
+            var next = reader.ReadLineAsync(deadline.Token).AsTask();
+            var answering = Task.Run(() => answer(call, () => LetActAsync(stream, next, deadline.Token), deadline.Token), CancellationToken.None);
+            if (call.Kind != DelegatedKind.Act && await Task.WhenAny(answering, next) == next)
+            {
+                await deadline.CancelAsync();
+            }
+
+            await JsonSerializer.SerializeAsync(stream, await answering, DelegationJson.Default.DelegatedAnswer, deadline.Token);
+            connection.Shutdown(SocketShutdown.Send);
+        }
+        catch (Exception left) when (left is SocketException or IOException or JsonException or OperationCanceledException)
+        {
+            // Nobody waits for the answer.
+        }
+    }
+
+    private static async Task<ActOutcome?> LetActAsync(NetworkStream stream, Task<string?> outcome, CancellationToken cancel)
+    {
+        try
+        {
+            await WriteLineAsync(stream, [], cancel);
+            return JsonSerializer.Deserialize(await outcome ?? "", DelegationJson.Default.ActOutcome);
+        }
+        catch (Exception left) when (left is SocketException or IOException or JsonException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
+    private static ValueTask WriteLineAsync(NetworkStream stream, byte[] json, CancellationToken cancel) =>
+        stream.WriteAsync((byte[])[.. json, (byte)'\n'], cancel);
+}
+
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(DelegatedCall))]
+[JsonSerializable(typeof(DelegatedAnswer))]
+[JsonSerializable(typeof(ActOutcome))]
+internal sealed partial class DelegationJson : JsonSerializerContext;

@@ -1,0 +1,43 @@
+namespace Strongroom.Aws.Serving;
+
+/// <summary>
+/// A check that many may ask for at the same time, such as load balancers: it runs once in a while at most, and one that hangs keeps nobody waiting for long.
+/// </summary>
+/// <param name="check">is cancelled after 1.5 s, and has half a second more to say why it has no result</param>
+/// <param name="fresh">how long a result is good</param>
+/// <param name="late">the result if there is none in time</param>
+/// <param name="time">for both</param>
+public sealed class CachedCheck<T>(Func<CancellationToken, Task<T>> check, TimeSpan fresh, T late, TimeProvider time)
+{
+    private static readonly TimeSpan Within = TimeSpan.FromSeconds(1.5),
+        PollTimer = TimeSpan.FromSeconds(2);
+    private readonly Lock _lock = new();
+
+    // Both under the lock.
+    private Task<T> _newest = Task.FromResult(late);
+    private long? _began;
+
+    public async ValueTask<T> AskAsync()
+    {
+        Task<T> newest;
+        lock (_lock)
+        {
+            if (_newest.IsCompleted && (_began is not { } began || time.GetElapsedTime(began) >= fresh))
+            {
+                _began = time.GetTimestamp();
+                _newest = Task.Run(CheckAsync);
+            }
+
+            newest = _newest;
+        }
+
+        await ((Task)newest).WaitAsync(PollTimer, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return newest.IsCompletedSuccessfully ? await newest : late;
+    }
+
+    private async Task<T> CheckAsync()
+    {
+        using var deadline = new CancellationTokenSource(Within, time);
+        return await check(deadline.Token);
+    }
+}

@@ -1,0 +1,115 @@
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Strongroom.Aws.Requests;
+using Strongroom.Aws.Services;
+using Strongroom.Aws.Signatures;
+using Strongroom.Aws.Sts;
+
+namespace Strongroom.Aws.Serving;
+
+/// <summary>
+/// The protocol Smithy RPC v2 CBOR, for all APIs and STS. The path contains the API and the operation, and the body is the input. An API gets the
+/// same call as with its other protocol.
+/// </summary>
+internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts, ServedServices services, Authentication authentication, TimeProvider time)
+{
+    public const string ProtocolHeader = "Smithy-Protocol";
+
+    private const string Name = "rpc-v2-cbor",
+        MediaType = "application/cbor";
+
+    /// <summary>Whether this class answers a request. It also answers those with wrong headers, because their senders can read only CBOR.</summary>
+    public static bool IsMeant(HttpRequest request) => request.Headers.ContainsKey(ProtocolHeader) || HasMediaType(request);
+
+    public async Task AnswerAsync(HttpContext http, ServedCall call, string requestId)
+    {
+        var (api, model, operation) = TargetOf(http.Request);
+        call.Api = model?.SigningName ?? ServedCall.Unknown;
+        try
+        {
+            if (model is null || operation is null || !HttpMethods.IsPost(http.Request.Method))
+            {
+                throw new AwsException("UnknownOperationException", model is null ? services.Refusal : "");
+            }
+
+            call.Operation = operation.Name;
+            CheckHeaders(http.Request);
+            var who = await authentication.RunAsync(http.Request, model.SigningName, mayBePresigned: false);
+            var (input, origin) = (CborInput.Read(who.Body, operation.Input), CallOrigin.Of(http, who.Region));
+            var output = api is null
+                ? sts.Run(http, who, operation.Name, input)
+                : await CheckedCall.AnswerAsync(api, operation, input, (who.Caller, who.Identities), origin, requestId, time.GetUtcNow(), http.RequestAborted);
+            await WriteAsync(http, StatusCodes.Status200OK, operation.Output is null ? [] : CborOutput.Bytes(output, operation.Output));
+        }
+        catch (Exception refusal) when (refusal is AwsException or StsException or SignatureException)
+        {
+            (call.Error, var status) = refusal switch
+            {
+                StsException own => (own.Code, own.Status),
+                SignatureException wrong when api is null => StsProtocol.ErrorOf(wrong.Problem),
+                SignatureException wrong => (JsonProtocol.CodeOf(wrong.Problem), StatusCodes.Status400BadRequest),
+                _ => (((AwsException)refusal).Code, JsonProtocol.StatusOf(model, ((AwsException)refusal).Code)),
+            };
+            await WriteErrorAsync(http, status, call.Error, refusal.Message);
+        }
+    }
+
+    public Task WriteFailureAsync(HttpContext http) =>
+        WriteErrorAsync(http, StatusCodes.Status500InternalServerError, JsonProtocol.Failure, JsonProtocol.FailureMessage);
+
+    private static bool HasMediaType(HttpRequest request) =>
+        request.ContentType is { } type
+        && type.StartsWith(MediaType, StringComparison.OrdinalIgnoreCase)
+        && type.AsSpan(MediaType.Length) is [] or [';' or ' ', ..];
+
+    private static void CheckHeaders(HttpRequest request)
+    {
+        // Smithy requires the refusal of a target, because a proxy could check another operation than the one that runs.
+        var fault =
+            request.Headers[ProtocolHeader] != Name ? $"The header {ProtocolHeader} must be {Name}."
+            : request.Headers.ContainsKey(JsonProtocol.TargetHeader) || request.Headers.ContainsKey("X-Amzn-Target")
+                ? $"A request in {Name} must not have the header X-Amz-Target or X-Amzn-Target."
+            : !HasMediaType(request) && (request.ContentType is not null || request.ContentLength > 0) ? $"The header Content-Type must be {MediaType}."
+            : null;
+        if (fault is not null)
+        {
+            throw new AwsException("SerializationException", fault);
+        }
+    }
+
+    private static Task WriteAsync(HttpContext http, int status, byte[] content)
+    {
+        http.Response.Headers[ProtocolHeader] = Name;
+        (http.Response.StatusCode, http.Response.ContentType, http.Response.ContentLength) = (status, content.Length == 0 ? null : MediaType, content.Length);
+        return http.Response.Body.WriteAsync(content).AsTask();
+    }
+
+    // Smithy: only the last four segments of the path count, and the service may have its namespace. STS has a model, but no IAwsApi.
+    private (IAwsApi? Api, ServiceModel? Model, ServiceOperation? Operation) TargetOf(HttpRequest request)
+    {
+        if (request.Path.Value?.Split('/') is not [.., "service", var service, "operation", var operation])
+        {
+            return default;
+        }
+
+        var api = apis.FirstOrDefault(one => IsNamed(one.Model));
+        var model = api?.Model ?? (IsNamed(ServiceModel.Sts) ? ServiceModel.Sts : null);
+        return (api, model, model?.Operations.GetValueOrDefault(operation));
+
+        bool IsNamed(ServiceModel one) => service == one.TargetPrefix || service == $"{one.Namespace}.{one.TargetPrefix}";
+    }
+
+    // The type is the error's absolute shape id. The message has the name that the model gives it, and "message" in errors that no model has.
+    private Task WriteErrorAsync(HttpContext http, int status, string code, string message)
+    {
+        var (api, model, _) = TargetOf(http.Request);
+        var name = api?.NameOfError(code) ?? code;
+        var error = new JsonObject { ["__type"] = $"{model?.Namespace ?? "com.amazon.coral.service"}#{name}" };
+        if (message.Length > 0)
+        {
+            error[model?.Errors.GetValueOrDefault(name)?.Members.ContainsKey("Message") == true ? "Message" : "message"] = message;
+        }
+
+        return WriteAsync(http, status, CborOutput.Bytes(error, shape: null));
+    }
+}

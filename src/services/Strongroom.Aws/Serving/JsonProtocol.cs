@@ -1,0 +1,109 @@
+using System.Collections.Frozen;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Strongroom.Aws.Services;
+using Strongroom.Aws.Signatures;
+
+namespace Strongroom.Aws.Serving;
+
+/// <summary>The protocol awsJson 1.1. The header X-Amz-Target contains the API and the operation, and the body is the input.</summary>
+internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices services, Authentication authentication, TimeProvider time)
+{
+    public const string TargetHeader = "X-Amz-Target";
+
+    /// <summary>The code of an error whose cause the client does not learn.</summary>
+    public const string Failure = "InternalFailure";
+
+    /// <summary>The message of <see cref="Failure"/>.</summary>
+    public const string FailureMessage = "The request processing has failed because of an unknown error, exception or failure.";
+
+    // By the value of the header X-Amz-Target.
+    private readonly FrozenDictionary<string, (IAwsApi Api, ServiceOperation Operation)> _targets = apis.SelectMany(api =>
+            api.Model.Operations.Values.Select(operation => (Api: api, Operation: operation))
+        )
+        .ToFrozenDictionary(target => $"{target.Api.Model.TargetPrefix}.{target.Operation.Name}", StringComparer.Ordinal);
+
+    public async Task AnswerAsync(HttpContext http, ServedCall call, string requestId)
+    {
+        var request = http.Request;
+        var (api, operation) = _targets.TryGetValue(request.Headers[TargetHeader].ToString(), out var target) ? target : (ApiOf(request), null);
+        call.Api = api?.Model.SigningName ?? ServedCall.Unknown;
+        try
+        {
+            if (api is null || operation is null || !HttpMethods.IsPost(request.Method) || request.Path.Value != "/")
+            {
+                throw new AwsException("UnknownOperationException", api is null ? services.Refusal : "");
+            }
+
+            call.Operation = operation.Name;
+            var (caller, _, _, region, body, identities) = await authentication.RunAsync(request, api.Model.SigningName, mayBePresigned: false);
+            var output = await CheckedCall.AnswerAsync(
+                api,
+                operation,
+                body,
+                (caller, identities),
+                CallOrigin.Of(http, region),
+                requestId,
+                time.GetUtcNow(),
+                http.RequestAborted
+            );
+            await WriteAsync(http, StatusCodes.Status200OK, operation.Output is null ? null : output);
+        }
+        catch (SignatureException refusal)
+        {
+            call.Error = CodeOf(refusal.Problem);
+            await WriteErrorAsync(http, api, call.Error, refusal.Message);
+        }
+        catch (AwsException refusal)
+        {
+            call.Error = refusal.Code;
+            await WriteErrorAsync(http, api, call.Error, refusal.Message);
+        }
+    }
+
+    public Task WriteFailureAsync(HttpContext http) => WriteErrorAsync(http, ApiOf(http.Request), Failure, FailureMessage);
+
+    private IAwsApi? ApiOf(HttpRequest request) =>
+        apis.FirstOrDefault(api => api.Model.TargetPrefix == request.Headers[TargetHeader].ToString().Split('.', 2)[0]);
+
+    public static string CodeOf(SignatureProblem problem) =>
+        problem switch
+        {
+            SignatureProblem.Missing => "MissingAuthenticationTokenException",
+            SignatureProblem.Incomplete => "IncompleteSignatureException",
+            SignatureProblem.UnknownKey => "UnrecognizedClientException",
+            SignatureProblem.ExpiredToken => "ExpiredTokenException",
+            _ => "InvalidSignatureException",
+        };
+
+    public static int StatusOf(ServiceModel? model, string code) =>
+        code == Failure || model?.Errors.GetValueOrDefault(code) is { IsFault: true }
+            ? StatusCodes.Status500InternalServerError
+            : StatusCodes.Status400BadRequest;
+
+    // The models spell this member differently: CloudHSM has Message, KMS has message.
+    private static Task WriteErrorAsync(HttpContext http, IAwsApi? api, string code, string message)
+    {
+        var model = api?.Model;
+        var member = model
+            ?.Errors.Values.SelectMany(error => error.Members.Keys)
+            .FirstOrDefault(name => name.Equals("message", StringComparison.OrdinalIgnoreCase))
+            ?? "message";
+        var error = new JsonObject { ["__type"] = api?.NameOfError(code) ?? code };
+        if (message.Length > 0)
+        {
+            error[member] = message;
+        }
+
+        return WriteAsync(http, StatusOf(model, code), error);
+    }
+
+    private static Task WriteAsync(HttpContext http, int status, JsonObject? body)
+    {
+        var content = body is null ? [] : JsonText.Bytes(body);
+        http.Response.StatusCode = status;
+        http.Response.ContentType = "application/x-amz-json-1.1";
+        http.Response.ContentLength = content.Length;
+        return http.Response.Body.WriteAsync(content).AsTask();
+    }
+}

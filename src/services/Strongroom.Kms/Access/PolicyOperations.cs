@@ -1,0 +1,105 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.Kms.Keys;
+using Strongroom.Kms.Records;
+
+namespace Strongroom.Kms.Access;
+
+/// <summary>
+/// GetKeyPolicy, PutKeyPolicy and ListKeyPolicies. Also ReplaceKeyPolicy, which AWS does not have: with it, the cluster's admins
+/// replace a policy that locks everybody out.
+/// </summary>
+internal sealed class PolicyOperations(RecordStore records, KeyAccess access, KeyChange changes)
+{
+    public Task<JsonObject> GetAsync(AwsCall call, CancellationToken cancel)
+    {
+        var key = access.Require(call);
+        CheckName(call);
+        return Task.FromResult(new JsonObject { ["Policy"] = KeyPolicies.Show(call, key.Record), ["PolicyName"] = KeyPolicies.Name });
+    }
+
+    public Task<JsonObject> PutAsync(AwsCall call, CancellationToken cancel)
+    {
+        var key = access.Require(call).Record;
+        CheckName(call);
+        if (key.Service is not null)
+        {
+            throw KmsErrors.Managed(key.Arn);
+        }
+
+        var wanted = KeyPolicies.Apply(call, key);
+        return changes.ChangeAsync(call, changed => changed with { Policy = wanted.Policy, PrincipalIds = wanted.PrincipalIds }, cancel);
+    }
+
+    /// <summary>
+    /// Replaces a key's policy without asking that policy for permission. The caller's own policies must allow this, and the cluster's admins must
+    /// have approved the new policy. Without an approval, nothing changes, and the answer contains the statement that the admins must approve.
+    /// </summary>
+    public async Task<JsonObject> ReplaceAsync(AwsCall call, CancellationToken cancel)
+    {
+        var key = access.RequireWithoutPolicy(call).Record;
+        call.IsAbout(key.Arn);
+        RequestConditions.AddRequest(call, call.Operation);
+        RequestConditions.AddKey(call, key);
+        call.Rights.Require("kms:ReplaceKeyPolicy", key.Arn);
+        if (key.Service is not null)
+        {
+            throw KmsErrors.Managed(key.Arn);
+        }
+
+        var wanted = KeyPolicies.Apply(call, key);
+        var statement = StatementOf(key, wanted);
+        if (call.Input.Blob("Approval") is { } approval)
+        {
+            if (!records.IsApproved(statement, approval))
+            {
+                throw new AwsException("AccessDeniedException", $"The cluster's admins have not approved this: {statement}.");
+            }
+
+            await changes.ChangeAsync(
+                key.Name,
+                KeyNeed.None,
+                now =>
+                    StatementOf(now, wanted) == statement
+                        ? now with
+                        {
+                            Policy = wanted.Policy,
+                            PrincipalIds = wanted.PrincipalIds,
+                        }
+                        : throw KmsErrors.State(key.Arn, "changed by somebody else: its policy is not the one that the admins wanted to replace"),
+                cancel
+            );
+        }
+
+        return new JsonObject
+        {
+            ["KeyId"] = key.Arn,
+            ["Policy"] = wanted.Policy,
+            ["Statement"] = statement,
+        };
+    }
+
+    // The statement identifies both policies. So an approval can't be used again after the policy has changed.
+    private static string StatementOf(KeyRecord old, KeyRecord wanted) =>
+        $"replace the policy of KMS key {old.Arn}: SHA-256 of the new one {HashOf(wanted.Policy)}, of the old one {HashOf(old.Policy)}";
+
+    private static string HashOf(string policy) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(policy)));
+
+    public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
+    {
+        access.Require(call);
+        return Task.FromResult(Paging.Of(call, "PolicyNames", 100, [KeyPolicies.Name], name => name, name => name));
+    }
+
+    private static void CheckName(AwsCall call)
+    {
+        if (call.Input.OptionalText("PolicyName") is { } name && name != KeyPolicies.Name)
+        {
+            throw call.Operation == "PutKeyPolicy"
+                ? KmsErrors.Unsupported($"A key has only one policy. Use the policy name {KeyPolicies.Name}.")
+                : KmsErrors.NotFound("No such policy exists");
+        }
+    }
+}

@@ -1,0 +1,252 @@
+using Strongroom.Aws;
+using Strongroom.Aws.Serving;
+using Strongroom.Client;
+using Strongroom.Crypto;
+using Strongroom.Kms.Records;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Kms.Fleet;
+
+/// <summary>The HSMs that create and use the KMS's keys. Only sealed keys, and data that a client is allowed to see, pass through this class.</summary>
+/// <param name="hsms">The client of the HSMs. It is disposed together with this object.</param>
+/// <param name="areOthers">Returns whether the cluster now has other HSMs than those that the client was given. Called when no HSM
+/// can be reached. Null: never called.</param>
+/// <param name="areGone">Returns whether the cluster has none of the addresses that the client was given any more. Called when a
+/// health check gets no answer in time. Null: never called.</param>
+internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthers = null, Func<Task<bool>>? areGone = null) : IAsyncDisposable
+{
+    private readonly TaskCompletionSource _unknown = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // Whether an HSM has reported that it has no room. This can mean that its audit log is full. Without the audit log, HSMs do not use keys.
+    private volatile bool _hadNoRoom;
+
+    // 1 while this object checks whether the cluster has other HSMs.
+    private int _searching;
+
+    /// <summary>
+    /// Completes when the HSMs can no longer prove that they belong to the cluster, for example because the cluster has a new TLS key.
+    /// Also completes when all HSMs are gone and the cluster was restored on others.
+    /// </summary>
+    public Task Unknown => _unknown.Task;
+
+    /// <summary>A key and its sealed material, for one request.</summary>
+    public readonly record struct Sealed(AwsCall Call, KeyRecord Key, Material Material);
+
+    /// <summary>Checks whether the HSMs would use keys for this KMS now. Their audit logs do not record this check.</summary>
+    /// <returns>Null if they would; otherwise the cause.</returns>
+    public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel)
+    {
+        try
+        {
+            await KeepFromAsync(0, cancel);
+            if (_hadNoRoom)
+            {
+                var health = await hsms.CallAsync<GetHealthRequest, GetHealthReply>(new(), cancel);
+                _hadNoRoom = health.AuditFull || health.AuditFailing;
+            }
+
+            return _hadNoRoom ? new Trouble("the HSMs can't write their audit log") : null;
+        }
+        catch (Exception failed) when (failed is AwsException or HsmRefusedException or HsmUnreachableException or HsmNotTrustedException)
+        {
+            return new Trouble("the HSMs can't be used", failed.Message);
+        }
+        catch (OperationCanceledException)
+        {
+            // The client tries old addresses for much longer than a health check waits.
+            Search(areGone);
+            throw;
+        }
+    }
+
+    /// <summary>Whether this server is enrolled. The HSMs' audit logs do not record this check.</summary>
+    public async Task<bool> IsEnrolledAsync(CancellationToken cancel)
+    {
+        try
+        {
+            await hsms.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(0), cancel);
+            return true;
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.UserNotLoggedIn or Ckr.FunctionNotSupported)
+        {
+            // HSMs of a release without epochs can't be asked.
+            return refusal.Rv == Ckr.FunctionNotSupported;
+        }
+        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        {
+            throw error;
+        }
+    }
+
+    /// <summary>Returns the key with which the KMS seals its records; null if this server is not enrolled.</summary>
+    public async Task<SecretBuffer?> GetMetadataKeyAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var reply = await hsms.CallAsync<GetMetadataKeyRequest, GetMetadataKeyReply>(new(), cancel);
+            return SecretBuffer.CopyOf(reply.Key.Span);
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserNotLoggedIn)
+        {
+            return null;
+        }
+    }
+
+    public async Task<Material> MakeAsync(string request, string key, string spec, string usage, CancellationToken cancel)
+    {
+        var made = await AskAsync<MakeKeyTokenRequest, MakeKeyTokenReply>(new(request, key, spec, usage), cancel);
+        return new Material(Convert.ToHexStringLower(made.MaterialId.Span), made.Token.ToArray(), made.PublicKey.ToArray());
+    }
+
+    /// <summary>Encrypts with a symmetric key.</summary>
+    public async Task<ReadOnlyMemory<byte>> EncryptAsync(Sealed key, byte[] context, ReadOnlyMemory<byte> data, CancellationToken cancel)
+    {
+        // This is the most frequent call, so it does without the additional task of AskAsync.
+        try
+        {
+            var request = new SealDataRequest(key.Call.RequestId, key.Key.Id, key.Material.Token, context, data, 0, false);
+            return (await hsms.CallAsync<SealDataRequest, SealDataReply>(request, cancel)).Ciphertext;
+        }
+        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        {
+            throw error;
+        }
+    }
+
+    /// <summary>Generates a data key and encrypts it.</summary>
+    public async Task<(ReadOnlyMemory<byte> Ciphertext, ReadOnlyMemory<byte> Plaintext)> DrawAsync(
+        Sealed key,
+        byte[] context,
+        int length,
+        bool reveal,
+        CancellationToken cancel
+    )
+    {
+        var made = await AskAsync<SealDataRequest, SealDataReply>(
+            new(key.Call.RequestId, key.Key.Id, key.Material.Token, context, null, (ulong)length, reveal),
+            cancel
+        );
+        return (made.Ciphertext, made.Plaintext);
+    }
+
+    /// <summary>Generates a data key pair and encrypts its private key.</summary>
+    public Task<SealKeyPairReply> DrawPairAsync(Sealed key, byte[] context, string spec, bool reveal, CancellationToken cancel) =>
+        AskAsync<SealKeyPairRequest, SealKeyPairReply>(new(key.Call.RequestId, key.Key.Id, key.Material.Token, context, spec, reveal), cancel);
+
+    public async Task<ReadOnlyMemory<byte>> DecryptAsync(Sealed key, byte[] context, ReadOnlyMemory<byte> ciphertext, CancellationToken cancel) =>
+        (await AskAsync<OpenDataRequest, OpenDataReply>(new(key.Call.RequestId, key.Key.Id, key.Material.Token, context, ciphertext), cancel)).Plaintext;
+
+    /// <summary>Decrypts data and encrypts it again with another key. The plaintext does not leave the HSM.</summary>
+    public async Task<ReadOnlyMemory<byte>> ReEncryptAsync(
+        Sealed from,
+        byte[] context,
+        ReadOnlyMemory<byte> ciphertext,
+        Sealed to,
+        byte[] toContext,
+        CancellationToken cancel
+    ) =>
+        (
+            await AskAsync<ResealDataRequest, ResealDataReply>(
+                new(from.Call.RequestId, from.Key.Id, from.Material.Token, context, ciphertext, to.Key.Id, to.Material.Token, toContext),
+                cancel
+            )
+        ).Ciphertext;
+
+    /// <summary>Uses an asymmetric key or an HMAC key.</summary>
+    public async Task<ReadOnlyMemory<byte>> UseAsync(
+        Sealed key,
+        Wire.Use use,
+        string algorithm,
+        bool isDigest,
+        ReadOnlyMemory<byte> data,
+        CancellationToken cancel
+    ) =>
+        (
+            await AskAsync<UseKeyTokenRequest, UseKeyTokenReply>(
+                new(key.Call.RequestId, key.Key.Id, key.Material.Token, (ulong)use, algorithm, isDigest, data, Array.Empty<byte>()),
+                cancel
+            )
+        ).Data;
+
+    /// <summary>Whether a signature or MAC is valid.</summary>
+    public async Task<bool> VerifyAsync(
+        Sealed key,
+        string algorithm,
+        bool isDigest,
+        ReadOnlyMemory<byte> data,
+        ReadOnlyMemory<byte> signature,
+        CancellationToken cancel
+    )
+    {
+        try
+        {
+            await hsms.CallAsync<UseKeyTokenRequest, UseKeyTokenReply>(
+                new(key.Call.RequestId, key.Key.Id, key.Material.Token, (ulong)Wire.Use.Verify, algorithm, isDigest, data, signature),
+                cancel
+            );
+            return true;
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.SignatureInvalid or Ckr.SignatureLenRange)
+        {
+            return false;
+        }
+        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        {
+            throw error;
+        }
+    }
+
+    public Task<BeginKeyImportReply> BeginImportAsync(string request, string key, string wrappingSpec, CancellationToken cancel) =>
+        AskAsync<BeginKeyImportRequest, BeginKeyImportReply>(new(request, key, wrappingSpec), cancel);
+
+    public async Task<Material> FinishImportAsync(
+        string request,
+        KeyRecord key,
+        ReadOnlyMemory<byte> importToken,
+        string algorithm,
+        ReadOnlyMemory<byte> wrapped,
+        CancellationToken cancel
+    )
+    {
+        try
+        {
+            var made = await hsms.CallAsync<FinishKeyImportRequest, FinishKeyImportReply>(
+                new(request, key.Id, importToken, algorithm, wrapped, key.Spec, key.Usage),
+                cancel
+            );
+            return new Material(Convert.ToHexStringLower(made.MaterialId.Span), made.Token.ToArray(), made.PublicKey.ToArray());
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.SavedStateInvalid or Ckr.PinExpired or Ckr.WrappedKeyInvalid or Ckr.WrappedKeyLenRange)
+        {
+            throw refusal.Rv switch
+            {
+                Ckr.SavedStateInvalid => new AwsException("InvalidImportTokenException", Sentence(refusal.Cause)),
+                Ckr.PinExpired => new AwsException("ExpiredImportTokenException", Sentence(refusal.Cause)),
+                _ => new AwsException(KmsErrors.InvalidCiphertext.Code, Sentence(refusal.Cause)),
+            };
+        }
+        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        {
+            throw error;
+        }
+    }
+
+    /// <summary>Seals a multi-Region key for another cluster, which admins must have enrolled.</summary>
+    public async Task<ReadOnlyMemory<byte>> SendAsync(string request, KeyRecord key, byte[] details, ReadOnlyMemory<byte> address, CancellationToken cancel) =>
+        (
+            await ExchangeAsync<SendKeyTokensRequest, SendKeyTokensReply>(
+                new(request, key.Id, [.. key.Materials.Select(material => new WireSealedToken(material.Token))], details, address),
+                cancel
+            )
+        ).Parcel;
+
+    /// <summary>Imports a multi-Region key that another cluster has sealed for this one.</summary>
+    public Task<ReceiveKeyTokensReply> ReceiveAsync(string request, ReadOnlyMemory<byte> parcel, CancellationToken cancel) =>
+        ExchangeAsync<ReceiveKeyTokensRequest, ReceiveKeyTokensReply>(new(request, parcel), cancel);
+
+    public async Task<ReadOnlyMemory<byte>> DrawRandomAsync(int length, CancellationToken cancel) =>
+        (await AskAsync<GenerateRandomRequest, GenerateRandomReply>(new((ulong)length), cancel)).Data;
+
+    public ValueTask DisposeAsync() => hsms.DisposeAsync();
+}

@@ -1,0 +1,245 @@
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.Kms.Access;
+using Strongroom.Kms.Keys;
+using Strongroom.Kms.Records;
+using Strongroom.Kms.Use;
+
+namespace Strongroom.Kms.Grants;
+
+/// <summary>CreateGrant, ListGrants, ListRetirableGrants, RetireGrant and RevokeGrant.</summary>
+internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAccess access, TimeProvider time)
+{
+    private const int MostOfKey = 50_000;
+    private static readonly string[] Everywhere = ["CreateGrant", "RetireGrant", "DescribeKey"];
+
+    public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
+    {
+        var known = access.Require(call);
+        var key = known.Record;
+        var wanted = Read(call, key);
+        GrantRules.CheckDelegation(state.GrantsOf(key.Name), known, call, wanted);
+        UseRequest.EndDryRun(call);
+        var grant = await records.ChangeInTurnAsync(
+            wanted.Name is null ? wanted.Path : key.Name.Path,
+            set =>
+            {
+                KeyStates.Require(set.Key(key.Name) ?? throw KmsErrors.NotFound($"Key '{key.Arn}' does not exist"), KeyNeed.Usable);
+                var grants = set.State.GrantsOf(key.Name);
+
+                // If a request with a name is repeated, it returns the same grant.
+                if (wanted.Name is not null && grants.Like(wanted).Find(old => old.Name == wanted.Name && IsSame(old, wanted)) is { } there)
+                {
+                    return there;
+                }
+
+                if (grants.ById.Count >= MostOfKey)
+                {
+                    throw KmsErrors.Limit($"A key has at most {MostOfKey} grants.");
+                }
+
+                set.Put(wanted);
+                return wanted;
+            },
+            cancel
+        );
+        return new JsonObject { ["GrantToken"] = GrantTokens.Of(grant), ["GrantId"] = grant.Id };
+    }
+
+    public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
+    {
+        var key = access.Require(call).Record;
+        var grants = state.GrantsOf(key.Name);
+        var (id, grantee) = (call.Input.OptionalText("GrantId"), PrincipalIn(call.Input, "GranteePrincipal"));
+        IEnumerable<GrantRecord> all =
+            call.Input.ContainsKey("GranteeServicePrincipal") ? []
+            : id is not null
+                ? grants.ById.TryGetValue(id, out var one) && (grantee ?? one.Grantee) == one.Grantee ? [one]
+                    : []
+            : grantee is null ? grants.ById.Values
+            : grants.Of(grantee).OrderBy(grant => grant.Id, StringComparer.Ordinal);
+        return Task.FromResult(Paging.Of(call, "Grants", 50, all, grant => grant.Id, Show, most: 100));
+    }
+
+    public Task<JsonObject> ListRetirableAsync(AwsCall call, CancellationToken cancel)
+    {
+        call.Rights.Require("kms:ListRetirableGrants", "*");
+        var principal = PrincipalIn(call.Input, "RetiringPrincipal") ?? throw KmsErrors.Invalid("RetiringPrincipal is required.");
+        if (!principal.Contains($"::{call.Caller.AccountId}:", StringComparison.Ordinal))
+        {
+            throw call.Rights.Denied("kms:ListRetirableGrants", principal, "because the principal is of another account");
+        }
+
+        return Task.FromResult(
+            Paging.Of(
+                call,
+                "Grants",
+                50,
+                state.RetirableBy(call.Region, principal).Next,
+                name =>
+                    name.Split('/') is [var key, var id] && state.GrantsOf(new KeyName(call.Region, key)).ById.GetValueOrDefault(id) is { } grant
+                        ? Show(grant)
+                        : null,
+                most: 100
+            )
+        );
+    }
+
+    /// <summary>
+    /// Ends a grant. The retiring principal and the account that created the grant can do this. The grantee can do it if the grant includes RetireGrant.
+    /// </summary>
+    public async Task<JsonObject> RetireAsync(AwsCall call, CancellationToken cancel)
+    {
+        var grant = (call.Input.OptionalText("GrantToken"), call.Input.OptionalText("KeyId"), call.Input.OptionalText("GrantId")) switch
+        {
+            ({ } token, null, null) => GrantTokens.Find(state, call, token),
+            (null, { } key, { } id) => FindById(call, key, id),
+            _ => throw KmsErrors.Invalid("Either GrantToken, or KeyId and GrantId, must be given."),
+        };
+        var arn = state.Key(grant.KeyName)?.Arn ?? grant.Key;
+        call.IsAbout(arn);
+        var mayRetire =
+            (grant.Retirer is { } retirer && call.Caller.Is(retirer) && (grant.RetirerId is null || call.Caller.Is(grant.RetirerId)))
+            || (call.Caller.Is(grant.Grantee) && GrantRules.IsFor(grant, call.Caller) && grant.Operations.Contains("RetireGrant"))
+            || grant.Retirer == $"arn:aws:iam::{call.Caller.AccountId}:root";
+        if (!mayRetire)
+        {
+            if (call.Caller.AccountId != grant.Issuer)
+            {
+                throw call.Rights.Denied("kms:RetireGrant", arn, "because no resource-based policy allows the kms:RetireGrant action");
+            }
+
+            call.Rights.Require("kms:RetireGrant", arn);
+        }
+
+        UseRequest.EndDryRun(call);
+        return await DeleteAsync(grant, cancel);
+    }
+
+    public async Task<JsonObject> RevokeAsync(AwsCall call, CancellationToken cancel)
+    {
+        var key = access.Require(call).Record;
+        var grant = state.GrantsOf(key.Name).ById.GetValueOrDefault(call.Input.Text("GrantId")) ?? throw NoGrant(call.Input.Text("GrantId"));
+        UseRequest.EndDryRun(call);
+        return await DeleteAsync(grant, cancel);
+    }
+
+    private async Task<JsonObject> DeleteAsync(GrantRecord grant, CancellationToken cancel)
+    {
+        await records.ChangeAsync(
+            set =>
+            {
+                set.Delete((set.Grant(grant.KeyName, grant.Id) ?? throw NoGrant(grant.Id)).Path);
+                return true;
+            },
+            cancel
+        );
+        return [];
+    }
+
+    private GrantRecord FindById(AwsCall call, string key, string id) =>
+        state.GrantsOf(new KeyName(call.Region, Access.KmsKeyReference.Parse(key, call, takesAlias: false).Id!)).ById.GetValueOrDefault(id)
+        ?? throw NoGrant(id);
+
+    private GrantRecord Read(AwsCall call, KeyRecord key)
+    {
+        var input = call.Input;
+        if (input.ContainsKey("GranteeServicePrincipal") || input.ContainsKey("RetiringServicePrincipal"))
+        {
+            throw KmsErrors.Invalid("Service principals are not supported. Name a user, a role or an account in GranteePrincipal.");
+        }
+
+        var grantee = PrincipalIn(input, "GranteePrincipal") ?? throw KmsErrors.Invalid("GranteePrincipal is required.");
+        var retirer = PrincipalIn(input, "RetiringPrincipal");
+        if (
+            ((string?[])[grantee, retirer]).FirstOrDefault(principal =>
+                principal is not null && !(principal.StartsWith("arn:", StringComparison.Ordinal) && call.Rights.Knows(principal))
+            ) is
+            { } unknown
+        )
+        {
+            throw new AwsException("InvalidArnException", $"{unknown} is not the ARN of a user, role or account of this deployment.");
+        }
+
+        var operations = input.Texts("Operations").Distinct().ToArray();
+        if (operations.FirstOrDefault(operation => !Everywhere.Contains(operation) && !Suits(operation, key)) is { } wrong)
+        {
+            throw KmsErrors.Invalid($"Grant operation {wrong} is not supported for a key of spec {key.Spec} and usage {key.Usage}.");
+        }
+
+        if (operations.Length == 0)
+        {
+            throw KmsErrors.Invalid("Operations is empty, so the grant would allow nothing. Name at least one operation.");
+        }
+
+        var (equal, subset) = GrantConstraint.Read(input);
+
+        if ((equal ?? subset) is not null && key.Spec != KeyKinds.Symmetric)
+        {
+            throw KmsErrors.Invalid("Only grants for symmetric keys can have an encryption context constraint.");
+        }
+
+        return new GrantRecord(
+            key.Region,
+            key.Id,
+            Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32)),
+            grantee,
+            operations,
+            call.Caller.AccountId,
+            time.GetUtcNow()
+        )
+        {
+            GranteeId = call.Rights.IdOf(grantee),
+            Retirer = retirer,
+            RetirerId = retirer is null ? null : call.Rights.IdOf(retirer),
+            Name = input.OptionalText("Name"),
+            ContextEquals = equal,
+            ContextSubset = subset,
+        };
+    }
+
+    private static bool Suits(string operation, KeyRecord key) =>
+        operation == "GetPublicKey"
+            ? KeyKinds.IsAsymmetric(key.Spec)
+            : Access.OperationRule.Of(operation).Usage == key.Usage
+                && (key.Spec == KeyKinds.Symmetric || !operation.StartsWith("GenerateDataKey", StringComparison.Ordinal));
+
+    // Grants store their principals with the partition aws.
+    private static string? PrincipalIn(JsonObject input, string member) => input.OptionalText(member) is { } arn ? Partitions.Stored(arn) : null;
+
+    private static bool IsSame(GrantRecord one, GrantRecord other) =>
+        (one.GranteeId, one.Retirer, one.RetirerId) == (other.GranteeId, other.Retirer, other.RetirerId)
+        && one.Operations.ToHashSet().SetEquals(other.Operations)
+        && GrantRules.IsSame(one.ContextEquals, other.ContextEquals)
+        && GrantRules.IsSame(one.ContextSubset, other.ContextSubset);
+
+    private static AwsException NoGrant(string id) => KmsErrors.NotFound($"Grant ID {id} not found");
+
+    private JsonObject Show(GrantRecord grant) =>
+        Members.Compact(
+            new JsonObject
+            {
+                ["KeyId"] = state.Key(grant.KeyName)?.Arn,
+                ["GrantId"] = grant.Id,
+                ["Name"] = grant.Name,
+                ["CreationDate"] = Members.Seconds(grant.Created),
+                ["GranteePrincipal"] = Partitions.Shown(grant.Grantee, grant.Region),
+                ["RetiringPrincipal"] = grant.Retirer is null ? null : Partitions.Shown(grant.Retirer, grant.Region),
+                ["IssuingAccount"] = Partitions.Shown($"arn:aws:iam::{grant.Issuer}:root", grant.Region),
+                ["Operations"] = Members.Array(grant.Operations.Select(operation => (JsonNode)operation)),
+                ["Constraints"] = (grant.ContextEquals ?? grant.ContextSubset) is null
+                    ? null
+                    : Members.Compact(
+                        new JsonObject
+                        {
+                            ["EncryptionContextEquals"] = Document(grant.ContextEquals),
+                            ["EncryptionContextSubset"] = Document(grant.ContextSubset),
+                        }
+                    ),
+            }
+        );
+
+    private static JsonObject? Document(Dictionary<string, string>? entries) =>
+        entries is null ? null : new JsonObject(entries.Select(entry => KeyValuePair.Create(entry.Key, (JsonNode?)entry.Value)));
+}

@@ -1,0 +1,160 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.Kms.Access;
+using Strongroom.Kms.Fleet;
+using Strongroom.Kms.Records;
+using Strongroom.Kms.Stores;
+using Strongroom.Kms.Tags;
+
+namespace Strongroom.Kms.Keys;
+
+/// <summary>
+/// CreateKey, and the keys of services, which are created when a client first asks for them. Also CreateKeyWithId, which AWS does not have:
+/// a migration uses it to keep a key's ARN.
+/// </summary>
+internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreKeyCreation inStores, KeyFleet fleet, TimeProvider time)
+{
+    private const int MostKeys = 100_000;
+
+    public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
+    {
+        var key = Read(call);
+        RequestConditions.AddRequest(call, call.Operation);
+        RequestConditions.AddKey(call, key);
+        call.Rights.Require("kms:CreateKey", "*");
+        if (key.Tags.Length > 0)
+        {
+            call.Rights.Require("kms:TagResource", "*");
+        }
+
+        if (call.Input.OptionalText("NewKeyId") is { } id)
+        {
+            call.Rights.Require("kms:CreateKeyWithId", "*");
+            key = await WithIdAsync(key, id, cancel);
+        }
+
+        // This comes after the permission checks, so that callers who can't create keys learn nothing about the key stores.
+        key = KeyPolicies.Apply(call, inStores.Check(call, key));
+        return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(await MakeAsync(call, key, cancel), state) };
+    }
+
+    /// <summary>Returns the key of alias/aws/SERVICE in the caller's account. The key is created if it does not exist.</summary>
+    public async Task<KnownKey> ManagedAsync(AwsCall call, string service, CancellationToken cancel)
+    {
+        var alias = ManagedKeys.AliasOf(service);
+        if (state.Alias(call.Region, call.Caller.AccountId, alias) is null)
+        {
+            var now = time.GetUtcNow();
+            var key = New(call, KeyKinds.Symmetric, KeyKinds.EncryptDecrypt) with
+            {
+                Service = service,
+                Policy = ManagedKeys.PolicyOf(service, call.Caller.AccountId, call.Region),
+                Description = ManagedKeys.Describe(service),
+                RotationDays = 365,
+                NextRotation = now.AddDays(365),
+            };
+            key = key with { Materials = [await fleet.MakeAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel)] };
+            await records.ChangeAsync(
+                set =>
+                {
+                    // Another request may have been faster. Key and alias are written together, because nobody could delete a service's key that has no
+                    // alias.
+                    if (set.Alias(key.Region, key.Account, alias) is null)
+                    {
+                        set.Put(key);
+                        set.Put(new AliasRecord(key.Account, key.Region, alias, key.Id, now, now));
+                    }
+
+                    return true;
+                },
+                cancel
+            );
+        }
+
+        return state.Key(new KeyName(call.Region, state.Alias(call.Region, call.Caller.AccountId, alias)!.Key))!;
+    }
+
+    private static AwsException Taken(string id) => new("AlreadyExistsException", $"The key id {id} is or was in use in this deployment.");
+
+    // The HSMs know keys only by their id. So deleting a second key with the same id, in any account or region, would also end the first one.
+    private async Task<KeyRecord> WithIdAsync(KeyRecord key, string id, CancellationToken cancel) =>
+        !KmsKeyReference.IsId(id, key.IsMultiRegion)
+            ? throw KmsErrors.Invalid("NewKeyId must be a UUID in lower case, or mrk- and 32 hexadecimal digits for a multi-Region key.")
+        : key.Origin is not (KeyRecord.FromKms or KeyRecord.Imported) ? throw KmsErrors.Unsupported("A key in a custom key store can't have a chosen id.")
+        : state.AnyKey(id) is not null || await fleet.KnowsEndAsync(id, cancel) ? throw Taken(id)
+        : key with { Id = id };
+
+    private async Task<KeyRecord> MakeAsync(AwsCall call, KeyRecord key, CancellationToken cancel)
+    {
+        if (state.KeysOf(key.Region, key.Account).Count >= MostKeys)
+        {
+            throw KmsErrors.Limit($"An account has at most {MostKeys} keys in a region.");
+        }
+
+        if (key.Origin == KeyRecord.FromKms)
+        {
+            key = key with { Materials = [await fleet.MakeAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel)] };
+        }
+
+        if (key.Store is not null)
+        {
+            return await inStores.MakeAsync(call, key, cancel);
+        }
+
+        var isChosen = call.Input.ContainsKey("NewKeyId");
+        return await (isChosen ? records.ChangeInTurnAsync(key.Id, Put, cancel) : records.ChangeAsync(Put, cancel));
+
+        KeyRecord Put(ChangeSet set)
+        {
+            set.Put(isChosen && set.State.AnyKey(key.Id) is not null ? throw Taken(key.Id) : key);
+            return key;
+        }
+    }
+
+    private KeyRecord Read(AwsCall call)
+    {
+        var input = call.Input;
+        if (input.ContainsKey("KeySpec") && input.ContainsKey("CustomerMasterKeySpec"))
+        {
+            throw KmsErrors.Invalid("You cannot specify KeySpec and CustomerMasterKeySpec in the same request. CustomerMasterKeySpec is deprecated.");
+        }
+
+        var spec = input.OptionalText("KeySpec") ?? input.OptionalText("CustomerMasterKeySpec") ?? KeyKinds.Symmetric;
+        var usage = input.OptionalText("KeyUsage")
+            ?? (
+                spec == KeyKinds.Symmetric
+                    ? KeyKinds.EncryptDecrypt
+                    : throw KmsErrors.Invalid("You must specify a KeyUsage value for all KMS keys except for symmetric encryption keys.")
+            );
+        if (spec == "SM2")
+        {
+            throw KmsErrors.Unsupported("KeySpec SM2 is not supported in this region.");
+        }
+
+        if (KeyKinds.AlgorithmsOf(spec, usage).Length == 0)
+        {
+            throw KmsErrors.Invalid($"KeyUsage {usage} is not compatible with KeySpec {spec}");
+        }
+
+        var origin = input.OptionalText("Origin") ?? KeyRecord.FromKms;
+        return New(call, spec, usage, input.Flag("MultiRegion")) with
+        {
+            Origin = origin,
+            Description = input.OptionalText("Description") ?? "",
+            Tags = TagRules.Read(input),
+        };
+    }
+
+    private KeyRecord New(AwsCall call, string spec, string usage, bool isMultiRegion = false) =>
+        new()
+        {
+            Account = call.Caller.AccountId,
+            Region = call.Region,
+            Id = KmsKeyReference.NewId(isMultiRegion),
+            Created = time.GetUtcNow(),
+            Spec = spec,
+            Usage = usage,
+            Policy = KeyPolicies.Default(call.Caller.AccountId, call.Region),
+            PrimaryRegion = isMultiRegion ? call.Region : null,
+        };
+}

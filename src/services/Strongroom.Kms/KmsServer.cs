@@ -1,0 +1,294 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws;
+using Strongroom.Aws.Services;
+using Strongroom.Aws.Serving;
+using Strongroom.Client;
+using Strongroom.Crypto;
+using Strongroom.Files;
+using Strongroom.Kms.Access;
+using Strongroom.Kms.Attestation;
+using Strongroom.Kms.Fleet;
+using Strongroom.Kms.Keys;
+using Strongroom.Kms.Records;
+using Strongroom.Kms.Rotation;
+using Strongroom.Kms.Seeds;
+using Strongroom.Kms.Stores;
+using Strongroom.Kms.Trail;
+using Strongroom.Kms.Work;
+using Strongroom.Store;
+using Strongroom.Store.Anchors;
+
+namespace Strongroom.Kms;
+
+/// <summary>
+/// The KMS of a deployment. It opens its records when its HSMs serve, because the HSMs have the key of the records. Then it serves until it is
+/// stopped. Calls that arrive earlier wait for a few seconds. If the KMS still does not serve, they get an error after which SDKs retry by themselves.
+/// </summary>
+/// <param name="setup">Returns what the KMS needs; null as long as the deployment has no KMS.</param>
+/// <param name="log">Logs what the KMS does in the background.</param>
+/// <param name="time">The wall clock.</param>
+public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, ILogger log, TimeProvider time) : IAwsApi, IDisposable
+{
+    /// <summary>Why a server does not serve after admins have withdrawn it, or after they have accepted a store from before its enrolment.</summary>
+    public const string NotEnrolled =
+        "this KMS server was withdrawn, or is not enrolled in its cluster. To enrol it with a new identity, run: strongroom kms create";
+
+    // HSMs that are just starting serve within a second.
+    private static readonly RetryPause FirstPause = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(5));
+    private static readonly TimeSpan CallsWait = TimeSpan.FromSeconds(5);
+    private const string Starting = "it is just starting";
+
+    private readonly SemaphoreSlim _wake = new(0);
+
+    // Replaced when the KMS starts or stops serving. Calls await it.
+    private volatile TaskCompletionSource<(KmsApi Api, KmsWork Work, KmsHealth Health)> _serving = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile string _trouble = Starting;
+
+    // True if the deployment has no KMS, as far as is known.
+    private volatile bool _isAbsent;
+
+    public ServiceModel Model => ServiceModel.Kms;
+
+    /// <summary>The versions of keys, for Vault's clients.</summary>
+    public KeyVersions Versions { get; } = new();
+
+    /// <summary>Whether the KMS serves. The text says how many keys it has, or why it does not serve.</summary>
+    public (bool IsServing, string Text) Status =>
+        _serving.Task is { IsCompletedSuccessfully: true, Result: var (api, work, _) }
+            ? api.Trouble is { } trouble
+                ? (false, trouble)
+                : (true, (work.Keys == 1 ? "1 key" : $"{work.Keys} keys") + (api.Advice is { } advice ? $"; {advice}" : ""))
+            : (false, _trouble);
+
+    /// <summary>Like Status, but also checks whether calls would succeed now, for every key.</summary>
+    public async Task<(bool IsServing, string Text)> LookAsync(CancellationToken cancel) =>
+        !Status.IsServing ? Status
+        : await FindTroubleAsync(cancel) is { } trouble ? (false, trouble.Text)
+        : _serving.Task is { IsCompletedSuccessfully: true, Result.Work.Trouble: { } unusable } ? (false, unusable)
+        : Status;
+
+    public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel)
+    {
+        try
+        {
+            return _serving.Task is { IsCompletedSuccessfully: true, Result.Health: var health } ? await health.FindTroubleAsync(cancel)
+                : _isAbsent ? Trouble.Absent
+                : new Trouble("the KMS does not serve", _trouble);
+        }
+        catch (OperationCanceledException)
+        {
+            return new Trouble("the KMS does not answer in time");
+        }
+        catch (ObjectDisposedException)
+        {
+            // The KMS has just stopped.
+            return new Trouble("the KMS does not serve", _trouble);
+        }
+    }
+
+    /// <summary>The names of the custom key stores whose keys can't be used, and the causes.</summary>
+    public async Task<IReadOnlyList<(string Store, string Cause)>> FindStoreTroublesAsync(CancellationToken cancel) =>
+        _serving.Task is { IsCompletedSuccessfully: true, Result.Health: var health }
+            ? [.. (await health.FindStoreTroublesAsync(cancel)).Select(one => ($"{one.Store.Name} ({one.Store.Id})", one.Cause))]
+            : [];
+
+    /// <summary>Empty, because <see cref="KeyAccess"/> decides. It combines key policies, grants and the caller's own policies.</summary>
+    public IReadOnlyList<string> ResourcesOf(AwsCall call) => [];
+
+    public Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel) =>
+        _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api.AnswerAsync(call, cancel) : WaitAndAnswerAsync(call, cancel);
+
+    /// <summary>Serves until it is told to stop. After a failure of the KMS, it starts the KMS again.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        for (var pause = FirstPause; !stop.IsCancellationRequested; pause = pause.Next)
+        {
+            try
+            {
+                var found = await setup(stop);
+                _isAbsent = found is null;
+                if (found is { } known)
+                {
+                    await ServeAsync(known, stop);
+                }
+                else
+                {
+                    _trouble = "the deployment has no KMS; strongroom kms create makes it";
+                }
+            }
+            catch (OperationCanceledException) when (stop.IsCancellationRequested)
+            {
+                return;
+            }
+#pragma warning disable CA1031 // Whatever keeps the KMS from serving, this loop continues, and callers get the cause.
+            catch (Exception failed)
+#pragma warning restore CA1031
+            {
+                // In the first seconds, the HSMs may still be starting too.
+                _trouble =
+                    failed is HsmUnreachableException && !pause.IsLongest ? Starting
+                    : failed is HsmRefusedException refusal ? refusal.Cause
+                    : failed is DamagedRecordsException ? $"{failed.Message} Run: strongroom kms set-aside"
+                    : failed.Message;
+                if (pause.IsLongest)
+                {
+                    log.CannotServe(_trouble, pause.Length.TotalSeconds);
+                }
+            }
+
+            await ((Task)_wake.WaitAsync(pause.Length, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>Checks now whether the KMS can serve, without waiting for the next attempt.</summary>
+    public void Wake()
+    {
+        if (_wake.CurrentCount == 0)
+        {
+            _wake.Release();
+        }
+    }
+
+    public void Dispose() => _wake.Dispose();
+
+    /// <summary>Does all work now that is due by the clock.</summary>
+    internal async Task DoDueAsync(CancellationToken cancel) => await (await _serving.Task).Work.DoDueAsync(cancel);
+
+    private async Task<JsonObject> WaitAndAnswerAsync(AwsCall call, CancellationToken cancel)
+    {
+        Wake();
+        var serving = _serving.Task;
+        await Task.WhenAny(serving, Task.Delay(CallsWait, cancel));
+        return serving.IsCompletedSuccessfully
+            ? await (await serving).Api.AnswerAsync(call, cancel)
+            : throw KmsErrors.Unavailable($"the KMS does not serve: {_trouble}");
+    }
+
+    private async Task ServeAsync(KmsSetup known, CancellationToken stop)
+    {
+        using var identities = known.Shared?.Identities;
+        await using var fleet = new KeyFleet(
+            new HsmClient(known.Hsms),
+            areOthers: async () => await ListedHsmsAsync(stop) is { } now && !now.SetEquals(known.Hsms.Hsms),
+            areGone: async () => await ListedHsmsAsync(stop) is { } now && !now.Overlaps(known.Hsms.Hsms)
+        );
+        using var trail = new TrailLog(known.Trail, known.TrailPart, time);
+        if (await fleet.GetMetadataKeyAsync(stop) is not { } metadataKey)
+        {
+            identities?.Freeze();
+            throw new StoreException(NotEnrolled);
+        }
+
+        var passed = new PassedTime(Path.Combine(known.Folder, "time.json"), time, known.BootClock);
+        _trouble = "it is reading its records";
+        await using var records = await OpenRecordsAsync(known, fleet, metadataKey, stop);
+        var enrolment = new Enrolment(fleet, records.IsShared);
+        records.RequirePermission = enrolment.RequireAsync;
+        identities?.Thaw();
+        await using var connections = new KeyStoreConnections(records, fleet, known.Clusters, known.Proxies);
+        using var connector = new KeyStoreConnector(records, connections, known.Clusters, log);
+        var uses = new LastUses(time);
+        var (state, access, events) = (records.State, new KeyAccess(records.State, uses, time), new OwnEvents(trail, time));
+        var changes = new KeyChange(records, access);
+        var rotating = new Rotating(changes, fleet, events, time);
+        var check = new KeyCheck(known.Folder);
+        var (ends, renewal) = (
+            new KeyEnds(state, changes, fleet, passed, time),
+            new KeyTokenRenewal(records, state, fleet, check, new DamagedRecords(known.Folder), passed, time, log)
+        );
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var work = new KmsWork(
+            records,
+            state,
+            changes,
+            rotating,
+            connections,
+            uses,
+            ends,
+            renewal,
+            check,
+            events,
+            passed,
+            time,
+            new TrailKeeping(known.Trail, known.TrailMost, log),
+            log
+        );
+        var working = Task.WhenAll(
+            work.RunAsync(ending.Token),
+            enrolment.RunAsync(ending.Token),
+            connector.RunAsync(ending.Token),
+            known.Seed is null ? Task.CompletedTask : new Seeding(records, state, fleet, time, known.Seed, log).RunAsync(ending.Token),
+            known.Shared is null ? Task.CompletedTask : new IdentityExchange(records, known.Shared, log).RunAsync(ending.Token)
+        );
+        Versions.Follow(state);
+        log.Serves(known.Hsms.ClusterId!, state.Keys.Count());
+        if (LoggedSecrets.Advise(state.Stores) is { } advice)
+        {
+            log.MustAct(advice);
+        }
+
+        _serving.TrySetResult(
+            (
+                new KmsApi(
+                    KmsOperations.Create(records, access, changes, rotating, fleet, connections, connector, uses, passed, time),
+                    records,
+                    time,
+                    new CallQuotas(known.Quotas, time),
+                    new Recipients(known.AttestationAuthorities, time),
+                    trail
+                ),
+                work,
+                new KmsHealth(records, state, fleet, connections, known.Trail)
+            )
+        );
+        try
+        {
+            if (await Task.WhenAny(records.Stopped, fleet.Unknown, enrolment.Withdrawn).WaitAsync(stop) == records.Stopped)
+            {
+                var cause = await records.Stopped;
+                throw new StoreException(cause.Message, cause);
+            }
+
+            if (enrolment.Withdrawn.IsCompleted)
+            {
+                _trouble = NotEnrolled;
+                identities?.Freeze();
+                return;
+            }
+
+            // The cluster has another TLS key or other HSMs now. The KMS starts again with these.
+            _trouble = Starting;
+        }
+        finally
+        {
+            _serving = new TaskCompletionSource<(KmsApi, KmsWork, KmsHealth)>(TaskCreationOptions.RunContinuationsAsynchronously);
+            await ending.CancelAsync();
+            await working;
+        }
+    }
+
+    private async Task<RecordStore> OpenRecordsAsync(KmsSetup known, KeyFleet fleet, SecretBuffer metadataKey, CancellationToken stop)
+    {
+        using var anchorKey = Hkdf.DeriveKey((known.FirstInstanceKey ?? known.Hsms.InstanceKey!.Value).Span, default, "strongroom kms anchor v1"u8, 32);
+        try
+        {
+            return await RecordStore.OpenAsync(Path.Combine(known.Folder, "records"), known.Shared, known.Hsms.ClusterId!, metadataKey, anchorKey, time, stop);
+        }
+        catch (StoreException unread) when (unread.Fatal)
+        {
+            // These records may need every epoch, whatever this server has reported before.
+            await ((Task)fleet.KeepFromAsync(1, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+    }
+
+    // The HSMs that the deployment lists now. Null if it has no KMS any more.
+    private async Task<HashSet<IPEndPoint>?> ListedHsmsAsync(CancellationToken stop)
+    {
+        var now = await setup(stop);
+        using var identities = now?.Shared?.Identities;
+        return now?.Hsms.Hsms.ToHashSet();
+    }
+}

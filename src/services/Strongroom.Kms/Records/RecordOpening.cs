@@ -1,0 +1,252 @@
+using Strongroom.Aws.Identities;
+using Strongroom.Crypto;
+using Strongroom.Store;
+using Strongroom.Store.Anchors;
+using Strongroom.Store.Commits;
+using Strongroom.Store.Sealing;
+using Strongroom.Store.Sqlite;
+
+namespace Strongroom.Kms.Records;
+
+/// <summary>Opens or creates the KMS's records, and carries out the admins' decisions about older or damaged ones.</summary>
+/// <param name="folder">The absolute path of the records' folder.</param>
+/// <param name="shared">Where the records are, if they are not in the folder.</param>
+/// <param name="keys">The key that seals the records.</param>
+/// <param name="anchorKey">The key of the anchor.</param>
+/// <param name="time">The wall clock.</param>
+internal sealed class RecordOpening(string folder, SharedRecords? shared, ClusterKeys keys, SecretBuffer anchorKey, TimeProvider time)
+{
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+    private static readonly StoreHsmId Server = new("kms");
+
+    private readonly DamagedRecords _damaged = new(Path.GetDirectoryName(folder)!);
+    private readonly OlderRecords _older = new(Path.GetDirectoryName(folder)!);
+
+    // If this file exists and the records do not, the records were lost. KmsSource in the HSM checks for the same file name.
+    private readonly string _hadRecords = Path.Combine(Path.GetDirectoryName(folder)!, "had-records.json");
+
+    /// <exception cref="StoreException">The records are damaged, belong to another cluster, or were replaced by an older copy.</exception>
+    public async Task<SealedStore> OpenAsync(KmsState state, CancellationToken cancel)
+    {
+        await (shared is null ? CreateOwnAsync(cancel) : CreateSharedAsync(shared, cancel));
+        var accepted = _older.Accepted(keys);
+        var opened = await VerifyAsync(state, accepted, cancel);
+        try
+        {
+            if (accepted is { IsOfBackup: false } && opened.Newest == (accepted.Head, accepted.HeadHash))
+            {
+                opened.SkipPast(accepted.Anchor);
+                await CommitAsync(opened, state, set => GoOn(set, opened.Damaged), cancel);
+            }
+            else if (opened.Damaged.Count > 0)
+            {
+                await CommitAsync(opened, state, set => Delete(set, opened.Damaged), cancel);
+            }
+
+            var wentBack = accepted is not null || _older.WentBack;
+            KeyName[] ending = [.. state.Keys.Select(key => key.Record).Where(key => wentBack && key.Deletion is not null).Select(key => key.Name)];
+            await Task.WhenAll(ending.Select(key => CommitAsync(opened, state, set => WaitAgain(set, key), cancel)));
+            _damaged.End(opened.Damaged);
+            _older.End();
+            NoteRecords();
+            return opened;
+        }
+        catch
+        {
+            await opened.DisposeAsync();
+            throw;
+        }
+    }
+
+    private static string DatabaseIn(string records) => Path.Combine(records, "kms.db");
+
+    private static string AnchorIn(string records) => Path.Combine(records, "anchor");
+
+    private static async Task CommitAsync(SealedStore store, KmsState state, Action<ChangeSet> change, CancellationToken cancel)
+    {
+        var result = await store.Committer.CommitAsync(
+            view =>
+            {
+                var set = new ChangeSet(state, view, oldestEpoch: 0);
+                change(set);
+                return Proposal.Write(true, set.Changes);
+            },
+            cancel
+        );
+        if (result.Status == ChangeStatus.Unknown)
+        {
+            throw new StoreAwayException("The store did not confirm the repair of the KMS's records");
+        }
+    }
+
+    private static void Delete(ChangeSet set, IEnumerable<string> paths)
+    {
+        foreach (var path in paths)
+        {
+            set.Delete(path);
+        }
+    }
+
+    private void RequireNew(string place)
+    {
+        if (File.Exists(_hadRecords))
+        {
+            throw new StoreException(
+                $"its records are missing from {place}. Put them back, or restore a backup. To begin without keys, delete {folder} and {_hadRecords}"
+            );
+        }
+    }
+
+    private void NoteRecords()
+    {
+        try
+        {
+            if (!File.Exists(_hadRecords))
+            {
+                Files.DurableFile.Replace(_hadRecords, "{}"u8, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            }
+        }
+        catch (IOException)
+        {
+            // A full disk must not keep the KMS from serving. The next start tries again.
+        }
+    }
+
+    // This server's own file has newer users and roles than the accepted records. Without them, a deleted access key would work again.
+    private void GoOn(ChangeSet set, IReadOnlyList<string> damaged)
+    {
+        if (shared?.Identities.Common is not { } newer)
+        {
+            Delete(set, damaged);
+            return;
+        }
+
+        set.Put(new IdentitiesRecord(IdentityMerge.Write(newer)) { Authority = shared.Endpoint?.Authority ?? set.Identities()?.Authority });
+        Delete(set, damaged.Where(path => path != IdentitiesRecord.Path));
+    }
+
+    // The deletion may have been cancelled in the records that are lost. The HSMs restart their period only for a new decision.
+    private void WaitAgain(ChangeSet set, KeyName name)
+    {
+        if (set.Key(name) is { Deletion: not null, DeletionWait: { } days, IsUnmade: false } key)
+        {
+            set.Put(key with { Deletion = time.GetUtcNow().AddDays(days), Decisions = key.Decisions + 1 });
+        }
+    }
+
+    // The anchor is opened before the store. If opening the anchor failed after the store was opened, the store would have to be closed.
+    // Otherwise the garbage collector would close its database while it is in use.
+    private async Task<SealedStore> VerifyAsync(KmsState state, Acceptance? older, CancellationToken cancel)
+    {
+        var damage = _damaged.Accepted(keys);
+        var anchor = OpenAnchor(older);
+        IStore store;
+        try
+        {
+            store = shared is null
+                ? await SqliteStore.OpenAsync(DatabaseIn(folder), new SqliteStoreOptions(), cancel)
+                : await shared.Kind.OpenAsync(shared.Location, cancel);
+        }
+        catch
+        {
+            anchor.Dispose();
+            throw;
+        }
+
+        try
+        {
+            var accepted = older is null ? damage : older with { Damaged = damage?.Damaged ?? "" };
+            return await SealedStore.OpenAsync(store, keys, anchor, state, cancel, accepted);
+        }
+        catch (DamagedRecordsException found)
+        {
+            _damaged.Note(found.Acceptable!.Damaged);
+            throw;
+        }
+        catch (RollbackException found) when (found.Acceptable is { } asked)
+        {
+            _older.Note(asked);
+            throw new StoreException($"{OlderRecords.Describe(asked)}. Put the newest records back, or run: strongroom store accept", found);
+        }
+    }
+
+    // Without a usable anchor, the records need an acceptance, like a restored cluster. The old file stays until then.
+    private Anchor OpenAnchor(Acceptance? accepted)
+    {
+        var path = AnchorIn(folder);
+        try
+        {
+            return Anchor.Open(path, anchorKey, keys.Cluster, Server);
+        }
+        catch (StoreDamagedException)
+        {
+            var draft = path + ".new";
+            File.Delete(draft);
+            if (accepted is not { IsOfBackup: true })
+            {
+                return Anchor.CreateForBackup(draft, anchorKey, keys.Cluster, Server, keys.CurrentEpoch);
+            }
+
+            Anchor.CreateAt(draft, anchorKey, keys.Cluster, Server, accepted.Head, accepted.HeadHash).Dispose();
+            File.Move(draft, path, overwrite: true);
+            Files.DiskSync.DirectoryOf(path);
+            return Anchor.Open(path, anchorKey, keys.Cluster, Server);
+        }
+    }
+
+    private async Task CreateSharedAsync(SharedRecords place, CancellationToken cancel)
+    {
+        if (!await place.Kind.ExistsAsync(place.Location, cancel))
+        {
+            RequireNew("the cluster's store");
+            await place.Kind.CreateAsync(place.Location, cancel);
+            await using var empty = await place.Kind.OpenAsync(place.Location, cancel);
+            try
+            {
+                await SealedStore.CreateAsync(empty, keys, cancel);
+            }
+            catch (StoreException) when (!cancel.IsCancellationRequested)
+            {
+                // Another server was faster. If the cause is a different one, the next step reports it.
+            }
+        }
+
+        Directory.CreateDirectory(folder, OwnerOnly);
+        if (!File.Exists(AnchorIn(folder)))
+        {
+            Anchor.Create(AnchorIn(folder), anchorKey, keys.Cluster, Server).Dispose();
+        }
+    }
+
+    // The folder gets its final name only when everything in it is durable.
+    private async Task CreateOwnAsync(CancellationToken cancel)
+    {
+        if (!File.Exists(DatabaseIn(folder)))
+        {
+            RequireNew(DatabaseIn(folder));
+        }
+
+        if (Directory.Exists(folder))
+        {
+            return;
+        }
+
+        var draft = folder + ".new";
+        if (Directory.Exists(draft))
+        {
+            Directory.Delete(draft, recursive: true);
+        }
+
+        Directory.CreateDirectory(draft, OwnerOnly);
+        SqliteStore.Create(DatabaseIn(draft));
+        await using (var store = await SqliteStore.OpenAsync(DatabaseIn(draft), new SqliteStoreOptions(), cancel))
+        {
+            await SealedStore.CreateAsync(store, keys, cancel);
+        }
+
+        Anchor.Create(AnchorIn(draft), anchorKey, keys.Cluster, Server).Dispose();
+        Files.DiskSync.Directory(draft);
+        Directory.Move(draft, folder);
+        Files.DiskSync.DirectoryOf(folder);
+    }
+}

@@ -1,0 +1,105 @@
+using System.Net;
+using System.Security.Authentication;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.Aws.Signatures;
+using Strongroom.Kms.Records;
+
+namespace Strongroom.Kms.Stores;
+
+/// <summary>Sends requests to an external key store proxy, as AWS's specification for such proxies defines them.</summary>
+internal sealed class XksProxy : IDisposable
+{
+    private const string Service = "kms-xks-proxy";
+    private const int LongestAnswer = 32 * 1024;
+
+    private readonly ProxySettings _settings;
+    private readonly string _region;
+    private readonly HttpClient _http;
+
+    public XksProxy(ProxySettings settings, string region, ProxyNetwork network)
+    {
+        (_settings, _region) = (settings, region);
+        _http = new HttpClient(network.CreateHandler()) { Timeout = network.AnswerWithin, MaxResponseContentBufferSize = LongestAnswer };
+    }
+
+    /// <exception cref="ProxyRefusal">The proxy is not healthy, or is not what the settings say.</exception>
+    public async Task CheckHealthAsync(string request, string operation, CancellationToken cancel)
+    {
+        var answer = await AskAsync(
+            "health",
+            new JsonObject
+            {
+                ["requestMetadata"] = new JsonObject { ["kmsRequestId"] = request, ["kmsOperation"] = operation },
+            },
+            cancel
+        );
+        if (answer["ekmFleetDetails"] is not JsonArray { Count: > 0 } fleet || answer["xksProxyFleetSize"] is null)
+        {
+            throw new ProxyRefusal(ProxyRefusal.Malformed, "the health status lacks members");
+        }
+
+        if (fleet.All(one => one?["healthStatus"]?.ToString() == "UNAVAILABLE"))
+        {
+            throw new ProxyRefusal(ProxyRefusal.Unreachable, "the external key manager is not available");
+        }
+    }
+
+    /// <summary>Sends a request about one key.</summary>
+    /// <param name="key">The id of the external key.</param>
+    /// <param name="operation">The operation: metadata, encrypt or decrypt.</param>
+    /// <param name="body">The content of the request.</param>
+    /// <exception cref="ProxyRefusal">The proxy refuses, or does not give a valid answer.</exception>
+    public Task<JsonObject> AskAsync(string key, string operation, JsonObject body, CancellationToken cancel) =>
+        AskAsync($"keys/{key}/{operation}", body, cancel);
+
+    public void Dispose() => _http.Dispose();
+
+    private async Task<JsonObject> AskAsync(string path, JsonObject body, CancellationToken cancel)
+    {
+        var target = new Uri($"{_settings.Endpoint}{_settings.Path}/{path}");
+        var content = JsonText.Bytes(body);
+        var date = ClientSignature.Date(DateTimeOffset.UtcNow);
+        using var request = new HttpRequestMessage(HttpMethod.Post, target)
+        {
+            Content = new ByteArrayContent(content) { Headers = { { "Content-Type", "application/json" } } },
+        };
+        request.Headers.TryAddWithoutValidation("X-Amz-Date", date);
+        request.Headers.TryAddWithoutValidation(
+            "Authorization",
+            ClientSignature.Of(_settings.AccessKeyId, _settings.Secret, (_region, Service), target, date, content)
+        );
+        try
+        {
+            using var response = await _http.SendAsync(request, cancel);
+            var answer =
+                JsonNode.Parse(await response.Content.ReadAsByteArrayAsync(cancel), documentOptions: new JsonDocumentOptions { MaxDepth = 8 }) as JsonObject;
+            return response.StatusCode == HttpStatusCode.OK && answer is not null
+                ? answer
+                : throw new ProxyRefusal(
+                    answer?.OptionalText("errorName") ?? ProxyRefusal.Malformed,
+                    $"{target}: {(int)response.StatusCode} {answer?.OptionalText("errorMessage")}"
+                );
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            throw new ProxyRefusal(ProxyRefusal.TimedOut, $"{target}: no answer within {_http.Timeout.TotalMilliseconds} ms");
+        }
+        catch (HttpRequestException foreign) when (foreign.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ConfigurationLimitExceeded)
+        {
+            throw new ProxyRefusal(ProxyRefusal.Malformed, $"{target}: {foreign.Message}");
+        }
+        catch (HttpRequestException failed)
+        {
+            throw new ProxyRefusal(
+                failed.InnerException is AuthenticationException ? ProxyRefusal.Tls : ProxyRefusal.Unreachable,
+                $"{target}: {failed.InnerException?.Message ?? failed.Message}"
+            );
+        }
+        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or FormatException)
+        {
+            throw new ProxyRefusal(ProxyRefusal.Malformed, $"{target}: {malformed.Message}");
+        }
+    }
+}

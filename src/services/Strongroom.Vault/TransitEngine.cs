@@ -1,0 +1,205 @@
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Strongroom.Aws;
+
+namespace Strongroom.Vault;
+
+/// <summary>
+/// Vault's transit engine with KMS keys. The name of a key is its alias, with or without alias/, its id or its ARN. The context becomes the
+/// encryption context.
+/// </summary>
+internal sealed class TransitEngine(TransitKeys keys)
+{
+    public const string KeyType = "aes256-gcm96";
+
+    // Vault's other paths below transit/, and below transit/keys/NAME/.
+    private static readonly string[] OtherOperations =
+    [
+        "sign",
+        "verify",
+        "hmac",
+        "cmac",
+        "hash",
+        "random",
+        "backup",
+        "restore",
+        "byok-export",
+        "wrapping_key",
+        "cache-config",
+        "config",
+        "derivedkeys",
+        "datakeys",
+    ];
+    private static readonly string[] OtherKeyOperations = ["trim", "import", "import_version", "csr", "set-certificate", "soft-delete-restore"];
+
+    /// <summary>Answers POST and PUT.</summary>
+    /// <param name="route">path after /v1/transit/; the name of a key can contain slashes</param>
+    /// <param name="request">the body</param>
+    public async Task<VaultAnswer> ChangeAsync(string[] route, JsonObject request) =>
+        route switch
+        {
+            ["datakey", var kind and ("plaintext" or "wrapped"), _, ..] => await DrawAsync(TransitKeyName.Of(route[2..]), request, kind == "plaintext"),
+            ["encrypt", _, ..] => await Batch.AnswerAsync(request, TransitRequest.Encrypt, item => CreateAndEncryptAsync(TransitKeyName.Of(route[1..]), item)),
+            ["decrypt", _, ..] => await Batch.AnswerAsync(request, TransitRequest.Decrypt, item => DecryptAsync(TransitKeyName.Of(route[1..]), item)),
+            ["rewrap", _, ..] => await Batch.AnswerAsync(request, TransitRequest.Rewrap, item => RewrapAsync(TransitKeyName.Of(route[1..]), item)),
+
+            // The path after the name could be an operation of Vault, such as /rotate, so the name can't contain slashes here.
+            ["keys", var name] => await keys.CreateAsync(TransitKeyName.Of([name]), request),
+            ["keys", _, .., "rotate"] => await keys.RotateAsync(TransitKeyName.Of(route[1..^1]), request),
+            ["keys", _, .., "config"] => await keys.ConfigureAsync(TransitKeyName.Of(route[1..^1]), request),
+            ["keys", _, .., var operation] when OtherKeyOperations.Contains(operation) => throw Unsupported($"keys/NAME/{operation}"),
+            [var operation, ..] when OtherOperations.Contains(operation) => throw Unsupported(operation),
+            _ => throw VaultRefusal.NotFound,
+        };
+
+    /// <summary>Answers GET and LIST.</summary>
+    public async Task<JsonObject> ReadAsync(string[] route) =>
+        route switch
+        {
+            ["keys"] => new JsonObject { ["keys"] = await keys.ListAsync() },
+            ["keys", ..] => await keys.DescribeAsync(TransitKeyName.Of(route[1..])),
+            ["export", ..] => throw Parameters.Invalid("key is not exportable: it never leaves the HSMs"),
+            [var operation, ..] when OtherOperations.Contains(operation) => throw Unsupported(operation),
+            _ => throw VaultRefusal.NotFound,
+        };
+
+    private async Task<VaultAnswer> DrawAsync(TransitKeyName key, JsonObject request, bool reveal)
+    {
+        TransitRequest.DataKey.Check(request);
+        var bits = request.Number("bits") ?? 256;
+        var input = new JsonObject
+        {
+            ["NumberOfBytes"] = bits is 128 or 256 or 512 ? bits / 8 : throw Parameters.Invalid("invalid bit length"),
+            ["EncryptionContext"] = ContextBinding.Of(request).Current,
+        };
+        var made = await keys.UseAsync(key, reveal ? "GenerateDataKey" : "GenerateDataKeyWithoutPlaintext", input, request);
+        var answer = Encrypted(made, null, request);
+        if (reveal)
+        {
+            answer["plaintext"] = made["Plaintext"]!.DeepClone();
+        }
+
+        return new VaultAnswer(StatusCodes.Status200OK, answer);
+    }
+
+    // As in Vault, the first encryption creates a missing key if the user may create keys. With a context, that key is derived.
+    private async Task<JsonObject> CreateAndEncryptAsync(TransitKeyName key, JsonObject item)
+    {
+        var plaintext = item["plaintext"] is null ? throw Parameters.Invalid("missing plaintext to encrypt") : item.Base64("plaintext") ?? [];
+        if (plaintext.Length > VaultBody.LongestValue)
+        {
+            throw Parameters.Invalid($"plaintext has more than {VaultBody.LongestValue >> 20} MiB");
+        }
+
+        try
+        {
+            return await EncryptAsync(key, item, plaintext);
+        }
+        catch (AwsException missing) when (missing.Code == TransitKeys.NotFound && !key.IsOfKms)
+        {
+            if (!await keys.TryCreateAsync(key, ContextBinding.HasContext(item)))
+            {
+                throw;
+            }
+        }
+
+        return await EncryptAsync(key, item, plaintext);
+    }
+
+    private async Task<JsonObject> EncryptAsync(TransitKeyName key, JsonObject item, byte[] plaintext)
+    {
+        var context = ContextBinding.Of(item).Current;
+        if (plaintext.Length is > 0 and <= SealedValue.LongestDirect)
+        {
+            var input = new JsonObject { ["Plaintext"] = Convert.ToBase64String(plaintext), ["EncryptionContext"] = context };
+            return Encrypted(await keys.UseAsync(key, "Encrypt", input, item), null, item);
+        }
+
+        var drawn = await keys.UseAsync(key, "GenerateDataKey", new JsonObject { ["KeySpec"] = "AES_256", ["EncryptionContext"] = context }, item);
+        return Encrypted(drawn, SealedValue.Seal(drawn.Blob("CiphertextBlob")!, drawn.Blob("Plaintext")!, plaintext), item);
+    }
+
+    private async Task<JsonObject> DecryptAsync(TransitKeyName key, JsonObject item)
+    {
+        var ciphertext = TransitCiphertext.Read(item);
+        var opened = await BoundAsync(item, context =>
+            keys.UseAsync(
+                key,
+                "Decrypt",
+                new JsonObject { ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.OfKms), ["EncryptionContext"] = context },
+                item
+            )
+        );
+        CheckVersion(ciphertext);
+        return new JsonObject
+        {
+            ["plaintext"] = ciphertext.Value is { } value ? Convert.ToBase64String(value.Open(opened.Blob("Plaintext")!)) : opened["Plaintext"]!.DeepClone(),
+        };
+    }
+
+    private async Task<JsonObject> RewrapAsync(TransitKeyName key, JsonObject item)
+    {
+        var ciphertext = TransitCiphertext.Read(item);
+        var made = await BoundAsync(item, context => keys.UseAsync(
+                key,
+                "ReEncrypt",
+                new JsonObject
+                {
+                    ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.OfKms),
+                    ["SourceEncryptionContext"] = context,
+                    ["DestinationEncryptionContext"] = ContextBinding.Of(item).Current,
+                },
+                item
+            ));
+        CheckVersion(ciphertext);
+        return Encrypted(made, ciphertext.Value, item);
+    }
+
+    // An earlier release used other encryption contexts for some contexts, so try both.
+    private static async Task<JsonObject> BoundAsync(JsonObject item, Func<JsonObject?, Task<JsonObject>> open)
+    {
+        var (current, earlier) = ContextBinding.Of(item);
+        try
+        {
+            return await open(current);
+        }
+        catch (AwsException refusal) when (refusal.Code == "InvalidCiphertextException" && earlier is not null)
+        {
+            try
+            {
+                return await open(earlier);
+            }
+            catch (AwsException)
+            {
+                throw refusal;
+            }
+        }
+    }
+
+    // The KMS always encrypts with the latest version. A request for a version is checked afterwards, because a rotation can happen at any time.
+    private JsonObject Encrypted(JsonObject made, SealedValue? value, JsonObject request)
+    {
+        var ofKms = made.Blob("CiphertextBlob")!;
+        var version = keys.VersionOf(ofKms);
+        return request.Number(TransitRequest.KeyVersion) switch
+        {
+            { } wanted when wanted > version => throw Parameters.Invalid("requested version for encryption is higher than the latest key version"),
+            { } wanted when wanted != 0 && wanted < version => throw Parameters.Invalid(
+                "requested version for encryption is less than the minimum encryption key version"
+            ),
+            _ => new TransitCiphertext(version, ofKms, value).ToAnswer(),
+        };
+    }
+
+    // Earlier releases wrote version 1 into every ciphertext.
+    private void CheckVersion(TransitCiphertext ciphertext)
+    {
+        if (ciphertext.Version != 1 && ciphertext.Version != keys.VersionOf(ciphertext.OfKms))
+        {
+            throw Parameters.Invalid($"invalid ciphertext: it was not encrypted with version {ciphertext.Version} of the key");
+        }
+    }
+
+    private static VaultRefusal Unsupported(string operation) =>
+        new(StatusCodes.Status404NotFound, $"unsupported path: transit/{operation} is not supported here");
+}

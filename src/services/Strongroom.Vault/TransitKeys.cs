@@ -1,0 +1,184 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Strongroom.Aws;
+
+namespace Strongroom.Vault;
+
+/// <summary>The keys of Vault's transit engine: KMS keys with aliases.</summary>
+/// <param name="ask">calls the KMS as the client's user</param>
+/// <param name="account">the account of the client's user</param>
+/// <param name="region">the region of the keys</param>
+/// <param name="versions">numbers the materials of keys</param>
+internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObject>> ask, string account, string region, IKeyVersions versions)
+{
+    public const string NotFound = "NotFoundException";
+    private const string Derived = " (derived)";
+
+    /// <summary>Returns the version of the key that has encrypted a ciphertext of the KMS.</summary>
+    public int VersionOf(byte[] ciphertext) => versions.VersionOf(region, ciphertext);
+
+    /// <summary>Uses a key.</summary>
+    /// <param name="key">name of the key</param>
+    /// <param name="operation">the operation of the KMS</param>
+    /// <param name="input">input of the operation, without the key</param>
+    /// <param name="request">the request of the client</param>
+    /// <exception cref="VaultRefusal">The key requires a context, and the request has none.</exception>
+    /// <exception cref="AwsException">The KMS refuses.</exception>
+    public async Task<JsonObject> UseAsync(TransitKeyName key, string operation, JsonObject input, JsonObject request)
+    {
+        try
+        {
+            return await AskAsync(key, name =>
+            {
+                var named = input.DeepClone().AsObject();
+                foreach (var member in operation == "ReEncrypt" ? (string[])["SourceKeyId", "DestinationKeyId"] : ["KeyId"])
+                {
+                    named[member] = name;
+                }
+
+                return ask(operation, named);
+            });
+        }
+        catch (AwsException refusal) when (refusal.Code == "AccessDeniedException" && !ContextBinding.HasContext(request))
+        {
+            if (await IsDerivedAsync(key))
+            {
+                throw Parameters.Invalid(
+                    "missing 'context' for key derivation; the key was created using a derived key, which means additional, per-request information must be included in order to perform operations with the key"
+                );
+            }
+
+            throw;
+        }
+    }
+
+    public async Task<JsonArray> ListAsync()
+    {
+        // AWS's own aliases exist before they have a key, so they are skipped.
+        var names = new JsonArray();
+        for (JsonNode? marker = null, page = null; page is null || marker is not null; marker = page["NextMarker"])
+        {
+            page = await ask("ListAliases", new JsonObject { ["Marker"] = marker?.DeepClone() });
+            foreach (var alias in page["Aliases"]!.AsArray().Where(alias => alias!["TargetKeyId"] is not null))
+            {
+                names.Add((JsonNode)TransitKeyName.OfAlias(alias!["AliasName"]!.GetValue<string>()));
+            }
+        }
+
+        return names;
+    }
+
+    public async Task<JsonObject> DescribeAsync(TransitKeyName name)
+    {
+        var key = await FindAsync(name);
+        var id = key["KeyId"]!.GetValue<string>();
+        var dates = versions.DatesOf(region, id) is { Count: > 0 } known
+            ? known.Select(date => date.ToUnixTimeSeconds()).ToArray()
+            : [(long)key["CreationDate"]!.GetValue<double>()];
+        return new JsonObject
+        {
+            ["name"] = name.Text,
+            ["type"] = TransitEngine.KeyType,
+            ["keys"] = new JsonObject(dates.Select((date, index) => KeyValuePair.Create((index + 1).ToString(CultureInfo.InvariantCulture), (JsonNode?)date))),
+            ["latest_version"] = dates.Length,
+            [RotationPeriod.Name] = (versions.RotationDaysOf(region, id) ?? 0) * RotationPeriod.SecondsOfDay,
+            ["min_decryption_version"] = 1,
+            ["min_encryption_version"] = dates.Length > 1 ? dates.Length : 0,
+            ["min_available_version"] = 0,
+            ["deletion_allowed"] = false,
+            ["derived"] = IsDerived(key),
+            ["exportable"] = false,
+            ["allow_plaintext_backup"] = false,
+            ["supports_encryption"] = true,
+            ["supports_decryption"] = true,
+            ["supports_derivation"] = true,
+            ["supports_signing"] = false,
+        };
+    }
+
+    public async Task<VaultAnswer> RotateAsync(TransitKeyName name, JsonObject request)
+    {
+        TransitRequest.Rotate.Check(request);
+        var key = await FindAsync(name);
+        await ask("RotateKeyOnDemand", new JsonObject { ["KeyId"] = key["KeyId"]!.DeepClone() });
+        return new VaultAnswer(StatusCodes.Status200OK, await DescribeAsync(name));
+    }
+
+    /// <summary>Changes the period of automatic rotation. Other settings are accepted only with values that are true already.</summary>
+    public async Task<VaultAnswer> ConfigureAsync(TransitKeyName name, JsonObject request)
+    {
+        TransitRequest.Configure.Check(request);
+        var days = RotationPeriod.DaysOf(request);
+        var key = (await FindAsync(name))["KeyId"]!.GetValue<string>();
+        if (request.Number("min_decryption_version") > 1)
+        {
+            throw Parameters.Invalid("min_decryption_version is not supported here: all versions of a key can decrypt");
+        }
+
+        if (request.Number("min_encryption_version") > Math.Max(1, versions.DatesOf(region, key).Count))
+        {
+            throw Parameters.Invalid("min_encryption_version is higher than the latest key version");
+        }
+
+        if (days is { } period && period != (versions.RotationDaysOf(region, key) ?? 0))
+        {
+            await SetRotationAsync(key, period);
+        }
+
+        return new VaultAnswer(StatusCodes.Status200OK, await DescribeAsync(name));
+    }
+
+    private Task<JsonObject> SetRotationAsync(string key, int days) =>
+        days == 0
+            ? ask("DisableKeyRotation", new JsonObject { ["KeyId"] = key })
+            : ask("EnableKeyRotation", new JsonObject { ["KeyId"] = key, ["RotationPeriodInDays"] = days });
+
+    private async Task<JsonNode> FindAsync(TransitKeyName key) =>
+        (await AskAsync(key, name => ask("DescribeKey", new JsonObject { ["KeyId"] = name })))["KeyMetadata"]!;
+
+    private async Task<bool> ExistsAsync(TransitKeyName key)
+    {
+        try
+        {
+            await FindAsync(key);
+            return true;
+        }
+        catch (AwsException refusal) when (refusal.Code == NotFound)
+        {
+            return false;
+        }
+    }
+
+    // If the user may not describe the key, the answer is the refusal of the KMS.
+    private async Task<bool> IsDerivedAsync(TransitKeyName key)
+    {
+        try
+        {
+            return IsDerived(await FindAsync(key));
+        }
+        catch (AwsException)
+        {
+            return false;
+        }
+    }
+
+    private static bool IsDerived(JsonNode key) =>
+        key["Description"]?.GetValue<string>() is { } description
+        && description.StartsWith("transit/", StringComparison.Ordinal)
+        && description.EndsWith(Derived, StringComparison.Ordinal);
+
+    private static async Task<JsonObject> AskAsync(TransitKeyName key, Func<string, Task<JsonObject>> ask)
+    {
+        foreach (var name in key.Candidates[..^1])
+        {
+            try
+            {
+                return await ask(name);
+            }
+            catch (AwsException refusal) when (refusal.Code == NotFound) { }
+        }
+
+        return await ask(key.Candidates[^1]);
+    }
+}

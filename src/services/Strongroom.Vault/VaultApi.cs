@@ -1,0 +1,234 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws;
+using Strongroom.Aws.Serving;
+
+namespace Strongroom.Vault;
+
+/// <summary>Answers Vault's clients: a token stands for a user, and each request becomes one of that user's to the KMS, which decides.</summary>
+internal sealed class VaultApi(VaultFile file, UserCalls kms, IKeyVersions versions, CachedCheck<Trouble?> health, ILogger log)
+{
+    // Ceph sends this header twice, and a proxy may combine both in one line. A token contains no comma.
+    private const string TokenHeader = "X-Vault-Token";
+    private const string Bearer = "Bearer ";
+    private const string NoDeletion = "unsupported operation: DELETE. To delete a key, run aws kms schedule-key-deletion";
+
+    // If a client sends one of these headers, it relies on its effect, for example that the answer is wrapped in a token for one use, or
+    // that namespaces have separate keys. So these requests are refused.
+    private static readonly string[] Unsupported = ["X-Vault-Wrap-TTL", "X-Vault-Namespace", "X-Vault-MFA"];
+
+    public async Task AnswerAsync(HttpContext http, ServedCall call)
+    {
+        try
+        {
+            using var body = new VaultBody(http);
+            var answer = await AskAsync(http, body, call);
+            await WriteAsync(http, answer.Status, answer.Data);
+        }
+        catch (VaultRefusal refusal)
+        {
+            await RefuseAsync(http, call, refusal);
+        }
+        catch (AwsException refusal)
+        {
+            await RefuseAsync(http, call, VaultRefusal.Of(refusal));
+        }
+        catch (TooManyBodiesException busy)
+        {
+            await RefuseAsync(http, call, new VaultRefusal(StatusCodes.Status429TooManyRequests, busy.Message));
+        }
+        catch (Exception wrong) when (wrong is JsonException or InvalidOperationException or FormatException or BadHttpRequestException)
+        {
+            await RefuseAsync(http, call, new VaultRefusal(StatusCodes.Status400BadRequest, "error parsing JSON, or a member of a wrong type"));
+        }
+        catch (Exception) when (http.RequestAborted.IsCancellationRequested)
+        {
+            // The client has disconnected, so nobody reads an answer.
+        }
+#pragma warning disable CA1031 // The client gets an error for every failure, and the cause is only logged.
+        catch (Exception failed)
+#pragma warning restore CA1031
+        {
+            log.Failed(failed, http.Request.Path);
+            await RefuseAsync(http, call, new VaultRefusal(StatusCodes.Status500InternalServerError, "internal error"));
+        }
+    }
+
+    private async Task<VaultAnswer> AskAsync(HttpContext http, VaultBody body, ServedCall call)
+    {
+        // A slash at the end has no meaning. In the name of a key, a slash may be written as %2F.
+        var route = (http.Request.Path.Value ?? "").Trim('/').Split('/').Select(part => part.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase)).ToArray();
+        var isReading = HttpMethods.IsGet(http.Request.Method) || HttpMethods.IsHead(http.Request.Method) || http.Request.Method == "LIST";
+        if (!isReading && !HttpMethods.IsPost(http.Request.Method) && !HttpMethods.IsPut(http.Request.Method))
+        {
+            throw new VaultRefusal(StatusCodes.Status405MethodNotAllowed, HttpMethods.IsDelete(http.Request.Method) ? NoDeletion : "unsupported operation");
+        }
+
+        if (route is ["v1", "sys", "health"])
+        {
+            call.Operation = "sys/health";
+            return Describe(http.Request.Query, isSealed: await health.AskAsync() is not null);
+        }
+
+        call.Operation = NameOf(route);
+        if (Array.Find(Unsupported, name => http.Request.Headers[name].ToString().Trim('/') is not ("" or "0" or "0s" or "root")) is { } header)
+        {
+            throw Parameters.Invalid($"{header} is not supported here");
+        }
+
+        var record = file.Current;
+        var token = Authenticate(record, TokenOf(http.Request.Headers));
+        var origin = CallOrigin.Of(http, record!.Region);
+        Task<JsonObject> Ask(string operation, JsonObject input)
+        {
+            foreach (var absent in input.Where(member => member.Value is null).Select(member => member.Key).ToArray())
+            {
+                input.Remove(absent);
+            }
+
+            return kms.AskAsync(token.UserId, operation, input, origin, http.RequestAborted);
+        }
+
+        var (transit, secrets) = (new TransitEngine(new TransitKeys(Ask, kms.AccountOf(token.UserId), record.Region, versions)), new SecretEngine(file, Ask));
+        if (!isReading)
+        {
+            var changed = route is ["v1", "transit", .. var work] ? await transit.ChangeAsync(work, await body.ReadAsync()) : throw VaultRefusal.NotFound;
+            return changed.Data is null ? changed : changed with { Data = Wrap(changed.Data, changed.Warning) };
+        }
+
+        return new VaultAnswer(
+            StatusCodes.Status200OK,
+            route switch
+            {
+                ["v1", "transit", .. var rest] => Wrap(await transit.ReadAsync(rest)),
+                ["v1", "auth", "token", "lookup-self"] => Wrap(
+                    new JsonObject
+                    {
+                        ["display_name"] = token.Name,
+                        ["entity_id"] = token.UserId,
+                        ["ttl"] = 0,
+                        ["renewable"] = false,
+                        ["type"] = "service",
+                        ["policies"] = new JsonArray("default"),
+                    }
+                ),
+                ["v1", "sys", "mounts", var mount, "tune"] when Array.Exists(record.Secrets, secret => secret.Mount == mount) => WrapOfSystem(
+                    SecretEngine.Tune()
+                ),
+                ["v1", var mount, "data", var id] when http.Request.Query["version"].ToString() is "" or "0" or "1" => Wrap(await secrets.ReadAsync(mount, id)),
+                _ => throw VaultRefusal.NotFound,
+            }
+        );
+    }
+
+    // A Vault that can't use its keys is sealed. Its clients and load balancers know what to do then.
+    private static VaultAnswer Describe(IQueryCollection wanted, bool isSealed)
+    {
+        var status = isSealed
+            ? StatusOf(wanted["sealedcode"], StatusCodes.Status503ServiceUnavailable)
+            : StatusOf(wanted["activecode"], StatusCodes.Status200OK);
+
+        // HTTP has no text with this one.
+        return new VaultAnswer(
+            status,
+            status == StatusCodes.Status204NoContent
+                ? null
+                : new JsonObject
+                {
+                    ["initialized"] = true,
+                    ["sealed"] = isSealed,
+                    ["standby"] = false,
+                    ["version"] = "1.15.0",
+                }
+        );
+    }
+
+    private static int StatusOf(string? wanted, int usual) =>
+        wanted is null ? usual
+        : int.TryParse(wanted, NumberStyles.None, CultureInfo.InvariantCulture, out var status)
+        && status is >= 200 and < 600 and not StatusCodes.Status304NotModified
+            ? status
+        : throw Parameters.Invalid("sealedcode and activecode are HTTP status codes");
+
+    // As in Vault's policies, without names of keys, secrets and mounts.
+    private static string NameOf(string[] route) =>
+        route switch
+        {
+            ["v1", "transit", var work and ("encrypt" or "decrypt" or "rewrap" or "datakey" or "keys" or "export"), ..] => $"transit/{work}",
+            ["v1", "auth", "token", "lookup-self"] => "auth/token/lookup-self",
+            ["v1", "sys", "mounts", ..] => "sys/mounts",
+            ["v1", _, "data", _] => "secret/data",
+            _ => ServedCall.Unknown,
+        };
+
+    private static string TokenOf(IHeaderDictionary headers) =>
+        headers[TokenHeader].ToString() is { Length: > 0 } tokens ? tokens.Split(',')[0]
+        : headers.Authorization.ToString() is var bearer && bearer.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) ? bearer[Bearer.Length..]
+        : "";
+
+    // Compares all hashes, so that the response time reveals nothing about them.
+    private static VaultToken Authenticate(VaultRecord? record, string token)
+    {
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(token));
+        VaultToken? found = null;
+        foreach (var known in record?.Tokens ?? [])
+        {
+            found = CryptographicOperations.FixedTimeEquals(hash, Convert.FromHexString(known.Hash)) ? known : found;
+        }
+
+        return found ?? throw new VaultRefusal(StatusCodes.Status403Forbidden, "permission denied");
+    }
+
+    private static JsonObject Wrap(JsonObject data, string? warning = null)
+    {
+        var answer = new JsonObject
+        {
+            ["request_id"] = Guid.NewGuid().ToString(),
+            ["lease_id"] = "",
+            ["renewable"] = false,
+            ["lease_duration"] = 0,
+            ["data"] = data,
+        };
+        if (warning is not null)
+        {
+            answer["warnings"] = new JsonArray(warning);
+        }
+
+        return answer;
+    }
+
+    // Answers under /v1/sys contain their data twice: as usual, and also directly beside the other members, where some clients read it.
+    private static JsonObject WrapOfSystem(JsonObject data)
+    {
+        var answer = Wrap(data.DeepClone().AsObject());
+        foreach (var (name, value) in data)
+        {
+            answer[name] = value?.DeepClone();
+        }
+
+        return answer;
+    }
+
+    private static Task RefuseAsync(HttpContext http, ServedCall call, VaultRefusal refusal)
+    {
+        // Vault's errors have no names.
+        call.Error = refusal.Status.ToString(CultureInfo.InvariantCulture);
+        return WriteAsync(http, refusal.Status, new JsonObject { ["errors"] = new JsonArray(refusal.Message) });
+    }
+
+    private static async Task WriteAsync(HttpContext http, int status, JsonObject? answer)
+    {
+        http.Response.StatusCode = status;
+        if (answer is not null)
+        {
+            var content = JsonText.Bytes(answer);
+            (http.Response.ContentType, http.Response.ContentLength) = ("application/json", content.Length);
+            await http.Response.Body.WriteAsync(content, http.RequestAborted);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+using System.Buffers;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Strongroom.Aws.Serving;
+
+namespace Strongroom.Vault;
+
+/// <summary>
+/// The body of one request of an authenticated client. Vault accepts much larger bodies than AWS's APIs. A large request needs about ten
+/// times its size in memory, so the process handles one at a time. Dispose this object after the answer is sent.
+/// </summary>
+internal sealed class VaultBody(HttpContext http) : IDisposable
+{
+    /// <summary>Maximum size of one value to encrypt, in bytes.</summary>
+    public const int LongestValue = 32 << 20;
+
+    // The ciphertext of the longest value in base64, with room for a context.
+    private const int LongestBody = (LongestValue / 3 * 4) + (1 << 20);
+    private const int Depth = 8;
+
+    // Each token becomes an object of about 100 bytes. No body of RequestBody.Limit bytes has more tokens.
+    private const int MostTokens = RequestBody.Limit;
+
+    // For waiting and receiving together. Vault's own limit for a request is the same.
+    private static readonly TimeSpan Within = TimeSpan.FromSeconds(90);
+    private static readonly SemaphoreSlim LargeTurn = new(1, 1);
+
+    private CancellationTokenRegistration _slowReader;
+    private CancellationTokenSource? _deadline;
+    private bool _hasTurn;
+
+    private static VaultRefusal TooLarge =>
+        new(
+            StatusCodes.Status413PayloadTooLarge,
+            $"http: request body too large: a value has at most {LongestValue >> 20} MiB, and a body at most {MostTokens} JSON tokens"
+        );
+
+    /// <exception cref="VaultRefusal">The body is too large, or other large requests take too long.</exception>
+    /// <exception cref="JsonException">The body is not a JSON object.</exception>
+    public async Task<JsonObject> ReadAsync()
+    {
+        var body = http.Request.ContentLength <= RequestBody.Limit ? await RequestBody.ReadAsync(http.Request) ?? throw TooLarge : await ReadLargeAsync();
+        return body.IsEmpty ? [] : Parse(body.Span);
+    }
+
+    public void Dispose()
+    {
+        _slowReader.Dispose();
+        _deadline?.Dispose();
+        if (_hasTurn)
+        {
+            _hasTurn = false;
+            LargeTurn.Release();
+        }
+    }
+
+    private static JsonObject Parse(ReadOnlySpan<byte> body)
+    {
+        if (body.Length > MostTokens)
+        {
+            var reader = new Utf8JsonReader(body, new JsonReaderOptions { MaxDepth = Depth });
+            var tokens = 0;
+            while (reader.Read())
+            {
+                if (++tokens > MostTokens)
+                {
+                    throw TooLarge;
+                }
+            }
+        }
+
+        return JsonNode.Parse(body, documentOptions: new JsonDocumentOptions { MaxDepth = Depth, AllowDuplicateProperties = false }) as JsonObject
+            ?? throw new JsonException();
+    }
+
+    // Also reads bodies in chunks, whose length is unknown. They need the turn only when they become large.
+    private async Task<ReadOnlyMemory<byte>> ReadLargeAsync()
+    {
+        // A body that is slightly too large is read to its end. Otherwise most clients would see a broken connection instead of the refusal.
+        http.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = 2L * LongestBody;
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
+        deadline.CancelAfter(Within);
+        var (body, length) = (new ArrayBufferWriter<byte>(), 0L);
+        try
+        {
+            while (true)
+            {
+                var read = await http.Request.BodyReader.ReadAsync(deadline.Token);
+                length += read.Buffer.Length;
+                if (length <= LongestBody)
+                {
+                    read.Buffer.CopyTo(body.GetSpan((int)read.Buffer.Length));
+                    body.Advance((int)read.Buffer.Length);
+                }
+
+                http.Request.BodyReader.AdvanceTo(read.Buffer.End);
+                if (length > RequestBody.Limit && !_hasTurn)
+                {
+                    await TakeTurnAsync(deadline.Token);
+                }
+
+                if (read.IsCompleted)
+                {
+                    return length <= LongestBody ? body.WrittenMemory : throw TooLarge;
+                }
+            }
+        }
+        catch (BadHttpRequestException refused) when (refused.StatusCode == StatusCodes.Status413PayloadTooLarge)
+        {
+            throw TooLarge;
+        }
+        catch (OperationCanceledException) when (!http.RequestAborted.IsCancellationRequested)
+        {
+            throw new VaultRefusal(
+                StatusCodes.Status429TooManyRequests,
+                $"the body was not received within {Within.TotalSeconds:0} s: large requests are handled one at a time"
+            );
+        }
+    }
+
+    private async Task TakeTurnAsync(CancellationToken cancel)
+    {
+        await LargeTurn.WaitAsync(cancel);
+        _hasTurn = true;
+
+        // A client that reads its answer slowly must not keep the turn for hours.
+        _deadline = new CancellationTokenSource(2 * Within);
+        _slowReader = _deadline.Token.Register(http.Abort);
+    }
+}

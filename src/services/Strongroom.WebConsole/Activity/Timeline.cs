@@ -1,0 +1,138 @@
+using System.Globalization;
+using System.Net;
+using Strongroom.Audit;
+using Strongroom.Audit.Exports;
+using Strongroom.AuditClient;
+using Strongroom.Client;
+using Strongroom.WebConsole.Clusters;
+using Strongroom.Wire;
+
+namespace Strongroom.WebConsole.Activity;
+
+/// <summary>The newest matching events of all logs that the person can read. Audit logs need the login of a cluster's admin.</summary>
+internal sealed class Timeline(Visit visit, string key, string show)
+{
+    // Logs are only nearly in the order of time, and a page must not end between events of the same millisecond. So more events are read than shown.
+    private const int Extra = 200;
+
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(10);
+
+    private static readonly AuditOperation[] Routine =
+    [
+        AuditOperation.ResumeLogin,
+        AuditOperation.EndInstance,
+        AuditOperation.OpenSession,
+        AuditOperation.CloseSession,
+        AuditOperation.AuditRead,
+    ];
+
+    private static readonly AuditOperation[] Uses =
+    [
+        .. Enum.GetValues<AuditOperation>().Where(one => one is >= AuditOperation.Encrypt and <= AuditOperation.SeedRandom),
+        AuditOperation.SealData,
+        AuditOperation.OpenData,
+        AuditOperation.UseKeyToken,
+    ];
+
+    private readonly DateTimeOffset? _from = Moment(visit["from"]),
+        _until = Moment(visit["before"]) ?? Moment(visit["until"]);
+
+    /// <summary>Why events may be missing.</summary>
+    public List<RefusedException> Gaps { get; } = [];
+
+    /// <summary>The result of the last verification of the logs of calls. Null if there was none.</summary>
+    public JsonNode? Verification { get; private set; }
+
+    /// <returns>The events, newest first, and whether there are older ones.</returns>
+    public async Task<(TimelineEvent[] Events, bool HasMore)> ReadAsync(int count, bool withAuditLogs)
+    {
+        List<TimelineEvent> events = [];
+        await TryAsync("", async () => events.AddRange(await CallsAsync(count + Extra)));
+        foreach (var (cluster, login) in visit.Session.Clusters.Where(one => withAuditLogs && one.Value is { Role: Role.Admin, Challenge: null }))
+        {
+            await TryAsync(cluster, async () =>
+            {
+                foreach (var hsm in (await login.Client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), visit.Cancel)).Hsms)
+                {
+                    await TryAsync(hsm.Hsm, async () => events.AddRange(await AuditAsync(login.Client, hsm, count + Extra)));
+                }
+            });
+        }
+
+        var ordered = events.OrderByDescending(one => one.Time).ToArray();
+        var page = ordered.TakeWhile((one, index) => index < count || one.Time == ordered[count - 1].Time).ToArray();
+        return (page, page.Length < ordered.Length);
+    }
+
+    private static DateTimeOffset? Moment(string text) =>
+        text.Length == 0 ? null
+        : DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) && time.Year > 1970 ? time
+        : throw new RefusedException($"'{text}' is not a time after 1970, such as 2026-12-24T18:00Z.");
+
+    private async Task TryAsync(string log, Func<Task> read)
+    {
+        try
+        {
+            await read();
+        }
+        catch (Exception failed)
+            when (failed is RefusedException or HsmRefusedException or HsmUnreachableException or AuditFormatException or System.Net.Sockets.SocketException)
+        {
+            Gaps.Add(failed as RefusedException ?? new RefusedException($"The audit log of {log} is missing here: {failed.Message}"));
+        }
+    }
+
+    private async Task<IEnumerable<TimelineEvent>> CallsAsync(int count)
+    {
+        var found = await visit.CallAsync(
+            "cloudtrail",
+            "LookupEvents",
+            new()
+            {
+                ["Limit"] = count.ToString(CultureInfo.InvariantCulture),
+                ["User"] = visit["user"].OrNull(),
+                ["Key"] = key.OrNull(),
+                ["Action"] = visit["operation"].OrNull(),
+                ["Show"] = show,
+                ["From"] = _from?.ToString("O"),
+                ["Until"] = _until?.ToString("O"),
+            }
+        );
+        Verification = found[nameof(Verification)];
+        return found.Items("Events").Select(TimelineEvent.OfCall);
+    }
+
+    private async Task<IEnumerable<TimelineEvent>> AuditAsync(HsmClient cluster, WireHsmPlace hsm, int count)
+    {
+        var (handle, action) = (ClusterKeysTab.HandleOf(key), visit["operation"]);
+        AuditOperation[] operations = [.. Enum.GetValues<AuditOperation>().Where(one => one.ToString().Contains(action, StringComparison.OrdinalIgnoreCase))];
+        if ((key.Length > 0 && handle is null) || operations.Length == 0)
+        {
+            return [];
+        }
+
+        var address = (await Dns.GetHostAddressesAsync(hsm.Address, visit.Cancel))[0];
+        await using var client = cluster.At(new IPEndPoint(address, (int)hsm.Port), AnswerWithin);
+        var source = new AuditSource(client);
+        var filter = new EntryFilter(Key: handle, Failures: show == "refused", From: _from, Until: _until);
+        var segments = AuditSource.Wanted((await source.ListAsync(visit.Cancel)).Segments, 0, _from).ToList();
+        var entries = await NewestEntries.FindAsync(segments, segment => ReadAsync(source, segment), Takes, count);
+        return entries.Select(entry => TimelineEvent.OfAudit(JsonNode.Parse(JsonLines.ToText(entry))!));
+
+        bool Takes(AuditEntry entry) =>
+            filter.Takes(entry)
+            && operations.Contains(entry.Event.Operation)
+            && entry.Subject.User.Contains(visit["user"], StringComparison.OrdinalIgnoreCase)
+            && (show is not ("changes" or "uses") || !Routine.Contains(entry.Event.Operation))
+            && (show != "changes" || !Uses.Contains(entry.Event.Operation));
+    }
+
+    private async IAsyncEnumerable<AuditEntry> ReadAsync(AuditSource source, WireAuditSegment segment)
+    {
+        using var file = await source.FetchAsync(segment, visit.Cancel);
+        foreach (var entry in AuditSource.Entries(file))
+        {
+            yield return entry;
+        }
+    }
+}

@@ -1,0 +1,176 @@
+using System.Security.Cryptography;
+using Strongroom.Client;
+using Strongroom.Deployment.Users;
+using Strongroom.WebConsole.Logins;
+using Strongroom.Wire;
+
+namespace Strongroom.WebConsole.Clusters;
+
+/// <summary>Changes that wait for approvals. Approvers sign on their own machines, so the console never sees their private keys.</summary>
+internal static class ApprovalsTab
+{
+    public static async Task<Html> ShowAsync(Visit visit, ShownCluster cluster, ClusterLogin login)
+    {
+        var waiting = visit.Site.Waiting.Of(cluster.Id).Where(entry => entry.Login.Role == login.Role).Select(entry => Show(cluster, login, entry)).ToArray();
+        var tokens = await login.Client.ListQuorumTokensAsync(visit.Cancel);
+        return Join(
+            waiting.Length == 0
+                ? Card("Nothing waits for approval", Hint("A change that needs approvals appears here when somebody requests it in the console."))
+                : Join(waiting),
+            When(
+                tokens.Length > 0,
+                Card(
+                    "All quorum tokens of the HSM",
+                    Table(
+                        ["Requested by", "Service", "Approvals needed", "Expires"],
+                        tokens.Select(token =>
+                            new Html?[]
+                            {
+                                token.User,
+                                ((QuorumService)token.Service).ToString(),
+                                Count(token.Required),
+                                Time(visit.Site.Time.GetUtcNow().AddSeconds(token.Seconds)),
+                            }
+                        ),
+                        ""
+                    )
+                )
+            )
+        );
+    }
+
+    /// <summary>Makes a change at once if it needs no approvals. Otherwise the change waits for them.</summary>
+    public static async Task<Reply> RunOrRequestAsync(Visit visit, ShownCluster cluster, ClusterLogin login, ClusterChange change, string next)
+    {
+        var service = visit.Access?.Quorum ?? throw new InvalidOperationException($"The route {visit.Path} names no quorum service.");
+        visit.EventDetails["Change"] = change.Text;
+        if (change.Needed <= 1)
+        {
+            await RunAsync(change);
+            return new Done(next, $"Done: {change.Text}.");
+        }
+
+        visit.EventName = "RequestApproval";
+        var life = TimeSpan.FromSeconds((await login.Client.GetQuorumSettingsAsync(visit.Cancel)).GeneratedFor);
+        var data = await change.Request();
+        visit.Site.Waiting.Add(
+            new WaitingChanges.Entry(cluster.Id, visit.Session, login, change, data.ToArray(), visit.Site.Time.GetUtcNow() + life) { Service = service }
+        );
+        return new Done(cluster.Address("approvals"), $"This change needs {change.Needed} approvals. Stay logged in to the cluster until it has them.", "warn");
+    }
+
+    public static async Task<Reply> DownloadAsync(Visit visit)
+    {
+        var (_, entry) = await FindAsync(visit);
+        var key = ApprovalRequest.Read(entry.ApprovalData).Key;
+        var service = entry.Service switch
+        {
+            QuorumService.User => "user-management",
+            QuorumService.Quorum => "quorum-management",
+            QuorumService.KeyManagement => "key-management",
+            var other => throw new InvalidOperationException($"The quorum service {other} has no name for token files."),
+        };
+        var file = QuorumTokenFile.New(service, entry.ApprovalData, key == 0 ? null : ClusterKeysTab.ReferenceOf(key));
+        return new Download("approval.token", "application/json", QuorumTokenFile.Format(file));
+    }
+
+    public static async Task<Reply> ApproveAsync(Visit visit)
+    {
+        var (login, entry) = await FindAsync(visit);
+        var file = ClusterLoginForm.TokenOf(visit);
+        if (!QuorumTokenFile.Bytes(file, "approval_data", "The file").AsSpan().SequenceEqual(entry.ApprovalData))
+        {
+            throw new RefusedException("This token file belongs to another change. Download the file of this change, and sign it.");
+        }
+
+        // People upload only their own signature. So nobody can replace the signature of another approver by a wrong one.
+        var own = file.Items("signatures")
+            .OfType<JsonObject>()
+            .FirstOrDefault(one => one.Text("username").Equals(login.User, StringComparison.OrdinalIgnoreCase))
+            ?? throw new RefusedException($"The file has no signature of {login.User}. Sign it with the command above.");
+        entry.Approvals[login.User] = new WireApproval(login.User, (ulong)login.Role, QuorumTokenFile.Bytes(own, "signature", "The file"));
+        var next = ShownCluster.AddressOf(entry.Cluster, "approvals");
+        visit.EventDetails["State"] = "waiting";
+        if ((ulong)entry.Approvals.Count < entry.Change.Needed)
+        {
+            return new Done(next, "Your approval was added.");
+        }
+
+        try
+        {
+            await entry.Login.Client.ApproveQuorumTokenAsync(entry.ApprovalData, [.. entry.Approvals.Values], visit.Cancel);
+        }
+        catch (HsmRefusedException refusal)
+        {
+            entry.Approvals.Clear();
+            return new Done(next, $"The HSM refused the approvals: {refusal.Cause}. All approvers must upload their files again.", "bad");
+        }
+
+        if (!visit.Site.Waiting.Take(entry))
+        {
+            throw NoLongerWaits();
+        }
+
+        visit.EventDetails["State"] = "approved";
+        await RunAsync(entry.Change);
+        visit.EventDetails["State"] = "done";
+        entry.Session.Tell(Notice("good", $"Approved and done: {entry.Change.Text}."));
+        return new Done(next, $"Approved and done: {entry.Change.Text}.");
+    }
+
+    public static async Task<Reply> WithdrawAsync(Visit visit)
+    {
+        var (login, entry) = await FindAsync(visit);
+        if (login != entry.Login || !visit.Site.Waiting.Take(entry))
+        {
+            throw new RefusedException("Only the requester can withdraw a change, and only before it is approved.");
+        }
+
+        CryptographicOperations.ZeroMemory(entry.Change.Secret);
+        return new Done(ShownCluster.AddressOf(entry.Cluster, "approvals"), "The change was withdrawn.");
+    }
+
+    private static async Task RunAsync(ClusterChange change)
+    {
+        try
+        {
+            await change.Run();
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(change.Secret);
+        }
+    }
+
+    private static async Task<(ClusterLogin Login, WaitingChanges.Entry Entry)> FindAsync(Visit visit)
+    {
+        var (cluster, login) = await ClusterLogin.RequireAsync(visit);
+        var entry = Array.Find(visit.Site.Waiting.Of(cluster.Id), entry => entry.Id == visit["item"] && entry.Login.Role == login.Role)
+            ?? throw NoLongerWaits();
+        (visit.EventDetails["Change"], visit.EventDetails["Requester"]) = (entry.Change.Text, entry.Session.Person.Name);
+
+        // The change runs with the requester's rights, which may have been withdrawn since the last sweep.
+        await Withdrawals.CheckAsync(visit.Site, entry.Session, null, visit.Cancel);
+        return visit.Site.Waiting.Of(cluster.Id).Contains(entry) ? (login, entry) : throw NoLongerWaits();
+    }
+
+    private static RefusedException NoLongerWaits() =>
+        new("This change no longer waits. It was made or withdrawn, it has expired, or its requester's login has ended.");
+
+    private static Html Show(ShownCluster cluster, ClusterLogin login, WaitingChanges.Entry entry) =>
+        Card(
+            char.ToUpperInvariant(entry.Change.Text[0]) + entry.Change.Text[1..],
+            Join(
+                Facts(
+                    ("Requested by", $"{RoleName.Of(entry.Login.Role)} {entry.Login.User}"),
+                    ("Approvals", Below($"{entry.Approvals.Count} of {(long)entry.Change.Needed}", string.Join(", ", entry.Approvals.Keys))),
+                    ("Expires", Time(entry.Expires))
+                ),
+                Hint("To approve, download the token file, sign it on your machine, and upload it. The command shows what your signature allows."),
+                Actions(LinkButton(cluster.Change("token", "", entry.Id), "Download approval.token")),
+                Code($"strongroom approve approval.token --as {Shell.Word(login.User)} --key KEY_FILE"),
+                Form.Of(cluster.Change("approve", "", entry.Id), Form.Submit("Approve"), Field.File("Signed token file", "token"))
+            ),
+            When(login == entry.Login, Form.Button("Withdraw", cluster.Change("withdraw", "", entry.Id)))
+        );
+}

@@ -1,0 +1,159 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using Strongroom.Client;
+using Strongroom.Deployment.Users;
+using Strongroom.Files;
+
+namespace Strongroom.WebConsole.Clusters;
+
+/// <summary>The login to a cluster. A cluster has its own users, so an IAM permission is needed for this login, but can't replace it.</summary>
+internal static class ClusterLoginForm
+{
+    /// <summary>Shows a tab that needs a login, or the form for that login.</summary>
+    public static async Task<Html> AroundAsync(Visit visit, ShownCluster cluster, Func<Visit, ShownCluster, ClusterLogin, Task<Html>> tab)
+    {
+        if (visit.Session.Clusters.GetValueOrDefault(cluster.Id) is not { } login)
+        {
+            return Card(
+                "Log in to the cluster",
+                Form.Of(
+                    Address("login"),
+                    Form.Submit("Log in to the cluster"),
+                    Hint("A cluster has its own users, and its HSMs check their rights. Admins manage users. Crypto users own keys."),
+                    Field.Text("User", "user"),
+                    Field.Choice("Role", "role", RoleName.Creatable),
+                    Field.Password("Password", "password"),
+                    Field.Check("I have a second factor", "second-factor")
+                )
+            );
+        }
+
+        var leave = Form.Button("Log out of the cluster", Address("logout"));
+        if (login.Challenge is not null)
+        {
+            return Card(
+                "Sign with your second factor",
+                Form.Of(
+                    Address("second-factor"),
+                    Form.Submit("Finish the login"),
+                    Actions(LinkButton(Address("challenge"), "Download login.token")),
+                    Code($"strongroom approve login.token --as {Shell.Word(login.User)} --key KEY_FILE"),
+                    Field.File("Signed token file", "token"),
+                    Field.Password("Password", "password")
+                ),
+                leave
+            );
+        }
+
+        var header = H($"<div class=\"title\">{Quiet($"Logged in to the cluster as the {RoleName.Of(login.Role)} {login.User}")}{leave}</div>");
+        try
+        {
+            return Join(header, await tab(visit, cluster, login));
+        }
+        catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException)
+        {
+            return Join(header, Notice("bad", (failed as HsmRefusedException)?.Cause ?? failed.Message));
+        }
+
+        string Address(string path) => To("cluster/" + path, ("id", cluster.Id), ("tab", visit["tab"]));
+    }
+
+    public static async Task<Reply> LogInAsync(Visit visit)
+    {
+        var (cluster, role) = (await ShownCluster.ReadAsync(visit), RoleName.Parse(visit["role"]));
+        var login = new ClusterLogin(await ClusterLogin.ConnectAsync(visit, cluster), visit["user"].ToLowerInvariant(), role)
+        {
+            Region = visit.Region,
+            Calls = visit.Calls,
+        };
+        var isKept = false;
+        try
+        {
+            await NameUserAsync(visit, login);
+            if (visit.IsSet("second-factor"))
+            {
+                // The HSM checks the password only together with the signature.
+                visit.EventName = "GetLoginChallenge";
+                login.Challenge = (await login.Client.BeginMfaLoginAsync(login.UserType, login.User, visit.Cancel)).ToArray();
+            }
+            else
+            {
+                await WithPasswordAsync(visit, password => login.Client.LoginAsync(login.UserType, login.User, password, visit.Cancel));
+            }
+
+            await visit.Session.LeaveAsync(cluster.Id);
+            isKept = visit.Session.Clusters.TryAdd(cluster.Id, login);
+            return new Done(cluster.Address(visit["tab"]));
+        }
+        finally
+        {
+            if (!isKept)
+            {
+                await login.Client.DisposeAsync();
+            }
+        }
+    }
+
+    public static Task<Reply> DownloadChallengeAsync(Visit visit) =>
+        Task.FromResult<Reply>(new Download("login.token", "application/json", QuorumTokenFile.Format(QuorumTokenFile.Unsigned(Begun(visit).Challenge))));
+
+    public static async Task<Reply> FinishAsync(Visit visit)
+    {
+        var login = Begun(visit);
+        await NameUserAsync(visit, login);
+        var signature = QuorumTokenFile.Bytes(QuorumTokenFile.Only(TokenOf(visit), "The file"), "signed", "The file");
+        await WithPasswordAsync(visit, password =>
+            login.Client.LoginWithMfaAsync(login.UserType, login.User, password, login.Challenge, signature, visit.Cancel)
+        );
+        login.Challenge = null;
+        return new Done(ShownCluster.AddressOf(visit.Id, visit["tab"]));
+    }
+
+    public static async Task<Reply> LogOutAsync(Visit visit)
+    {
+        await visit.Session.LeaveAsync(visit.Id);
+        return new Done(ShownCluster.AddressOf(visit.Id, visit["tab"]));
+    }
+
+    /// <summary>Reads the token file that a form has uploaded.</summary>
+    public static JsonObject TokenOf(Visit visit)
+    {
+        try
+        {
+            return SavedJson.ParseNode(visit["token"]) as JsonObject ?? throw new JsonException("it is not a JSON object");
+        }
+        catch (JsonException wrong)
+        {
+            throw new RefusedException($"This is not a token file: {wrong.Message}");
+        }
+    }
+
+    // People sometimes type a password into the field for the name, or USER:PASSWORD. So the event gets only the name of a user who exists.
+    private static async Task NameUserAsync(Visit visit, ClusterLogin login)
+    {
+        var name = login.User.Split(':')[0];
+        if ((await login.Client.ListUsersAsync(visit.Cancel)).Any(user => user.Name == name))
+        {
+            visit.EventDetails["User"] = name;
+        }
+    }
+
+    private static ClusterLogin Begun(Visit visit) =>
+        visit.Session.Clusters.GetValueOrDefault(visit.Id) is { Challenge: not null } login
+            ? login
+            : throw new RefusedException("No login waits for a second factor.");
+
+    private static async Task WithPasswordAsync(Visit visit, Func<byte[], Task> use)
+    {
+        var password = Encoding.UTF8.GetBytes(visit.Exact("password"));
+        try
+        {
+            await use(password);
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(password);
+        }
+    }
+}

@@ -1,0 +1,177 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Wire;
+
+namespace Strongroom.WebConsole.Clusters;
+
+/// <summary>One cluster.</summary>
+internal static class ClusterPage
+{
+    public static async Task<Reply> ShowAsync(Visit visit)
+    {
+        var cluster = await ShownCluster.ReadAsync(visit);
+        var (tab, command) = (cluster.IsNew ? "" : visit["tab"]) switch
+        {
+            "users" => ("Users", "cloudhsm-cli user list"),
+            "keys" => ("Keys", "cloudhsm-cli key list --verbose"),
+            "approvals" => ("Approvals", "cloudhsm-cli quorum token-sign list"),
+            _ => ("HSMs", $"aws cloudhsmv2 describe-clusters --filters clusterIds={cluster.Id}"),
+        };
+        var menu = Tabs(
+            tab,
+            ("HSMs", cluster.Address()),
+            ("Users", cluster.Address("users")),
+            ("Keys", cluster.Address("keys")),
+            ("Approvals", cluster.Address("approvals"))
+        );
+        var body =
+            tab == "HSMs"
+                ? await HsmsAsync(visit, cluster)
+                : await ClusterLoginForm.AroundAsync(
+                    visit,
+                    cluster,
+                    tab switch
+                    {
+                        "Users" => ClusterUsersTab.ShowAsync,
+                        "Keys" => ClusterKeysTab.ShowAsync,
+                        _ => ApprovalsTab.ShowAsync,
+                    }
+                );
+        var trouble = cluster.Details.Text("StateMessage");
+        return new Page(
+            ClusterListPage.Section,
+            cluster.Id,
+            Join(When(trouble.Length > 0, Notice("bad", trouble)), cluster.IsNew ? ClusterSetup.Show(cluster) : menu, body)
+        )
+        {
+            Parent = (ClusterListPage.Section, "clusters"),
+            State = Badge(cluster.State),
+            Watch = tab == "HSMs" ? cluster.Watch : "",
+            Commands = [command],
+        };
+    }
+
+    /// <summary>The dialog that adds an HSM. It proposes the zone with the fewest HSMs.</summary>
+    public static Html AddHsm(ShownCluster cluster, string text)
+    {
+        var used = cluster.Hsms.Select(hsm => hsm.Text("AvailabilityZone")).ToArray();
+        string[] zones = [.. (cluster.Details["SubnetMapping"] as JsonObject ?? []).Select(subnet => subnet.Key)];
+        return Form.Dialog(
+            text,
+            "Add an HSM",
+            cluster.Change("change", "CreateHsm"),
+            Field.Choice("Availability zone", "zone", zones, zones.MinBy(zone => used.Count(one => one == zone)) ?? "")
+        );
+    }
+
+    private static async Task<Html> HsmsAsync(Visit visit, ShownCluster cluster)
+    {
+        var (details, loads) = (cluster.Details, (await visit.TryAsync("strongroom", "DescribeDeployment", [])).Items("Hsms"));
+        var days = details["BackupRetentionPolicy"].Text("Value");
+        var versions = await Task.WhenAll(cluster.Hsms.Select(hsm => VersionAsync(visit, cluster, hsm)));
+        var hsms = Table(
+            ["HSM", "State", "Zone", "Address", "Version", "Load", "Action"],
+            cluster.Hsms.Zip(versions, (hsm, version) => Row(cluster, hsm, version, Array.Find(loads, load => load.Text("Hsm") == hsm.Text("HsmId")))),
+            "The cluster has no HSM."
+        );
+        var settings = Card(
+            "Configuration",
+            Facts(
+                ("Cluster id", Id(cluster.Id)),
+                ("Mode", details.Text("Mode")),
+                ("Created", Time(details.Moment("CreateTimestamp"))),
+                ("Backups", Link("backups", $"Kept for {days} days"))
+            ),
+            Form.Dialog(
+                "Change retention",
+                "Change how long backups are kept",
+                cluster.Change("change", "ModifyCluster"),
+                Field.Text("Days to keep backups", "days", days, "7 to 379")
+            ),
+            When(
+                cluster.Hsms.Length == 0 && cluster.State != "DELETED",
+                Form.Danger(
+                    "Delete cluster",
+                    $"Delete {cluster.Id}?",
+                    cluster.Change("change", "DeleteCluster"),
+                    Hint("After this, its users and keys exist only in its backups."),
+                    Field.Confirmation(cluster.Id)
+                )
+            )
+        );
+        return Join(
+            Card("HSMs", hsms, When(!cluster.IsNew && cluster.State != "DELETED", AddHsm(cluster, "Add HSM"))),
+            Columns(settings, Certificate(cluster))
+        );
+    }
+
+    // Only the HSM knows its version and its FIPS module. The result is null if it does not answer quickly.
+    private static async Task<Html?> VersionAsync(Visit visit, ShownCluster cluster, JsonNode hsm)
+    {
+        if (cluster.IsNew || hsm.Text("State") != "ACTIVE" || !IPAddress.TryParse(hsm.Text("EniIp") + hsm.Text("EniIpV6"), out var address))
+        {
+            return null;
+        }
+
+        try
+        {
+            await using var all = await ClusterLogin.ConnectAsync(visit, cluster);
+            await using var one = all.At(new IPEndPoint(address, HsmAddress.Port), TimeSpan.FromSeconds(3));
+            var info = await one.GetClusterInfoAsync(visit.Cancel);
+            var module = info.FipsProvider ? await one.CallAsync<GetFipsModuleRequest, GetFipsModuleReply>(new(), visit.Cancel) : default;
+            return Below(
+                info.Version,
+                info.FipsProvider ? $"{module.Name} {module.Version}{(module.Certificate == 0 ? "" : $", certificate {module.Certificate}")}" : ""
+            );
+        }
+        catch (Exception failed) when (failed is HsmUnreachableException or HsmRefusedException or HsmNotTrustedException or DeploymentException)
+        {
+            return null;
+        }
+    }
+
+    private static Html?[] Row(ShownCluster cluster, JsonNode hsm, Html? version, JsonNode? load)
+    {
+        var id = hsm.Text("HsmId");
+        var effect =
+            cluster.Hsms.Length == 1
+                ? "This is the cluster's last HSM. No program can use the cluster's keys until you add another one."
+                : "Programs continue with the other HSMs.";
+        return
+        [
+            Id(id),
+            Below(Badge(hsm.Text("State")), hsm.Text("StateMessage")),
+            hsm.Text("AvailabilityZone"),
+            Id(hsm.Text("EniIp") + hsm.Text("EniIpV6")),
+            version,
+            load?["Sessions"] is null
+                ? null
+                : Below($"{Count(load.Number("Sessions"))} sessions", $"{Count(load.Number("Operations"))} operations since its start"),
+            Form.Danger("Remove", $"Remove {id}?", cluster.Change("change", "DeleteHsm", id), Hint(effect)),
+        ];
+    }
+
+    private static Html? Certificate(ShownCluster cluster)
+    {
+        if (cluster.Details["Certificates"].Text("ClusterCertificate") is not { Length: > 0 } pem)
+        {
+            return null;
+        }
+
+        using var certificate = X509Certificate2.CreateFromPem(pem);
+        return Card(
+            "Certificate",
+            Facts(
+                ("Issuer", certificate.Issuer),
+                ("Expires", Time(certificate.NotAfter)),
+                ("Subject", certificate.Subject),
+                ("SHA-256", Id(certificate.GetCertHashString(HashAlgorithmName.SHA256)))
+            ),
+            LinkButton(ClusterSetup.AddressOf(cluster, "ClusterCertificate"), "Download")
+        );
+    }
+}

@@ -1,0 +1,168 @@
+using System.Text;
+using Strongroom.Deployment.Users;
+using Strongroom.Wire;
+
+namespace Strongroom.WebConsole.Clusters;
+
+/// <summary>A cluster's users, and how many admins must approve a change.</summary>
+internal static class ClusterUsersTab
+{
+    private const int MostShown = 100;
+
+    private static readonly (string Value, string Text)[] Services =
+    [
+        ("User", "Changes of users"),
+        ("Quorum", "Changes of the quorum"),
+        ("Cluster", "Changes of the cluster"),
+    ];
+
+    public static async Task<Html> ShowAsync(Visit visit, ShownCluster cluster, ClusterLogin login)
+    {
+        var (all, quorum) = (await login.Client.ListUsersAsync(visit.Cancel), await login.Client.GetQuorumSettingsAsync(visit.Cancel));
+        var users = all.Where(user => user.Name.Contains(visit["text"], StringComparison.OrdinalIgnoreCase)).ToArray();
+        var isAdmin = login.Role == Role.Admin;
+        return Join(
+            Card(
+                "Users",
+                Join(
+                    When(
+                        all.Count > MostShown,
+                        Form.Filter("cluster", Field.Hidden("id", cluster.Id), Field.Hidden("tab", "users"), Field.Optional("Name", "text", visit["text"]))
+                    ),
+                    Table(
+                        ["User", "Role", "State", "Second factor", "Can approve", "Actions"],
+                        users.Take(MostShown).Select(user => Row(cluster, login, user)),
+                        "No user matches."
+                    ),
+                    When(users.Length > MostShown, Hint($"{users.Length - MostShown} more users match. Search by name to see them."))
+                ),
+                When(
+                    isAdmin,
+                    Form.Dialog(
+                        "Create user",
+                        "Create a user of the cluster",
+                        cluster.Change("user", "create"),
+                        Field.Text("Name", "user"),
+                        Field.Choice("Role", "role", RoleName.Creatable, "crypto-user"),
+                        Field.NewPassword()
+                    )
+                )
+            ),
+            Card(
+                "Quorum",
+                Facts(
+                    Services.Zip([quorum.User, quorum.Quorum, quorum.Cluster], (service, value) =>
+                        (service.Text, (Html?)(value > 1 ? $"{value} approvals" : "No approval needed"))
+                    )
+                ),
+                When(
+                    isAdmin,
+                    Form.Dialog(
+                        "Change quorum",
+                        "Change how many admins must approve",
+                        cluster.Change("user", "quorum"),
+                        Field.Choice("For", "service", Services),
+                        Field.Number(
+                            "Approvals",
+                            "value",
+                            2,
+                            1,
+                            8,
+                            "Raise the number for changes of the quorum first. Approvers register a key with: cloudhsm-cli user change-quorum token-sign register"
+                        )
+                    )
+                )
+            )
+        );
+    }
+
+    public static async Task<Reply> ChangeAsync(Visit visit)
+    {
+        var (cluster, login) = await ClusterLogin.RequireAsync(visit);
+        var quorum = await login.Client.GetQuorumSettingsAsync(visit.Cancel);
+        var change = visit["do"] == "quorum" ? OfQuorum(visit, login, quorum.Quorum) : OfUser(visit, login, quorum.User);
+        return await ApprovalsTab.RunOrRequestAsync(visit, cluster, login, change, cluster.Address("users"));
+    }
+
+    private static ClusterChange OfQuorum(Visit visit, ClusterLogin login, ulong needed)
+    {
+        var (value, service) = ((ulong)visit.Number("value"), Array.Find(Services, one => one.Value == visit["service"]));
+        var number = Enum.Parse<QuorumService>(service.Value ?? throw new RefusedException("Choose what the quorum is for."));
+        return new ClusterChange(
+            $"require {value} approvals for {service.Text.ToLowerInvariant()}",
+            needed,
+            () => login.Client.GenerateQuorumTokenAsync(QuorumService.Quorum, null),
+            () => login.Client.SetQuorumValueAsync(number, value)
+        );
+    }
+
+    private static ClusterChange OfUser(Visit visit, ClusterLogin login, ulong needed)
+    {
+        var (client, name, role, heir) = (login.Client, visit["user"].ToLowerInvariant(), RoleName.Parse(visit["role"]), visit["heir"].ToLowerInvariant());
+        var (user, password) = ($"the {RoleName.Of(role)} {name}", Encoding.UTF8.GetBytes(visit.NewPassword()));
+        var isOwn = name == login.User && role == login.Role;
+        return visit["do"] switch
+        {
+            "create" => Of($"create {user}", ApprovedOperation.CreateUser, name, () => client.CreateUserAsync(name, role, password)),
+            "password" => Of($"set a new password for {user}", ApprovedOperation.ChangePassword, name, () =>
+                client.ChangePasswordAsync(name, role, password)
+            ) with
+            {
+                Needed = isOwn && role != Role.Admin ? 1 : needed,
+            },
+            "delete" when heir.Length > 0 => Of($"delete {user} and give its keys to {heir}", ApprovedOperation.DeleteKeyOwner, $"{name} {heir}", () =>
+                client.DeleteUserAsync(name, heir)
+            ),
+            "delete" => Of($"delete {user}", ApprovedOperation.DeleteUser, name, () => client.DeleteUserAsync(name, role)),
+            var other => throw new RefusedException($"The console can't do '{other}'."),
+        };
+
+        ClusterChange Of(string text, ApprovedOperation operation, string target, Func<Task> run)
+        {
+            if (visit["do"] == "delete")
+            {
+                visit.RequireConfirmation(name);
+            }
+
+            return new(text, needed, () => client.GenerateQuorumTokenAsync(operation, target, role), run) { Secret = password };
+        }
+    }
+
+    private static Html?[] Row(ShownCluster cluster, ClusterLogin login, WireUser user)
+    {
+        var role = (Role)user.Role;
+        var who = Join(Field.Hidden("user", user.Name), Field.Hidden("role", RoleName.Of(role)));
+        var (isManaged, isOwn) = (login.Role == Role.Admin && role is Role.Admin or Role.CryptoUser, user.Name == login.User && role == login.Role);
+        return
+        [
+            user.Name,
+            RoleName.Of(role),
+            Badge(user.Locked ? "Locked" : "Active"),
+            user.MultiFactor ? "Yes" : "No",
+            user.Approves ? "Yes" : "No",
+            Actions(
+                When(
+                    isManaged || isOwn,
+                    Form.Dialog(
+                        "Set password",
+                        $"Set a new password for {user.Name}",
+                        cluster.Change("user", "password"),
+                        who,
+                        Field.NewPassword("This also unlocks the user.")
+                    )
+                ),
+                When(
+                    isManaged,
+                    Form.Danger(
+                        "Delete",
+                        $"Delete the user {user.Name}?",
+                        cluster.Change("user", "delete"),
+                        who,
+                        When(role == Role.CryptoUser, Field.Optional("New owner of its keys", "heir", hint: "Needed if the user owns keys.")),
+                        Field.Confirmation(user.Name)
+                    )
+                )
+            ),
+        ];
+    }
+}

@@ -1,0 +1,79 @@
+using System.Net;
+using System.Text.Json;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Supervision;
+using Strongroom.Files;
+
+namespace Strongroom.WebConsole;
+
+/// <summary>DIR/console. The supervisor runs the console as long as its settings exist.</summary>
+public sealed class ConsoleFiles(Layout layout)
+{
+    private readonly string _settings = ConsoleProgram.SettingsFile(layout);
+
+    public string Folder => Path.GetDirectoryName(_settings)!;
+
+    /// <summary>The socket on which <c>strongroom serve</c> takes the console's calls.</summary>
+    public string Socket => Path.Combine(layout.Root, "console-calls.sock");
+
+    public bool Exist => File.Exists(_settings);
+
+    /// <summary>The settings of a new console. It listens only on this machine.</summary>
+    public static ConsoleSettings Usual(EndpointRecord endpoint)
+    {
+        var address = IPAddress.Parse(endpoint.Address);
+        var listen = new IPEndPoint(IPAddress.IsLoopback(address) ? address : IPAddress.Loopback, ConsoleSettings.UsualPort);
+        return new ConsoleSettings(ConsoleSettings.CurrentFormat, listen.ToString(), ConsoleSettings.UsualIdleMinutes, []);
+    }
+
+    /// <returns>Null if the console is off.</returns>
+    /// <exception cref="DeploymentException">The settings are not valid.</exception>
+    public ConsoleSettings? Read()
+    {
+        try
+        {
+            return !Exist
+                ? null
+                : SavedJson.Read(_settings, ConsoleJson.Default.ConsoleSettings) switch
+                {
+                    { Format: ConsoleSettings.CurrentFormat } settings => settings.FindFault() is { } fault ? throw new JsonException(fault) : settings,
+                    var other => throw new JsonException($"It has format {other?.Format}, but this version supports only {ConsoleSettings.CurrentFormat}."),
+                };
+        }
+        catch (JsonException error)
+        {
+            throw new DeploymentException($"{_settings} can't be read: {error.Message}", inner: error);
+        }
+    }
+
+    /// <exception cref="DeploymentException">The settings are not valid. Nothing was changed.</exception>
+    public void Write(ConsoleSettings settings)
+    {
+        if (settings.FindFault() is { } fault)
+        {
+            throw new DeploymentException(fault);
+        }
+
+        Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
+        PrivateFile.Write(_settings, TextOf(settings));
+    }
+
+    public void Delete()
+    {
+        if (Exist)
+        {
+            File.Delete(_settings);
+        }
+    }
+
+    /// <summary>Identifies settings. A running console writes this to <see cref="ServedFile"/>, so that commands can wait until it uses new settings.</summary>
+    internal static string MarkOf(ConsoleSettings settings) => Logins.Secrets.Hash(TextOf(settings));
+
+    internal string ServedFile => Path.Combine(Folder, "served");
+
+    /// <summary>Whether the console has started with these settings. It may have ended since then.</summary>
+    public bool WasServed(ConsoleSettings settings) => File.Exists(ServedFile) && File.ReadAllText(ServedFile) == MarkOf(settings);
+
+    private static string TextOf(ConsoleSettings settings) => JsonSerializer.Serialize(settings, ConsoleJson.Default.ConsoleSettings) + "\n";
+}

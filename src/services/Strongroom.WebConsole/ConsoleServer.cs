@@ -1,0 +1,77 @@
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Serving;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.WebConsole.Logins;
+
+namespace Strongroom.WebConsole;
+
+/// <summary>
+/// The web console. It decides no rights: it passes each call to the APIs' server with the name of the person who is logged in, and the HSMs check
+/// cluster logins themselves. Sessions are only in its memory.
+/// </summary>
+public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimeProvider time)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private readonly ConsoleFiles _files = new(layout);
+    private readonly EndpointFiles _endpoint = new(layout);
+    private readonly ILogger _log = loggers.CreateLogger("console");
+
+    /// <summary>Serves until it is stopped. Starts again when the settings or the certificate change.</summary>
+    public Task RunAsync(CancellationToken stop) => LastingServer.RunAsync("the console", ServeAsync, _log, stop);
+
+    private async Task<bool> ServeAsync(CancellationToken stop)
+    {
+        if (_files.Read() is not { } settings || _endpoint.Read() is not { } endpoint)
+        {
+            return false;
+        }
+
+        var mark = MarkOf(settings);
+        using var certificate = settings.UsesTls
+            ? X509Certificate2.CreateFromPemFile(CertificateFile(settings), settings.Key ?? Path.Combine(_endpoint.Folder, "server.key"))
+            : null;
+        using var identities = new IdentityStore(_endpoint.Folder);
+        var site = new Site(layout, settings, identities, endpoint.Region, time, _log);
+        try
+        {
+            await using var server = LazyWebServer.Start(IPEndPoint.Parse(settings.Listen), certificate, new Gate(site).AnswerAsync, loggers);
+            await File.WriteAllTextAsync(_files.ServedFile, ConsoleFiles.MarkOf(settings), stop);
+            _log.ConsoleServes(settings.PublicAddress);
+            while (!HasChanged(mark))
+            {
+                await Task.Delay(Interval, time, stop);
+                await site.Sessions.EndExpiredAsync();
+                await Withdrawals.SweepAsync(site);
+                site.Waiting.ForgetExpired();
+            }
+
+            return true;
+        }
+        finally
+        {
+            await site.Sessions.EndAsync(_ => true);
+        }
+    }
+
+    private string CertificateFile(ConsoleSettings settings) => settings.Certificate ?? Path.Combine(_endpoint.Folder, "server.crt");
+
+    private string MarkOf(ConsoleSettings settings) => ConsoleFiles.MarkOf(settings) + (settings.UsesTls ? File.ReadAllText(CertificateFile(settings)) : "");
+
+    // If a file can't be read now, for example because of a typing error, the console continues with the settings that it has.
+    private bool HasChanged(string mark)
+    {
+        try
+        {
+            return _files.Read() is not { } settings || MarkOf(settings) != mark;
+        }
+        catch (Exception unreadable) when (unreadable is DeploymentException or IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,229 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Strongroom.Client;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Xks;
+
+/// <summary>Carries out the requests of AWS KMS with the keys of a cluster.</summary>
+/// <param name="hsms">the connection, which is logged in as the user</param>
+/// <param name="user">the user whose keys are used</param>
+internal sealed class XksKeys(StandingLogin hsms, string user)
+{
+    /// <summary>In bytes. The specification allows only AES-256.</summary>
+    public const int KeySize = 32;
+
+    private const ulong GcmShape = 2,
+        TagBits = 128;
+    private const int IvSize = 12,
+        TagSize = 16,
+        LongestMetadata = 20;
+    private static readonly byte[] No = [0],
+        Yes = [1];
+
+    private volatile HsmNotTrustedException? _stranger;
+
+    // Whether the newest use of a key failed by the cluster's fault.
+    private volatile bool _hasFailed;
+
+    /// <summary>Says that the HSMs don't prove any more to be those of the cluster, for instance since it has got another key for TLS; null: they do.</summary>
+    public HsmNotTrustedException? Stranger => _stranger;
+
+    public async Task<JsonObject> DescribeAsync(string key, CancellationToken cancel)
+    {
+        var handle = await AskAsync(hsms.FindOneAsync(key, cancel)) ?? throw Missing(key);
+        var found = await AskAsync(
+            hsms.AskAsync(session => session.GetAttributesAsync(handle, [Cka.KeyType, Cka.ValueLen, Cka.Encrypt, Cka.Decrypt], cancel), cancel)
+        );
+        if (Number(found[0]) != Ckk.Aes || Number(found[1]) != KeySize)
+        {
+            throw new XksRefusal(400, "InvalidKeyUsageException", $"{key} is not an AES-256 key.");
+        }
+
+        return new JsonObject
+        {
+            ["keySpec"] = "AES_256",
+            ["keyUsage"] = new JsonArray([
+                .. ((JsonNode?[])[Number(found[2]) == 1 ? "ENCRYPT" : null, Number(found[3]) == 1 ? "DECRYPT" : null]).Where(usage => usage is not null),
+            ]),
+            ["keyStatus"] = "ENABLED",
+        };
+    }
+
+    public async Task<JsonObject> EncryptAsync(string key, XksRequest request, CancellationToken cancel)
+    {
+        CheckAlgorithm(request);
+        var (plaintext, associated) = (request.Bytes("plaintext", isRequired: true), request.Bytes("additionalAuthenticatedData", isRequired: false));
+        var encrypted = await UseAsync(request, Use.Encrypt, key, Bound(associated, []), plaintext, cancel);
+        var (iv, ciphertext, tag) = (encrypted[..IvSize], encrypted[IvSize..^TagSize], encrypted[^TagSize..]);
+        var answer = new JsonObject
+        {
+            ["ciphertext"] = Text(ciphertext),
+            ["initializationVector"] = Text(iv),
+            ["authenticationTag"] = Text(tag),
+        };
+        switch (request.Text("ciphertextDataIntegrityValueAlgorithm"))
+        {
+            case null:
+                return answer;
+            case "SHA_256":
+                // AWS KMS compares this value with the data that it received. So send it only after the ciphertext was successfully
+                // decrypted again.
+                answer["ciphertextDataIntegrityValue"] = Text(SHA256.HashData([.. associated, .. iv.Span, .. ciphertext.Span, .. tag.Span]));
+                return (await UseAsync(request, Use.Decrypt, key, Bound(associated, []), encrypted, cancel)).Span.SequenceEqual(plaintext)
+                    ? answer
+                    : throw XksRefusal.Internal("Decrypting the new ciphertext did not return the original data.");
+            default:
+                throw XksRefusal.Invalid("ciphertextDataIntegrityValueAlgorithm must be SHA_256.");
+        }
+    }
+
+    public async Task<JsonObject> DecryptAsync(string key, XksRequest request, CancellationToken cancel)
+    {
+        CheckAlgorithm(request);
+        var (ciphertext, iv, tag) = (
+            request.Bytes("ciphertext", isRequired: true),
+            request.Bytes("initializationVector", isRequired: true),
+            request.Bytes("authenticationTag", isRequired: true)
+        );
+        var (associated, metadata) = (request.Bytes("additionalAuthenticatedData", isRequired: false), request.Bytes("ciphertextMetadata", isRequired: false));
+        return iv.Length == IvSize && tag.Length == TagSize && metadata.Length <= LongestMetadata
+            ? new JsonObject
+            {
+                ["plaintext"] = Text(await UseAsync(request, Use.Decrypt, key, Bound(associated, metadata), (byte[])[.. iv, .. ciphertext, .. tag], cancel)),
+            }
+            : throw new XksRefusal(400, "InvalidCiphertextException", "The ciphertext was not made by this key store.");
+    }
+
+    /// <summary>Checks that the user can encrypt. It uses a temporary key, because nobody has requested a use of the other keys.</summary>
+    /// <returns>why it fails; null if it works</returns>
+    public async Task<string?> CheckAsync(CancellationToken cancel)
+    {
+        try
+        {
+            return await AskAsync(hsms.AskAsync(session => TryAsync(session, cancel), cancel)) ? null : "The ciphertext has the wrong length.";
+        }
+        catch (XksRefusal refusal)
+        {
+            return refusal.Message;
+        }
+    }
+
+    /// <summary>Looks whether the user's keys can be used. The cluster's audit logs record it only if the newest use of a key failed, which is rare.</summary>
+    /// <returns>null: they can</returns>
+    public async Task<string?> FindTroubleAsync(CancellationToken cancel)
+    {
+        try
+        {
+            await AskAsync(hsms.GetSettingsAsync(cancel));
+            if (_hasFailed)
+            {
+                var failure = await CheckAsync(cancel);
+                _hasFailed = failure is not null;
+                return failure;
+            }
+
+            return null;
+        }
+        catch (XksRefusal refusal)
+        {
+            return refusal.Message;
+        }
+    }
+
+    /// <summary>A ciphertext's associated data: both parts with their lengths, so that no bytes can move from one part to the other.</summary>
+    internal static byte[] Bound(byte[] associated, byte[] metadata)
+    {
+        var length = new byte[2];
+        BinaryPrimitives.WriteUInt16BigEndian(length, (ushort)associated.Length);
+        return [.. length, .. associated, (byte)metadata.Length, .. metadata];
+    }
+
+    private static async Task<bool> TryAsync(HsmSession session, CancellationToken cancel)
+    {
+        WireAttribute[] template = [new(Cka.Token, No), new(Cka.ValueLen, BitConverter.GetBytes((ulong)KeySize)), new(Cka.Encrypt, Yes)];
+        var key = await session.GenerateKeyAsync(new WireMechanism(Ckm.AesKeyGen, 0), template, cancel);
+        var encrypted = await session.PerformAsync(Use.Encrypt, new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Bits: TagBits), key, new byte[KeySize], cancel);
+        await session.DestroyObjectAsync(key, cancel);
+        return encrypted.Data.Length == IvSize + KeySize + TagSize;
+    }
+
+    // AWS's ids are UUIDs. If an id is not a UUID, it is only in this server's log.
+    private async Task<ReadOnlyMemory<byte>> UseAsync(
+        XksRequest request,
+        Use use,
+        string key,
+        byte[] bound,
+        ReadOnlyMemory<byte> data,
+        CancellationToken cancel
+    )
+    {
+        Guid? id = Guid.TryParseExact(request.Id, "D", out var parsed) ? parsed : null;
+        try
+        {
+            return (
+                await AskAsync(hsms.PerformAsync(id, use, new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Aad: bound, Bits: TagBits), key, data, cancel))
+                ?? throw Missing(key)
+            ).Data;
+        }
+        catch (XksRefusal refusal) when (refusal.Status >= 500)
+        {
+            _hasFailed = true;
+            throw;
+        }
+    }
+
+    private XksRefusal Missing(string key) => XksRefusal.NoKey($"{user} has no key {key} in the cluster.");
+
+    private async Task<T> AskAsync<T>(Task<T> answer)
+    {
+        try
+        {
+            return await answer;
+        }
+        catch (HsmRefusedException refusal)
+        {
+            throw refusal.Rv switch
+            {
+                Ckr.EncryptedDataInvalid or Ckr.EncryptedDataLenRange => new XksRefusal(
+                    400,
+                    "InvalidCiphertextException",
+                    "The ciphertext can't be decrypted with this key and this additional data."
+                ),
+                Ckr.KeyFunctionNotPermitted or Ckr.KeyTypeInconsistent or Ckr.KeySizeRange => new XksRefusal(400, "InvalidKeyUsageException", refusal.Cause),
+                Ckr.PinIncorrect or Ckr.PinLocked => XksRefusal.Internal(
+                    $"{user} can't log in to the cluster any more: {refusal.Cause}. Run `strongroom xks serve` with the new password."
+                ),
+                Ckr.TemplateInconsistent => new XksRefusal(400, "InvalidStateException", refusal.Cause),
+                _ => XksRefusal.Internal(refusal.Cause),
+            };
+        }
+        catch (HsmNotTrustedException foreign)
+        {
+            _stranger = foreign;
+            throw XksRefusal.Internal(foreign.Message);
+        }
+        catch (HsmUnreachableException unreachable)
+        {
+            throw XksRefusal.TimedOut(unreachable.Message);
+        }
+    }
+
+    private static void CheckAlgorithm(XksRequest request)
+    {
+        if (request.Text("encryptionAlgorithm") != "AES_GCM")
+        {
+            throw XksRefusal.Invalid("encryptionAlgorithm must be AES_GCM.");
+        }
+    }
+
+    private static ulong? Number(WireAttributeResult attribute) =>
+        attribute.Value is not { } value ? null
+        : value.Length == 8 ? BitConverter.ToUInt64(value.Span)
+        : value.Length == 1 ? value.Span[0]
+        : null;
+
+    private static string Text(ReadOnlyMemory<byte> bytes) => Convert.ToBase64String(bytes.Span);
+}

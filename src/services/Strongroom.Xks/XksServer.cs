@@ -1,0 +1,140 @@
+using System.Net;
+using System.Text;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Serving;
+using Strongroom.Client;
+using Strongroom.Xks.Tls;
+
+namespace Strongroom.Xks;
+
+/// <summary>
+/// The external key store proxy of a deployment. AWS KMS sends it requests to encrypt and decrypt with keys that never leave the customer's
+/// cluster. It reads its settings from the file, and restarts when address, files or cluster change. A renewed certificate is read at the
+/// next connection.
+/// </summary>
+/// <param name="file">what is served; there may be none yet</param>
+/// <param name="hsms">how to reach a cluster</param>
+/// <param name="loggers">where to log</param>
+/// <param name="time">for signatures</param>
+/// <param name="calls">where calls are counted; null: nowhere</param>
+public sealed class XksServer(
+    XksFile file,
+    Func<string, CancellationToken, Task<HsmClientOptions>> hsms,
+    ILoggerFactory loggers,
+    TimeProvider time,
+    CallCounters? calls = null
+)
+{
+    // AWS KMS waits at most 250 ms.
+    private static readonly TimeSpan ReachWithin = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
+    private readonly ILogger _log = loggers.CreateLogger("xks");
+    private readonly CallCounters _calls = calls ?? new CallCounters();
+
+    // While it serves; null: it does not.
+    private volatile XksKeys? _keys;
+
+    /// <summary>Whether it is serving now.</summary>
+    public ServingState State { get; } = new();
+
+    /// <summary>Where it is to listen; null: there is nothing to serve.</summary>
+    public IPAddress? Address => file.Read() is { } record ? IPEndPoint.Parse(record.Listens).Address : null;
+
+    /// <summary>Looks whether keys can be used through it.</summary>
+    /// <returns>null: they can</returns>
+    public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel)
+    {
+        if (_keys is not { } keys)
+        {
+            return State.Now is { } now ? new Trouble("the external key store proxy does not serve", now.Text) : Trouble.Absent;
+        }
+
+        try
+        {
+            return await keys.FindTroubleAsync(cancel) is { } cause ? new Trouble("no key of the cluster can be used", cause) : null;
+        }
+        catch (OperationCanceledException)
+        {
+            return new Trouble("the cluster does not answer in time");
+        }
+    }
+
+    /// <summary>Serves until it is told to stop; its own failures don't end it.</summary>
+    public Task RunAsync(CancellationToken stop) =>
+        LastingServer.RunAsync(
+            "external key stores",
+            cancel => file.Read() is { } record ? ServeAsync(record, cancel) : Task.FromResult(false),
+            _log,
+            stop,
+            State
+        );
+
+    // Returns when the settings require a new server.
+    private async Task<bool> ServeAsync(XksRecord record, CancellationToken stop)
+    {
+        var options = await hsms(record.Cluster, stop) with
+        {
+            Application = "strongroom-xks",
+            ReachWithin = ReachWithin,
+            StopsWhenCertificateIsRefused = true,
+            AnswerWithin = AnswerWithin,
+            Connections = Math.Max(1, Environment.ProcessorCount / 4),
+        };
+        var refused = new RefusedPassword(file, record);
+        await using var login = new StandingLogin(new HsmClient(options), record.User, Encoding.UTF8.GetBytes(record.Password))
+        {
+            EncryptionKeySize = XksKeys.KeySize,
+            RefusedBefore = refused.Cause,
+            NoteWrongPassword = refused.Note,
+        };
+        var certificate = new ServedCertificate(record.Certificate, record.CertificateKey);
+        _ = certificate.Current;
+        var keys = new XksKeys(login, record.User);
+
+        // Log in now, because this takes longer than AWS KMS would wait for the first answer.
+        await keys.CheckAsync(stop);
+        if (keys.Stranger is { } stranger)
+        {
+            throw stranger;
+        }
+
+        var api = new XksApi(file, keys, _log, time);
+        var watched = new WatchedServer("xks", _calls, WatchedServer.Check(FindTroubleAsync, time), api.AnswerAsync);
+        var listens = IPEndPoint.Parse(record.Listens);
+        await using var application = record.ClientAuthority is { } authority
+            ? WebServer.Create(
+                listens,
+                tls: null,
+                watched.AnswerAsync,
+                loggers,
+                connections: new MutualTls(certificate, new ClientCheck(authority, record.ClientName, _log)).ServeAsync
+            )
+            : WebServer.Create(listens, https => Secure(https, certificate), watched.AnswerAsync, loggers);
+        _keys = keys;
+        try
+        {
+            // Key stores with their credentials are read at each request; everything else is of this server.
+            await LastingServer.ServeAsync(
+                application,
+                $"external key stores at https://{record.Listens}",
+                () => keys.Stranger is null && file.Read() is { } newest && newest with { Stores = record.Stores } == record,
+                _log,
+                stop,
+                State
+            );
+        }
+        finally
+        {
+            _keys = null;
+        }
+
+        return true;
+    }
+
+    private static void Secure(HttpsConnectionAdapterOptions https, ServedCertificate certificate)
+    {
+        https.ServerCertificate = certificate.Current.TargetCertificate;
+        https.OnAuthenticate = (_, tls) => tls.ServerCertificateContext = certificate.Current;
+    }
+}

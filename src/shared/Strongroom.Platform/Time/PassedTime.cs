@@ -1,0 +1,100 @@
+using System.Text.Json;
+
+namespace Strongroom.Files;
+
+/// <summary>
+/// Decides whether a waiting period is really over. All code that destroys data after some time must use it, so that a wrong wall clock
+/// can't cause the loss of data. While the machine runs, its boot clock measures the time, including sleep. The time between two boots is
+/// only known from the wall clock, so it is counted gradually. See docs/internals/decisions/0027-time-that-passed.md for the reasons.
+/// </summary>
+public sealed class PassedTime
+{
+    private static readonly TimeSpan WriteEvery = TimeSpan.FromMinutes(5);
+
+    private readonly string? _path;
+    private readonly TimeProvider _wall;
+    private readonly BootClock _boot;
+    private readonly Lock _looking = new();
+
+    // Guarded by _looking.
+    private TimeRecord _record;
+    private TimeRecord? _written;
+
+    /// <param name="path">the file that stores the time; only one process at a time may use it. Null: the time is not stored, as in
+    /// tests</param>
+    /// <param name="wall">the wall clock</param>
+    /// <param name="boot">the boot clock</param>
+    public PassedTime(string? path, TimeProvider wall, BootClock boot)
+    {
+        ArgumentNullException.ThrowIfNull(wall);
+        ArgumentNullException.ThrowIfNull(boot);
+        (_path, _wall, _boot) = (path, wall, boot);
+        _written = path is null ? null : Read(path);
+        _record = _written
+            ?? TimeRecord.Begin(boot.BootId, boot.Now, wall.GetUtcNow(), path is null ? wall.GetUtcNow() : NewestBeside(path) ?? wall.GetUtcNow());
+        Look();
+    }
+
+    /// <inheritdoc cref="TimeRecord.IsOver"/>
+    public bool IsOver(DateTimeOffset end, TimeSpan wait) => Look().IsOver(end, wait);
+
+    /// <summary>
+    /// Reads the clocks. Call it when a waiting period starts, so that the start date is known. Also call it every few minutes, even if
+    /// nothing is due, because time between boots is only counted during these calls.
+    /// </summary>
+    public TimeRecord Look()
+    {
+        lock (_looking)
+        {
+            _record = _record.Look(_boot.BootId, _boot.Now, _wall.GetUtcNow());
+            if (
+                _path is not null
+                && (_written is null || _written.Boot != _record.Boot || _record.Uptime - _written.Uptime >= WriteEvery || _written.Jumps != _record.Jumps)
+            )
+            {
+                Write(_path);
+            }
+
+            return _record;
+        }
+    }
+
+    /// <summary>Reads the record that another process has written.</summary>
+    /// <returns>null if it does not exist, or this version can't read it</returns>
+    public static TimeRecord? Read(string path)
+    {
+        try
+        {
+            return
+                File.Exists(path)
+                && JsonSerializer.Deserialize(File.ReadAllBytes(path), TimeJson.Default.TimeRecord)
+                    is { Format: TimeRecord.CurrentFormat, Jumps.Length: > 0 } record
+                ? record
+                : null;
+        }
+        catch (Exception broken) when (broken is JsonException or IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    // If writing fails, it is tried again later. If the machine restarts before that, less time is counted than has passed, and never more.
+    private void Write(string path)
+    {
+        try
+        {
+            DurableFile.Replace(path, JsonSerializer.SerializeToUtf8Bytes(_record, TimeJson.Default.TimeRecord), OwnerOnly);
+        }
+        catch (Exception full) when (full is IOException or UnauthorizedAccessException) { }
+
+        _written = _record;
+    }
+
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
+    // Deployments of earlier releases do not have this file, but other files that were written while they ran.
+    private static DateTimeOffset? NewestBeside(string path) =>
+        new DirectoryInfo(Path.GetDirectoryName(Path.GetFullPath(path))!) is { Exists: true } folder
+            ? folder.EnumerateFileSystemInfos().Select(entry => (DateTimeOffset?)entry.LastWriteTimeUtc).Max()
+            : null;
+}

@@ -1,0 +1,51 @@
+using Grpc.Core;
+using Strongroom.Store.Etcd.Protocol;
+
+namespace Strongroom.Store.Etcd;
+
+/// <summary>
+/// Finds the revision up to which etcd has compacted its history. etcd does not report this revision, but it refuses to read at older
+/// revisions. So this class finds it with a binary search.
+/// </summary>
+internal sealed class CompactedRevision(EtcdStore store)
+{
+    // The oldest readable revision that the last search found. It only grows, so any thread may store its result.
+    private long _known = 1;
+
+    public async Task<Revision> FindAsync(CancellationToken cancel)
+    {
+        var compacted = Volatile.Read(ref _known);
+        if (await IsReadableAsync(compacted, cancel))
+        {
+            return new(compacted);
+        }
+        var readable = (await store.ReadNewestAsync(cancel)).ReadAt.Value;
+        while (readable - compacted > 1)
+        {
+            var middle = compacted + ((readable - compacted) / 2);
+            if (await IsReadableAsync(middle, cancel))
+            {
+                readable = middle;
+            }
+            else
+            {
+                compacted = middle;
+            }
+        }
+        Volatile.Write(ref _known, readable);
+        return new(readable);
+    }
+
+    private async Task<bool> IsReadableAsync(long revision, CancellationToken cancel)
+    {
+        try
+        {
+            await store.Etcd.ReadAsync((records, options) => records.RangeAsync(new() { Key = store.Keys.Newest, Revision = revision }, options), cancel);
+            return true;
+        }
+        catch (RpcException failed) when (EtcdErrors.IsOutsideHistory(failed))
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,132 @@
+using Grpc.Core;
+using Strongroom.Files;
+using Strongroom.Store.Etcd.Protocol;
+
+namespace Strongroom.Store.Etcd;
+
+/// <summary>Sends requests to the members of etcd, one after another until one answers. The next request goes to that member first.</summary>
+/// <param name="location">Names the first members to ask.</param>
+/// <param name="clock">Measures waiting times.</param>
+/// <param name="file">The file that stores the current members. Null: no file.</param>
+internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, string? file = null) : IDisposable
+{
+    // A member that is stopped or disconnected does not even refuse a request. After a failure, etcd has a new leader in about two seconds.
+    private static readonly TimeSpan AnswerDeadline = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan FirstAnswerDeadline = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ShortAnswerDeadline = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollTimer = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+
+    // With this header, a member that has lost its leader returns an error immediately. Without it, the member would wait for a leader.
+    internal static readonly Metadata RequireLeader = new() { { "hasleader", "true" } };
+
+    private readonly MemberRing _ring = new(location, FollowedAddresses.Read(file, location.Members));
+    private readonly LastSeen _seen = new(location);
+
+    // Set once, by Follow.
+    private MemberList? _list;
+
+    public delegate AsyncUnaryCall<T> Call<T>(KV.KVClient records, CallOptions options);
+
+    /// <summary>Sends a request that may be executed twice.</summary>
+    /// <exception cref="StoreAwayException">No member answers.</exception>
+    public async Task<T> ReadAsync<T>(Call<T> call, CancellationToken cancel)
+        where T : class, IAnswer => (await AskAsync(call, mayRepeat: true, AnswerDeadline, cancel))!;
+
+    /// <summary>Sends the first request of a program, which takes seconds on a busy machine.</summary>
+    /// <exception cref="StoreAwayException">No member answers.</exception>
+    public async Task<T> ReadFirstAsync<T>(Call<T> call, CancellationToken cancel)
+        where T : class, IAnswer => (await AskAsync(call, mayRepeat: true, FirstAnswerDeadline, cancel))!;
+
+    /// <summary>
+    /// Sends a request whose answer has only a few bytes. The deadline is short, so that another member is asked soon if one does not answer.
+    /// </summary>
+    /// <exception cref="StoreAwayException">No member answers.</exception>
+    public async Task<T> ReadShortAsync<T>(Call<T> call, CancellationToken cancel)
+        where T : class, IAnswer => (await AskAsync(call, mayRepeat: true, ShortAnswerDeadline, cancel))!;
+
+    /// <summary>Sends a request that must not be executed twice.</summary>
+    /// <returns>Null if the request was sent but no answer arrived.</returns>
+    /// <exception cref="StoreAwayException">No member could be reached. Nothing was sent.</exception>
+    public Task<T?> WriteAsync<T>(Call<T> call, CancellationToken cancel)
+        where T : class, IAnswer => AskAsync(call, mayRepeat: false, AnswerDeadline, cancel);
+
+    /// <summary>Opens a stream for watches. If the stream fails, call <see cref="Leave"/> with the member.</summary>
+    public (MemberConnection Member, AsyncDuplexStreamingCall<WatchRequest, WatchResponse> Stream) Watch(CancellationToken cancel)
+    {
+        var member = _ring.First;
+        return (member, member.Changes.Watch(new CallOptions(RequireLeader, cancellationToken: cancel)));
+    }
+
+    /// <summary>Sends later requests to another member.</summary>
+    public void Leave(MemberConnection member) => _ring.Leave(member);
+
+    /// <summary>The state of every member some seconds ago. Empty before <see cref="Follow"/> is called.</summary>
+    public IReadOnlyList<StoreMember> States => _list?.States ?? [];
+
+    /// <summary>Begins to follow etcd's own list of members, so that the store still finds etcd after members were replaced.</summary>
+    public void Follow() => _list = new(_ring, _seen, location, clock, file);
+
+    public void Dispose()
+    {
+        _list?.Dispose();
+        _ring.Dispose();
+    }
+
+    private async Task<T?> AskAsync<T>(Call<T> call, bool mayRepeat, TimeSpan within, CancellationToken cancel)
+        where T : class, IAnswer
+    {
+        var began = clock.GetTimestamp();
+        var failures = new Dictionary<string, MemberFailure>(StringComparer.Ordinal);
+        for (var attempt = 1; ; attempt++)
+        {
+            var (member, count) = (_ring.First, _ring.Count);
+            var before = _seen.Revision;
+            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+            deadline.CancelAfter(within);
+            try
+            {
+                var answer = await call(member.Records, new CallOptions(RequireLeader, cancellationToken: deadline.Token)).ResponseAsync;
+                _seen.Check(before, answer.Header);
+                return answer;
+            }
+            catch (RpcException failed) when (!EtcdErrors.IsOutsideHistory(failed) && !EtcdErrors.IsTooLong(failed))
+            {
+                if (EtcdErrors.Refusal(failed, location) is { } refusal)
+                {
+                    throw refusal;
+                }
+                var failure = failures[member.Address] = EtcdErrors.Explain(failed, location);
+                if (failure.Lasts)
+                {
+                    member.Forget();
+                }
+                Leave(member);
+                if (!mayRepeat && !failure.DidNothing)
+                {
+                    return null;
+                }
+            }
+            catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+            {
+                failures[member.Address] = new($"no answer within {within.TotalSeconds:0} s", DidNothing: false, Lasts: false);
+                Leave(member);
+                if (!mayRepeat)
+                {
+                    return null;
+                }
+            }
+            if (attempt % count == 0)
+            {
+                var lasts = attempt > count && failures.Values.All(failure => failure.Lasts); // The second round has read the certificate files again.
+                if (lasts || clock.GetElapsedTime(began) > PollTimer)
+                {
+                    var causes = string.Join("; ", failures.Select(failure => $"{failure.Key}: {failure.Value.Why}"));
+                    var remedy = lasts ? "the certificates fit each other" : "most of its members run and can be reached";
+                    throw new StoreAwayException($"The store {location.Name} in etcd does not answer ({causes}). It will as soon as {remedy}.");
+                }
+                await Task.Delay(Pause, clock, cancel);
+            }
+        }
+    }
+}

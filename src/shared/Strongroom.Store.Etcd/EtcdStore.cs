@@ -1,0 +1,200 @@
+using System.Globalization;
+using Grpc.Core;
+using Strongroom.Store.Etcd.Protocol;
+
+namespace Strongroom.Store.Etcd;
+
+/// <summary>
+/// A store in etcd, for HSMs on several machines. A commit is one etcd transaction. It is acknowledged when a majority of etcd's members has written it to
+/// disk. Revisions are those of etcd, so they also count the commits of etcd's other users.
+/// </summary>
+internal sealed class EtcdStore : IStore
+{
+    private readonly EtcdStoreOptions _options;
+    private readonly CompactedRevision _compacted;
+
+    // The number of records that have fitted into a page until now. Any thread may lower it.
+    private volatile int _recordsOfPage = StoreLimits.PageRecords;
+
+    // Writers of this process wait for each other here. Writers of different processes wait in the WriterQueue.
+    private readonly SemaphoreSlim _turn = new(1);
+
+    // The writer that gets the turn replaces it, and completes it at the end of the turn.
+    private volatile TaskCompletionSource _turnEnd = Ended();
+
+    private EtcdStore(EtcdLocation location, EtcdStoreOptions options)
+    {
+        (Location, _options) = (location, options);
+        Keys = new(location.Name);
+        Etcd = new(location, options.Clock, options.MembersFile);
+        History = new(options);
+        Queue = new(this);
+        _compacted = new(this);
+    }
+
+    public EtcdLocation Location { get; }
+
+    public EtcdKeys Keys { get; }
+
+    public EtcdMembers Etcd { get; }
+
+    public IReadOnlyList<StoreMember> Members => Etcd.States;
+
+    public HistoryBound History { get; }
+
+    public WriterQueue Queue { get; }
+
+    public TimeProvider Clock => _options.Clock;
+
+    /// <summary>Completes when this process's current turn ends. It is already completed if there is no turn.</summary>
+    public Task TurnEnd => _turnEnd.Task;
+
+    /// <summary>Whether a store exists at the location.</summary>
+    public static async Task<bool> ExistsAsync(EtcdLocation location, EtcdStoreOptions options, CancellationToken cancel)
+    {
+        await using var store = new EtcdStore(location, options);
+        return (await store.Etcd.ReadFirstAsync((records, call) => records.RangeAsync(new() { Key = store.Keys.Newest }, call), cancel)).Kvs.Count > 0;
+    }
+
+    /// <summary>Creates an empty store.</summary>
+    /// <exception cref="IOException">A store already exists there.</exception>
+    public static async Task CreateAsync(EtcdLocation location, EtcdStoreOptions options, CancellationToken cancel)
+    {
+        await using var store = new EtcdStore(location, options);
+        var made = await store.Etcd.WriteAsync((records, call) => records.TxnAsync(Transactions.Create(store.Keys), call), cancel)
+            ?? throw new StoreAwayException(
+                $"{location}: etcd gave no answer, so the store may have been made or not. Try again; if it then exists already, it is this one."
+            );
+        if (!made.Succeeded)
+        {
+            throw new IOException($"There is a store at {location} already.");
+        }
+    }
+
+    /// <exception cref="StoreDamagedException">The store does not exist.</exception>
+    public static async Task<EtcdStore> OpenAsync(EtcdLocation location, EtcdStoreOptions options, CancellationToken cancel)
+    {
+        var store = new EtcdStore(location, options);
+        try
+        {
+            await store.ReadNewestAsync(cancel);
+            store.Etcd.Follow();
+            return store;
+        }
+        catch
+        {
+            await store.DisposeAsync();
+            throw;
+        }
+    }
+
+    public async ValueTask<ReadPage> ReadAsync(ReadRequest request, CancellationToken cancel)
+    {
+        var page = await ReadPageAsync(request, cancel);
+        var at = request.At ?? new(page?.Header.Revision ?? 0);
+        var records = page?.Kvs.Select(record => new StoredRecord(Keys.Path(record), record.Value.Memory, new(record.ModRevision))).ToList();
+        return new(records, at, page is { More: true } ? records![^1].Path : null, await _compacted.FindAsync(cancel));
+    }
+
+    public IStoreWatch Watch(string prefix, Revision after) => new EtcdWatch(this, prefix, after);
+
+    public async ValueTask<IStoreTurn> TakeTurnAsync(CancellationToken cancel)
+    {
+        if (!await _turn.WaitAsync(_options.TurnDeadline, cancel))
+        {
+            throw new StoreBusyException(
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{Location}: another writer of this HSM has kept its turn for {_options.TurnDeadline.TotalSeconds:0.#} s; the change was not written."
+                )
+            );
+        }
+        _turnEnd = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        try
+        {
+            var turn = new EtcdTurn(this);
+            await turn.BeginAsync(cancel);
+            return turn;
+        }
+        catch
+        {
+            EndTurn();
+            throw;
+        }
+    }
+
+    /// <summary>Compacts the whole etcd, including the history of its other users.</summary>
+    public async ValueTask CompactAsync(Revision upTo, CancellationToken cancel)
+    {
+        var newest = await ReadNewestAsync(cancel);
+        var request = new CompactionRequest { Revision = Math.Min(upTo.Value, newest.ReadAt.Value) };
+        try
+        {
+            await Etcd.ReadAsync((records, options) => records.CompactAsync(request, options), cancel);
+        }
+        catch (RpcException known) when (EtcdErrors.IsOutsideHistory(known))
+        {
+            // The history was already compacted up to this revision or further.
+        }
+    }
+
+    /// <summary>Reads the revision of the cluster's newest commit. Everything that was committed before this call is included.</summary>
+    /// <exception cref="StoreDamagedException">The store does not exist, or etcd was restored to an older state.</exception>
+    public async Task<NewestCommit> ReadNewestAsync(CancellationToken cancel)
+    {
+        var answer = await ReadNewestKeyAsync(cancel);
+        return answer.Kvs is [var newest]
+            ? new(new(newest.ModRevision), new(answer.Header.Revision))
+            : throw new StoreDamagedException(Location.ToString(), "there is no store of this name in etcd");
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        Queue.Dispose();
+        Etcd.Dispose();
+        _turn.Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    internal void EndTurn()
+    {
+        _turnEnd.SetResult();
+        _turn.Release();
+    }
+
+    private static TaskCompletionSource Ended()
+    {
+        var ended = new TaskCompletionSource();
+        ended.SetResult();
+        return ended;
+    }
+
+    private Task<RangeResponse> ReadNewestKeyAsync(CancellationToken cancel) =>
+        Etcd.ReadShortAsync((records, options) => records.RangeAsync(new() { Key = Keys.Newest }, options), cancel);
+
+    /// <returns>Null if the revision was compacted.</returns>
+    private async Task<RangeResponse?> ReadPageAsync(ReadRequest request, CancellationToken cancel)
+    {
+        var range = new RangeRequest
+        {
+            Key = request.After is { } after ? Keys.After(after) : Keys.Record(request.Prefix),
+            RangeEnd = Keys.End(request.Prefix),
+            Revision = request.At?.Value ?? 0,
+        };
+        for (range.Limit = Math.Min(request.Limit, _recordsOfPage); ; range.Limit = _recordsOfPage)
+        {
+            try
+            {
+                return await Etcd.ReadAsync((records, options) => records.RangeAsync(range, options), cancel);
+            }
+            catch (RpcException failed) when (EtcdErrors.IsOutsideHistory(failed))
+            {
+                return null;
+            }
+            catch (RpcException failed) when (EtcdErrors.IsTooLong(failed) && range.Limit > 1)
+            {
+                _recordsOfPage = Math.Max(1, (int)range.Limit / 8);
+            }
+        }
+    }
+}

@@ -1,0 +1,25 @@
+namespace Strongroom.Store.Etcd;
+
+/// <summary>A store in etcd. Its location has the form of <see cref="EtcdLocation"/>.</summary>
+/// <param name="membersFile">The file that stores the current members of etcd, because those in the location may have been replaced. Null: no file.</param>
+public sealed class EtcdStoreKind(string? membersFile = null) : IStoreKind
+{
+    private readonly EtcdStoreOptions _options = new() { MembersFile = membersFile };
+
+    /// <summary>Also accepts http:// and https:// addresses. Opening them fails with a message that shows the correct form.</summary>
+    public bool Takes(string location) =>
+        Array.Exists([EtcdLocation.Scheme, "http://", "https://"], scheme => location.StartsWith(scheme, StringComparison.Ordinal));
+
+    public async ValueTask<bool> ExistsAsync(string location, CancellationToken cancel) =>
+        await EtcdStore.ExistsAsync(EtcdLocation.Parse(location), _options, cancel);
+
+    public string? Folder(string location) => null;
+
+    public string Removal(string location) => $"etcdctl del --prefix {EtcdLocation.Parse(location).Name}/, see docs/operate/etcd.md";
+
+    public async ValueTask CreateAsync(string location, CancellationToken cancel) =>
+        await EtcdStore.CreateAsync(EtcdLocation.Parse(location), _options, cancel);
+
+    public async ValueTask<IStore> OpenAsync(string location, CancellationToken cancel) =>
+        await EtcdStore.OpenAsync(EtcdLocation.Parse(location), _options, cancel);
+}

@@ -1,0 +1,91 @@
+using Google.Protobuf;
+using Strongroom.Store.Etcd.Protocol;
+
+namespace Strongroom.Store.Etcd;
+
+/// <summary>
+/// A writer's turn. As long as no other process writes, a commit needs only one transaction. If a writer meets another one, it enters the
+/// <see cref="WriterQueue"/>, so that its next attempt succeeds. After that, it enters the queue at the beginning of each turn until no other process writes.
+/// </summary>
+internal sealed class EtcdTurn(EtcdStore store) : IStoreTurn
+{
+    private readonly ByteString _place = store.Keys.Writer(Guid.NewGuid());
+
+    // True as soon as a transaction may have put this writer's place into the queue.
+    private bool _queued;
+
+    public bool OthersWrote { get; private set; }
+
+    /// <summary>Enters the queue if other processes have written recently.</summary>
+    public async Task BeginAsync(CancellationToken cancel)
+    {
+        if (!store.Queue.IsFollowed)
+        {
+            return;
+        }
+        (_queued, OthersWrote) = (true, true);
+        if (await store.Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.Queue(store.Keys, _place), options), cancel) is { } taken)
+        {
+            await store.Queue.WaitAsync(_place, taken.Responses[1].ResponseRange, cancel);
+        }
+    }
+
+    public async ValueTask<CommitOutcome> CommitAsync(StoreTransaction transaction, CancellationToken cancel)
+    {
+        transaction.Validate();
+        if (!_queued)
+        {
+            var first = await store.Etcd.WriteAsync(
+                (records, options) => records.TxnAsync(Transactions.CommitOrQueue(store.Keys, transaction, _place), options),
+                cancel
+            );
+            if (first is { Succeeded: true })
+            {
+                return CommitOutcome.Committed(new(first.Header.Revision));
+            }
+            _queued = true;
+            if (first is null)
+            {
+                return CommitOutcome.Unknown;
+            }
+            await store.Queue.WaitAsync(_place, first.Responses[1].ResponseRange, cancel);
+
+            // The transaction may have failed only because there were other writers. That is not a conflict.
+            var compared = await store.Etcd.ReadAsync((records, options) => records.TxnAsync(Transactions.Compares(store.Keys, transaction), options), cancel);
+            if (!compared.Succeeded)
+            {
+                return CommitOutcome.Conflict;
+            }
+        }
+        var answer = await store.Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.Commit(store.Keys, transaction, _place), options), cancel);
+        if (answer is { Succeeded: true })
+        {
+            _queued = false;
+            return CommitOutcome.Committed(new(answer.Header.Revision));
+        }
+        return answer is null ? CommitOutcome.Unknown : CommitOutcome.Conflict;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            if (_queued)
+            {
+                await store.Queue.RemoveAsync(_place);
+            }
+            if (store.History.TakeDue() is { } due)
+            {
+                await store.CompactAsync(due, CancellationToken.None);
+            }
+        }
+        catch (StoreException passing) when (!passing.Fatal)
+        {
+            // The other writers skip this writer's place in the queue, and a later turn compacts the history.
+        }
+        finally
+        {
+            store.EndTurn();
+        }
+    }
+}

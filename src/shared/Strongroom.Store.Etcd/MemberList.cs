@@ -1,0 +1,152 @@
+using Grpc.Core;
+using Strongroom.Files;
+using Strongroom.Store.Etcd.Protocol;
+
+namespace Strongroom.Store.Etcd;
+
+/// <summary>
+/// Follows etcd's own list of members. Without it, a store would know only the members with which it started, and could
+/// not reach etcd after all of them were replaced.
+/// Also checks for administrators whether each member answers.
+/// </summary>
+internal sealed class MemberList : IDisposable
+{
+    private const string Tls = "https://";
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
+
+    private readonly MemberRing _ring;
+    private readonly LastSeen _seen;
+    private readonly EtcdLocation _location;
+    private readonly EtcdKeys _keys;
+    private readonly string? _file;
+    private readonly CancellationTokenSource _stop = new();
+
+    // Only the loop uses this field and the next one.
+    private IReadOnlyList<Member> _listed = [];
+    private bool _isKept;
+
+    public MemberList(MemberRing ring, LastSeen seen, EtcdLocation location, TimeProvider clock, string? file)
+    {
+        (_ring, _seen, _location, _keys, _file) = (ring, seen, location, new(location.Name), file);
+        _ = Task.Run(() => Background.RepeatAsync(Interval, clock, CheckAsync, _stop.Token));
+    }
+
+    /// <summary>The state of each member at the last check.</summary>
+    public IReadOnlyList<StoreMember> States { get; private set; } = [];
+
+    /// <summary>Does not wait for the loop, because the loop may be waiting for an answer.</summary>
+    public void Dispose() => _stop.Cancel();
+
+    private async Task CheckAsync(CancellationToken stop)
+    {
+        await FollowAsync(stop);
+        States = await Task.WhenAll(_listed.Select(member => FindStateAsync(member, stop)));
+    }
+
+    // If etcd's own access control refuses to show the list, the members from the configuration stay in use.
+    private async Task FollowAsync(CancellationToken stop)
+    {
+        foreach (var member in _ring.All.Prepend(_ring.First))
+        {
+            MemberListResponse? answer = null;
+            await AskAsync(member, async options => answer = await member.Cluster.MemberListAsync(new() { Linearizable = true }, options).ResponseAsync, stop);
+            if (answer is not null && _seen.IsSameEtcd(answer.Header))
+            {
+                _listed = answer.Members;
+                Change([.. _listed.Where(listed => !listed.IsLearner).Select(AddressOf).OfType<string>()]);
+                return;
+            }
+        }
+    }
+
+    private void Change(string[] listed)
+    {
+        var changed = _ring.Addresses.Follow(listed);
+        if (listed.Length == 0 || (_isKept && changed.Listed.SequenceEqual(_ring.Addresses.Listed)))
+        {
+            return;
+        }
+
+        _ring.Change(changed);
+        try
+        {
+            if (_file is not null)
+            {
+                changed.Write(_file);
+            }
+
+            _isKept = true;
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            _isKept = false; // for example because the disk is full; the next check tries again
+        }
+    }
+
+    private async Task<StoreMember> FindStateAsync(Member listed, CancellationToken stop)
+    {
+        var name = listed.Name.Length > 0 ? listed.Name : string.Join(',', listed.PeerUrls);
+        if (AddressOf(listed) is not { } address)
+        {
+            return new(
+                name,
+                "",
+                listed.ClientUrls.Count == 0 ? "it was added, but has not started yet" : $"it advertises {listed.ClientUrls[0]}, which other machines can't use"
+            );
+        }
+
+        if (listed.IsLearner)
+        {
+            return new(name, address, "it is a learner; `etcdctl member promote` makes it a full member");
+        }
+
+        var member = _ring.All.First(known => known.Address == address);
+        return new(name, address, await AskAsync(member, options => member.Records.RangeAsync(new() { Key = _keys.Newest }, options).ResponseAsync, stop));
+    }
+
+    // Returns why the member did not answer. Returns null if it answered.
+    private async Task<string?> AskAsync(MemberConnection member, Func<CallOptions, Task> ask, CancellationToken stop)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        deadline.CancelAfter(AnswerWithin);
+        try
+        {
+            await ask(new CallOptions(EtcdMembers.RequireLeader, cancellationToken: deadline.Token));
+            return null;
+        }
+        catch (RpcException failed)
+        {
+            var failure = EtcdErrors.Explain(failed, _location);
+            if (failure.Lasts)
+            {
+                member.Forget();
+            }
+
+            return failure.Why;
+        }
+        catch (StoreAwayException unreadable)
+        {
+            return unreadable.Message;
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            return $"no answer within {AnswerWithin.TotalSeconds:0} s";
+        }
+    }
+
+    // Returns HOST:PORT, or null if the member has no address that can be used from here. A member that advertises "localhost" means its own machine.
+    private string? AddressOf(Member member)
+    {
+        string[] usable =
+        [
+            .. member
+                .ClientUrls.Where(url => url.StartsWith(Tls, StringComparison.Ordinal))
+                .Select(url => url[Tls.Length..].TrimEnd('/'))
+                .Where(address => EtcdLocation.IsAddress(address) && (!IsLoopback(address) || _location.Members.Any(IsLoopback))),
+        ];
+        return Array.Find(usable, address => _ring.Addresses.Current.Contains(address)) ?? usable.FirstOrDefault();
+    }
+
+    private static bool IsLoopback(string address) => new Uri(Tls + address).IsLoopback;
+}

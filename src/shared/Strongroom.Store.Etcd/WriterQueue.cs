@@ -1,0 +1,138 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Strongroom.Store.Etcd.Protocol;
+
+namespace Strongroom.Store.Etcd;
+
+/// <summary>
+/// The queue of writers in different processes. Each writer has a key in etcd, and they take turns in the order in which the keys were created. Without the
+/// queue, writers whose commits conflict would disturb each other again and again.
+/// The queue only saves work. The compares of the transactions protect the records. So a writer that has died or is slow blocks nobody: the writer behind it
+/// removes its place after <see cref="LongestTurn"/>.
+/// Only the process's current turn uses this object.
+/// </summary>
+internal sealed class WriterQueue(EtcdStore store) : IDisposable
+{
+    private static readonly TimeSpan LongestTurn = TimeSpan.FromMilliseconds(100);
+
+    // A watch of the queue. It stays open from one turn to the next as long as other processes write. A new watch that starts at an earlier revision would have
+    // to wait, because etcd serves such watches only every 100 ms.
+    private AsyncDuplexStreamingCall<WatchRequest, WatchResponse>? _stream;
+    private Task<bool> _next = Task.FromResult(false);
+
+    // The last time at which another writer was ahead of this process.
+    private long _met;
+
+    /// <summary>Whether other processes have written recently.</summary>
+    public bool IsFollowed => _stream is not null;
+
+    /// <summary>Waits until all places before this writer's own place are gone.</summary>
+    /// <param name="own">The key of this writer's own place.</param>
+    /// <param name="queue">The queue, as it was read when this writer entered it.</param>
+    public async Task WaitAsync(ByteString own, RangeResponse queue, CancellationToken cancel)
+    {
+        var before = Before(own, queue);
+        if (before.Count == 0)
+        {
+            if (store.Clock.GetElapsedTime(_met) > LongestTurn)
+            {
+                Leave();
+            }
+            return;
+        }
+        _met = store.Clock.GetTimestamp();
+        try
+        {
+            var at = queue.Kvs.First(place => place.Key == own).CreateRevision;
+            if (_stream is null)
+            {
+                await FollowAsync(cancel);
+                queue = await store.Etcd.ReadAsync((records, options) => records.RangeAsync(Transactions.Queue(store.Keys), options), cancel);
+                (before, at) = (Before(own, queue), queue.Header.Revision);
+            }
+            await WaitAsync(before, at, cancel);
+        }
+        catch (Exception broken) when (broken is RpcException or OperationCanceledException && !cancel.IsCancellationRequested)
+        {
+            Leave(); // Without the watch, nothing shows when the turn comes. So the commit is tried now.
+        }
+    }
+
+    public async Task RemoveAsync(ByteString place)
+    {
+        using var deadline = new CancellationTokenSource(LongestTurn);
+        try
+        {
+            await store.Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.GiveUp(place), options), deadline.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            // The writers behind this place remove it.
+        }
+    }
+
+    public void Dispose() => Leave();
+
+    private void Leave()
+    {
+        _stream?.Dispose();
+        _stream = null;
+    }
+
+    // Returns the places before this writer's own place, the first one first. If its own place is gone, other writers have
+    // skipped it. Then there is nothing to wait for.
+    private static List<ByteString> Before(ByteString own, RangeResponse queue)
+    {
+        var taken = queue.Kvs.FirstOrDefault(place => place.Key == own)?.CreateRevision ?? 0;
+        return [.. queue.Kvs.Where(place => place.CreateRevision < taken).OrderBy(place => place.CreateRevision).Select(place => place.Key)];
+    }
+
+    private async Task FollowAsync(CancellationToken cancel)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(LongestTurn);
+        _stream = store.Etcd.Watch(CancellationToken.None).Stream;
+        await _stream.RequestStream.SendAsync(
+            new()
+            {
+                CreateRequest = new() { Key = store.Keys.Writers, RangeEnd = store.Keys.WritersEnd },
+            },
+            deadline.Token
+        );
+        await _stream.ResponseStream.MoveNext(deadline.Token); // etcd confirms that it watches
+        _next = _stream.ResponseStream.MoveNext(CancellationToken.None);
+    }
+
+    private async Task WaitAsync(List<ByteString> before, long at, CancellationToken cancel)
+    {
+        var turn = Task.Delay(LongestTurn, cancel);
+        while (before.Count > 0)
+        {
+            var first = before[0];
+            if (await Task.WhenAny(_next, turn) == turn)
+            {
+                await turn; // throws if it was cancelled
+                before.RemoveAt(0);
+                await RemoveAsync(first);
+            }
+            else if (await _next)
+            {
+                var gone = _stream!
+                    .ResponseStream.Current.Events.Where(change => change.Type == Event.Types.Type.Delete && change.Kv.ModRevision > at)
+                    .Select(change => change.Kv.Key)
+                    .ToHashSet();
+                before.RemoveAll(gone.Contains);
+                _next = _stream.ResponseStream.MoveNext(CancellationToken.None);
+            }
+            else
+            {
+                Leave();
+                return;
+            }
+            if (before.Count > 0 && before[0] != first)
+            {
+                turn = Task.Delay(LongestTurn, cancel);
+            }
+        }
+    }
+}

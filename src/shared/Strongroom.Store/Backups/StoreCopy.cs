@@ -1,0 +1,98 @@
+using Strongroom.Store.Commits;
+using Strongroom.Store.Heads;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.Store.Backups;
+
+/// <summary>Copies a store without decrypting it: reads a running store at one revision, and fills an empty store.</summary>
+public static class StoreCopy
+{
+    private const int RecordsAtOnce = 256;
+
+    /// <summary>Reads all records, including the head, at one revision. Other processes can write meanwhile.</summary>
+    /// <exception cref="StoreException">The revision was compacted during the copy. Start again.</exception>
+    public static async Task ReadAsync(IStore store, Func<IReadOnlyList<StoredRecord>, Task> take, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(store);
+        ArgumentNullException.ThrowIfNull(take);
+        var page = await store.ReadAsync(new("", Limit: RecordsAtOnce), cancel);
+        var at = page.At;
+        while (true)
+        {
+            await take(
+                page.Records
+                    ?? throw new StoreException("The store's history was compacted while it was being copied: the store must keep its history for longer.")
+            );
+            if (page.Next is null)
+            {
+                return;
+            }
+
+            page = await store.ReadAsync(new("", at, page.Next, RecordsAtOnce), cancel);
+        }
+    }
+
+    /// <summary>Writes records into an empty store.</summary>
+    /// <exception cref="StoreException">The store has records already, or did not answer.</exception>
+    public static async Task WriteAsync(IStore store, IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(store);
+        ArgumentNullException.ThrowIfNull(pages);
+        var last = Revision.None;
+        await foreach (var page in pages.WithCancellation(cancel))
+        {
+            for (var taken = 0; taken < page.Count; )
+            {
+                var operations = new List<StoreOperation>();
+                for (long bytes = 0; taken < page.Count && operations.Count < StoreLimits.Operations; taken++)
+                {
+                    bytes += page[taken].Path.Length + page[taken].Value.Length;
+                    if (operations.Count > 0 && bytes > StoreLimits.TransactionBytes)
+                    {
+                        break;
+                    }
+
+                    operations.Add(StoreOperation.Put(page[taken].Path, page[taken].Value));
+                }
+
+                // Requiring that the paths don't exist keeps another cluster's records from being overwritten.
+                var outcome = await store.CommitAsync(new([.. operations.Select(put => new StoreCompare(put.Path, Revision.None))], operations), cancel);
+                last =
+                    outcome.Status == CommitStatus.Committed
+                        ? outcome.Revision
+                        : throw new StoreException("The target store already has records, or did not answer.");
+            }
+        }
+
+        await store.CompactAsync(last, cancel);
+    }
+
+    /// <summary>Decrypts every record of a copy, and compares their number and sum with the head.</summary>
+    /// <exception cref="StoreDamagedException">The copy differs from what was in the store.</exception>
+    public static async Task<BackedUpStore> VerifyAsync(IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages, ClusterKeys keys, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(pages);
+        using var vault = new RecordVault(keys);
+        var sum = default(ContentSum);
+        var records = 0UL;
+        VerifiedHead? head = null;
+        await foreach (var page in pages.WithCancellation(cancel))
+        {
+            foreach (var record in page)
+            {
+                if (record.Path == Head.Path)
+                {
+                    head = vault.OpenHead(record.Value, record.Modified);
+                    continue;
+                }
+
+                sum += vault.Open(record.Path, record.Value).Tag;
+                records++;
+            }
+        }
+
+        return (head ?? throw new StoreDamagedException("the copy", "it has no head")).Head is var whole && (whole.Sum, whole.Records) == (sum, records)
+            ? new(head.Position, records)
+            : throw new StoreDamagedException("the copy", $"it has {records} records, but the head at {head.Position} counts {whole.Records}");
+    }
+}

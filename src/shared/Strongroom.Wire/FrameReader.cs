@@ -1,0 +1,117 @@
+using System.Formats.Cbor;
+
+namespace Strongroom.Wire;
+
+/// <summary>
+/// Reads frames, one after the other, without allocating memory for each. Use one instance for each connection and direction; it is not
+/// thread-safe. It accepts only the subset of CBOR that docs/reference/protocol.md describes (RFC 8949 4.2.1: definite lengths, shortest integers,
+/// nothing after the array).
+/// </summary>
+public sealed class FrameReader
+{
+    private const int HeadCount = 4;
+
+    // Canonical mode refuses indefinite lengths and integers that are not in their shortest form.
+    private readonly CborReader _cbor = new(ReadOnlyMemory<byte>.Empty, CborConformanceMode.Canonical);
+    private int _fields;
+
+    /// <summary>Starts to read a request. Call <see cref="Fields{T}"/> next.</summary>
+    /// <exception cref="WireFormatException">the frame is not a request</exception>
+    public RequestHead Request(ReadOnlyMemory<byte> frame)
+    {
+        try
+        {
+            Start(frame);
+            return new RequestHead(_cbor.ReadUInt64(), (Function)_cbor.ReadUInt64(), _cbor.ReadUInt64(), _cbor.ReadUInt64());
+        }
+        catch (Exception e) when (IsFormat(e))
+        {
+            throw new WireFormatException("request: " + e.Message, e);
+        }
+    }
+
+    /// <summary>Starts to read a reply. If rv is 0, call <see cref="Fields{T}"/> next, otherwise <see cref="Cause"/>.</summary>
+    /// <exception cref="WireFormatException">the frame is not a reply</exception>
+    public ReplyHead Reply(ReadOnlyMemory<byte> frame)
+    {
+        try
+        {
+            Start(frame);
+            return new ReplyHead(_cbor.ReadUInt64(), _cbor.ReadUInt64(), _cbor.ReadUInt64(), _cbor.ReadUInt64());
+        }
+        catch (Exception e) when (IsFormat(e))
+        {
+            throw new WireFormatException("reply: " + e.Message, e);
+        }
+    }
+
+    /// <summary>Reads the fields after the head, and checks that nothing follows them. Byte strings are slices of the frame.</summary>
+    /// <exception cref="WireFormatException">the fields are not those of <typeparamref name="T"/></exception>
+    public T Fields<T>()
+        where T : IWireFields<T>
+    {
+        if (_fields != T.Count)
+        {
+            throw new WireFormatException($"{typeof(T).Name}: {_fields} fields, not {T.Count}");
+        }
+
+        try
+        {
+            var fields = T.Read(_cbor);
+            End();
+            return fields;
+        }
+        catch (Exception e) when (IsFormat(e))
+        {
+            throw new WireFormatException($"{typeof(T).Name}: {e.Message}", e);
+        }
+    }
+
+    /// <summary>Reads why a request was refused.</summary>
+    /// <exception cref="WireFormatException">the text is missing or longer than 1024 bytes</exception>
+    public string Cause()
+    {
+        if (_fields != 1)
+        {
+            throw new WireFormatException($"refusal: {_fields} fields, not 1");
+        }
+
+        try
+        {
+            var cause = Wire.Fields.Text(_cbor, 1024, "refusal");
+            End();
+            return cause;
+        }
+        catch (Exception e) when (IsFormat(e))
+        {
+            throw new WireFormatException("refusal: " + e.Message, e);
+        }
+    }
+
+    /// <summary>Drops the reference to the last frame, so that an idle connection does not keep its memory.</summary>
+    public void Release() => _cbor.Reset(ReadOnlyMemory<byte>.Empty);
+
+    private void Start(ReadOnlyMemory<byte> frame)
+    {
+        _cbor.Reset(frame);
+        var count = _cbor.ReadStartArray().GetValueOrDefault(-1);
+        if (count < HeadCount)
+        {
+            throw new WireFormatException("not an array of at least 4 items");
+        }
+
+        _fields = count - HeadCount;
+    }
+
+    private void End()
+    {
+        _cbor.ReadEndArray();
+        if (_cbor.BytesRemaining != 0)
+        {
+            throw new WireFormatException($"{_cbor.BytesRemaining} bytes follow the array");
+        }
+    }
+
+    // The exceptions that CborReader throws if the bytes are not CBOR, an item has the wrong type or a number is too large.
+    private static bool IsFormat(Exception e) => e is CborContentException or InvalidOperationException or OverflowException;
+}

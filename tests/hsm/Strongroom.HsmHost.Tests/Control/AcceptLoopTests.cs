@@ -1,0 +1,53 @@
+using System.Collections.Concurrent;
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Strongroom.HsmHost.Control;
+
+/// <summary>The loop behind the control socket, with connections that fail.</summary>
+public sealed class AcceptLoopTests
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Next_connection_is_served_after_a_failed_accept_and_a_failed_connection()
+    {
+        var served = new TaskCompletionSource();
+        var script = new ConcurrentQueue<Func<Socket>>([
+            () => throw new SocketException((int)SocketError.TooManyOpenSockets),
+            () => throw new SocketException((int)SocketError.ConnectionAborted),
+            () => throw new IOException("another cause"),
+            NewSocket,
+            NewSocket,
+        ]);
+        var connections = 0;
+        var loop = new AcceptLoop(AcceptAsync, ServeAsync, most: 1, NullLogger.Instance);
+        await using (loop)
+        {
+            await served.Task.WaitAsync(Waiting.Limit, Cancel);
+        }
+
+        async ValueTask<Socket> AcceptAsync(CancellationToken stopping)
+        {
+            if (!script.TryDequeue(out var next))
+            {
+                await Waiting.ForeverAsync(stopping);
+            }
+
+            return next!();
+        }
+
+        Task ServeAsync(Socket connection, CancellationToken stopping)
+        {
+            if (connections++ == 0)
+            {
+                throw new InvalidOperationException("the first one fails");
+            }
+
+            served.SetResult();
+            return Task.CompletedTask;
+        }
+    }
+
+    private static Socket NewSocket() => new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+}

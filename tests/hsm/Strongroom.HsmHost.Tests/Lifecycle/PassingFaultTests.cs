@@ -1,0 +1,54 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Faults;
+using Strongroom.Hsm.Audit;
+using Strongroom.HsmHost.Membership;
+using Strongroom.HsmHost.State;
+using Strongroom.Store;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>Faults that must not stop an HSM: an unavailable store and a full disk.</summary>
+[SystemTest(Needs.Root)]
+public sealed class PassingFaultTests
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public static TheoryData<Exception, bool> Faults =>
+        new()
+        {
+            { new StoreAwayException("etcd is away."), false },
+            { new StoreFullException("store.db", null), false },
+            { new StoreBusyException("store.db is locked"), false },
+            { new StateException("members.sealed could not be written", new IOException("No space left on device", 28)), false },
+            { new StoreException("the history was compacted"), true },
+            { new AuditFailedException("the audit log is full"), true },
+        };
+
+    [Theory]
+    [MemberData(nameof(Faults), DisableDiscoveryEnumeration = true)]
+    public async Task Step_is_refused_during_a_temporary_fault_and_the_next_step_runs(Exception fault, bool isServing)
+    {
+        await using var steps = new LifeSteps(NullLogger.Instance, () => isServing, () => Assert.Fail("the HSM stopped serving"));
+        var refused = await Assert.ThrowsAsync<NotNowException>(() => steps.RunAsync<bool>(() => throw fault, Cancel));
+        Assert.Contains(fault.Message.TrimEnd('.'), refused.Message, StringComparison.Ordinal);
+        Assert.True(await steps.RunAsync(() => Task.FromResult(true), Cancel));
+    }
+
+    [Fact]
+    public async Task HSM_that_starts_on_a_full_disk_serves_when_there_is_space_again()
+    {
+        await using var cluster = await TestCluster.StartAsync(1);
+        var node = cluster.Nodes[0];
+        await cluster.StopAsync(node);
+        using var disk = new SmallDisk(node.State, mebibytes: 256);
+        File.Delete(Path.Combine(node.State, "members.sealed")); // so that the start has something to write
+        disk.Fill();
+        node.Process = await HsmProcess.RunAsync(node.State);
+        var waiting = await node.Process.WaitForAsync(node.State, description => description.Cause is not ("" or "starts"));
+        Assert.Contains("Make room", waiting.Cause, StringComparison.Ordinal);
+        disk.MakeRoom();
+        await node.Process.WaitForAsync(node.State, description => description.State == (ulong)HsmState.Active);
+        await cluster.StopAsync(node);
+    }
+}

@@ -1,0 +1,118 @@
+using Strongroom.Hsm.Policy;
+using Strongroom.Wire;
+using static Strongroom.Wire.Function;
+using QuorumService = Strongroom.Hsm.Cluster.QuorumService;
+
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>
+/// Every function of the protocol with its permission, and with the quorum service that approves it or the reason why it needs no approvals.
+/// Written by hand. Functions of the control socket have no permission, because only the administrator of the HSM's host can open it.
+/// </summary>
+internal static class FunctionRights
+{
+    private const string Reads = "it changes nothing";
+    private const string OwnConnection = "it changes only the caller's own connection, login or sessions";
+    private const string KeysDecide = "the key's own quorum values decide, by the services KeyUsage and KeyManagement";
+    private const string NoAdminYet = "the HSM refuses it once it belongs to a cluster that has an admin";
+
+    public static IReadOnlyList<Row> All { get; } =
+    [
+        // Admins change the cluster only with approvals.
+        Approved(Permission.CreateUsers, QuorumService.User, CreateUser, InitPin),
+        Approved(Permission.DeleteUsers, QuorumService.User, DeleteUser, DeleteKeyOwner),
+        Approved(Permission.ChangePasswords, QuorumService.User, ChangePassword, SetPin),
+        Approved(Permission.ChangeMfa, QuorumService.User, ChangeMfa),
+        Approved(Permission.SetQuorumValues, QuorumService.Quorum, SetQuorumValue),
+        Approved(Permission.SetTrusted, QuorumService.Cluster, SetAttributes),
+        Approved(Permission.ChangeSettings, QuorumService.Cluster, SetSettings, ChangeSettings),
+        Approved(Permission.RenewCertificate, QuorumService.Cluster, InstallCertificate),
+        Approved(Permission.ChangeTrustAnchors, QuorumService.Cluster, RegisterTrustAnchor, DeregisterTrustAnchor),
+        Approved(Permission.SetMtlsEnforcement, QuorumService.Cluster, SetMtlsEnforcement),
+        Approved(Permission.ZeroizeHsm, QuorumService.Cluster, ZeroizeAsAdmin),
+        Approved(Permission.ManageKmsServers, QuorumService.Cluster, EnrolKmsServer, WithdrawKmsServer, EnrolKeyPartner, WithdrawKeyPartner),
+        Approved(Permission.Replicate, QuorumService.Cluster, SendReplica, ReceiveReplica),
+        Approved(
+            null,
+            QuorumService.Cluster,
+            AdmitHsm,
+            AdmitRemoteHsm,
+            ReleaseHsm,
+            WithdrawHsm,
+            AcceptStore,
+            ApproveRepair,
+            RenewCertificate,
+            RenewTrustAnchor
+        ),
+        // Functions that need only one admin.
+        Alone(Permission.RequestCertificate, "clients notice nothing until a certificate is installed", RequestCertificate, RequestNextKey),
+        Alone(Permission.SetQuorumTimeouts, "a limit that is too short would prevent the approval of its own correction", SetQuorumTimeouts),
+        Alone(Permission.GenerateAdminTokens, "a token permits nothing until others have signed it", GenerateQuorumToken, GenerateOperationToken),
+        Alone(Permission.DeleteTokens, "it only withdraws approvals", DeleteQuorumTokens),
+        Alone(Permission.RegisterQuorumKey, "the user still counts as one approver", BeginQuorumRegistration, RegisterQuorumKey),
+        Alone(Permission.CheckTpm, Reads, GetTpmCertificate, OpenTpmChallenge),
+        Alone(Permission.ReadAudit, Reads, ListAudit, ReadAudit),
+        Alone(Permission.ListKmsServers, Reads, ListKmsServers, ListTokenEpochs, ListKeyPartners),
+        Alone(Permission.ListKmsServers, "the address is public, and partners are enrolled with approvals", MakeKeyAddress),
+        Alone(Permission.ListTokens, Reads, ListQuorumTokens),
+        Alone(Permission.ReadSettings, Reads, GetSettings),
+        Alone(Permission.ReadMtlsEnforcement, Reads, GetMtlsEnforcement),
+        Alone(Permission.SeeKeyInfo, Reads, GetKeyInfo, GetKeyTimes),
+        Alone(null, "it checks the approvers' signatures", ApproveQuorumToken),
+        Alone(null, "it returns a challenge, and ChangeMfa needs the approvals", BeginMfaRegistration),
+        // Crypto users.
+        Alone(Permission.UseKeys, KeysDecide, Prepare, Perform, PerformFor, Begin, Update, Finish, WrapKey, AttestKey),
+        Alone(Permission.MakeObjects, KeysDecide, CreateObject, CopyObject, GenerateKey, GenerateKeyPair, UnwrapKey, DeriveKey, EncapsulateKey, DecapsulateKey),
+        Alone(Permission.DestroyObjects, KeysDecide, DestroyObject),
+        Alone(Permission.ShareKeys, KeysDecide, ShareKey, UnshareKey),
+        // KMS servers.
+        Alone(
+            Permission.UseKeyTokens,
+            "admins have approved the server's enrolment",
+            GetMetadataKey,
+            MakeKeyToken,
+            SealData,
+            SealKeyPair,
+            OpenData,
+            ResealData,
+            UseKeyToken,
+            BeginKeyImport,
+            FinishKeyImport,
+            RenewKeyTokens,
+            ScheduleKeyEnd,
+            CancelKeyEnd,
+            SetKeyEnd,
+            ListKeyEnds,
+            KeepTokensFrom,
+            SendKeyTokens,
+            ReceiveKeyTokens
+        ),
+        // Every client.
+        Alone(null, OwnConnection, Hello, Attach, Echo, Login, LoginForUse, BeginMfaLogin, LoginWithMfa, Logout, RenewTicket),
+        Alone(null, OwnConnection, OpenSession, CloseSession, CloseAllSessions, GetSessionInfo, Cancel),
+        Alone(null, "it needs the one-time code, and the cluster has no admin yet", Activate),
+        Alone(null, "it needs the signature of a member", CompareHeads),
+        Alone(Permission.SeeObjects, Reads, FindObjects, SearchKeys, GetAttributes, GetObjectSize),
+        Alone(Permission.DrawRandom, Reads, GenerateRandom),
+        Alone(Permission.SeedRandom, "a seed only adds to the entropy", SeedRandom),
+        Alone(Permission.ListUsers, Reads, ListUsers),
+        Alone(Permission.ReadQuorumSettings, Reads, GetQuorumSettings),
+        Alone(Permission.ReadTrustAnchors, Reads, ListTrustAnchors),
+        Alone(Permission.ReadClusterInfo, Reads, GetTokenInfo, GetMechanisms, GetClusterInfo, ListSettings, ListHsms, GetFipsModule, GetQuote),
+        Alone(Permission.ReadClusterInfo, Reads, GetHealth, GetFullDisks, GetClusterHealth, GetEarlierGcmUse, GetStoreMembers),
+        // The administrator of the host.
+        Alone(null, Reads, DescribeHsm, GetIdentityRequests, GetCertificates),
+        Alone(null, NoAdminYet, InstallIdentity, CreateCluster, Initialize, LetHsmsJoin, RequestMembership, Join),
+        Alone(null, "it needs the passphrase or the shares", Unseal, GiveShare, SetRootOfTrust),
+        Alone(null, "only the HSM's root of trust opens the backup", Backup, BackupWithKms),
+        Alone(null, "the restored store is served only after AcceptStore", Restore, RestoreWithKms),
+        Alone(null, "it needs the keys of the HSM's own roots, and gives no new right", RenewIdentity),
+        Alone(null, "the administrator of the host can also delete the HSM's files", Erase, Zeroize),
+    ];
+
+    private static Row Approved(Permission? permission, QuorumService service, params Function[] functions) => new(permission, service, null, functions);
+
+    private static Row Alone(Permission? permission, string reason, params Function[] functions) => new(permission, QuorumService.None, reason, functions);
+
+    internal sealed record Row(Permission? Permission, QuorumService Service, string? Reason, Function[] Functions);
+}

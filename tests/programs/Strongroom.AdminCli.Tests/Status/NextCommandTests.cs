@@ -1,0 +1,21 @@
+using Strongroom.AdminCli.Status;
+using Strongroom.Deployment.Status;
+
+namespace Strongroom.AdminCli.Tests.Status;
+
+public sealed class NextCommandTests
+{
+    [Theory]
+    [InlineData("blank", "blank", "cluster create --dir /srv --cluster cluster-a --ceremony /roots")]
+    [InlineData("active", "blank", "hsm add --dir /srv --cluster cluster-a --ceremony /roots --as admin")]
+    [InlineData("down", "blank", "hsm add --dir /srv --cluster cluster-a --ceremony /roots --as admin")]
+    [InlineData("active", "sealed", "unseal --dir /srv")]
+    public void Next_command_joins_a_new_HSM_to_an_existing_cluster(string first, string second, string command)
+    {
+        HsmStatus[] all = [Hsm("hsm-a", first), Hsm("hsm-b", second)];
+        Assert.EndsWith(command, NextCommand.For("/srv", all[1] with { JoinsHere = StatusReader.JoinsOneOf(all, all[1]) }), StringComparison.Ordinal);
+    }
+
+    private static HsmStatus Hsm(string id, string state) =>
+        new(id, "cluster-a", state, "", "file", "127.0.0.1", "/roots", true, 1, 1, 0, 0, 0, new Dictionary<string, ulong>());
+}

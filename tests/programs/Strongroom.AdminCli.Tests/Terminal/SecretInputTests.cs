@@ -1,0 +1,39 @@
+using System.Text;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Deployment;
+
+namespace Strongroom.AdminCli.Tests.Terminal;
+
+public sealed class SecretInputTests : IDisposable
+{
+    private readonly TemporaryDirectory _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public void A_new_password_in_another_encoding_is_refused_because_nobody_could_type_it()
+    {
+        var refusal = Assert.Throws<RefusalException>(() => SecretInput.Read(Save(Encoding.Latin1, "Gehäimnis\n"), "New password", confirm: true));
+        Assert.Contains("Windows-1252", refusal.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("imnis", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_existing_password_is_tried_in_the_forms_in_which_releases_stored_it()
+    {
+        string[] forms =
+        [
+            .. SecretInput
+                .ReadExisting(Save(new UTF8Encoding(encoderShouldEmitUTF8Identifier: true), "Pa\u0308ssword\r\n"), "Password")
+                .Select(Encoding.UTF8.GetString),
+        ];
+        Assert.Equal(["P\u00E4ssword", "Pa\u0308ssword", "\uFEFFPa\u0308ssword"], forms);
+        Assert.Equal([0x50, 0xE4, .. "ssword"u8], Assert.Single(SecretInput.ReadExisting(Save(Encoding.Latin1, "Pässword"), "Password")));
+    }
+
+    private string Save(Encoding encoding, string text)
+    {
+        File.WriteAllBytes(_folder["password"], [.. encoding.Preamble, .. encoding.GetBytes(text)]);
+        return _folder["password"];
+    }
+}

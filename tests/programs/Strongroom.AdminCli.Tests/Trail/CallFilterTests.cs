@@ -1,0 +1,96 @@
+using System.Globalization;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.AdminCli.Trail;
+using Strongroom.Deployment;
+using Strongroom.Files;
+
+namespace Strongroom.AdminCli.Tests.Trail;
+
+/// <summary>Which calls <c>trail list</c> selects, and how its table names them.</summary>
+public sealed class CallFilterTests
+{
+    private const string Id = "1234abcd-12ab-34cd-56ef-1234567890ab",
+        Key = $"arn:aws:kms:xx-central-1:111122223333:key/{Id}";
+    private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
+
+    private static readonly LoggedCall Refused = LoggedCall.Parse(
+        $$$"""
+        {"userIdentity":{"arn":"arn:aws:sts::111122223333:assumed-role/backup/bob","sessionContext":{"sourceIdentity":"arn:aws:iam::111122223333:user/alice"}},
+         "eventTime":"2026-11-24T12:00:00.000Z","eventName":"Decrypt","errorCode":"AccessDeniedException","requestParameters":{},
+         "resources":[{"ARN":"{{{Key}}}"}],"requestID":"0a0a0a0a-0a0a-0a0a-0a0a-0a0a0a0a0a0a"}
+        """
+    );
+
+    [Theory]
+    [InlineData("backup", true)]
+    [InlineData("backup/bob", true)]
+    [InlineData("Alice", true)]
+    [InlineData("arn:aws:iam::111122223333:user/alice", true)]
+    [InlineData("arn:aws:iam::111122223333:role/backup", true)]
+    [InlineData("arn:aws:iam::444455556666:role/backup", false)]
+    [InlineData("bob", false)]
+    [InlineData("", false)]
+    public void User_filter_matches_the_role_and_its_assumer_but_not_the_session_name(string user, bool isTaken) =>
+        Assert.Equal(isTaken, new CallFilter { User = user }.Takes(Refused));
+
+    [Theory]
+    [InlineData(Id, null, true)]
+    [InlineData(Key, null, true)]
+    [InlineData("1234abcd-12a", null, true)]
+    [InlineData("1", null, false)]
+    [InlineData("alias/orders", Id, true)]
+    [InlineData("alias/orders", null, false)]
+    public void Key_matches_by_id_ARN_and_alias(string key, string? keyOfAlias, bool isTaken) =>
+        Assert.Equal(isTaken, new CallFilter { Key = key, KeyOfAlias = keyOfAlias }.Takes(Refused));
+
+    [Theory]
+    [InlineData("AccessDenied", true)]
+    [InlineData("accessdeniedexception", true)]
+    [InlineData("NotFound", false)]
+    [InlineData("ok", false)]
+    public void Result_matches_with_or_without_its_suffix(string result, bool isTaken) =>
+        Assert.Equal(isTaken, new CallFilter { Result = result }.Takes(Refused));
+
+    [Fact]
+    public void Since_includes_its_time_and_until_does_not()
+    {
+        Assert.True(new CallFilter { Since = Noon }.Takes(Refused));
+        Assert.False(new CallFilter { Since = Noon.AddMilliseconds(1) }.Takes(Refused));
+        Assert.False(new CallFilter { Until = Noon }.Takes(Refused));
+        var filter = new CallFilter { Since = Noon, Until = Noon.AddHours(1) };
+        Assert.Equal([23, 24, 25], Enumerable.Range(20, 10).Where(day => filter.Includes(new DateOnly(2026, 11, day))));
+    }
+
+    [Theory]
+    [InlineData("90m", "2026-11-24T10:30:00Z")]
+    [InlineData("2026-11-01", "2026-11-01T00:00:00Z")]
+    [InlineData("2026-11-24T14:00:00+02:00", "2026-11-24T12:00:00Z")]
+    [InlineData("2000000000d", "1970-01-01T00:00:00Z")]
+    [InlineData("yesterday", null)]
+    public void Times_are_dates_or_durations(string typed, string? time) =>
+        Assert.Equal(time is null ? null : DateTimeOffset.Parse(time, CultureInfo.InvariantCulture), TypedTime.Parse(typed, Noon));
+
+    [Theory]
+    [InlineData(200, 6, Id)]
+    [InlineData(110, 5, Id)]
+    [InlineData(80, 5, "1234abcd-12a")]
+    public void Table_fits_the_terminal(int width, int columns, string key)
+    {
+        var (headings, rows) = CallTable.Of([Refused], [], width);
+        Assert.InRange(Screen.WidthOf(headings, rows), 0, width);
+        Assert.Equal((columns, key), (rows[0].Length, rows[0][3].Text));
+    }
+
+    [Fact]
+    public void Table_shows_no_control_characters_that_a_caller_sent()
+    {
+        var (_, rows) = CallTable.Of([Refused with { Keys = [], NamedKey = "alias/\e[2J" }], [], 80);
+        Assert.Equal("alias/?[2J", rows[0][3].Text);
+    }
+
+    [Theory]
+    [InlineData("{\"eventTime\":")]
+    [InlineData("null")]
+    [InlineData("[1]")]
+    public void Damaged_line_is_refused(string line) => Assert.Throws<RefusalException>(() => LoggedCall.Parse(line));
+}

@@ -1,0 +1,112 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+using System.Text;
+using Strongroom.CloudHsmCli.Importing;
+using Strongroom.CloudHsmCli.Shell;
+
+namespace Strongroom.CloudHsmCli.Tests.Importing;
+
+/// <summary>key import pkcs8 reads every file that `openssl pkey -in FILE` reads, whichever editor saved it.</summary>
+public sealed class PrivateKeyFormsTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("sr-forms-");
+
+    private string Made => Path.Combine(_folder.FullName, "made");
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Theory]
+    [InlineData("rsa -traditional -outform DER")]
+    [InlineData("rsa -traditional")]
+    [InlineData("rsa -traditional -aes128 -passout pass:secret1")]
+    [InlineData("rsa -traditional -aes192 -passout pass:secret1")]
+    [InlineData("rsa -traditional -aes256 -passout pass:secret1", "utf-16")]
+    [InlineData("rsa -traditional -des3 -passout pass:secret1", "utf-8")]
+    [InlineData("pkcs8 -topk8 -nocrypt", "utf-8")]
+    [InlineData("pkcs8 -topk8 -nocrypt", "utf-16")]
+    [InlineData("pkcs8 -topk8 -nocrypt -outform DER")]
+    [InlineData("pkcs8 -topk8 -passout pass:secret1")]
+    [InlineData("pkcs8 -topk8 -v1 PBE-SHA1-3DES -passout pass:secret1")]
+    [InlineData("pkcs8 -topk8 -v1 PBE-SHA1-3DES -passout pass:secret1 -outform DER")]
+    [InlineData("ec -outform DER")]
+    [InlineData("ec -conv_form compressed")]
+    [InlineData("ec -conv_form compressed -aes256 -passout pass:secret1")]
+    public void Every_form_that_OpenSSL_writes_is_read(string command, string? encoding = null)
+    {
+        var isEc = command.StartsWith("ec", StringComparison.Ordinal);
+        using var rsa = RSA.Create(1024);
+        using var ec = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        Make(command, isEc ? ec : rsa);
+        if (encoding is not null)
+        {
+            var saved = Encoding.GetEncoding(encoding);
+            File.WriteAllBytes(Made, [.. saved.GetPreamble(), .. saved.GetBytes(File.ReadAllText(Made).ReplaceLineEndings("\r\n"))]);
+        }
+
+        if (command.Contains("-pass", StringComparison.Ordinal))
+        {
+            Assert.Contains("password is wrong", Assert.Throws<CommandRefusedException>(() => Read("another")).Message, StringComparison.Ordinal);
+        }
+
+        using var key = Read("secret1");
+        var secret = isEc ? ec.ExportParameters(includePrivateParameters: true).D! : rsa.ExportRSAPrivateKey();
+        Assert.True(key.Bytes.IndexOf(secret) > 0, "The private key is in the PKCS#8 that goes to the HSM.");
+        Assert.Equal(isEc ? 3UL : 0UL, key.Type);
+    }
+
+    /// <summary>With this password, the decrypted data has valid padding and begins like a key, by chance.</summary>
+    [Fact]
+    public void Wrong_password_is_refused_even_when_the_decrypted_data_looks_like_a_key()
+    {
+        File.WriteAllText(
+            Made,
+            """
+            -----BEGIN EC PRIVATE KEY-----
+            Proc-Type: 4,ENCRYPTED
+            DEK-Info: DES-EDE3-CBC,C33465F1F7015F40
+
+            VNZxaVYloe/hTq5RxWw3bgOYpsnklZMAL+iFrLoXMZ20s8kGZanBGv8qhCQeEfWW
+            TKJ9KK0WCbwP8Kpbgd5r7E7w6w1nnS8vYZ9tk2MccPsLk4U910dx+VW/pm4MsYbw
+            axXHHzpluk6Z5gR3to4Kxt7SCwGWudySpjRJFUTkMLY=
+            -----END EC PRIVATE KEY-----
+
+            """
+        );
+        Assert.Contains("password is wrong", Assert.Throws<CommandRefusedException>(() => Read("166479")).Message, StringComparison.Ordinal);
+        Read("secret1").Dispose();
+    }
+
+    [Theory]
+    [InlineData("pkcs8 -topk8 -scrypt -passout pass:secret1", "scrypt")]
+    [InlineData("rsa -traditional -camellia256 -passout pass:secret1", "CAMELLIA-256-CBC")]
+    public void Unsupported_encryption_is_refused_with_the_command_that_converts_it(string command, string cause)
+    {
+        using var rsa = RSA.Create(1024);
+        Make(command, rsa);
+        var refused = Assert.Throws<CommandRefusedException>(() => Read("secret1")).Message;
+        Assert.Contains(cause, refused, StringComparison.Ordinal);
+
+        var conversion = refused[(refused.IndexOf("openssl ", StringComparison.Ordinal) + "openssl ".Length)..];
+        OpenSsl(conversion.Replace("NEW.pem", Made + ".new", StringComparison.Ordinal) + " -passin pass:secret1 -passout pass:secret1");
+        File.Move(Made + ".new", Made, overwrite: true);
+        using var key = Read("secret1");
+        Assert.True(key.Bytes.IndexOf(rsa.ExportRSAPrivateKey()) > 0);
+    }
+
+    private ClearKey Read(string password) => Pkcs8.Read(Made, File.ReadAllBytes(Made), () => Encoding.UTF8.GetBytes(password));
+
+    private void Make(string command, AsymmetricAlgorithm key)
+    {
+        var source = Path.Combine(_folder.FullName, "key.pem");
+        File.WriteAllText(source, key.ExportPkcs8PrivateKeyPem());
+        OpenSsl($"{command} -in {source} -out {Made}");
+    }
+
+    private static void OpenSsl(string command)
+    {
+        using var process = Process.Start(new ProcessStartInfo("openssl", command.Split(' ')) { RedirectStandardError = true })!;
+        var errors = process.StandardError.ReadToEnd();
+        process.WaitForExit();
+        Assert.True(process.ExitCode == 0, errors);
+    }
+}

@@ -1,0 +1,145 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Identities;
+using Strongroom.HsmHost;
+using Strongroom.Kms.Trail;
+using Strongroom.Store.Sqlite;
+
+namespace Strongroom.Kms.Tests;
+
+/// <summary>A withdrawn server changes nothing that other servers read, and serves again with a new identity.</summary>
+public sealed class WithdrawnServerTests(KmsWorld world) : IDisposable
+{
+    private const string Policy = """{"Statement":{"Effect":"Allow","Principal":"*","Action":"kms:*","Resource":"*"}}""";
+
+    // A valid request for each operation that is not read-only. KEY, OTHER and ARN stand for keys, STORE for a key store, GRANT for a grant.
+    private static readonly Dictionary<string, string> Writes = new()
+    {
+        ["CreateKey"] = "{}",
+        ["CreateKeyWithId"] = """{"KeyId":"1234abcd-12ab-44cd-86ef-1234567890ab"}""",
+        ["EnableKey"] = """{"KeyId":"KEY"}""",
+        ["DisableKey"] = """{"KeyId":"KEY"}""",
+        ["UpdateKeyDescription"] = """{"KeyId":"KEY","Description":"late"}""",
+        ["ScheduleKeyDeletion"] = """{"KeyId":"KEY"}""",
+        ["CancelKeyDeletion"] = """{"KeyId":"OTHER"}""",
+        ["EnableKeyRotation"] = """{"KeyId":"KEY"}""",
+        ["DisableKeyRotation"] = """{"KeyId":"KEY"}""",
+        ["RotateKeyOnDemand"] = """{"KeyId":"KEY"}""",
+        ["ImportKeyMaterial"] = """{"KeyId":"KEY","ImportToken":"aGk=","EncryptedKeyMaterial":"aGk="}""",
+        ["DeleteImportedKeyMaterial"] = """{"KeyId":"KEY"}""",
+        ["CreateAlias"] = """{"AliasName":"alias/late","TargetKeyId":"KEY"}""",
+        ["UpdateAlias"] = """{"AliasName":"alias/early","TargetKeyId":"KEY"}""",
+        ["DeleteAlias"] = """{"AliasName":"alias/early"}""",
+        ["PutKeyPolicy"] = $$"""{"KeyId":"KEY","Policy":{{JsonValue.Create(Policy).ToJsonString()}}}""",
+        ["ReplaceKeyPolicy"] = """{"KeyId":"KEY"}""",
+        ["TagResource"] = """{"KeyId":"KEY","Tags":[{"TagKey":"a","TagValue":"b"}]}""",
+        ["UntagResource"] = """{"KeyId":"KEY","TagKeys":["a"]}""",
+        ["CreateGrant"] = """{"KeyId":"KEY","GranteePrincipal":"ROOT","Operations":["Encrypt"]}""",
+        ["RetireGrant"] = """{"KeyId":"ARN","GrantId":"GRANT"}""",
+        ["RevokeGrant"] = """{"KeyId":"KEY","GrantId":"GRANT"}""",
+        ["CreateCustomKeyStore"] = """{"CustomKeyStoreName":"late"}""",
+        ["UpdateCustomKeyStore"] = """{"CustomKeyStoreId":"STORE","NewCustomKeyStoreName":"late"}""",
+        ["ConnectCustomKeyStore"] = """{"CustomKeyStoreId":"STORE"}""",
+        ["DisconnectCustomKeyStore"] = """{"CustomKeyStoreId":"STORE"}""",
+        ["DeleteCustomKeyStore"] = """{"CustomKeyStoreId":"STORE"}""",
+        ["ReplicateKey"] = """{"KeyId":"KEY","ReplicaRegion":"xx-west-1"}""",
+        ["UpdatePrimaryRegion"] = """{"KeyId":"KEY","PrimaryRegion":"xx-west-1"}""",
+        ["SendKey"] = """{"KeyId":"KEY","Address":"aGk="}""",
+        ["ReceiveKey"] = """{"Parcel":"aGk="}""",
+        ["RestoreRecords"] = """{"Records":[{"Path":"keys/a/b","Content":"aGk="}]}""",
+    };
+
+    private readonly TestFolder _folder = new();
+
+    private string Database => _folder.File("kms.db");
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public void Table_has_every_operation_that_is_not_read_only() =>
+        Assert.Equal(Aws.Services.ServiceModel.Kms.Operations.Keys.Where(name => !TrailEvent.IsReadOnly(name)).Order(), Writes.Keys.Order());
+
+    [Fact]
+    [SystemTest(Needs.RealTime)]
+    public async Task Withdrawn_server_changes_nothing_and_serves_again_with_a_new_identity()
+    {
+        await using var server = await SharedServer.StartAsync(world, "withdrawn", new SqliteStoreKind(), Database);
+        await Waiting.UntilAsync(() => server.Identities.Common is not null);
+        var names = await PrepareAsync(server);
+        var decrypt = new JsonObject
+        {
+            ["CiphertextBlob"] = await TextAsync(server, "Encrypt", $$"""{"KeyId":"{{names["KEY"]}}","Plaintext":"aGk="}""", "CiphertextBlob"),
+        };
+
+        // The work that begins with the server writes the keys' last uses. It must not do so between here and the withdrawal.
+        await server.Kms.DoDueAsync(TestContext.Current.CancellationToken);
+        var head = await HeadAsync();
+
+        // The calls begin at once, before the server's own check finds out. A changed file of users is not passed on either.
+        await server.WithdrawAsync();
+        Assert.True(Record.Exception(() => server.AddUser("late")) is null or IdentityException);
+        var answers = await Task.WhenAll(
+            Writes.Select(async write =>
+                (
+                    write.Key,
+                    Answer: await server.CallAsync(
+                        server.Admin,
+                        write.Key,
+                        Parse(names.Aggregate(write.Value, (text, name) => text.Replace(name.Key, name.Value, StringComparison.Ordinal)))
+                    )
+                )
+            )
+        );
+
+        // Without an approval, these two only return the statement to approve.
+        Assert.DoesNotContain(answers, one => one.Answer.Status == 200 && one.Key is not ("ReplaceKeyPolicy" or "RestoreRecords"));
+        await Waiting.UntilAsync(() => server.Kms.Status == (false, KmsServer.NotEnrolled));
+        await server.StopAsync();
+        Assert.Throws<IdentityException>(() => server.AddUser("later"));
+        Assert.Equal(head, await HeadAsync());
+
+        await server.EnrolAsync();
+        server.Start();
+        await Waiting.UntilAsync(async () => (await server.CallAsync(server.Admin, "Decrypt", decrypt)).Result == "OK");
+        Assert.Equal(["withdrawn"], server.Identities.Read().Record.Users.Select(user => user.Name));
+        Assert.Equal(200, (await server.CallAsync(server.AddUser("welcome"), "CreateKey", [])).Status);
+    }
+
+    private static JsonObject Parse(string text) => JsonNode.Parse(text)!.AsObject();
+
+    private static async Task<string> TextAsync(SharedServer server, string operation, string input, params string[] path) =>
+        path.Aggregate((JsonNode)(await server.CallAsync(server.Admin, operation, Parse(input))).Ok, (node, name) => node[name]!).ToString();
+
+    private async Task<Dictionary<string, string>> PrepareAsync(SharedServer server)
+    {
+        const string Cluster = "cluster-withdrawnwi";
+        world.Clusters[Cluster] = new(IsActive: true, ["one", "two"], world.Hsm.Customer.Pem, Cluster, world.Hsm.Options);
+        var store = new JsonObject
+        {
+            ["CustomKeyStoreName"] = "early",
+            ["CloudHsmClusterId"] = Cluster,
+            ["TrustAnchorCertificate"] = world.Hsm.Customer.Pem,
+            ["KeyStorePassword"] = "kmspassword",
+        };
+        var arn = await TextAsync(server, "CreateKey", """{"MultiRegion":true}""", "KeyMetadata", "Arn");
+        var other = await TextAsync(server, "CreateKey", "{}", "KeyMetadata", "KeyId");
+        var root = $"arn:aws:iam::{server.Identities.Read().Record.Accounts[0]}:root";
+        await TextAsync(server, "ScheduleKeyDeletion", $$"""{"KeyId":"{{other}}"}""");
+        await TextAsync(server, "CreateAlias", $$"""{"AliasName":"alias/early","TargetKeyId":"{{arn}}"}""");
+        return new()
+        {
+            ["KEY"] = arn.Split('/')[1],
+            ["ARN"] = arn,
+            ["OTHER"] = other,
+            ["ROOT"] = root,
+            ["STORE"] = await TextAsync(server, "CreateCustomKeyStore", store.ToJsonString(), "CustomKeyStoreId"),
+            ["GRANT"] = await TextAsync(server, "CreateGrant", $$"""{"KeyId":"{{arn}}","GranteePrincipal":"{{root}}","Operations":["Decrypt"]}""", "GrantId"),
+        };
+    }
+
+    // Every commit changes the head.
+    private async Task<byte[]> HeadAsync()
+    {
+        await using var store = await SqliteStore.OpenAsync(Database, new(), TestContext.Current.CancellationToken);
+        return (await store.ReadAsync(new("head", Limit: 1), TestContext.Current.CancellationToken)).Records![0].Value.ToArray();
+    }
+}

@@ -1,0 +1,156 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Deque.AxeCore.Commons;
+using Microsoft.Playwright;
+using Strongroom.Files;
+
+namespace Strongroom.WebConsole.Tests.Browser;
+
+/// <summary>Uses the console as a person does: by the texts of links, buttons and labels.</summary>
+public sealed class Tab : IAsyncDisposable
+{
+    /// <summary>In milliseconds. Only a step that hangs takes this long.</summary>
+    public static readonly int Patience = 180_000;
+
+    private static readonly string Axe = new BundledAxeScriptProvider().GetScript();
+
+    private readonly ConcurrentQueue<string> _faults = new();
+
+    public Tab(IPage page)
+    {
+        Page = page;
+        page.PageError += (_, error) => _faults.Enqueue(error);
+        page.Dialog += (_, dialog) => _ = dialog.AcceptAsync();
+        page.Console += (_, message) =>
+        {
+            if (message.Text.Contains("Content Security Policy", StringComparison.Ordinal))
+            {
+                _faults.Enqueue(message.Text);
+            }
+        };
+    }
+
+    public IPage Page { get; }
+
+    public Task<IResponse?> GoAsync(string address) => Page.GotoAsync(address);
+
+    /// <summary>Follows a link, and waits until the new page has loaded.</summary>
+    public Task FollowAsync(string link) => LoadAsync(() => Page.GetByRole(AriaRole.Link, new() { Name = link, Exact = true }).First.ClickAsync());
+
+    /// <summary>Presses a button of the open dialog, or else of the page.</summary>
+    /// <param name="button">The button's text.</param>
+    /// <param name="within">A text of the row or card that has the button.</param>
+    public async Task PressAsync(string button, string? within = null)
+    {
+        await Page.WaitForLoadStateAsync(); // buttons work only after the page's script has run
+        await (await ScopeAsync(within)).GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).First.ClickAsync();
+    }
+
+    /// <summary>Presses a button, and waits until the next page has loaded. Fails with the refusal if the form shows one.</summary>
+    public Task SubmitAsync(string button, string? within = null) => LoadAsync(() => PressAsync(button, within));
+
+    /// <summary>Opens a dialog, fills in its fields and submits it.</summary>
+    public async Task DoAsync(string button, string? within = null, params (string Label, string Value)[] fields)
+    {
+        await PressAsync(button, within);
+        await FillAsync(fields);
+        await SubmitAsync(button);
+    }
+
+    /// <summary>Fills in fields by the beginning of their label. A file gets the value as its content.</summary>
+    public async Task FillAsync(params (string Label, string Value)[] fields)
+    {
+        var scope = await ScopeAsync(null);
+        foreach (var (label, value) in fields)
+        {
+            var field = scope
+                .GetByLabel(new System.Text.RegularExpressions.Regex("^" + label))
+                .And(Page.Locator("input:visible, select:visible, textarea:visible"))
+                .First;
+            await (
+                await field.EvaluateAsync<string>("field => field.type") switch
+                {
+                    "select-one" => field.SelectOptionAsync(value),
+                    "checkbox" => field.SetCheckedAsync(value == "yes"),
+                    "file" => field.SetInputFilesAsync(
+                        new FilePayload
+                        {
+                            Name = "upload",
+                            MimeType = "text/plain",
+                            Buffer = Encoding.UTF8.GetBytes(value),
+                        }
+                    ),
+                    _ => field.FillAsync(value),
+                }
+            );
+        }
+    }
+
+    public Task SeeAsync(string text) => Assertions.Expect(Page.Locator("body")).ToContainTextAsync(text, new() { UseInnerText = true, Timeout = Patience });
+
+    public Task<string> TextAsync(string selector = "main") => Page.Locator(selector).First.InnerTextAsync();
+
+    public async Task<string> DownloadAsync(string link)
+    {
+        var download = await Page.RunAndWaitForDownloadAsync(() => Page.GetByRole(AriaRole.Link, new() { Name = link, Exact = true }).ClickAsync());
+        return await File.ReadAllTextAsync(await download.PathAsync());
+    }
+
+    /// <summary>
+    /// Checks the page with axe-core, and checks that it fits a phone. If STRONGROOM_SCREENSHOTS names a folder, this also stores pictures of the
+    /// page there, and checks both themes.
+    /// </summary>
+    public async Task CheckAsync(string name, bool alsoDark = false)
+    {
+        var folder = Environment.GetEnvironmentVariable("STRONGROOM_SCREENSHOTS");
+        await Page.EvaluateAsync($"() => {{ {Axe} }}");
+        await LookAsync("light", withAxe: true);
+        await Page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Dark });
+        await Page.SetViewportSizeAsync(375, 800);
+        await LookAsync("dark", alsoDark);
+        Assert.Equal((name, 375), (name, await Page.EvaluateAsync<int>("Math.max(375, document.documentElement.scrollWidth)")));
+        await Page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Light });
+        await Page.SetViewportSizeAsync(1600, 900);
+
+        async Task LookAsync(string theme, bool withAxe)
+        {
+            if (folder is not null)
+            {
+                await Page.ScreenshotAsync(new() { Path = Path.Combine(folder, $"{name}-{theme}.png"), FullPage = true });
+            }
+
+            const string Run = """
+                async () => (await axe.run({ resultTypes: ["violations"], preload: false })).violations
+                    .filter(one => ["serious", "critical"].includes(one.impact)).map(one => `${one.id}: ${one.nodes[0].html}`).join("\n")
+                """;
+            var violations = withAxe ? await Page.EvaluateAsync<string>(Run) : "";
+            Assert.True(violations.Length == 0, $"{name}, {theme}: {violations}");
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Page.Context.CloseAsync();
+        Assert.Empty(_faults);
+    }
+
+    private async Task<ILocator> ScopeAsync(string? within) =>
+        await Page.Locator("dialog[open]").CountAsync() > 0 ? Page.Locator("dialog[open]")
+        : within is null ? Page.Locator("body")
+        : Page.Locator("tr, section").Filter(new() { HasText = within }).Last;
+
+    // The mark disappears with the old page.
+    private async Task LoadAsync(Func<Task> act)
+    {
+        await Page.WaitForLoadStateAsync();
+        await Page.EvaluateAsync(
+            "document.documentElement.dataset.old = 1; document.querySelectorAll('.result > *, #messages > *').forEach(old => old.remove())"
+        );
+        await act();
+
+        // The new page may reload itself at any time, so find and read the element in one call. The element <base> has no text.
+        var refusal = await TextAsync("html:not([data-old]) base, html[data-old] :is(.result, #messages) > .notice:is(.bad, .warn)");
+        Assert.True(refusal.Length == 0, refusal);
+        await Page.WaitForLoadStateAsync();
+    }
+}

@@ -1,0 +1,45 @@
+namespace Strongroom.Platform.Tests;
+
+public sealed class BackgroundTests
+{
+    [Fact]
+    public async Task Loop_reports_expected_failures_and_continues_until_it_is_stopped()
+    {
+        using var stop = new CancellationTokenSource();
+        var (steps, reported) = (0, new List<string>());
+        await Background.RepeatAsync(TimeSpan.Zero, TimeProvider.System, StepAsync, error => error is IOException, reported.Add, stop.Token);
+        Assert.Equal(["step 1", "step 2"], reported);
+
+        async Task StepAsync(CancellationToken cancel)
+        {
+            if (++steps < 3)
+            {
+                throw new IOException($"step {steps}");
+            }
+
+            await stop.CancelAsync();
+            cancel.ThrowIfCancellationRequested();
+        }
+    }
+
+    [Fact]
+    public Task Loop_ends_with_an_unexpected_failure() =>
+        Assert.ThrowsAsync<InvalidOperationException>(() =>
+            Background.RepeatAsync(
+                TimeSpan.Zero,
+                TimeProvider.System,
+                _ => throw new InvalidOperationException(),
+                error => error is IOException,
+                message => Assert.Fail(message),
+                TestContext.Current.CancellationToken
+            )
+        );
+
+    [Fact]
+    public void Retry_pause_doubles_up_to_its_limit()
+    {
+        var first = new RetryPause(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(3));
+        RetryPause[] pauses = [first, first.Next, first.Next.Next, first.Next.Next.Next];
+        Assert.Equal([(1, false), (2, false), (3, true), (3, true)], pauses.Select(pause => (pause.Length.Seconds, pause.IsLongest)));
+    }
+}

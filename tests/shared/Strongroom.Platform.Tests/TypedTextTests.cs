@@ -1,0 +1,27 @@
+using System.Text;
+
+namespace Strongroom.Platform.Tests;
+
+public sealed class TypedTextTests
+{
+    [Theory]
+    [InlineData("plain", "plain")]
+    [InlineData("Pru\u0308fung", "Pr\u00FCfung")]
+    [InlineData("Pr\u00FCfung", "Pr\u00FCfung")]
+    [InlineData("\u1112\u1161\u11AB \U0001F511", "\uD55C \U0001F511")]
+    public void Equal_letters_typed_in_two_ways_are_normalised(string typed, string composed)
+    {
+        Assert.Equal(composed, TypedText.Normalize(typed));
+        Assert.Equal(composed, Encoding.UTF8.GetString(TypedText.Normalize(Encoding.UTF8.GetBytes(typed))));
+    }
+
+    [Fact]
+    public void Bytes_that_are_not_text_are_unchanged() => Assert.Equal([0x50, 0xFC, 0x66], TypedText.Normalize([0x50, 0xFC, 0x66]));
+
+    [Fact]
+    public void Lost_letters_are_detected()
+    {
+        Assert.True(TypedText.HasLostLetters(Encoding.UTF8.GetBytes("Pr\uFFFDfung")));
+        Assert.False(TypedText.HasLostLetters(Encoding.UTF8.GetBytes("Pr\u00FCfung")));
+    }
+}
