@@ -1,158 +1,101 @@
-using System.Reflection.Metadata;
-using System.Reflection.PortableExecutable;
-using System.Xml.Linq;
-
 namespace Strongroom.Architecture.Tests;
 
-/// <summary>References between the projects of the solution point one way. Each project may reference only those in its row.</summary>
+/// <summary>References between the projects of src/ point one way, and only programs use the terminal.</summary>
 public sealed class ReferenceTests
 {
-    // What each assembly may reference. Written by hand: an entry is a decision.
-    private static readonly Dictionary<string, string[]> Allowed = new()
-    {
-        ["Strongroom.Crypto"] = [],
-        ["Strongroom.Files"] = [],
-        ["Strongroom.Store"] = ["Strongroom.Crypto", "Strongroom.Files"],
-        ["Strongroom.Store.Etcd"] = ["Strongroom.Files", "Strongroom.Store"],
-        ["Strongroom.Audit"] = [],
-        ["Strongroom.Metrics"] = [],
-        ["Strongroom.Aws"] = ["Strongroom.Files", "Strongroom.Metrics"],
-        ["Strongroom.Hsm"] = ["Strongroom.Audit", "Strongroom.Crypto", "Strongroom.Files", "Strongroom.Metrics", "Strongroom.Store"],
-        ["Strongroom.Wire"] = [],
-        ["strongroom-hsm"] =
-        [
-            "Strongroom.Audit",
-            "Strongroom.Crypto",
-            "Strongroom.Files",
-            "Strongroom.Metrics",
-            "Strongroom.Store",
-            "Strongroom.Store.Etcd",
-            "Strongroom.Hsm",
-            "Strongroom.Wire",
-            "Strongroom.Client",
-        ],
-        ["Strongroom.Client"] = ["Strongroom.Crypto", "Strongroom.Files", "Strongroom.Wire"],
-        ["cloudhsm-cli"] = ["Strongroom.Audit", "Strongroom.Files", "Strongroom.Wire", "Strongroom.Client"],
-        ["Strongroom.Deployment"] = ["Strongroom.Aws", "Strongroom.Files", "Strongroom.Wire", "Strongroom.Client"],
-        ["Strongroom.Kms"] = ["Strongroom.Aws", "Strongroom.Crypto", "Strongroom.Files", "Strongroom.Store", "Strongroom.Wire", "Strongroom.Client"],
-        ["Strongroom.Vault"] = ["Strongroom.Aws", "Strongroom.Files"],
-        ["Strongroom.Volumes"] = ["Strongroom.Aws", "Strongroom.Files"],
-        ["Strongroom.Xks"] = ["Strongroom.Aws", "Strongroom.Files", "Strongroom.Wire", "Strongroom.Client"],
-        ["Strongroom.WebConsole"] =
-        [
-            "Strongroom.Audit",
-            "Strongroom.Aws",
-            "Strongroom.Crypto",
-            "Strongroom.Files",
-            "Strongroom.Wire",
-            "Strongroom.Client",
-            "Strongroom.Deployment",
-        ],
-        ["strongroom"] =
-        [
-            "Strongroom.Audit",
-            "Strongroom.Aws",
-            "Strongroom.Metrics",
-            "Strongroom.Store",
-            "Strongroom.Store.Etcd",
-            "Strongroom.Files",
-            "Strongroom.Wire",
-            "Strongroom.Client",
-            "Strongroom.Deployment",
-            "Strongroom.Kms",
-            "Strongroom.Vault",
-            "Strongroom.Volumes",
-            "Strongroom.Xks",
-            "Strongroom.WebConsole",
-        ],
-    };
+    // Each project, its folder, and the projects that it may use besides Platform. A row can name only rows above it.
+    private static readonly (string Layer, string Name, string MayUse)[] Table =
+    [
+        ("shared", "Platform", ""),
+        ("shared", "Pkcs11", ""),
+        ("shared", "Crypto", ""),
+        ("shared", "Metrics", ""),
+        ("shared", "Wire", ""),
+        ("shared", "Audit", ""),
+        ("shared", "Store", "Crypto"),
+        ("shared", "Store.Etcd", "Store"),
+        ("client", "Client", "Wire"),
+        ("client", "AuditClient", "Audit Wire Client"),
+        ("hsm", "Hsm", "Audit Crypto Metrics Store"),
+        ("hsm", "HsmHost", "Audit Crypto Metrics Store Store.Etcd Wire Client Hsm"),
+        ("services", "Aws", "Metrics"),
+        ("services", "Kms", "Crypto Store Wire Client Aws"),
+        ("services", "Vault", "Aws"),
+        ("services", "Xks", "Wire Client Aws"),
+        ("manage", "Volumes", "Aws"),
+        ("manage", "Deployment", "Store Store.Etcd Wire Client Aws Kms Vault Xks"),
+        ("manage", "Migration", "Wire Client Aws Kms Deployment"),
+        ("manage", "Evidence", "Audit Wire Client AuditClient Aws Kms Deployment"),
+        ("services", "CloudHsmApi", "Wire Client Aws Deployment"),
+        ("services", "WebConsole", "Audit Crypto Wire Client AuditClient Aws Deployment"),
+        ("services", "ServiceHost", "Metrics Store Store.Etcd Wire Client Aws Kms Vault Xks Deployment CloudHsmApi WebConsole"),
+        ("programs", "CloudHsmCli", "Audit Wire Client AuditClient"),
+        ("programs", "AdminCli", "Audit Metrics Store Store.Etcd Wire Client Aws Kms Vault Xks Volumes Deployment Migration Evidence WebConsole ServiceHost"),
+    ];
 
-    public static TheoryData<string> Assemblies => [.. Allowed.Keys];
+    public static TheoryData<string> Projects => [.. SourceProject.All.Select(project => project.Name)];
+
+    public static TheoryData<string> Libraries => [.. SourceProject.All.Where(project => project.IsLibrary).Select(project => project.Name)];
 
     [Fact]
-    public void Every_project_of_the_solution_has_a_row() =>
-        Assert.Equal(
-            Allowed.Keys.Order(StringComparer.Ordinal),
-            XDocument
-                .Load(Path.Combine(Repository.Folder, "Strongroom.slnx"))
-                .Descendants("Project")
-                .Select(project => project.Attribute("Path")!.Value)
-                .Where(path => path.StartsWith("src/", StringComparison.Ordinal))
-                .Select(path =>
-                    XDocument.Load(Path.Combine(Repository.Folder, path)).Descendants("AssemblyName").SingleOrDefault()?.Value
-                    ?? Path.GetFileNameWithoutExtension(path)
-                )
-                .Order(StringComparer.Ordinal)
-        );
+    public void Every_project_has_a_row_with_its_folder() =>
+        Assert.Equal(Table.Select(row => (row.Layer, row.Name)).Order(), SourceProject.All.Select(project => (project.Layer, project.Name)).Order());
 
     [Theory]
-    [MemberData(nameof(Assemblies))]
-    public void No_reference_points_upward(string assembly)
+    [MemberData(nameof(Projects))]
+    public void No_reference_points_upward(string name)
     {
-        var found = References(assembly).Where(Allowed.ContainsKey);
-        Assert.Empty(found.Except(Allowed[assembly]));
-    }
-
-    [Theory]
-    [InlineData("Strongroom.Audit")]
-    [InlineData("Strongroom.Crypto")]
-    [InlineData("Strongroom.Store")]
-    [InlineData("Strongroom.Hsm")]
-    public void HSM_module_references_no_network_library_and_no_web_framework(string assembly) =>
-        Assert.DoesNotContain(References(assembly), name =>
-            name.StartsWith("Microsoft.AspNetCore", StringComparison.Ordinal) || name is "System.Net.Sockets" or "System.Net.Http"
-        );
-
-    /// <summary>A service, which has no terminal and no shell variables, must be able to use it too.</summary>
-    [Fact]
-    public void Control_plane_references_no_command_line_library()
-    {
-        Assert.DoesNotContain(References("Strongroom.Deployment"), name => name is "System.Console" or "System.CommandLine" or "Spectre.Console");
-        Assert.DoesNotContain(Calls("Strongroom.Deployment"), call => call is "Environment.GetEnvironmentVariable" or "Environment.GetEnvironmentVariables");
+        var row = Array.FindIndex(Table, row => row.Name == name);
+        var allowed = Table[row].MayUse.Split(' ').Append("Platform").Intersect(Table[..row].Select(above => above.Name));
+        Assert.Empty(SourceProject.Named(name).Uses().Select(used => used.Name).Except(allowed));
     }
 
     [Fact]
-    public void Only_the_store_opens_databases() =>
-        Assert.Equal(["Strongroom.Store"], Allowed.Keys.Where(a => References(a).Any(r => r.StartsWith("Microsoft.Data.Sqlite", StringComparison.Ordinal))));
+    public void No_project_outside_the_trust_boundary_uses_the_HSM() =>
+        Assert.Empty(NamesOf(project => project.Layer != "hsm" && project.Uses().Any(used => used.Layer == "hsm")));
 
     [Fact]
-    public void Only_the_etcd_store_uses_gRPC() =>
-        Assert.Equal(
-            ["Strongroom.Store.Etcd"],
-            Allowed.Keys.Where(a => References(a).Any(r => r.StartsWith("Grpc.", StringComparison.Ordinal) || r == "Google.Protobuf"))
+    public void No_project_compiles_files_of_another() => Assert.Empty(NamesOf(project => project.Xml.Descendants("Compile").Any()));
+
+    [Theory]
+    [InlineData("Audit")]
+    [InlineData("Crypto")]
+    [InlineData("Store")]
+    [InlineData("Hsm")]
+    public void HSM_module_references_no_network_library_and_no_web_framework(string name) =>
+        Assert.DoesNotContain(SourceProject.Named(name).References(), used =>
+            used.StartsWith("Microsoft.AspNetCore", StringComparison.Ordinal) || used is "System.Net.Sockets" or "System.Net.Http"
         );
 
-    /// <summary>.NET 10.0.12 reports no failed fsync; Strongroom.Files.DiskSync does.</summary>
+    [Theory]
+    [MemberData(nameof(Libraries))]
+    public void Library_does_not_print_or_parse_a_command_line(string name)
+    {
+        // KeypadMode, a released type, prepares the terminal for the programs.
+        string[] allowed = name == "Platform" ? ["Console.get_IsInputRedirected", "Console.get_IsOutputRedirected", "Console.OpenStandardOutput"] : [];
+        var library = SourceProject.Named(name);
+        Assert.Empty(library.Calls().Where(call => call.StartsWith("Console.", StringComparison.Ordinal)).Except(allowed));
+        Assert.DoesNotContain(library.References(), used => used is "System.CommandLine" or "Spectre.Console");
+    }
+
+    /// <summary>A service, which has no shell variables, must be able to use it too.</summary>
+    [Fact]
+    public void Deployment_library_reads_no_environment_variable() =>
+        Assert.DoesNotContain(SourceProject.Named("Deployment").Calls(), call =>
+            call.StartsWith("Environment.GetEnvironmentVariable", StringComparison.Ordinal)
+        );
+
+    [Theory]
+    [InlineData("Microsoft.Data.Sqlite", "Store")]
+    [InlineData("Grpc.", "Store.Etcd")]
+    [InlineData("Google.Protobuf", "Store.Etcd")]
+    public void Only_one_project_uses_the_package(string package, string name) =>
+        Assert.Equal([name], NamesOf(project => project.References().Any(used => used.StartsWith(package, StringComparison.Ordinal))));
+
+    /// <summary>.NET 10.0.12 reports no failed fsync. DiskSync does.</summary>
     [Fact]
     public void No_code_uses_a_sync_call_that_hides_failures() =>
-        Assert.Empty(
-            Allowed.Keys.SelectMany(assembly =>
-                Calls(assembly).Where(call => call is "RandomAccess.FlushToDisk" or "FileStream.Flush(Boolean)").Select(call => $"{assembly}: {call}")
-            )
-        );
+        Assert.Empty(NamesOf(project => project.Calls().Any(call => call is "RandomAccess.FlushToDisk" or "FileStream.Flush(Boolean)")));
 
-    // Type.Method of every method of another assembly that is called; Flush(bool) is distinguished from Flush().
-    private static List<string> Calls(string assembly)
-    {
-        using var reader = new PEReader(File.OpenRead(Path.Combine(AppContext.BaseDirectory, assembly + ".dll")));
-        var metadata = reader.GetMetadataReader();
-        List<string> calls = [];
-        foreach (var member in metadata.MemberReferences.Select(metadata.GetMemberReference).Where(member => member.Parent.Kind == HandleKind.TypeReference))
-        {
-            var type = metadata.GetTypeReference((TypeReferenceHandle)member.Parent);
-            var name = $"{metadata.GetString(type.Name)}.{metadata.GetString(member.Name)}";
-
-            // A signature: calling convention, number of parameters, types (ECMA-335 II.23.2.2).
-            calls.Add(name == "FileStream.Flush" && metadata.GetBlobBytes(member.Signature) is [_, 1, ..] ? name + "(Boolean)" : name);
-        }
-
-        return calls;
-    }
-
-    private static List<string> References(string assembly)
-    {
-        using var reader = new PEReader(File.OpenRead(Path.Combine(AppContext.BaseDirectory, assembly + ".dll")));
-        var metadata = reader.GetMetadataReader();
-        return [.. metadata.AssemblyReferences.Select(handle => metadata.GetString(metadata.GetAssemblyReference(handle).Name))];
-    }
+    private static IEnumerable<string> NamesOf(Func<SourceProject, bool> matches) => SourceProject.All.Where(matches).Select(project => project.Name);
 }
