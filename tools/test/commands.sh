@@ -21,7 +21,7 @@ xunit() { # PROJECT [FILTER…]
         options+=(-trait 'Needs=*')
     fi
     [ -z "${STRONGROOM_SOAK:-}" ] || options+=(-explicit on)
-    DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x1000 "artifacts/bin/$name/release/$name" "${options[@]}" "$@"
+    short_lived "artifacts/bin/$name/release/$name" "${options[@]}" "$@"
 }
 
 # The build checks names and all other rules of style.
@@ -42,7 +42,7 @@ library_tests() { # [VARIABLE=VALUE…]
 with_own_programs() { # COMMAND…
     local folder=$logs/programs
     rm -rf "$folder"
-    collect_programs "$folder" artifacts/bin/Strongroom.{AdminCli,HsmHost,CloudHsmCli}/release && "$@" "$folder"
+    collect_programs "$folder" artifacts/bin/Strongroom.{AdminCli,HsmHost,CloudHsmCli}/release && short_lived "$@" "$folder"
 }
 
 # Starts a deployment, and passes its folder to the command.

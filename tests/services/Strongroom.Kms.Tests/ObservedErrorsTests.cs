@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json;
@@ -12,6 +13,7 @@ public sealed partial class ObservedErrorsTests(KmsWorld world)
 {
     private static readonly string Hello = Convert.ToBase64String("hello"u8);
     private static readonly JsonArray Rows = Load();
+    private static readonly ConcurrentDictionary<(string, string), Task<string>> SharedKeys = new();
 
     public static TheoryData<int> All => [.. Enumerable.Range(0, Rows.Count)];
 
@@ -29,6 +31,9 @@ public sealed partial class ObservedErrorsTests(KmsWorld world)
             : message;
         Assert.Matches($@"\A{Placeholder().Replace(Regex.Escape(wanted), ".+")}{(wanted == message ? @"\z" : "")}", answer.Message);
     }
+
+    // For rows that don't change their key, because generating an RSA key takes up to seconds.
+    private Task<string> SharedKeyAsync(string spec, string usage) => SharedKeys.GetOrAdd((spec, usage), _ => world.KeyAsync(spec, usage));
 
     // Each row's request. Quoted values and the algorithm's name are taken from the message.
     private async Task<Answer> ProvokeAsync(string code, string message) =>
@@ -52,7 +57,7 @@ public sealed partial class ObservedErrorsTests(KmsWorld world)
             ),
             ("InvalidKeyUsageException", _) when Usage().Match(message) is { Success: true } wrong => await UseAsync(
                 wrong.Groups[2].Value,
-                await world.KeyAsync(SpecFor(wrong.Groups[1].Value), wrong.Groups[1].Value)
+                await SharedKeyAsync(SpecFor(wrong.Groups[1].Value), wrong.Groups[1].Value)
             ),
             ("InvalidKeyUsageException", _) when Incompatible().Match(message) is { Success: true } wrong => await WithKeyAsync(
                 "GenerateMac",
@@ -157,7 +162,7 @@ public sealed partial class ObservedErrorsTests(KmsWorld world)
             ),
             (_, var text) when TooLong().Match(text) is { Success: true } size => await WithKeyAsync(
                 "Encrypt",
-                await world.KeyAsync(size.Groups[2].Value, "ENCRYPT_DECRYPT"),
+                await SharedKeyAsync(size.Groups[2].Value, "ENCRYPT_DECRYPT"),
                 ("EncryptionAlgorithm", size.Groups[1].Value),
                 ("Plaintext", Convert.ToBase64String(new byte[int.Parse(size.Groups[3].Value, CultureInfo.InvariantCulture) + 1]))
             ),
@@ -168,7 +173,7 @@ public sealed partial class ObservedErrorsTests(KmsWorld world)
             (_, var text) when text.StartsWith("Digest is invalid length", StringComparison.Ordinal) && text[..^1].Split(' ')[^1] is var algorithm =>
                 await WithKeyAsync(
                     "Sign",
-                    await world.KeyAsync(
+                    await SharedKeyAsync(
                         algorithm switch
                         {
                             "ECDSA_SHA_256" => "ECC_NIST_P256",

@@ -68,6 +68,7 @@ internal sealed class TestHsm : IAsyncDisposable
         {
             Clock = Clock,
             BootClock = BootClock,
+            Passwords = PasswordCost.DevelopmentLogin,
             Notice = Notices.Enqueue,
             TokenKeys = TokenKeys,
         };

@@ -153,6 +153,7 @@ internal sealed class EpochCluster : IAsyncDisposable
             Clock = _clock,
             BootClock = _clock.Boot,
             TokenKeys = node.Keys,
+            Passwords = PasswordCost.DevelopmentLogin,
         };
 
     // Each start gets a new anchor, so that every store opens.
