@@ -56,7 +56,4 @@ public enum Problem
 
     /// <summary>One of Strongroom's own programs is missing.</summary>
     ProgramMissing,
-
-    /// <summary>A backup was made, but has not reached its region's store. Subject: the region.</summary>
-    BackupNotStored,
 }

@@ -1,7 +1,10 @@
+using System.Globalization;
 using Strongroom.Client;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Status;
 using Strongroom.Files;
 
 namespace Strongroom.Deployment.Backups;
@@ -23,13 +26,39 @@ public sealed class ManualBackups(Layout layout)
         return made;
     }
 
+    /// <summary>Writes a backup to <paramref name="file"/>, or to DIR/backups if that is null. Also returns the id of the HSM that made it.</summary>
+    /// <param name="copy">Copies the first path to the second, with the caller's permissions.</param>
+    public async Task<(BackupDescription Backup, string Hsm)> SaveAsync(
+        DeployedCluster cluster, string? file, Func<string, string, CancellationToken, Task> copy, bool withKms, Action<string>? report, TimeProvider time, CancellationToken cancel)
+    {
+        // The HSM may have access to other folders than the caller, or only to DIR. So it writes the backup into DIR first.
+        Directory.CreateDirectory(layout.Backups, PrivateFile.OwnerOnlyDirectory);
+        var suffix = file is null ? "" : $"-{Guid.NewGuid():N}";
+        var name = string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster}-{time.GetUtcNow():yyyyMMdd'T'HHmmss'Z'}{suffix}.backup");
+        var written = Path.Combine(layout.Backups, name);
+        try
+        {
+            var made = await WriteAsync(cluster, written, withKms, report, cancel);
+            var maker = BackupFile.Read(written).Hsm;
+            await (file is null ? Task.CompletedTask : copy(written, file, cancel));
+            return (made with { File = file ?? written }, maker);
+        }
+        finally
+        {
+            if (file is not null)
+            {
+                File.Delete(written);
+            }
+        }
+    }
+
     /// <summary>
     /// Writes a backup for a region, and waits until it is in the region's store, if there is one. The servers move it there as they move automatic backups, so
     /// this also shows that automatic backups arrive.
     /// </summary>
     /// <returns>The backup, with its final location.</returns>
-    /// <exception cref="DeploymentException"><see cref="Problem.BackupNotStored"/>: the backup is only in DIR. The servers keep trying.</exception>
-    public async Task<BackupDescription> StoreAsync(DeployedCluster cluster, string region, bool withKms, Action<string>? report, CancellationToken cancel)
+    /// <exception cref="RefusalException">The backup is only in DIR. The servers keep trying.</exception>
+    public async Task<BackupDescription> StoreAsync(DeployedCluster cluster, string region, bool withKms, Action<string>? report, TimeProvider time, CancellationToken cancel)
     {
         // The servers take a file as soon as it is in the region's folder. By then, its position must be recorded.
         var file = RegionFiles.NewBackup(layout, region, _clusters.Hsms(cluster));
@@ -42,8 +71,8 @@ public sealed class ManualBackups(Layout layout)
         }
 
         report?.Invoke($"moving the backup to {store.Store}");
-        return await AwaitArrivalAsync(file, cancel) is { } cause
-            ? throw new DeploymentException($"The backup has not reached {store.Store}, and is only in {file}: {cause}", Problem.BackupNotStored, region)
+        return await AwaitArrivalAsync(file, time, cancel) is { } cause
+            ? throw new RefusalException($"The backup has not reached {store.Store}, and is only in {file}: {cause}", BackupFindings.ToReachStore(OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", region)))
             : made with
             {
                 File = $"{store.Store.TrimEnd('/')}/{Path.GetFileName(file)}",
@@ -58,9 +87,9 @@ public sealed class ManualBackups(Layout layout)
     }
 
     // The servers delete the file when it has arrived. Returns why it has not; null if it has.
-    private async Task<string?> AwaitArrivalAsync(string file, CancellationToken cancel)
+    private async Task<string?> AwaitArrivalAsync(string file, TimeProvider time, CancellationToken cancel)
     {
-        var (id, found, stored) = (Path.GetFileNameWithoutExtension(file), new PollTimer(FoundWithin), new PollTimer(StoredWithin));
+        var (id, found, stored) = (Path.GetFileNameWithoutExtension(file), new PollTimer(FoundWithin, time), new PollTimer(StoredWithin, time));
         for (; File.Exists(file); await stored.PauseAsync(cancel))
         {
             var record = ApiFile.ReadFrom(layout);

@@ -4,6 +4,7 @@ using Strongroom.Client;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Status;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clusters;
@@ -145,9 +146,9 @@ public sealed class ClusterControl(Layout layout)
             hsms.Add(
                 new HsmDescription(
                     hsm.Hsm,
-                    serves ? "ACTIVE"
-                        : state == HsmState.Blank ? "CREATE_IN_PROGRESS"
-                        : "DEGRADED",
+                    serves ? CloudHsmState.Active
+                        : state == HsmState.Blank ? CloudHsmState.CreateInProgress
+                        : CloudHsmState.Degraded,
                     cause,
                     hsm.Address,
                     hsm.Zone
@@ -204,7 +205,7 @@ public sealed class ClusterControl(Layout layout)
         }
         catch (Exception unknown) when (unknown is DeploymentException or HsmRefusedException or HsmUnreachableException)
         {
-            return [.. places.Select(place => new HsmDescription(place.Hsm, "DEGRADED", unknown.Message, place.Address, place.Zone))];
+            return [.. places.Select(place => new HsmDescription(place.Hsm, CloudHsmState.Degraded, unknown.Message, place.Address, place.Zone))];
         }
     }
 
@@ -303,14 +304,14 @@ public sealed class ClusterControl(Layout layout)
         }
     }
 
-    private static string ApiState(IReadOnlyList<HsmState> states) =>
+    private static CloudHsmState ApiState(IReadOnlyList<HsmState> states) =>
         states switch
         {
-            [] => "UNINITIALIZED",
-            _ when states.All(state => state == HsmState.Active) => "ACTIVE",
-            _ when states.Any(state => state is HsmState.Failed or HsmState.Sealed or HsmState.Unaccepted) => "DEGRADED",
-            _ when states.Any(state => state == HsmState.Initialized) => "INITIALIZED",
-            _ when states.Any(state => state == HsmState.Uninitialized) => "UNINITIALIZED",
-            _ => "CREATE_IN_PROGRESS",
+            [] => CloudHsmState.Uninitialized,
+            _ when states.All(state => state == HsmState.Active) => CloudHsmState.Active,
+            _ when states.Any(state => state is HsmState.Failed or HsmState.Sealed or HsmState.Unaccepted) => CloudHsmState.Degraded,
+            _ when states.Any(state => state == HsmState.Initialized) => CloudHsmState.Initialized,
+            _ when states.Any(state => state == HsmState.Uninitialized) => CloudHsmState.Uninitialized,
+            _ => CloudHsmState.CreateInProgress,
         };
 }

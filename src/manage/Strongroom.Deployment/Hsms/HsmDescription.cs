@@ -1,15 +1,13 @@
+using Strongroom.Deployment.Status;
+
 namespace Strongroom.Deployment.Hsms;
 
 /// <summary>An HSM as <c>cluster describe</c> shows it.</summary>
-/// <param name="Hsm">The HSM's id.</param>
-/// <param name="State">The state as in the CloudHSM v2 API: ACTIVE, CREATE_IN_PROGRESS or DEGRADED.</param>
 /// <param name="Cause">Why it is not ACTIVE; empty if it is.</param>
 /// <param name="Address">The address at which it serves applications.</param>
 /// <param name="Zone">The availability zone.</param>
-public sealed record HsmDescription(string Hsm, string State, string Cause, string Address, string Zone)
+public sealed record HsmDescription(string Hsm, CloudHsmState State, string Cause, string Address, string Zone)
 {
-    public const string Active = "ACTIVE";
-
     /// <summary>The cause for an HSM on another machine that waits for its passphrase.</summary>
     public const string Sealed = "it is sealed: on its machine, run `strongroom unseal`";
 }

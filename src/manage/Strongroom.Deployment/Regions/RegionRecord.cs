@@ -1,9 +1,9 @@
 using System.Text.Json.Serialization;
+using Strongroom.Aws.Signatures;
 
 namespace Strongroom.Deployment.Regions;
 
 /// <summary>region.json: where the backups of a region are stored.</summary>
-/// <param name="Format">The format of the file.</param>
 /// <param name="Store">The path of a folder, or s3://BUCKET/PREFIX.</param>
 public sealed record RegionRecord(int Format, string Store)
 {
@@ -34,5 +34,43 @@ public sealed record RegionRecord(int Format, string Store)
             var place = Store[Scheme.Length..].Trim('/').Split('/', 2);
             return (place[0], place.Length == 2 ? place[1] + "/" : "");
         }
+    }
+
+    /// <summary>Checks the settings of a region's backup store.</summary>
+    /// <param name="store">A folder, or a location in S3.</param>
+    /// <param name="endpoint">The URL of the S3 server. Null: Amazon's server.</param>
+    /// <param name="signedFor">The region for which requests to S3 are signed.</param>
+    /// <param name="credentials">The file with the access key for S3.</param>
+    /// <param name="folder">The folder in which relative paths start.</param>
+    /// <exception cref="RefusalException">A setting is not valid, or the settings contradict each other.</exception>
+    public static RegionRecord Parse(string region, string store, string? endpoint, string signedFor, string? credentials, string folder)
+    {
+        if (!RegionName.IsValid(region))
+        {
+            throw new RefusalException($"'{region}' is not a region as AWS names them, e.g. xx-west-1.");
+        }
+
+        var isFolder = !store.Contains("://", StringComparison.Ordinal);
+        var record = new RegionRecord(CurrentFormat, isFolder ? Path.GetFullPath(store, folder) : store)
+        {
+            S3Endpoint = endpoint,
+            S3Region = signedFor,
+            Credentials = credentials is null ? null : Path.GetFullPath(credentials, folder),
+        };
+        return record switch
+        {
+            _ when isFolder && endpoint is null && credentials is null => Directory.Exists(record.Store)
+                ? record
+                : throw new RefusalException($"There is no folder {record.Store}.", $"mkdir -m 700 {ShellEnvironment.Quote(record.Store)}"),
+            _ when isFolder => throw new RefusalException($"{store} is a folder; S3's options are for a store in S3.", "--store s3://BUCKET/PREFIX"),
+            { Bucket: not { Name.Length: > 0 } } => throw new RefusalException($"{store} is neither a folder nor a place in S3.", "--store s3://BUCKET/PREFIX"),
+            { Credentials: null } => throw new RefusalException(
+                "S3 asks for an access key.",
+                "--s3-credentials FILE, with the lines [default], aws_access_key_id = …, aws_secret_access_key = …"
+            ),
+            _ when endpoint is not null && (!Uri.TryCreate(endpoint, UriKind.Absolute, out var url) || url.Scheme is not ("https" or "http")) =>
+                throw new RefusalException($"{endpoint} is not the URL of a server.", "--s3-endpoint https://HOST:PORT"),
+            _ => record,
+        };
     }
 }

@@ -1,9 +1,6 @@
 namespace Strongroom.Deployment.Status;
 
 /// <summary>The state of an HSM, as the supervisor and the HSM itself report it.</summary>
-/// <param name="Hsm">The HSM's id.</param>
-/// <param name="Cluster">The cluster's id.</param>
-/// <param name="State">active, initialized, uninitialized, blank, starting, sealed or failed. It is down if the process does not answer.</param>
 /// <param name="Cause">Why it does not serve, or why it can't read its cluster's store. Otherwise empty.</param>
 /// <param name="RootOfTrust">file or passphrase.</param>
 /// <param name="Address">The address at which it serves applications.</param>
@@ -18,7 +15,7 @@ namespace Strongroom.Deployment.Status;
 public sealed record HsmStatus(
     string Hsm,
     string Cluster,
-    string State,
+    HsmRunState State,
     string Cause,
     string RootOfTrust,
     string Address,
@@ -32,8 +29,6 @@ public sealed record HsmStatus(
     IReadOnlyDictionary<string, ulong> Counters
 )
 {
-    public const string Serving = "active";
-
     /// <summary>The root of trust that needs no passphrase.</summary>
     public const string KeyInFile = "file";
 
@@ -49,5 +44,5 @@ public sealed record HsmStatus(
     /// <summary>
     /// Whether applications can use it. Without its store, it refuses logins and changes. If the cluster has other HSMs, it soon refuses everything.
     /// </summary>
-    public bool IsServing => State == Serving && Cause.Length == 0;
+    public bool IsServing => State == HsmRunState.Active && Cause.Length == 0;
 }

@@ -11,16 +11,16 @@ public static class NextCommand
     public static string For(string directory, HsmStatus hsm) =>
         hsm.State switch
         {
-            "sealed" => In(directory, "unseal"),
-            "blank" when hsm.JoinsFromElsewhere => In(directory, "host enroll", "--cluster", hsm.Cluster),
-            "blank" when hsm.JoinsHere => In(directory, "hsm add", ["--cluster", hsm.Cluster, .. Ceremony(hsm), "--as", "admin"]),
-            "blank" when new BegunRestore(new Layout(directory), hsm.Cluster).Options is { } options => In(directory, "restore", options),
-            "blank" => In(directory, "cluster create", ["--cluster", hsm.Cluster, .. Ceremony(hsm)]),
-            "uninitialized" => In(directory, "cluster csr", "--cluster", hsm.Cluster, "--out", "cluster.csr"),
-            "initialized" => In(directory, "cluster activate", "--cluster", hsm.Cluster),
-            "unaccepted" => In(directory, "store accept", "--cluster", hsm.Cluster),
-            "down" when !hsm.IsSupervised => OwnService.StartCommand(directory),
-            "down" or "failed" => In(directory, "logs", "--hsm", hsm.Hsm),
+            HsmRunState.Sealed => In(directory, "unseal"),
+            HsmRunState.Blank when hsm.JoinsFromElsewhere => In(directory, "host enroll", "--cluster", hsm.Cluster),
+            HsmRunState.Blank when hsm.JoinsHere => In(directory, "hsm add", ["--cluster", hsm.Cluster, .. Ceremony(hsm), "--as", "admin"]),
+            HsmRunState.Blank when new BegunRestore(new Layout(directory), hsm.Cluster).Options is { } options => In(directory, "restore", options),
+            HsmRunState.Blank => In(directory, "cluster create", ["--cluster", hsm.Cluster, .. Ceremony(hsm)]),
+            HsmRunState.Uninitialized => In(directory, "cluster csr", "--cluster", hsm.Cluster, "--out", "cluster.csr"),
+            HsmRunState.Initialized => In(directory, "cluster activate", "--cluster", hsm.Cluster),
+            HsmRunState.Unaccepted => In(directory, "store accept", "--cluster", hsm.Cluster),
+            HsmRunState.Down when !hsm.IsSupervised => OwnService.StartCommand(directory),
+            HsmRunState.Down or HsmRunState.Failed => In(directory, "logs", "--hsm", hsm.Hsm),
             _ => "",
         };
 

@@ -12,7 +12,6 @@ namespace Strongroom.Deployment.Status;
 /// <summary>Combines the information from strongroom.json, the supervisor and each HSM.</summary>
 public sealed class StatusReader(Layout layout)
 {
-    private const string Blank = "blank";
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
 
     public async Task<DeploymentStatus> ReadAsync(CancellationToken cancel)
@@ -110,7 +109,7 @@ public sealed class StatusReader(Layout layout)
         let isUp = seen.Any(one => one)
         select new EtcdStatus(
             seen.Key.Name,
-            isUp ? EtcdStatus.Healthy : "down",
+            isUp ? EtcdState.Healthy : EtcdState.Down,
             seen.Key.Address,
             0,
             0,
@@ -120,7 +119,7 @@ public sealed class StatusReader(Layout layout)
         );
 
     internal static bool JoinsOneOf(HsmStatus[] all, HsmStatus hsm) =>
-        hsm.State == Blank && Array.Exists(all, other => other.Cluster == hsm.Cluster && other.State != Blank);
+        hsm.State == HsmRunState.Blank && Array.Exists(all, other => other.Cluster == hsm.Cluster && other.State != HsmRunState.Blank);
 
     private async Task<Dictionary<string, ChildReport>> ChildrenAsync(int? supervisor, CancellationToken cancel) =>
         (supervisor is null ? [] : await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) ?? []).ToDictionary(child => child.Name);
@@ -128,9 +127,9 @@ public sealed class StatusReader(Layout layout)
     private static async Task<EtcdStatus> ReadAsync(OwnEtcd own, EtcdMember member, ChildReport? child, CancellationToken cancel)
     {
         var state =
-            child is not { State: ChildState.Running } ? "down"
-            : await own.IsHealthyAsync(member, cancel) ? EtcdStatus.Healthy
-            : "cut off";
+            child is not { State: ChildState.Running } ? EtcdState.Down
+            : await own.IsHealthyAsync(member, cancel) ? EtcdState.Healthy
+            : EtcdState.CutOff;
         return new EtcdStatus(member.Name, state, member.Address, child?.Pid ?? 0, child?.Starts ?? 0, child?.Cause ?? "") { IsOwn = true };
     }
 
@@ -154,7 +153,7 @@ public sealed class StatusReader(Layout layout)
             return ([], "it is not started");
         }
 
-        // The supervisor of an older release runs the servers in its own process.
+        // A supervisor that reports no process for the servers runs them itself.
         return Array.Find(children, child => child.Name == ServersProgram.Name) is { } process
             ? ([], process.Cause)
             : (children.ToDictionary(child => child.Name).Where(child => child.Key is EndpointService.Name or EndpointService.KmsName).ToDictionary(), null);
@@ -200,7 +199,8 @@ public sealed class StatusReader(Layout layout)
         try
         {
             var described = await new ClusterControl(layout).DescribeHsmAsync(hsm, deadline.Token);
-            var state = Name((HsmState)described.State, RootsOfTrust.IsStarting(described.RootOfTrust, described.Cause));
+            var isStarting = (HsmState)described.State == HsmState.Sealed && RootsOfTrust.IsStarting(described.RootOfTrust, described.Cause);
+            var state = isStarting ? HsmRunState.Starting : (HsmRunState)described.State;
 
             // strongroom.json may still contain the address that the HSM had before it started.
             var (address, next) = (HsmAddresses.Parse(described.Address) ?? hsm.Address, HsmSettings.ReadAddress(layout, HsmId.Parse(hsm.Hsm)));
@@ -215,15 +215,15 @@ public sealed class StatusReader(Layout layout)
         }
         catch (HsmUnreachableException unreachable)
         {
-            return Row(hsm, child, "down", DownCause(child, unreachable.Message));
+            return Row(hsm, child, HsmRunState.Down, DownCause(child, unreachable.Message));
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            return Row(hsm, child, "down", $"it did not answer within {AnswerWithin.TotalSeconds:0} s");
+            return Row(hsm, child, HsmRunState.Down, $"it did not answer within {AnswerWithin.TotalSeconds:0} s");
         }
     }
 
-    private static HsmStatus Row(HsmRecord hsm, ChildReport? child, string state, string cause) =>
+    private static HsmStatus Row(HsmRecord hsm, ChildReport? child, HsmRunState state, string cause) =>
         new(
             hsm.Hsm,
             hsm.Cluster,
@@ -240,14 +240,6 @@ public sealed class StatusReader(Layout layout)
             0,
             new Dictionary<string, ulong>()
         );
-
-    private static string Name(HsmState state, bool isStarting) =>
-        state switch
-        {
-            HsmState.Sealed when isStarting => "starting",
-            _ when Enum.IsDefined(state) => state.ToString().ToLowerInvariant(),
-            _ => $"state {(ulong)state}",
-        };
 
     private static string DownCause(ChildReport? child, string unreachable) =>
         child switch

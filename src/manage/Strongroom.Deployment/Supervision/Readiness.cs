@@ -48,7 +48,7 @@ public sealed class Readiness(Layout layout)
                 startsBefore.TryAdd(hsm.Hsm, hsm.Starts);
             }
 
-            if (status.Hsms.All(hsm => hsm.State is not ("down" or "starting") || hsm.Starts - startsBefore[hsm.Hsm] >= HopelessStarts) || poll.IsOver)
+            if (status.Hsms.All(hsm => hsm.State is not (HsmRunState.Down or HsmRunState.Starting) || hsm.Starts - startsBefore[hsm.Hsm] >= HopelessStarts) || poll.IsOver)
             {
                 return status;
             }

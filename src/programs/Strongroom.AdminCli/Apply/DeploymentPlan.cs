@@ -29,7 +29,7 @@ internal sealed class DeploymentPlan(Layout layout, string folder, IReadOnlyColl
 {
     /// <exception cref="RefusalException">The file asks for something that is not possible.</exception>
     public async Task<IReadOnlyList<PlannedStep>> ReadAsync(WantedDeployment wanted, CancellationToken cancel) =>
-        Of(wanted, (await new StatusReader(layout).ReadHsmsAsync(cancel)).Hsms.Where(hsm => hsm.State == "blank").Select(hsm => hsm.Hsm).ToHashSet());
+        Of(wanted, (await new StatusReader(layout).ReadHsmsAsync(cancel)).Hsms.Where(hsm => hsm.State == HsmRunState.Blank).Select(hsm => hsm.Hsm).ToHashSet());
 
     private PlannedStep[] Of(WantedDeployment wanted, HashSet<string> blank) =>
         [
@@ -64,7 +64,7 @@ internal sealed class DeploymentPlan(Layout layout, string folder, IReadOnlyColl
 
     private IEnumerable<PlannedStep> Region(string region, WantedRegion wanted)
     {
-        var record = RegionCommand.Read(region, wanted.Store, wanted.S3Endpoint, wanted.S3Region, wanted.S3Credentials, folder);
+        var record = RegionRecord.Parse(region, wanted.Store, wanted.S3Endpoint, wanted.S3Region, wanted.S3Credentials, folder);
         if (new RegionFiles(layout).Read(region) != record)
         {
             yield return new PlannedStep($"keep the backups of {region} in {record.Store}", cancel =>

@@ -11,6 +11,7 @@ using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Status;
 using Strongroom.Store.Etcd;
 
 namespace Strongroom.AdminCli.Backups;
@@ -66,25 +67,11 @@ internal static class BackupCommand
         {
             if (region is not null)
             {
-                return await StoreAsync(layout, cluster, region, withKms, report, cancel);
+                return await backups.StoreAsync(cluster, region, withKms, report, TimeProvider.System, cancel);
             }
 
-            // The HSM may have access to other folders than the caller, or only to DIR. So it writes the backup into DIR first.
-            var written = Usual(layout, cluster, file is null ? "" : $"-{Guid.NewGuid():N}");
-            try
-            {
-                var made = await backups.WriteAsync(cluster, written, withKms, report, cancel);
-                maker = BackupFile.Read(written).Hsm;
-                await (file is null ? Task.CompletedTask : OutputFile.WriteAsync(written, file, cancel));
-                return made with { File = file ?? written };
-            }
-            finally
-            {
-                if (file is not null)
-                {
-                    File.Delete(written);
-                }
-            }
+            (var written, maker) = await backups.SaveAsync(cluster, file, OutputFile.WriteAsync, withKms, report, TimeProvider.System, cancel);
+            return written;
         }
 
         if (parsed.GetValue(CommandLineOptions.Json))
@@ -93,11 +80,11 @@ internal static class BackupCommand
             return 0;
         }
 
-        var made = await Screen.ProgressAsync("backing up", MakeAsync, Describe);
+        var made = await Screen.ProgressAsync("backing up", MakeAsync, backup => backup.Describe());
         if (region is null)
         {
             ShowRestore(layout, clusters.Hsms(cluster).Single(hsm => hsm.Hsm == maker), made.File, parsed.GetValue(WithoutKms));
-            BackupFindings.WarnOfFaults(layout, cluster);
+            BackupFindings.WarnOfFaults(layout, cluster, Screen.Progress, TimeProvider.System);
         }
         else if (new EndpointFiles(layout).Exist)
         {
@@ -106,37 +93,6 @@ internal static class BackupCommand
         }
 
         return 0;
-    }
-
-    /// <summary>Makes a backup for a region, and waits until it is in the region's store.</summary>
-    /// <exception cref="RefusalException">The backup has not arrived.</exception>
-    public static async Task<BackupDescription> StoreAsync(
-        Layout layout,
-        DeployedCluster cluster,
-        string region,
-        bool withKms,
-        Action<string>? report,
-        CancellationToken cancel
-    )
-    {
-        try
-        {
-            return await new ManualBackups(layout).StoreAsync(cluster, region, withKms, report, cancel);
-        }
-        catch (DeploymentException refusal) when (refusal.Problem == Problem.BackupNotStored)
-        {
-            var retry = OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", region);
-            throw new RefusalException(refusal.Message, BackupFindings.ToReachStore(retry), refusal);
-        }
-    }
-
-    public static string Describe(BackupDescription backup)
-    {
-        var kmsRecords = backup.KmsRecords is { } kms ? $", and {kms} of the KMS" : "";
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"{backup.File}: {backup.Records} records up to epoch {backup.Epoch}, sequence {backup.Sequence}{kmsRecords}, {backup.Bytes / 1024} KiB, verified"
-        );
     }
 
     // Shows how to try a restore on this machine.
@@ -167,14 +123,5 @@ internal static class BackupCommand
         {
             Screen.Line($"For a real restore, leave out {option}.");
         }
-    }
-
-    private static string Usual(Layout layout, DeployedCluster cluster, string suffix)
-    {
-        Directory.CreateDirectory(layout.Backups, PrivateFile.OwnerOnlyDirectory);
-        return Path.Combine(
-            layout.Backups,
-            string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster}-{TimeProvider.System.GetUtcNow():yyyyMMdd'T'HHmmss'Z'}{suffix}.backup")
-        );
     }
 }

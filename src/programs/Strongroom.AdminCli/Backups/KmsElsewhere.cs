@@ -5,6 +5,7 @@ using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Status;
 using Strongroom.Store;
 
 namespace Strongroom.AdminCli.Backups;

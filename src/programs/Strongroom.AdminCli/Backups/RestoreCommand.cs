@@ -14,6 +14,7 @@ using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Wire;
 
@@ -116,9 +117,9 @@ internal static class RestoreCommand
         // Shares in a pipe are read a second time only if they also open the backup.
         var isOtherSet = !RootsOfTrust.HasPassphrase(root) && RootsOfTrust.SetOf(layout.Hsm(HsmId.Parse(hsm.Hsm))) != shares?.Set;
         var again = OwnCommand.In(layout, "restore", options);
-        var isPiped = Console.IsInputRedirected && RootsOfTrust.NeedsPerson(root) && (await steps.StartAsync(hsm, cancel)).State == "sealed";
+        var isPiped = Console.IsInputRedirected && RootsOfTrust.NeedsPerson(root) && (await steps.StartAsync(hsm, cancel)).State == HsmRunState.Sealed;
         var state = await HsmBirth.StartAsync(steps, layout, hsm, again, cancel, piped: isOtherSet ? PipedSecret.Unseals : PipedSecret.UnsealsAndOpensBackup);
-        if (state == "blank")
+        if (state == HsmRunState.Blank)
         {
             await steps.CertifyAsync(hsm, ceremony, passphrase, cancel);
             CryptographicOperations.ZeroMemory(passphrase);
@@ -185,22 +186,22 @@ internal static class RestoreCommand
     private static string[] RootKeyOption(ParseResult parsed) => parsed.GetValue(RootKey) is { } file ? [RootKey.Name, Path.GetFullPath(file)] : [];
 
     // An HSM that is not blank is accepted only if an earlier run of this command has restored the backup into it.
-    private static void RequireInterrupted(Layout layout, HsmRecord hsm, string state, bool? isSameBackup)
+    private static void RequireInterrupted(Layout layout, HsmRecord hsm, HsmRunState state, bool? isSameBackup)
     {
         var kms = new KmsInBackups(layout);
         var isKmsWaiting = Directory.Exists(kms.Arrival) && (kms.WaitingCluster ?? hsm.Cluster) == hsm.Cluster;
-        if ((state == "unaccepted" && isSameBackup == true) || (state is "unaccepted" or "active" && isKmsWaiting && isSameBackup != false))
+        if ((state == HsmRunState.Unaccepted && isSameBackup == true) || (state is HsmRunState.Unaccepted or HsmRunState.Active && isKmsWaiting && isSameBackup != false))
         {
             return;
         }
 
-        throw state == "unaccepted" && isSameBackup is null
+        throw state == HsmRunState.Unaccepted && isSameBackup is null
             ? new RefusalException(
                 $"{hsm.Hsm} of {hsm.Cluster} has a store that waits for an admin. If an earlier run has restored this backup, finish with:",
                 OwnCommand.In(layout, "store accept", "--cluster", hsm.Cluster)
             )
             : new RefusalException(
-                $"{hsm.Hsm} of {hsm.Cluster} is {state} in {layout.Root} already; a backup is restored into a new HSM.",
+                $"{hsm.Hsm} of {hsm.Cluster} is {state.ToText()} in {layout.Root} already; a backup is restored into a new HSM.",
                 "Choose another --dir."
             );
     }

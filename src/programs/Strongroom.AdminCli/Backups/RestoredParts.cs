@@ -7,6 +7,7 @@ using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 
 namespace Strongroom.AdminCli.Backups;

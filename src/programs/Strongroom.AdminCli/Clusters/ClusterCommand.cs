@@ -4,6 +4,7 @@ using Strongroom.AdminCli.Terminal;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Status;
 using Strongroom.Files;
 
 namespace Strongroom.AdminCli.Clusters;
@@ -214,7 +215,7 @@ internal static class ClusterCommand
         Screen.Line();
         Screen.Table(
             ["HSM", "cluster", "state", "address", "zone"],
-            [.. descriptions.SelectMany(cluster => cluster.Hsms.Select(hsm => new Cell[] { hsm.Hsm, cluster.Cluster, hsm.State, hsm.Address, hsm.Zone }))]
+            [.. descriptions.SelectMany(cluster => cluster.Hsms.Select(hsm => new Cell[] { hsm.Hsm, cluster.Cluster, hsm.State.ToText(), hsm.Address, hsm.Zone }))]
         );
         foreach (var hsm in descriptions.SelectMany(cluster => cluster.Hsms).Where(hsm => hsm.Cause.Length > 0))
         {
@@ -228,11 +229,11 @@ internal static class ClusterCommand
         [
             cluster.Cluster,
             new Cell(
-                cluster.State,
+                cluster.State.ToText(),
                 cluster.State switch
                 {
-                    "ACTIVE" => Tone.Good,
-                    "DEGRADED" => Tone.Bad,
+                    CloudHsmState.Active => Tone.Good,
+                    CloudHsmState.Degraded => Tone.Bad,
                     _ => Tone.Waiting,
                 }
             ),

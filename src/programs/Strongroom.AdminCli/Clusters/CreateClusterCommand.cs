@@ -9,6 +9,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Status;
 
 namespace Strongroom.AdminCli.Clusters;
 
@@ -69,7 +70,7 @@ internal static class CreateClusterCommand
             cancel
         );
         var again = OwnCommand.In(layout, "cluster create", ["--cluster", cluster.Cluster, .. RootsOption.Again(parsed)]);
-        if (await HsmBirth.StartAsync(steps, layout, hsm, again, cancel) is not "blank")
+        if (await HsmBirth.StartAsync(steps, layout, hsm, again, cancel) is not HsmRunState.Blank)
         {
             throw new RefusalException(
                 $"{cluster.Cluster} already exists. Its activation code was shown once, and nobody can get it again.",

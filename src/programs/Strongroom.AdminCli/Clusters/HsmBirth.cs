@@ -26,9 +26,8 @@ internal static class HsmBirth
     /// <param name="again">The command that continues from here. It is shown if the HSM is still sealed.</param>
     /// <param name="passphraseFile">A file whose first line is the HSM's passphrase. Null: the user is asked for the passphrase.</param>
     /// <param name="piped">What to do with a passphrase or shares on standard input.</param>
-    /// <returns>The HSM's state in lower case, for example blank for a new HSM.</returns>
     /// <exception cref="RefusalException">The HSM does not run, or is still sealed.</exception>
-    public static async Task<string> StartAsync(
+    public static async Task<HsmRunState> StartAsync(
         BirthSteps steps,
         Layout layout,
         HsmRecord hsm,
@@ -41,7 +40,7 @@ internal static class HsmBirth
         var state = await StartAsync(steps, layout, hsm, cancel);
         var secret = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? "passphrase" : "shares";
         var passphraseBytes = 0;
-        if (state == "sealed" && (passphraseFile is not null || !Console.IsInputRedirected || piped != PipedSecret.OnlyCreates))
+        if (state == HsmRunState.Sealed && (passphraseFile is not null || !Console.IsInputRedirected || piped != PipedSecret.OnlyCreates))
         {
             if (passphraseFile is null && !Console.IsInputRedirected)
             {
@@ -57,7 +56,7 @@ internal static class HsmBirth
         }
 
         PipedInput.Skip(piped == PipedSecret.UnsealsAndOpensBackup ? passphraseBytes : PipedInput.Peeked);
-        return state == "sealed"
+        return state == HsmRunState.Sealed
             ? throw new RefusalException(
                 $"{hsm.Hsm} of {hsm.Cluster} is made and waits, sealed, for its {secret}. Next:",
                 $"{OwnCommand.In(layout, "unseal")}\n{again}"
@@ -65,11 +64,11 @@ internal static class HsmBirth
             : state;
     }
 
-    private static async Task<string> StartAsync(BirthSteps steps, Layout layout, HsmRecord hsm, CancellationToken cancel)
+    private static async Task<HsmRunState> StartAsync(BirthSteps steps, Layout layout, HsmRecord hsm, CancellationToken cancel)
     {
         var status = await steps.StartAsync(hsm, cancel);
-        return status.State is "down" or "failed"
-            ? throw new RefusalException($"{hsm.Hsm} is {status.State}: {status.Cause}", NextCommand.For(layout.Root, status))
+        return status.State is HsmRunState.Down or HsmRunState.Failed
+            ? throw new RefusalException($"{hsm.Hsm} is {status.State.ToText()}: {status.Cause}", NextCommand.For(layout.Root, status))
             : status.State;
     }
 }

@@ -28,7 +28,7 @@ internal sealed class HsmJoining(Layout layout, DeployedCluster cluster, string 
     {
         var status = await new StatusReader(layout).ReadAsync(cancel);
         var blank = status
-            .Hsms.Where(hsm => hsm.State == "blank" || (hsm.State == "sealed" && !layout.HasJoined(HsmId.Parse(hsm.Hsm))))
+            .Hsms.Where(hsm => hsm.State == HsmRunState.Blank || (hsm.State == HsmRunState.Sealed && !layout.HasJoined(HsmId.Parse(hsm.Hsm))))
             .Select(hsm => hsm.Hsm)
             .ToHashSet();
         return new ClusterControl(layout).Hsms(cluster).FirstOrDefault(hsm => blank.Contains(hsm.Hsm));

@@ -233,7 +233,7 @@ internal static class HsmMembersCommand
 
         Screen.Table(
             ["HSM", "zone", "address", "state"],
-            [.. described.Hsms.Select(hsm => new Cell[] { hsm.Hsm, hsm.Zone, hsm.Address, new(hsm.State, hsm.State == "ACTIVE" ? Tone.Good : Tone.Bad) })]
+            [.. described.Hsms.Select(hsm => new Cell[] { hsm.Hsm, hsm.Zone, hsm.Address, new(hsm.State.ToText(), hsm.State == CloudHsmState.Active ? Tone.Good : Tone.Bad) })]
         );
         foreach (var hsm in described.Hsms.Where(hsm => hsm.Cause.Length > 0))
         {

@@ -2,6 +2,7 @@ using Strongroom.AdminCli.Terminal;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Status;
 
 namespace Strongroom.AdminCli.Clusters;
 
@@ -35,7 +36,7 @@ internal sealed class OwnCluster(Layout layout)
     /// <param name="cluster">The cluster that the command continues with.</param>
     /// <param name="state">The state of its first HSM. An HSM that is still creating the cluster is blank.</param>
     /// <returns>Whether the cluster was deleted.</returns>
-    public async Task<bool> DeleteIfUnfinishedAsync(DeployedCluster cluster, string state, CancellationToken cancel)
+    public async Task<bool> DeleteIfUnfinishedAsync(DeployedCluster cluster, HsmRunState state, CancellationToken cancel)
     {
         if (!File.Exists(Marker) || await File.ReadAllTextAsync(Marker, cancel) != cluster.Cluster)
         {
@@ -50,7 +51,7 @@ internal sealed class OwnCluster(Layout layout)
 
         // An initialized HSM also reports "uninitialized" until it listens, so the certificates are checked too. That request waits for a running creation.
         if (
-            state is not ("blank" or "uninitialized")
+            state is not (HsmRunState.Blank or HsmRunState.Uninitialized)
             || DeploymentFile.Read(layout) is not { Clusters.Length: 1, Hsms.Length: 1 }
             || (await _clusters.GetCertificatesAsync(cluster, cancel)) is not { ClusterCertificate: "", TrustAnchor: "" }
         )

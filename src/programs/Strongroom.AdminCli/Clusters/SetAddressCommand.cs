@@ -45,7 +45,7 @@ internal static class SetAddressCommand
         var addresses = new HsmAddresses(layout);
         var status = await new StatusReader(layout).ReadHsmsAsync(cancel);
         var seen = status.Hsms.Single(one => one.Hsm == hsm.Hsm);
-        var runs = status.SupervisorPid != 0 || seen.State != "down";
+        var runs = status.SupervisorPid != 0 || seen.State != HsmRunState.Down;
         if (runs && seen.Address != address.ToString())
         {
             await RestartCommand.RequireOthersAsync(layout, cluster, hsm, cancel);
@@ -60,7 +60,7 @@ internal static class SetAddressCommand
             return 0;
         }
 
-        if (seen.State != "down" && seen.Address == address.ToString())
+        if (seen.State != HsmRunState.Down && seen.Address == address.ToString())
         {
             addresses.Follow(new Dictionary<string, string> { [hsm.Hsm] = address.ToString() });
             Screen.Done($"{hsm.Hsm} serves at {address} already");

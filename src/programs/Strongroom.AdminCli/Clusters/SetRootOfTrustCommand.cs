@@ -95,9 +95,9 @@ internal static class SetRootOfTrustCommand
 
     private static void RequireReady(Layout layout, HsmStatus hsm)
     {
-        if (hsm.State is "down" or "failed" or "sealed" or "starting")
+        if (hsm.State is HsmRunState.Down or HsmRunState.Failed or HsmRunState.Sealed or HsmRunState.Starting)
         {
-            throw new RefusalException($"Nothing was changed, because {hsm.Hsm} is {hsm.State}: {hsm.Cause}", NextCommand.For(layout.Root, hsm));
+            throw new RefusalException($"Nothing was changed, because {hsm.Hsm} is {hsm.State.ToText()}: {hsm.Cause}", NextCommand.For(layout.Root, hsm));
         }
 
         if (RootsOfTrust.FindRootKeyCopy(layout, hsm.Hsm) is { } copy)

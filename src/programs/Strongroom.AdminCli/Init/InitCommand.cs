@@ -4,6 +4,7 @@ using Strongroom.AdminCli.Backups;
 using Strongroom.AdminCli.Stores;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Regions;
@@ -90,8 +91,8 @@ internal static class InitCommand
         var region = new RegionFiles(layout).RegionOf(cluster);
         await Screen.ProgressAsync(
             "backing up",
-            report => BackupCommand.StoreAsync(layout, cluster, region, withKms: true, report, cancel),
-            BackupCommand.Describe
+            report => new ManualBackups(layout).StoreAsync(cluster, region, withKms: true, report, TimeProvider.System, cancel),
+            backup => backup.Describe()
         );
     }
 

@@ -13,6 +13,7 @@ using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Deployment.Users;
 using Strongroom.Wire;
@@ -39,14 +40,14 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
             MakeRoots();
             await StoreBackupsAsync(cancel);
             var (cluster, state) = await CreateClusterAsync(cancel);
-            if (state == "uninitialized")
+            if (state == HsmRunState.Uninitialized)
             {
                 await InitializeAsync(cluster, cancel);
-                state = "initialized";
+                state = HsmRunState.Initialized;
             }
 
             using var admins = new ClusterAdmins(_clusters, cluster, answers);
-            if (state == "initialized")
+            if (state == HsmRunState.Initialized)
             {
                 await ActivateAsync(cluster, admins, cancel);
             }
@@ -117,7 +118,7 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
         }
 
         var endpoint = answers.S3Endpoint == "amazon" ? null : answers.S3Endpoint;
-        var record = RegionCommand.Read(region, answers.Backups!, endpoint, answers.S3Region, answers.S3Credentials, layout.Root);
+        var record = RegionRecord.Parse(region, answers.Backups!, endpoint, answers.S3Region, answers.S3Credentials, layout.Root);
         var files = new RegionFiles(layout);
         if (files.Read(region) != record)
         {
@@ -129,7 +130,7 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
     /// <summary>Returns the path of the key file that is needed to open the backups in a region's store. It is next to the folder of the roots.</summary>
     public static string BackupKeyFile(InitAnswers answers) => Path.Combine(Path.GetDirectoryName(answers.Ceremony!) ?? "/", "backups.key");
 
-    private async Task<(DeployedCluster Cluster, string State)> CreateClusterAsync(CancellationToken cancel)
+    private async Task<(DeployedCluster Cluster, HsmRunState State)> CreateClusterAsync(CancellationToken cancel)
     {
         var cluster = DeploymentFile.Read(layout).Clusters is [var first, ..] ? first : ClusterControl.New(answers.Mode!);
         var steps = HsmBirth.Steps(layout, answers.HsmPassphraseFile);
@@ -148,12 +149,12 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
             return await CreateClusterAsync(cancel);
         }
 
-        if (state == "blank")
+        if (state == HsmRunState.Blank)
         {
             await steps.CertifyAsync(hsm, answers.Ceremony!, CeremonyPassphrase(isNew: false), cancel);
             await own.CreateAsync(cluster);
             Screen.Done($"created {cluster.Cluster} in {hsm.Hsm}, which serves on {hsm.Address}");
-            state = "uninitialized";
+            state = HsmRunState.Uninitialized;
         }
 
         // After a restart of the machine or an interrupted run, the other HSMs may be sealed too.

@@ -5,6 +5,7 @@ using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Status;
 using Strongroom.Kms.Stores;
 
 namespace Strongroom.AdminCli.Kms;
@@ -21,10 +22,10 @@ internal sealed class DeployedClusters(Layout layout) : ICustomerClusters
         }
 
         var described = await control.DescribeAsync(cluster, cancel);
-        var hsmsHere = described.Hsms.Where(hsm => hsm.State == HsmDescription.Active).ToArray();
+        var hsmsHere = described.Hsms.Where(hsm => hsm.State == CloudHsmState.Active).ToArray();
         var serving = hsmsHere.Length > 0 ? hsmsHere : await control.DescribeElsewhereAsync(cluster, cancel);
-        string[] zones = [.. serving.Where(hsm => hsm.State == HsmDescription.Active).Select(hsm => hsm.Zone)];
-        if (zones.Length == 0 || described.State is not ("ACTIVE" or "DEGRADED"))
+        string[] zones = [.. serving.Where(hsm => hsm.State == CloudHsmState.Active).Select(hsm => hsm.Zone)];
+        if (zones.Length == 0 || described.State is not (CloudHsmState.Active or CloudHsmState.Degraded))
         {
             return new CustomerCluster(IsActive: false, zones, "", "", null);
         }

@@ -9,6 +9,7 @@ using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 using Strongroom.WebConsole;
 
@@ -86,21 +87,21 @@ internal static class QuickstartCommand
         var cluster = DeploymentFile.Read(layout).Clusters is [var first, ..] ? first : ClusterControl.New(parsed.GetValue(Mode)!);
         (cluster, var hsm, var state) = await StartAsync(parsed, layout, cluster, cancel);
         var customer = new CustomerSide(layout, cluster);
-        if (state == "blank")
+        if (state == HsmRunState.Blank)
         {
             await HsmBirth.Steps(layout).CertifyAsync(hsm, layout.Ceremony, default, cancel);
             await new OwnCluster(layout).CreateAsync(cluster);
             Screen.Done($"{cluster.Cluster} is created; its hardware identity is certified under both roots");
-            state = "uninitialized";
+            state = HsmRunState.Uninitialized;
         }
 
-        if (state == "uninitialized")
+        if (state == HsmRunState.Uninitialized)
         {
             await customer.ClaimAsync(clusters, cancel);
-            state = "initialized";
+            state = HsmRunState.Initialized;
         }
 
-        if (state == "initialized")
+        if (state == HsmRunState.Initialized)
         {
             await customer.ActivateAsync(clusters, cancel);
         }
@@ -127,7 +128,7 @@ internal static class QuickstartCommand
     }
 
     // Starts the cluster's first HSM. A cluster that an earlier run left unfinished is replaced by one with the same mode and kind of store.
-    private static async Task<(DeployedCluster Cluster, HsmRecord Hsm, string State)> StartAsync(
+    private static async Task<(DeployedCluster Cluster, HsmRecord Hsm, HsmRunState State)> StartAsync(
         ParseResult parsed,
         Layout layout,
         DeployedCluster cluster,

@@ -90,7 +90,7 @@ internal static class DoctorCommand
             yield return hsm.IsServing
                 ? new DoctorFinding($"{hsm.Hsm} serves at {hsm.Address}")
                 : new DoctorFinding(
-                    $"{hsm.Hsm} is {hsm.State}{(hsm.Cause.Length > 0 ? $": {hsm.Cause}" : "")}",
+                    $"{hsm.Hsm} is {hsm.State.ToText()}{(hsm.Cause.Length > 0 ? $": {hsm.Cause}" : "")}",
                     NextCommand.For(status.Directory, hsm) is { Length: > 0 } command ? command : "docs/operate/troubleshooting.md explains the message.",
                     IsFault: true
                 );
@@ -127,17 +127,17 @@ internal static class DoctorCommand
         foreach (var member in status.Etcd)
         {
             var cause = member.Cause.Length > 0 ? $": {member.Cause}" : "";
-            yield return member.State == EtcdStatus.Healthy
+            yield return member.State == EtcdState.Healthy
                 ? new DoctorFinding($"{member.Name} of etcd answers at {member.Address}")
                 : new DoctorFinding(
-                    $"{member.Name} of etcd is {member.State}{cause}. Changes are refused if a majority of the members fails",
+                    $"{member.Name} of etcd is {member.State.ToText()}{cause}. Changes are refused if a majority of the members fails",
                     member.IsOwn
                         ? OwnCommand.Of("logs", "--dir", status.Directory, "--hsm", member.Name)
                         : "Start it, or replace it as docs/operate/etcd.md describes."
                 );
         }
 
-        foreach (var hsm in status.Hsms.Where(hsm => hsm.State != "sealed" && RootsOfTrust.IsTpmUnused(hsm.Counters)))
+        foreach (var hsm in status.Hsms.Where(hsm => hsm.State != HsmRunState.Sealed && RootsOfTrust.IsTpmUnused(hsm.Counters)))
         {
             yield return new DoctorFinding(
                 $"{hsm.Hsm} runs without its TPM, so its next start may need the recovery shares",
@@ -183,7 +183,7 @@ internal static class DoctorCommand
             yield return finding;
         }
 
-        if (status.SupervisorPid == 0 && status.Hsms.Any(hsm => hsm.State != "down"))
+        if (status.SupervisorPid == 0 && status.Hsms.Any(hsm => hsm.State != HsmRunState.Down))
         {
             yield return new DoctorFinding(
                 "no supervisor runs, which would start the HSMs again when they fail",

@@ -28,7 +28,7 @@ internal sealed record PrintedHsm(
         new(
             hsm.Hsm,
             hsm.Cluster,
-            hsm.State,
+            hsm.State.ToText(),
             hsm.Cause,
             NextCommand.For(status.Directory, hsm),
             hsm.RootOfTrust,

@@ -35,7 +35,7 @@ internal static class StatusCommand
     /// <summary>Prints the tables, and below them what to do about each HSM that does not serve.</summary>
     public static void Show(DeploymentStatus status)
     {
-        var goesOn = status.Hsms.Any(hsm => hsm.State != "down");
+        var goesOn = status.Hsms.Any(hsm => hsm.State != HsmRunState.Down);
         var withoutSupervisor = goesOn ? "no supervisor runs. The HSMs go on, but nothing starts them again when they fail. Next:" : "not running";
         var supervision = status.SupervisorPid != 0 ? $"supervisor {status.SupervisorPid}" : withoutSupervisor;
         Screen.Line($"{status.Directory}: {supervision}");
@@ -84,9 +84,9 @@ internal static class StatusCommand
             Screen.Table(Elsewhere, [.. status.Elsewhere.Select(ElsewhereRow)]);
         }
 
-        foreach (var member in status.Etcd.Where(member => member.State != EtcdStatus.Healthy && member.Cause.Length > 0))
+        foreach (var member in status.Etcd.Where(member => member.State != EtcdState.Healthy && member.Cause.Length > 0))
         {
-            Screen.Line($"{member.Name} is {member.State}: {member.Cause}{(member.IsOwn ? "" : ". docs/operate/etcd.md says how to replace it")}");
+            Screen.Line($"{member.Name} is {member.State.ToText()}: {member.Cause}{(member.IsOwn ? "" : ". docs/operate/etcd.md says how to replace it")}");
         }
 
         foreach (var hsm in status.Elsewhere.Where(hsm => hsm.Cause.Length > 0))
@@ -119,7 +119,7 @@ internal static class StatusCommand
             Screen.Warning($"{clock.Text}.");
         }
 
-        BackupFindings.Warn(status.Directory, status.Backups);
+        BackupFindings.Warn(status.Directory, status.Backups, Screen.Progress);
         foreach (var hsm in status.WeakerRoots)
         {
             Screen.Warning(
@@ -167,9 +167,9 @@ internal static class StatusCommand
         var lag = behind > 0 ? string.Create(CultureInfo.InvariantCulture, $". It is {behind} commits behind") : "";
         return hsm switch
         {
-            { Cause: "" } => $"{hsm.Hsm} is {hsm.State}",
-            { State: HsmStatus.Serving } => $"{hsm.Hsm} is {hsm.State}, but {hsm.Cause}{lag}",
-            _ => $"{hsm.Hsm} is {hsm.State}: {hsm.Cause}",
+            { Cause: "" } => $"{hsm.Hsm} is {hsm.State.ToText()}",
+            { State: HsmRunState.Active } => $"{hsm.Hsm} is {hsm.State.ToText()}, but {hsm.Cause}{lag}",
+            _ => $"{hsm.Hsm} is {hsm.State.ToText()}: {hsm.Cause}",
         };
     }
 
@@ -178,9 +178,9 @@ internal static class StatusCommand
             hsm.Hsm,
             hsm.Cluster,
             new Cell(
-                hsm.State,
+                hsm.State.ToText(),
                 hsm.IsServing ? Tone.Good
-                    : hsm.State is "down" or "failed" or "unaccepted" ? Tone.Bad
+                    : hsm.State is HsmRunState.Down or HsmRunState.Failed or HsmRunState.Unaccepted ? Tone.Bad
                     : Tone.Waiting
             ),
             hsm.Address,
@@ -190,7 +190,7 @@ internal static class StatusCommand
     private static Cell[] EtcdRow(EtcdStatus member) =>
         [
             member.Name,
-            new Cell(member.State, member.State == EtcdStatus.Healthy ? Tone.Good : Tone.Bad),
+            new Cell(member.State.ToText(), member.State == EtcdState.Healthy ? Tone.Good : Tone.Bad),
             member.Address,
             member.IsOwn ? member.Starts.ToString(CultureInfo.InvariantCulture) : "-",
         ];
@@ -199,7 +199,7 @@ internal static class StatusCommand
         [
             hsm.Hsm,
             hsm.Zone,
-            hsm.State == HsmDescription.Active ? new Cell("active", Tone.Good)
+            hsm.State == CloudHsmState.Active ? new Cell("active", Tone.Good)
             : hsm.Cause == HsmDescription.Sealed ? new Cell("sealed", Tone.Waiting)
             : new Cell("no answer", Tone.Bad),
             hsm.Address,

@@ -59,11 +59,11 @@ internal static partial class StoreCommand
             await new SupervisorControl(layout).StartAsync(cancel);
 
             // An HSM that served during the acceptance fails at the new epoch, and gets its key when the supervisor has restarted it.
-            var hsms = await LookAsync(layout, cluster, hsm => IsStarting(hsm) || (isDecided && hsm is { State: "failed", IsSupervised: true }), cancel);
+            var hsms = await LookAsync(layout, cluster, hsm => IsStarting(hsm) || (isDecided && hsm is { State: HsmRunState.Failed, IsSupervised: true }), cancel);
             var failed = Array.FindAll(hsms, hsm => !Serves(hsm));
             foreach (var hsm in failed)
             {
-                Screen.Warning($"{hsm.Hsm} is {hsm.State}{(hsm.Cause.Length > 0 ? $": {hsm.Cause}" : "")}");
+                Screen.Warning($"{hsm.Hsm} is {hsm.State.ToText()}{(hsm.Cause.Length > 0 ? $": {hsm.Cause}" : "")}");
             }
 
             if (failed.Length < hsms.Length && new KmsFiles(layout).Read()?.Cluster == cluster.Cluster && new EndpointFiles(layout).Exist)
@@ -92,7 +92,7 @@ internal static partial class StoreCommand
         }
 
         await ShellHint.ShowAsync(layout, cluster, cancel);
-        BackupFindings.WarnOfFaults(layout, cluster);
+        BackupFindings.WarnOfFaults(layout, cluster, Screen.Progress, TimeProvider.System);
         return 0;
 
         // The KMS opens its records as soon as an HSM serves, so it is told before.
@@ -178,17 +178,17 @@ internal static partial class StoreCommand
         }
     }
 
-    private static bool Serves(HsmStatus hsm) => hsm.IsServing || hsm.State == "initialized";
+    private static bool Serves(HsmStatus hsm) => hsm.IsServing || hsm.State == HsmRunState.Initialized;
 
-    private static bool IsUnaccepted(HsmStatus hsm) => hsm.State == "unaccepted";
+    private static bool IsUnaccepted(HsmStatus hsm) => hsm.State == HsmRunState.Unaccepted;
 
     private static bool IsStarting(HsmStatus hsm) =>
         hsm.State switch
         {
-            "down" => hsm.IsSupervised,
-            "starting" => true,
-            "sealed" => hsm.RootOfTrust == HsmStatus.KeyInFile, // it waits for its store
-            HsmStatus.Serving => !hsm.IsServing,
+            HsmRunState.Down => hsm.IsSupervised,
+            HsmRunState.Starting => true,
+            HsmRunState.Sealed => hsm.RootOfTrust == HsmStatus.KeyInFile, // it waits for its store
+            HsmRunState.Active => !hsm.IsServing,
             _ => false,
         };
 

@@ -64,14 +64,14 @@ internal static class RestartCommand
         var began = Stopwatch.GetTimestamp();
         Screen.Note($"Restarting {id}");
         var status = await RestartAsync();
-        if (StateOf(status) == "sealed")
+        if (StateOf(status) == HsmRunState.Sealed)
         {
             Screen.Note($"{id} of {cluster.Cluster} is sealed");
 
             // The service may have unsealed the HSM while a person was typing.
             if (
                 !await HsmCommand.RunAsync(["unseal", "--state", layout.Hsm(id)], takesPassphrase: true, cancel)
-                && StateOf(await new StatusReader(layout).ReadAsync(cancel)) == "sealed"
+                && StateOf(await new StatusReader(layout).ReadAsync(cancel)) == HsmRunState.Sealed
             )
             {
                 throw new RefusalException(
@@ -83,7 +83,7 @@ internal static class RestartCommand
             status = await new Readiness(layout).StartAsync(cancel);
         }
 
-        var isBack = StateOf(status) is not ("down" or "failed" or "sealed" or "unaccepted");
+        var isBack = StateOf(status) is not (HsmRunState.Down or HsmRunState.Failed or HsmRunState.Sealed or HsmRunState.Unaccepted);
         if (isBack)
         {
             Screen.Step(status.IsServing ? "every HSM serves" : $"{id} is restarted", began);
@@ -92,13 +92,13 @@ internal static class RestartCommand
         StatusCommand.Show(status);
         return isBack ? 0 : 1;
 
-        string StateOf(DeploymentStatus seen) => seen.Hsms.First(other => other.Hsm == id.Value).State;
+        HsmRunState StateOf(DeploymentStatus seen) => seen.Hsms.First(other => other.Hsm == id.Value).State;
 
         async Task<DeploymentStatus> RestartAsync()
         {
             await new SupervisorControl(layout).RestartAsync(id.Value, cancel);
             var seen = await new Readiness(layout).StartAsync(cancel);
-            for (var poll = new PollTimer(ServiceUnsealsWithin); StateOf(seen) == "sealed" && !poll.IsOver; await poll.PauseAsync(cancel))
+            for (var poll = new PollTimer(ServiceUnsealsWithin); StateOf(seen) == HsmRunState.Sealed && !poll.IsOver; await poll.PauseAsync(cancel))
             {
                 seen = await new StatusReader(layout).ReadAsync(cancel);
             }
@@ -114,7 +114,7 @@ internal static class RestartCommand
     public static async Task RequireOthersAsync(Layout layout, DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
     {
         var all = (await new ClusterControl(layout).DescribeAsync(cluster, cancel)).Hsms;
-        if (all.FirstOrDefault(one => one.Hsm == hsm.Hsm) is not { State: "ACTIVE" } || all.Any(other => other.Hsm != hsm.Hsm && other.State == "ACTIVE"))
+        if (all.FirstOrDefault(one => one.Hsm == hsm.Hsm) is not { State: CloudHsmState.Active } || all.Any(other => other.Hsm != hsm.Hsm && other.State == CloudHsmState.Active))
         {
             return;
         }

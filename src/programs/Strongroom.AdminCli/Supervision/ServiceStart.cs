@@ -61,7 +61,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
         async Task CheckAsync(CancellationToken cancel)
         {
             var status = await reader.ReadHsmsAsync(cancel);
-            foreach (var hsm in status.Hsms.Where(hsm => credential is not null && hsm.State == "sealed" && MayTry(hsm)))
+            foreach (var hsm in status.Hsms.Where(hsm => credential is not null && hsm.State == HsmRunState.Sealed && MayTry(hsm)))
             {
                 // Not awaited: an attempt can wait for the TPM or the store, and the other HSMs need their passphrases meanwhile.
                 var pause = _attempts.TryGetValue(hsm.Hsm, out var last) && last.Pid == hsm.Pid ? last.Pause.Next.Next : FirstPause;
@@ -80,9 +80,9 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
         bool IsTried(HsmStatus hsm) =>
             hsm.State switch
             {
-                "down" => hsm.Starts >= HopelessStarts,
-                "starting" => false,
-                "sealed" => credential is null || WasRefused(hsm),
+                HsmRunState.Down => hsm.Starts >= HopelessStarts,
+                HsmRunState.Starting => false,
+                HsmRunState.Sealed => credential is null || WasRefused(hsm),
                 _ => true,
             };
     }
@@ -100,10 +100,10 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     private string Describe(HsmStatus hsm) =>
         hsm switch
         {
-            { State: "sealed" } when WasRefused(hsm) => $"{hsm.Hsm} is sealed and refused the service's passphrase",
-            { State: "down" or "failed", Cause.Length: > 0 } =>
-                $"{hsm.Hsm} is {hsm.State}: {(hsm.Cause.Length > LongestCause ? hsm.Cause[..LongestCause] + "…" : hsm.Cause)}",
-            _ => $"{hsm.Hsm} is {hsm.State}",
+            { State: HsmRunState.Sealed } when WasRefused(hsm) => $"{hsm.Hsm} is sealed and refused the service's passphrase",
+            { State: HsmRunState.Down or HsmRunState.Failed, Cause.Length: > 0 } =>
+                $"{hsm.Hsm} is {hsm.State.ToText()}: {(hsm.Cause.Length > LongestCause ? hsm.Cause[..LongestCause] + "…" : hsm.Cause)}",
+            _ => $"{hsm.Hsm} is {hsm.State.ToText()}",
         };
 
     private async Task<bool> UnsealAsync(string hsm, string file, CancellationToken cancel)

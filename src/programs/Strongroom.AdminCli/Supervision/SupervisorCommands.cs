@@ -9,6 +9,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 
 namespace Strongroom.AdminCli.Supervision;
@@ -89,7 +90,7 @@ internal static class SupervisorCommands
         CertificateCommand.Warn(layout, await new CertificateTable(layout).ReadAsync(status.Hsms, cancel));
 
         // HSMs that wait for a person (sealed, not activated) were started as requested. Only HSMs that fail are an error.
-        return status.Hsms.Any(hsm => hsm.State is "down" or "failed") ? 1 : 0;
+        return status.Hsms.Any(hsm => hsm.State is HsmRunState.Down or HsmRunState.Failed) ? 1 : 0;
     }
 
     // Quickstart of older releases did not create an endpoint, so this does. If the endpoint's files are damaged, the HSMs are

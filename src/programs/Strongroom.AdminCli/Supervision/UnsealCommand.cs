@@ -39,7 +39,7 @@ internal static class UnsealCommand
         }
 
         // An HSM that is down or refuses must not keep the others sealed.
-        var waiting = before.Hsms.Except(zeroized).Where(hsm => hsm.State == "sealed").ToArray();
+        var waiting = before.Hsms.Except(zeroized).Where(hsm => hsm.State == HsmRunState.Sealed).ToArray();
         var refused = new List<string>();
         var askedSets = new HashSet<string>();
         foreach (var hsm in waiting)
@@ -69,7 +69,7 @@ internal static class UnsealCommand
             throw new RefusalException("Nothing was unsealed, because every HSM on this machine was zeroized.");
         }
 
-        if (before.Hsms.Except(zeroized).FirstOrDefault(hsm => hsm.State == "down") is { } down)
+        if (before.Hsms.Except(zeroized).FirstOrDefault(hsm => hsm.State == HsmRunState.Down) is { } down)
         {
             throw new RefusalException($"{down.Hsm} is down: {down.Cause}", NextCommand.For(layout.Root, down));
         }
@@ -81,7 +81,7 @@ internal static class UnsealCommand
 
         var after = await reader.ReadAsync(cancel);
         StatusCommand.Show(after);
-        foreach (var hsm in after.Hsms.Where(hsm => hsm.State != "sealed" && RootsOfTrust.IsTpmUnused(hsm.Counters)))
+        foreach (var hsm in after.Hsms.Where(hsm => hsm.State != HsmRunState.Sealed && RootsOfTrust.IsTpmUnused(hsm.Counters)))
         {
             Screen.Line($"{hsm.Hsm} runs without its TPM. If you trust the present state of this machine, seal the key to it again:");
             Screen.Command(SetRootOfTrustCommand.ToSealAgain(layout.Root, hsm));

@@ -145,7 +145,7 @@ public sealed class CertificateTableTests : IDisposable
         {
             ["strongroom_certificate_expiry_timestamp_seconds{certificate=\"client-ca-2\"}"] = (ulong)End.ToUnixTimeSeconds(),
         };
-        return [new HsmStatus(hsm.Value, foreign.Value, "active", "", "file", "127.0.0.1", null, true, 1, 1, 1, 1, 1, anchors)];
+        return [new HsmStatus(hsm.Value, foreign.Value, HsmRunState.Active, "", "file", "127.0.0.1", null, true, 1, 1, 1, 1, 1, anchors)];
     }
 
     // A member of etcd, as far as the handshake. The client refuses its certificate, as it refuses an expired one.

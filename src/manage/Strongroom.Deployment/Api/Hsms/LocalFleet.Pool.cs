@@ -3,6 +3,7 @@ using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Pool;
+using Strongroom.Deployment.Status;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Api.Hsms;
@@ -40,12 +41,12 @@ internal sealed partial class LocalFleet
                 hsm.Hsm,
                 host.Zone,
                 member?.Address ?? host.Address,
-                member is { State: "ACTIVE" } ? HsmState.Active : null,
+                member is { State: CloudHsmState.Active } ? HsmState.Active : null,
                 member?.Cause ?? "The cluster does not know it yet."
             ),
             .. there
                 .Where(member => !local.Contains(member.Hsm) && made.All(hsm => hsm.Hsm != member.Hsm))
-                .Select(member => new HsmSight(member.Hsm, member.Zone, member.Address, member.State == "ACTIVE" ? HsmState.Active : null, member.Cause)
+                .Select(member => new HsmSight(member.Hsm, member.Zone, member.Address, member.State == CloudHsmState.Active ? HsmState.Active : null, member.Cause)
                 {
                     IsForeign = true,
                 }),

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Strongroom.Audit.Exports;
+using Strongroom.Deployment.Status;
 
 namespace Strongroom.AdminCli.Evidence.Output;
 

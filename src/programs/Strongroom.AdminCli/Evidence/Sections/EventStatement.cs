@@ -3,6 +3,7 @@ using Strongroom.AdminCli.Evidence.Gathering;
 using Strongroom.Audit;
 using Strongroom.Audit.Exports;
 using Strongroom.Deployment.KeyRules;
+using Strongroom.Deployment.Status;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.AdminCli.Evidence.Sections;

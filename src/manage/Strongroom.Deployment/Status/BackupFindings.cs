@@ -1,15 +1,11 @@
 using System.Globalization;
-using Strongroom.AdminCli.Status;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Status;
 
-namespace Strongroom.AdminCli.Backups;
+namespace Strongroom.Deployment.Status;
 
 /// <summary>Adds the next step to each result of <see cref="BackupCheck"/>.</summary>
-internal static class BackupFindings
+public static class BackupFindings
 {
     public static IEnumerable<DoctorFinding> Of(string directory, IEnumerable<BackupStatus> backups) =>
         backups.SelectMany(status =>
@@ -26,18 +22,18 @@ internal static class BackupFindings
                 : status.Problems.Select(problem => new DoctorFinding(problem.Text, Remedy(new Layout(directory), status, problem.Kind), problem.IsFault))
         );
 
-    /// <summary>Prints a warning for each problem.</summary>
-    public static void Warn(string directory, IEnumerable<BackupStatus> backups)
+    /// <summary>Reports a warning for each problem.</summary>
+    public static void Warn(string directory, IEnumerable<BackupStatus> backups, IProgress<ProgressReport> progress)
     {
         foreach (var finding in Of(directory, backups).Where(finding => finding.Remedy is not null))
         {
-            Screen.Warning($"{finding.Text.TrimEnd('.')}.\n{finding.Remedy}");
+            progress.Warning($"{finding.Text.TrimEnd('.')}.\n{finding.Remedy}");
         }
     }
 
-    /// <summary>Prints a warning for each fault of a cluster's backups, including a KMS that was not restored.</summary>
-    public static void WarnOfFaults(Layout layout, DeployedCluster cluster) =>
-        Warn(layout.Root, BackupCheck.Run(layout, TimeProvider.System.GetUtcNow()).Where(status => status.IsFailing && status.Cluster == cluster.Cluster));
+    /// <summary>Reports a warning for each fault of a cluster's backups, including a KMS that was not restored.</summary>
+    public static void WarnOfFaults(Layout layout, DeployedCluster cluster, IProgress<ProgressReport> progress, TimeProvider time) =>
+        Warn(layout.Root, BackupCheck.Run(layout, time.GetUtcNow()).Where(status => status.IsFailing && status.Cluster == cluster.Cluster), progress);
 
     /// <summary>Says how to use a restored KMS that found another endpoint or KMS in its place.</summary>
     public static string ToUseKms(Layout layout)
