@@ -8,7 +8,7 @@ namespace Strongroom.Volumes;
 /// key.
 /// </summary>
 /// <param name="kms">the KMS, which is called as the user who runs the command</param>
-public sealed class VolumeControl(KmsCaller kms)
+public sealed class VolumeControl(VolumeKeys kms)
 {
     private const int KeySize = 64;
 
@@ -54,7 +54,7 @@ public sealed class VolumeControl(KmsCaller kms)
 
         using var draft = isDevice ? null : new DraftFile(path, size);
         var id = NewId();
-        var (arn, encrypted) = await kms.DrawAsync(key, KeySize, id, cancel);
+        var (arn, encrypted) = await kms.GenerateAsync(key, KeySize, id, cancel);
         var header = new VolumeHeader(id, kind, arn, encrypted, IsFormatted: false);
         var grant = grantee is null ? null : await kms.GrantAsync(header, grantee, cancel);
         if (draft is null)

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Net.Client;
+using Strongroom.Files;
 using Strongroom.Store.Etcd.Protocol;
 
 namespace Strongroom.Store.Etcd;
@@ -80,11 +81,10 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
 
     private SslClientAuthenticationOptions Tls()
     {
-        var authorities = Read(location.Ca, path =>
+        var policy = Read(location.Ca, path =>
         {
-            var found = new X509Certificate2Collection();
-            found.ImportFromPemFile(path);
-            return found.Count > 0 ? found : throw new CryptographicException("there is no certificate in it");
+            var found = PrivateCa.Policy(File.ReadAllText(path));
+            return found.CustomTrustStore.Count > 0 ? found : throw new CryptographicException("there is no certificate in it");
         });
         var chain = Read(location.Certificate, path =>
         {
@@ -93,8 +93,6 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
             return found;
         });
         var own = Read(location.Key, path => X509Certificate2.CreateFromPemFile(location.Certificate, path));
-        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-        policy.CustomTrustStore.AddRange(authorities);
         return new() { CertificateChainPolicy = policy, ClientCertificateContext = SslStreamCertificateContext.Create(own, chain, offline: true) };
     }
 

@@ -6,6 +6,7 @@ using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws.Signatures;
 using Strongroom.Client;
+using Strongroom.Files;
 using Strongroom.HsmHost;
 using Strongroom.Kms.Records;
 using Strongroom.Kms.Stores;
@@ -281,19 +282,14 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
         credential ??= First;
         var target = new Uri($"https://{_address}:8443{prefix}/{path}");
         var body = Encoding.UTF8.GetBytes(request.ToJsonString());
-        var date = ClientSignature.Date(DateTimeOffset.UtcNow);
+        var signer = new RequestSigner(credential.AccessKeyId, credential.Secret, "us-east-1", "kms-xks-proxy");
         using var http = new HttpClient(
             new HttpClientHandler
             {
                 ServerCertificateCustomValidationCallback = (_, served, _, _) => certificate is null || served!.ExportCertificatePem() == certificate,
             }
         );
-        using var message = new HttpRequestMessage(HttpMethod.Post, target) { Content = new ByteArrayContent(body) };
-        message.Headers.TryAddWithoutValidation("X-Amz-Date", date);
-        message.Headers.TryAddWithoutValidation(
-            "Authorization",
-            ClientSignature.Of(credential.AccessKeyId, credential.Secret, ("us-east-1", "kms-xks-proxy"), target, date, body)
-        );
+        using var message = signer.Post(target, body, DateTimeOffset.UtcNow);
         try
         {
             using var response = await http.SendAsync(message, TestContext.Current.CancellationToken);

@@ -16,14 +16,7 @@ internal static class ReceiverTrust
         var options = new SslClientAuthenticationOptions { TargetHost = host, EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13 };
         if (caFile is not null)
         {
-            var policy = new X509ChainPolicy
-            {
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-                RevocationMode = X509RevocationMode.NoCheck,
-                DisableCertificateDownloads = true,
-            };
-            policy.CustomTrustStore.ImportFromPem(SavedText.ReadPemFile(caFile));
-            options.CertificateChainPolicy = policy;
+            options.CertificateChainPolicy = PrivateCa.Policy(SavedText.ReadPemFile(caFile), offline: true);
         }
 
         return options;

@@ -155,13 +155,9 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     private SocketsHttpHandler Handler()
     {
         var access = Access;
-        var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-        trust.CustomTrustStore.ImportFromPemFile(access.Ca);
-        return new()
-        {
-            UseProxy = false,
-            SslOptions = new() { CertificateChainPolicy = trust, ClientCertificates = [X509Certificate2.CreateFromPemFile(access.Certificate, access.Key)] },
-        };
+        var handler = PrivateCa.Handler(access.Ca);
+        handler.SslOptions.ClientCertificates = [X509Certificate2.CreateFromPemFile(access.Certificate, access.Key)];
+        return handler;
     }
 
     private string[] Options(EtcdMember member)

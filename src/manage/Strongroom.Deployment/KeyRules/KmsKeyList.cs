@@ -11,17 +11,17 @@ public static class KmsKeyList
     public static async Task<IReadOnlyList<KeyFacts>> ReadAsync(KmsConnection kms, CancellationToken cancel)
     {
         var keys = new List<KeyFacts>();
-        foreach (var listed in await ListAsync(kms, "ListKeys", "Keys", [], cancel))
+        foreach (var listed in await kms.ListAsync("ListKeys", "Keys", [], cancel))
         {
             var arn = (string)listed["KeyArn"]!;
             var key = new KeyFacts(arn.Split(':')[4], (string)listed["KeyId"]!, arn);
             try
             {
-                var metadata = (await CallAsync(kms, "DescribeKey", new() { ["KeyId"] = arn }, cancel))["KeyMetadata"]!;
+                var metadata = (await kms.CallJsonAsync("DescribeKey", new() { ["KeyId"] = arn }, cancel))["KeyMetadata"]!;
                 var (spec, origin) = ((string?)metadata["KeySpec"], (string?)metadata["Origin"]);
                 var rotations =
                     spec == "SYMMETRIC_DEFAULT" && origin is "AWS_KMS" or "EXTERNAL"
-                        ? await ListAsync(kms, "ListKeyRotations", "Rotations", new() { ["KeyId"] = arn }, cancel)
+                        ? await kms.ListAsync("ListKeyRotations", "Rotations", new() { ["KeyId"] = arn }, cancel)
                         : [];
                 keys.Add(FactsOf(metadata, rotations.Select(rotation => (double?)rotation["RotationDate"]).Max()));
             }
@@ -45,23 +45,4 @@ public static class KmsKeyList
             IsRetired = (string?)metadata["KeyState"] is "Disabled" or "PendingDeletion" or "PendingReplicaDeletion",
             MaterialSince = DateTimeOffset.UnixEpoch.AddSeconds(rotated ?? (double)metadata["CreationDate"]!),
         };
-
-    private static async Task<List<JsonNode>> ListAsync(KmsConnection kms, string operation, string list, JsonObject input, CancellationToken cancel)
-    {
-        var items = new List<JsonNode>();
-        while (true)
-        {
-            var page = await CallAsync(kms, operation, input, cancel);
-            items.AddRange((page[list]?.AsArray() ?? []).OfType<JsonNode>());
-            if ((string?)page["NextMarker"] is not { } marker)
-            {
-                return items;
-            }
-
-            input["Marker"] = marker;
-        }
-    }
-
-    private static async Task<JsonNode> CallAsync(KmsConnection kms, string operation, JsonObject input, CancellationToken cancel) =>
-        JsonNode.Parse(await kms.CallAsync(operation, input, cancel))!;
 }

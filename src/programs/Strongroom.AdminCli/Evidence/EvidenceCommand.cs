@@ -1,8 +1,5 @@
 using System.CommandLine;
 using Strongroom.AdminCli.Clusters;
-using Strongroom.AdminCli.Evidence.Gathering;
-using Strongroom.AdminCli.Evidence.Output;
-using Strongroom.AdminCli.Evidence.Sections;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.Aws.Clients;
 using Strongroom.Client;
@@ -10,6 +7,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.KeyRules;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Evidence;
 
 namespace Strongroom.AdminCli.Evidence;
 
@@ -58,47 +56,19 @@ internal static class EvidenceCommand
         // Check all input before the command asks for a password.
         var layout = parsed.Layout();
         var cluster = new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster)).Cluster;
-        _ = PeriodOf(parsed, DateTimeOffset.UtcNow);
-        var rules = parsed.GetValue(Rules) is { } file ? KeyRuleFile.Read(file) : KeyRuleFile.Read(layout);
-        var kms = parsed.GetValue(Kms) ? KmsAccess.Read(Environment.GetEnvironmentVariable) : null;
-        StoredLog[] stored =
-        [
-            .. (parsed.GetValue(Logs) ?? []).SelectMany(export => StoredLog.InExport(export, cluster, isRestoreTest: false)),
-            .. (parsed.GetValue(RestoreTests) ?? []).SelectMany(export => StoredLog.InExport(export, cluster, isRestoreTest: true)),
-            .. StoredLog.OfRemovedHsms(layout, cluster),
-        ];
-        using var folder = new EvidenceFolder(parsed.GetValue(Out)!);
-        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
-
-        // The logs are copied last, so that they contain the creation of every key and user that was seen.
-        var gaps = new List<string>();
-        var state = await PresentState.ReadAsync(admin, cluster, kms, gaps, cancel);
-        var logs = await LogCopies.GatherAsync(admin, state.Hsms, stored, folder.Draft, gaps, cancel);
-        var seal = EvidenceSeal.Find(admin, logs);
-        if (seal is null)
+        var (since, until) = (parsed.GetValue(Since), parsed.GetValue(Until));
+        _ = Period.Parse(since, until, DateTimeOffset.UtcNow);
+        var collector = new EvidenceCollector(layout, cluster, TimeProvider.System)
         {
-            gaps.Add("No audit log proves the login of this command, so the folder is not signed.");
-        }
-
-        var report = ReportBuilder.Build(layout, state, new LogHistory(logs, PeriodOf(parsed, state.Time)), rules, gaps);
-        Write(folder, layout, report, admin, seal);
-        return Show(report, folder.Path);
-    }
-
-    private static Period PeriodOf(ParseResult parsed, DateTimeOffset now) => Period.Parse(parsed.GetValue(Since), parsed.GetValue(Until), now);
-
-    private static void Write(EvidenceFolder folder, Layout layout, EvidenceReport report, HsmClient admin, EvidenceSeal? seal)
-    {
-        folder.Write("evidence.json", to => EvidenceJson.Write(to, report));
-        folder.Write("evidence.html", to => EvidencePage.Write(to, report));
-        folder.AddVerifiers(layout, report.Cluster);
-        var checksums = folder.AddChecksums();
-        if (seal is not null)
-        {
-            folder.Write("seal.json", to => seal.Write(to, admin.SignStatement(checksums)));
-        }
-
-        folder.Keep();
+            Since = since,
+            Until = until,
+            Rules = parsed.GetValue(Rules) is { } file ? KeyRuleFile.Read(file) : KeyRuleFile.Read(layout),
+            Kms = parsed.GetValue(Kms) ? KmsAccess.Read(Environment.GetEnvironmentVariable) : null,
+            Exports = parsed.GetValue(Logs) ?? [],
+            RestoreTests = parsed.GetValue(RestoreTests) ?? [],
+        };
+        var (report, folder) = await collector.WriteAsync(parsed.GetValue(Out)!, () => Actor.LoginAdminAsync(parsed, cancel), cancel);
+        return Show(report, folder);
     }
 
     private static int Show(EvidenceReport report, string folder)

@@ -1,22 +1,19 @@
 using System.CommandLine;
-using System.Net.Sockets;
-using System.Security.Cryptography;
-using System.Text;
-using Strongroom.AdminCli.Migration.KeyFiles;
-using Strongroom.AdminCli.Migration.KmsKeys;
-using Strongroom.AdminCli.Migration.LocalKms;
-using Strongroom.AdminCli.Migration.Pkcs11;
-using Strongroom.AdminCli.Migration.Tokens;
-using Strongroom.AdminCli.Migration.Transit;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Migration;
 
 namespace Strongroom.AdminCli.Migration;
 
 /// <summary><c>strongroom migrate</c> copies keys from other systems to Strongroom, and back. It is a client, and needs no access to DIR.</summary>
 internal static class MigrateCommand
 {
+    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "only list what would be moved" };
+
+    public static Option<bool> Loosen { get; } =
+        new("--loosen") { Description = "also make changes to earlier copies that can give more access; list them with --dry-run first" };
+
     public static Option<bool> Out { get; } = new("--out") { Description = "move in the other direction: from Strongroom to the other system" };
 
     public static Command Create() =>
@@ -46,7 +43,7 @@ internal static class MigrateCommand
             example,
             async (parsed, cancel) =>
             {
-                var report = new MigrationReport(parsed);
+                var report = new MigrationReport(parsed.GetValue(DryRun));
                 var isComplete = false;
                 try
                 {
@@ -54,41 +51,59 @@ internal static class MigrateCommand
                     isComplete = true;
                     return report.ExitStatus;
                 }
-                catch (Pkcs11Exception refused)
-                {
-                    throw new RefusalException($"{refused.Message}.", "Correct the cause, and repeat the command.", refused);
-                }
                 finally
                 {
                     if (isComplete || !report.IsEmpty)
                     {
-                        report.Print(isComplete);
+                        Print(parsed, report, isComplete);
                     }
                 }
             },
-            [.. options, MigrationReport.DryRun, CommandLineOptions.Json]
+            [.. options, DryRun, CommandLineOptions.Json]
         );
 
-    /// <summary>
-    /// Keeps other migrations on this machine away from the same target, because both would create the missing objects. The lock is an abstract socket, which
-    /// needs no folder and ends with the process.
-    /// </summary>
-    public static IDisposable Lock(string target)
+    private static void Print(ParseResult parsed, MigrationReport report, bool isComplete)
     {
-        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        try
+        Results.Print(
+            parsed,
+            ["object", "name", "result", "detail"],
+            [.. report.Lines.Select(line => new Cell[] { Foreign(line.Kind), Foreign(line.Name), CellOf(line.Result, report.IsDryRun), Foreign(line.Result.Detail) })]
+        );
+        var counts = report.Lines.CountBy(line => line.Result.Outcome).OrderBy(count => count.Key).Select(count => $"{WordOf(count.Key, report.IsDryRun)}: {count.Value}");
+        Screen.Note($"{string.Join(", ", counts.Prepend($"objects: {report.Lines.Count}"))}{(report.IsDryRun ? ". Nothing was changed." : "")}");
+        var open = report.Lines.Count(line => !line.Result.IsDone);
+        if (!isComplete)
         {
-            socket.Bind(new UnixDomainSocketEndPoint($"\0strongroom-migrate-{Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(target)))}"));
-            return socket;
+            Screen.Warning("Do not delete the old keys: the migration has stopped early.");
         }
-        catch (SocketException taken) when (taken.SocketErrorCode == SocketError.AddressAlreadyInUse)
+        else if (open > 0)
         {
-            socket.Dispose();
-            throw new RefusalException(
-                "Another migration is running for the same crypto user or KMS region.",
-                "Wait until it ends, and repeat the command.",
-                taken
-            );
+            Screen.Warning($"Do not delete the old keys yet. Objects without a complete, verified copy: {open}. Their details say why.");
+        }
+        else if (!report.IsDryRun && !report.IsEmpty)
+        {
+            Screen.Note("Each listed object has a verified copy. You can delete its original when your programs use the copy.");
         }
     }
+
+    // Names come from the other system. Control characters in them must not reach the terminal.
+    private static Cell Foreign(string text) => new(string.Concat(text.Select(letter => char.IsControl(letter) ? '?' : letter)), Data: text);
+
+    private static Cell CellOf(MoveResult result, bool isDryRun) =>
+        new(
+            WordOf(result.Outcome, isDryRun),
+            result.IsDone ? Tone.Good
+                : result.Outcome == MoveOutcome.Failed ? Tone.Bad
+                : Tone.Waiting
+        );
+
+    private static string WordOf(MoveOutcome outcome, bool isDryRun) =>
+        outcome switch
+        {
+            MoveOutcome.Moved => isDryRun ? "movable" : "moved",
+            MoveOutcome.Present => "present",
+            MoveOutcome.Replaced => "replaced",
+            MoveOutcome.Stays => "stays",
+            _ => "failed",
+        };
 }

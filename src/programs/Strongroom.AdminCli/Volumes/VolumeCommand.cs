@@ -166,7 +166,7 @@ internal static class VolumeCommand
         }
     }
 
-    private static KmsCaller Kms() => new(KmsAccess.Read(Environment.GetEnvironmentVariable));
+    private static VolumeKeys Kms() => new(KmsAccess.Read(Environment.GetEnvironmentVariable), TimeProvider.System);
 
     internal static long Bytes(string? size, string path)
     {

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Net.Http.Headers;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -14,13 +12,12 @@ namespace Strongroom.CloudHsmCli.Configuration;
 /// <summary>
 /// Asks the CloudHSM API for the addresses of a cluster's HSMs (DescribeClusters, AWS JSON 1.1), as AWS's configure tools do. The
 /// credentials come from the environment: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and optionally AWS_SESSION_TOKEN. The variables for the
-/// endpoint and AWS_CA_BUNDLE work as in the AWS SDKs. Requests are signed as described in AWS's "Signature Version 4 for API requests".
+/// endpoint and AWS_CA_BUNDLE work as in the AWS SDKs.
 /// </summary>
 internal static class ClusterDirectory
 {
     private const string Service = "cloudhsm";
     private const string Target = "BaldrApiService.DescribeClusters";
-    private const string ContentType = "application/x-amz-json-1.1";
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(15);
 
     /// <exception cref="CommandRefusedException">There are no credentials, the API does not answer, or it knows no address of this
@@ -68,16 +65,9 @@ internal static class ClusterDirectory
             return null;
         }
 
-        var policy = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            RevocationMode = X509RevocationMode.NoCheck,
-            DisableCertificateDownloads = true,
-        };
         try
         {
-            policy.CustomTrustStore.ImportFromPem(SavedText.ReadPemFile(file));
-            return policy;
+            return PrivateCa.Policy(SavedText.ReadPemFile(file), offline: true);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException or InvalidDataException)
         {
@@ -122,40 +112,8 @@ internal static class ClusterDirectory
             );
         }
 
-        var (time, day) = (now.ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture), now.ToString("yyyyMMdd", CultureInfo.InvariantCulture));
-        SortedDictionary<string, string> headers = new(StringComparer.Ordinal)
-        {
-            ["content-type"] = ContentType,
-            ["host"] = url.Authority,
-            ["x-amz-date"] = time,
-            ["x-amz-target"] = Target,
-        };
-        if (Variable("AWS_SESSION_TOKEN") is { } token)
-        {
-            headers["x-amz-security-token"] = token;
-        }
-
-        var names = string.Join(';', headers.Keys);
-        var canonicalPath = url.AbsolutePath.Length > 0 ? url.AbsolutePath : "/";
-        var canonicalHeaders = string.Concat(headers.Select(header => $"{header.Key}:{header.Value}\n"));
-        var canonical = $"POST\n{canonicalPath}\n\n{canonicalHeaders}\n{names}\n{Hash(body)}";
-        var scope = $"{day}/{region}/{Service}/aws4_request";
-        var key = Mac(Mac(Mac(Mac(Encoding.UTF8.GetBytes("AWS4" + secret), day), region), Service), "aws4_request");
-        var signature = Convert.ToHexStringLower(Mac(key, $"AWS4-HMAC-SHA256\n{time}\n{scope}\n{Hash(Encoding.UTF8.GetBytes(canonical))}"));
-        var request = new HttpRequestMessage(HttpMethod.Post, url) { Content = new ByteArrayContent(body) };
-        request.Content.Headers.ContentType = new MediaTypeHeaderValue(ContentType);
-        foreach (var (name, value) in headers.Where(header => header.Key.StartsWith("x-amz-", StringComparison.Ordinal)))
-        {
-            request.Headers.TryAddWithoutValidation(name, value);
-        }
-
-        request.Headers.TryAddWithoutValidation("Authorization", $"AWS4-HMAC-SHA256 Credential={id}/{scope}, SignedHeaders={names}, Signature={signature}");
-        return request;
+        return new RequestSigner(id, secret, region, Service, Variable("AWS_SESSION_TOKEN")).Post(url, body, now, Target);
     }
-
-    private static byte[] Mac(byte[] key, string text) => HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(text));
-
-    private static string Hash(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
 }

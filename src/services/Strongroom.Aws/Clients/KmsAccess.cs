@@ -1,10 +1,7 @@
 namespace Strongroom.Aws.Clients;
 
 /// <summary>Address of a KMS and the credentials to use it.</summary>
-/// <param name="Endpoint">URL of the KMS.</param>
 /// <param name="Region">The region to sign requests for.</param>
-/// <param name="AccessKeyId">The user's access key id.</param>
-/// <param name="Secret">The secret access key.</param>
 /// <param name="SessionToken">The token of a role's session, or null.</param>
 /// <param name="Authorities">PEM file with the CAs that may certify the endpoint. Null: the CAs that this machine trusts.</param>
 public sealed record KmsAccess(Uri Endpoint, string Region, string AccessKeyId, string Secret, string? SessionToken, string? Authorities)

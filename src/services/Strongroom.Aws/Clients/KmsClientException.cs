@@ -1,7 +1,6 @@
 namespace Strongroom.Aws.Clients;
 
 /// <summary>A request to a KMS failed for a reason that the user can correct.</summary>
-/// <param name="message">The cause.</param>
 /// <param name="remedy">The next step. Null if the message is sufficient.</param>
 public sealed class KmsClientException(string message, string? remedy = null) : Exception(message)
 {

@@ -1,66 +1,80 @@
 using System.Net;
 using System.Net.Security;
 using System.Security.Authentication;
-using System.Security.Cryptography.X509Certificates;
+using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Strongroom.Aws.Signatures;
+using Strongroom.Files;
 
 namespace Strongroom.Aws.Clients;
 
-/// <summary>Sends requests to a KMS, either Strongroom's or AWS's.</summary>
-public sealed class KmsConnection : IDisposable
+/// <summary>
+/// Sends requests to a KMS, either Strongroom's or AWS's. The AWS SDK can't replace this class: it reads plaintext keys into strings, which can't be
+/// cleared, and it lacks Strongroom's own operations, such as CreateKeyWithId.
+/// </summary>
+/// <param name="retries">Null: each request is sent only once.</param>
+public sealed class KmsConnection(KmsAccess access, TimeProvider? time = null, KmsRetries? retries = null) : IDisposable
 {
-    private const string Service = "kms";
-    private const int LongestAnswer = 1 << 20;
+    private const int MaxAnswerSize = 1 << 20;
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(30);
-    private readonly KmsAccess _access;
-    private readonly HttpClient _http;
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(20);
+    private readonly TimeProvider _time = time ?? TimeProvider.System;
+    private readonly RequestSigner _signer = new(access.AccessKeyId, access.Secret, access.Region, "kms", access.SessionToken);
+    private readonly HttpClient _http = new(PrivateCa.Handler(access.Authorities)) { Timeout = Within, MaxResponseContentBufferSize = MaxAnswerSize };
 
-    public KmsConnection(KmsAccess access)
-    {
-        ArgumentNullException.ThrowIfNull(access);
-        _access = access;
-        var handler = new SocketsHttpHandler { UseProxy = false };
-        if (access.Authorities is { } file)
-        {
-            var authorities = new X509Certificate2Collection();
-            authorities.ImportFromPemFile(file);
-            handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
-            {
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-                RevocationMode = X509RevocationMode.NoCheck,
-            };
-            handler.SslOptions.CertificateChainPolicy.CustomTrustStore.AddRange(authorities);
-        }
-
-        _http = new HttpClient(handler) { Timeout = Within, MaxResponseContentBufferSize = LongestAnswer };
-    }
-
-    /// <param name="operation">Name of an operation of the KMS API.</param>
-    /// <param name="input">The operation's input.</param>
-    /// <returns>The response in JSON.</returns>
+    /// <summary>Returns the answer as JSON in UTF-8. The caller must clear an answer that contains a secret.</summary>
     /// <exception cref="KmsClientException">The KMS refused the request or does not answer.</exception>
     public async Task<byte[]> CallAsync(string operation, JsonObject input, CancellationToken cancel)
     {
-        var body = JsonText.Bytes(input);
-        var date = ClientSignature.Date(DateTimeOffset.UtcNow);
-        List<(string Name, string Value)> headers = [("X-Amz-Target", $"TrentService.{operation}")];
-        if (_access.SessionToken is { } token)
+        for (var (attempt, pause) = (1, new RetryPause(retries?.FirstPause ?? default, MaxPause)); ; attempt++, pause = pause.Next)
         {
-            headers.Add(("X-Amz-Security-Token", token));
+            try
+            {
+                return await SendAsync(operation, input, cancel);
+            }
+            catch (KmsClientException failed) when (attempt < retries?.Attempts && retries.AppliesTo(failed))
+            {
+                await Task.Delay(pause.Length * (retries.HasJitter ? RandomNumberGenerator.GetInt32(50, 101) / 100.0 : 1), _time, cancel);
+            }
         }
+    }
 
-        using var request = new HttpRequestMessage(HttpMethod.Post, _access.Endpoint)
+    /// <summary>Calls an operation whose answer contains no secret.</summary>
+    public async Task<JsonObject> CallJsonAsync(string operation, JsonObject input, CancellationToken cancel)
+    {
+        var answer = await CallAsync(operation, input, cancel);
+        try
         {
-            Content = new ByteArrayContent(body) { Headers = { { "Content-Type", "application/x-amz-json-1.1" } } },
-        };
-        request.Headers.TryAddWithoutValidation("X-Amz-Date", date);
-        headers.ForEach(header => request.Headers.TryAddWithoutValidation(header.Name, header.Value));
-        request.Headers.TryAddWithoutValidation(
-            "Authorization",
-            ClientSignature.Of(_access.AccessKeyId, _access.Secret, (_access.Region, Service), request.RequestUri!, date, body, headers)
-        );
+            return answer is [] ? [] : JsonNode.Parse(answer) as JsonObject ?? [];
+        }
+        catch (JsonException)
+        {
+            throw new KmsClientException($"The server at {access.Endpoint} is not a KMS: its answer to {operation} is not JSON.");
+        }
+    }
+
+    /// <summary>Returns the items of the array <paramref name="member"/> from all pages of a list.</summary>
+    public async Task<List<JsonObject>> ListAsync(string operation, string member, JsonObject input, CancellationToken cancel)
+    {
+        List<JsonObject> items = [];
+        while (true)
+        {
+            var page = await CallJsonAsync(operation, input, cancel);
+            items.AddRange((page[member] as JsonArray ?? []).OfType<JsonObject>());
+            if ($"{page["NextMarker"]}" is not { Length: > 0 } next || next == $"{input["Marker"]}")
+            {
+                return items;
+            }
+
+            input["Marker"] = next;
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private async Task<byte[]> SendAsync(string operation, JsonObject input, CancellationToken cancel)
+    {
+        using var request = _signer.Post(access.Endpoint, JsonText.Bytes(input), _time.GetUtcNow(), $"TrentService.{operation}");
         try
         {
             using var response = await _http.SendAsync(request, cancel);
@@ -69,18 +83,16 @@ public sealed class KmsConnection : IDisposable
         }
         catch (HttpRequestException failed)
         {
-            throw new KmsClientException($"The KMS at {_access.Endpoint} does not answer: {failed.InnerException?.Message ?? failed.Message}")
+            throw new KmsClientException($"The KMS at {access.Endpoint} does not answer: {failed.InnerException?.Message ?? failed.Message}")
             {
                 IsTransient = failed.InnerException is not AuthenticationException,
             };
         }
         catch (TaskCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw new KmsClientException($"The KMS at {_access.Endpoint} did not answer {operation} within {Within.TotalSeconds:0} s.") { IsTransient = true };
+            throw new KmsClientException($"The KMS at {access.Endpoint} did not answer {operation} within {Within.TotalSeconds:0} s.") { IsTransient = true };
         }
     }
-
-    public void Dispose() => _http.Dispose();
 
     private static KmsClientException Refusal(string operation, HttpStatusCode status, byte[] answer)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
+using Strongroom.Files;
 
 namespace Strongroom.Aws.Signatures;
 
@@ -28,9 +29,9 @@ internal sealed record Authorization(
     TimeSpan? ValidFor
 )
 {
-    public const string Algorithm = "AWS4-HMAC-SHA256";
+    public const string Algorithm = RequestSigner.Algorithm;
     public const string SignatureParameter = "X-Amz-Signature";
-    public const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
+    public const string TimeFormat = RequestSigner.TimeFormat;
     private const int LongestValidity = 604800;
 
     // On the same day, a client's requests have the same header except for its last part, the signature. So the first part is parsed only

@@ -6,11 +6,9 @@ namespace Strongroom.Aws.Signatures;
 public static class ServerSignature
 {
     /// <returns>The reason why the signature is not valid, or null if it is valid.</returns>
-    /// <param name="http">The request.</param>
     /// <param name="body">The complete body.</param>
     /// <param name="service">The service that the request must be signed for.</param>
     /// <param name="secretOf">Returns the secret of an access key, or null if the key is unknown.</param>
-    /// <param name="now">The current time.</param>
     public static string? Refuse(HttpRequest http, ReadOnlySpan<byte> body, string service, Func<string, string?> secretOf, DateTimeOffset now)
     {
         try

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
+using Strongroom.Files;
 
 namespace Strongroom.Aws.Signatures;
 
@@ -98,7 +99,7 @@ internal static partial class SignatureCheck
         Write(text, authorization.Terminator, '\n');
         Write(text, digits);
         Span<byte> expected = stackalloc byte[SHA256.HashSizeInBytes];
-        SignatureHashes.Mac(SigningKey.Derive(secret, authorization.Date, authorization.Region, authorization.Service), text.WrittenSpan, expected);
+        SignatureHashes.Mac(RequestSigningKey.Derive(secret, authorization.Date, authorization.Region, authorization.Service), text.WrittenSpan, expected);
         Span<byte> given = stackalloc byte[SHA256.HashSizeInBytes];
         if (
             authorization.Signature.Length != 2 * given.Length

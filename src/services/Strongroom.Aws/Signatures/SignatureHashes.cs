@@ -22,8 +22,7 @@ internal static class SignatureHashes
         context.GetHashAndReset(hash);
     }
 
-    /// <param name="key">A result of <see cref="SigningKey.Derive"/>. It is recognised by its reference.</param>
-    /// <param name="data">The text to sign.</param>
+    /// <param name="key">A result of <see cref="Files.RequestSigningKey.Derive"/>. It is recognised by its reference.</param>
     /// <param name="mac">Receives the HMAC-SHA-256.</param>
     public static void Mac(byte[] key, ReadOnlySpan<byte> data, Span<byte> mac)
     {

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Strongroom.Files;
 
 namespace Strongroom.Kms.Stores;
 
@@ -21,25 +22,15 @@ public sealed record ProxyNetwork(IReadOnlyDictionary<string, IPEndPoint> Addres
 
     internal SocketsHttpHandler CreateHandler()
     {
-        var handler = new SocketsHttpHandler
-        {
-            PooledConnectionIdleTimeout = TimeSpan.FromMinutes(5),
-            PooledConnectionLifetime = TimeSpan.FromHours(1),
-            AllowAutoRedirect = false,
-            UseCookies = false,
-            UseProxy = false,
-            MaxResponseHeadersLength = 16,
-        };
+        var handler = PrivateCa.Handler(Authorities);
+        handler.PooledConnectionIdleTimeout = TimeSpan.FromMinutes(5);
+        handler.PooledConnectionLifetime = TimeSpan.FromHours(1);
+        handler.AllowAutoRedirect = false;
+        handler.UseCookies = false;
+        handler.MaxResponseHeadersLength = 16;
         if (Addresses.Count > 0)
         {
             handler.ConnectCallback = ConnectAsync;
-        }
-
-        if (Authorities is not null)
-        {
-            var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-            policy.CustomTrustStore.ImportFromPemFile(Authorities);
-            handler.SslOptions.CertificateChainPolicy = policy;
         }
 
         if (Client is var (certificate, key))

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Aws.Signatures;
+using Strongroom.Files;
 using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Stores;
@@ -59,17 +60,7 @@ internal sealed class XksProxy : IDisposable
     private async Task<JsonObject> AskAsync(string path, JsonObject body, CancellationToken cancel)
     {
         var target = new Uri($"{_settings.Endpoint}{_settings.Path}/{path}");
-        var content = JsonText.Bytes(body);
-        var date = ClientSignature.Date(DateTimeOffset.UtcNow);
-        using var request = new HttpRequestMessage(HttpMethod.Post, target)
-        {
-            Content = new ByteArrayContent(content) { Headers = { { "Content-Type", "application/json" } } },
-        };
-        request.Headers.TryAddWithoutValidation("X-Amz-Date", date);
-        request.Headers.TryAddWithoutValidation(
-            "Authorization",
-            ClientSignature.Of(_settings.AccessKeyId, _settings.Secret, (_region, Service), target, date, content)
-        );
+        using var request = new RequestSigner(_settings.AccessKeyId, _settings.Secret, _region, Service).Post(target, JsonText.Bytes(body), DateTimeOffset.UtcNow);
         try
         {
             using var response = await _http.SendAsync(request, cancel);

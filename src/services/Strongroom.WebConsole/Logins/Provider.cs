@@ -2,6 +2,7 @@ using System.Net.Http.Headers;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
+using Strongroom.Files;
 
 namespace Strongroom.WebConsole.Logins;
 
@@ -71,9 +72,7 @@ internal sealed class Provider(ProviderSettings settings) : IDisposable
         var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = !new Uri(settings.Issuer).IsLoopback };
         if (settings.Authorities is { } authorities)
         {
-            var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-            policy.CustomTrustStore.ImportFromPem(authorities);
-            handler.SslOptions.CertificateChainPolicy = policy;
+            handler.SslOptions.CertificateChainPolicy = PrivateCa.Policy(authorities);
         }
 
         return handler;

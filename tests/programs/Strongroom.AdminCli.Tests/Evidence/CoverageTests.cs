@@ -2,10 +2,11 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Strongroom.AdminCli.Evidence;
-using Strongroom.AdminCli.Evidence.Gathering;
-using Strongroom.AdminCli.Evidence.Sections;
 using Strongroom.Audit;
 using Strongroom.Deployment.Kms;
+using Strongroom.Evidence;
+using Strongroom.Evidence.Gathering;
+using Strongroom.Evidence.Sections;
 using static Strongroom.AdminCli.Tests.Evidence.WrittenLog;
 
 namespace Strongroom.AdminCli.Tests.Evidence;

@@ -1,11 +1,12 @@
 using System.Security.Cryptography;
 using Strongroom.AdminCli.Evidence;
-using Strongroom.AdminCli.Evidence.Gathering;
-using Strongroom.AdminCli.Evidence.Sections;
 using Strongroom.Audit;
 using Strongroom.Audit.Records;
 using Strongroom.Audit.Verification;
 using Strongroom.Deployment;
+using Strongroom.Evidence;
+using Strongroom.Evidence.Gathering;
+using Strongroom.Evidence.Sections;
 using static Strongroom.AdminCli.Tests.Evidence.WrittenLog;
 
 namespace Strongroom.AdminCli.Tests.Evidence;

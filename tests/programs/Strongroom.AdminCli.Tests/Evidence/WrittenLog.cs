@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Strongroom.AdminCli.Evidence.Gathering;
 using Strongroom.Audit;
 using Strongroom.Audit.Records;
+using Strongroom.Evidence.Gathering;
 
 namespace Strongroom.AdminCli.Tests.Evidence;
 

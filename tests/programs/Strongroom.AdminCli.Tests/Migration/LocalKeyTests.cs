@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
-using Strongroom.AdminCli.Migration.LocalKms;
+using Strongroom.Migration.LocalKms;
 
 namespace Strongroom.AdminCli.Tests.Migration;
 

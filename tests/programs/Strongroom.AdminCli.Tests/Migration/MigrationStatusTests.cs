@@ -1,4 +1,5 @@
 using Strongroom.AdminCli.Migration;
+using Strongroom.Migration;
 
 namespace Strongroom.AdminCli.Tests.Migration;
 

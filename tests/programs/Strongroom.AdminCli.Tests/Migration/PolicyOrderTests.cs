@@ -1,4 +1,4 @@
-using Strongroom.AdminCli.Migration.KmsKeys;
+using Strongroom.Migration.KmsKeys;
 
 namespace Strongroom.AdminCli.Tests.Migration;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Strongroom.AdminCli.Migration.LocalKms;
+using Strongroom.Migration.LocalKms;
 
 namespace Strongroom.AdminCli.Tests.Migration;
 

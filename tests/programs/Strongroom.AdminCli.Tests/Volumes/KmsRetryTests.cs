@@ -32,7 +32,8 @@ public sealed class KmsRetryTests
             http.Response.StatusCode = names.Count <= failures ? status : 200;
             await http.Response.WriteAsync(names.Count <= failures ? error : """{"GrantId":"grant"}""", http.RequestAborted);
         });
-        using var kms = new KmsCaller(new KmsAccess(server.Url, "xx-central-1", "id", "secret", null, null)) { FirstPause = TimeSpan.Zero };
+        var retries = KmsRetries.Transient with { FirstPause = TimeSpan.Zero };
+        using var kms = new VolumeKeys(new KmsAccess(server.Url, "xx-central-1", "id", "secret", null, null), TimeProvider.System, retries);
 
         var failure = await Record.ExceptionAsync(() => kms.GrantAsync(Volume, "grantee", TestContext.Current.CancellationToken));
 

@@ -104,7 +104,7 @@ public sealed class VolumeTests : IDisposable
     [InlineData("""{"KeyId":"k","Plaintext":"+/8="}""")]
     [InlineData("""{"Plaintext":"\u002B\/8="}""")]
     public void Plaintext_is_read_from_every_JSON_form(string answer) =>
-        Assert.Equal(new byte[] { 0xFB, 0xFF }, KmsCaller.Plaintext(Encoding.UTF8.GetBytes(answer)));
+        Assert.Equal(new byte[] { 0xFB, 0xFF }, VolumeKeys.Plaintext(Encoding.UTF8.GetBytes(answer)));
 
     [Fact]
     public void KMS_is_not_called_without_an_endpoint()

@@ -1,0 +1,73 @@
+using Strongroom.Aws.Clients;
+using Strongroom.Aws.Identities;
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.KeyRules;
+using Strongroom.Evidence.Gathering;
+using Strongroom.Evidence.Output;
+using Strongroom.Evidence.Sections;
+
+namespace Strongroom.Evidence;
+
+/// <summary>Collects the evidence of one cluster, and writes it to a signed folder.</summary>
+public sealed class EvidenceCollector(Layout layout, string cluster, TimeProvider time)
+{
+    /// <summary>The start of the <see cref="Period"/>, as the user wrote it. Null: the beginning of the logs.</summary>
+    public string? Since { get; init; }
+
+    /// <summary>The end of the <see cref="Period"/>, as the user wrote it. Null: now.</summary>
+    public string? Until { get; init; }
+
+    public required KeyRuleFile Rules { get; init; }
+
+    /// <summary>The KMS whose keys are also checked.</summary>
+    public KmsAccess? Kms { get; init; }
+
+    /// <summary>Folders with earlier exports of the cluster's audit logs.</summary>
+    public IReadOnlyList<string> Exports { get; init; } = [];
+
+    /// <summary>Folders with the exported audit logs of clusters that were restored as a test.</summary>
+    public IReadOnlyList<string> RestoreTests { get; init; } = [];
+
+    /// <summary>Creates the folder. Returns its report and its full path.</summary>
+    /// <param name="logIn">Logs an admin in. It is called after all folders are checked, because it may ask for a password.</param>
+    public async Task<(EvidenceReport Report, string Folder)> WriteAsync(string path, Func<Task<HsmClient>> logIn, CancellationToken cancel)
+    {
+        StoredLog[] stored =
+        [
+            .. Exports.SelectMany(export => StoredLog.InExport(export, cluster, isRestoreTest: false)),
+            .. RestoreTests.SelectMany(export => StoredLog.InExport(export, cluster, isRestoreTest: true)),
+            .. StoredLog.OfRemovedHsms(layout, cluster),
+        ];
+        using var folder = new EvidenceFolder(path);
+        await using var admin = await logIn();
+
+        // The logs are copied last, so that they contain the creation of every key and user that was seen.
+        var gaps = new List<string>();
+        var state = await PresentState.ReadAsync(admin, cluster, Kms, gaps, time, cancel);
+        var logs = await LogCopies.GatherAsync(admin, state.Hsms, stored, folder.Draft, gaps, cancel);
+        var seal = EvidenceSeal.Find(admin, logs);
+        if (seal is null)
+        {
+            gaps.Add("No audit log proves the login of this command, so the folder is not signed.");
+        }
+
+        var report = ReportBuilder.Build(layout, state, new LogHistory(logs, Period.Parse(Since, Until, state.Time)), Rules, gaps);
+        Write(folder, report, admin, seal);
+        return (report, folder.Path);
+    }
+
+    private void Write(EvidenceFolder folder, EvidenceReport report, HsmClient admin, EvidenceSeal? seal)
+    {
+        folder.Write("evidence.json", to => EvidenceJson.Write(to, report));
+        folder.Write("evidence.html", to => EvidencePage.Write(to, report));
+        folder.AddVerifiers(layout, report.Cluster);
+        var checksums = folder.AddChecksums();
+        if (seal is not null)
+        {
+            folder.Write("seal.json", to => seal.Write(to, admin.SignStatement(checksums)));
+        }
+
+        folder.Keep();
+    }
+}

@@ -1,0 +1,27 @@
+using System.Text.Json.Nodes;
+using Strongroom.Audit;
+
+namespace Strongroom.Evidence;
+
+/// <summary>One answer to an auditor.</summary>
+/// <param name="Text">The statement for people.</param>
+/// <param name="Basis">How the statement is known: <see cref="Logged"/>, <see cref="Observed"/> or <see cref="KmsLogged"/>.</param>
+/// <param name="Facts">The same for programs.</param>
+/// <param name="Entries">The signed entries of the audit logs that prove or support the statement.</param>
+public sealed record EvidenceStatement(string Text, string Basis, JsonObject Facts, params IReadOnlyList<AuditEntry> Entries)
+{
+    /// <summary>The signed audit logs prove the statement.</summary>
+    public const string Logged = "log";
+
+    /// <summary>The command has asked an HSM, the KMS or the kernel while it ran.</summary>
+    public const string Observed = "observed";
+
+    /// <summary>The statement is from the KMS's log of calls. That log has a hash chain but no signatures.</summary>
+    public const string KmsLogged = "kms-log";
+
+    /// <summary>Whether an auditor should look at this statement.</summary>
+    public bool NeedsAttention { get; init; }
+
+    /// <summary>Returns the name by which statements refer to an entry.</summary>
+    public static string NameOf(AuditEntry entry) => $"{entry.Log.Hsm}:{entry.Event.Sequence}";
+}

@@ -1,0 +1,53 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Audit;
+using Strongroom.Audit.Verification;
+using Strongroom.Deployment;
+using Strongroom.Files;
+
+namespace Strongroom.Evidence.Gathering;
+
+/// <summary>The audit log of one HSM in the evidence folder, with the result of its verification.</summary>
+/// <param name="Hsm">The HSM's id.</param>
+/// <param name="Folder">The folder of the copy.</param>
+/// <param name="IsRestoreTest">See <see cref="StoredLog.IsRestoreTest"/>.</param>
+/// <param name="Report">The result of the verification.</param>
+/// <param name="KeySha256">SHA-256 of the HSM's identity key, in hexadecimal.</param>
+internal sealed record CopiedLog(string Hsm, string Folder, bool IsRestoreTest, VerificationReport Report, string KeySha256)
+{
+    /// <summary>Whether this command has read the log from the running HSM. Other copies end at some earlier time.</summary>
+    public bool IsCurrent { get; init; }
+
+    /// <exception cref="RefusalException">The HSM's certificates can't be read.</exception>
+    public static CopiedLog Verify(string hsm, string folder, bool isRestoreTest, IReadOnlyList<AuditHead> anchors)
+    {
+        try
+        {
+            using var certificate = X509Certificate2.CreateFromPem(SavedText.ReadPemFile(Path.Combine(folder, LogFiles.Certificates)));
+            var key = Convert.ToHexStringLower(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()));
+            return new CopiedLog(hsm, folder, isRestoreTest, LogVerifier.Verify(folder, [certificate], anchors), key);
+        }
+        catch (CryptographicException error)
+        {
+            throw new RefusalException($"Cannot read {LogFiles.Certificates} of {hsm}: {error.Message}", "Use an undamaged copy of its log.", error);
+        }
+    }
+
+    /// <summary>Returns the entries that a valid signature covers. Entries after a fault in the log prove nothing, so they are left out.</summary>
+    public IEnumerable<AuditEntry> SignedEntries()
+    {
+        if (Report.CompleteUpTo is not { Sequence: > 0 and var last })
+        {
+            yield break;
+        }
+
+        foreach (var entry in SegmentEntries.Of(Folder).TakeWhile(entry => entry.Event.Sequence <= last))
+        {
+            yield return entry;
+            if (entry.Event.Sequence == last)
+            {
+                yield break; // The next record may be unreadable.
+            }
+        }
+    }
+}

@@ -1,0 +1,102 @@
+using Strongroom.Audit;
+using Strongroom.AuditClient;
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Evidence.Gathering;
+
+/// <summary>Copies audit logs into the evidence folder, in the layout of <c>cloudhsm-cli audit export</c>, and verifies the copies.</summary>
+internal static class LogCopies
+{
+    /// <summary>Returns the logs in the order of their HSMs. Adds logs that can't be read to <paramref name="gaps"/>.</summary>
+    public static async Task<IReadOnlyList<CopiedLog>> GatherAsync(
+        HsmClient admin,
+        IReadOnlyList<ObservedHsm> hsms,
+        IReadOnlyList<StoredLog> stored,
+        string evidence,
+        List<string> gaps,
+        CancellationToken cancel
+    )
+    {
+        var members = hsms.Select(hsm => hsm.Place.Hsm).Concat(stored.Where(log => !log.IsRestoreTest).Select(log => log.Hsm.Value)).ToHashSet();
+        if (stored.FirstOrDefault(log => log.IsRestoreTest && members.Contains(log.Hsm.Value)) is { } own)
+        {
+            throw new RefusalException($"{own.Folder} is not from a restore test: {own.Hsm} is an HSM of the cluster itself.", "Give this folder with --logs.");
+        }
+
+        var ends = new List<(HsmId Hsm, bool IsRestoreTest, AuditHead? End)>();
+        foreach (var hsm in hsms.Where(hsm => hsm.Info is not null))
+        {
+            var id = HsmId.Parse(hsm.Place.Hsm);
+            await using var client = hsm.Connect(admin);
+            try
+            {
+                ends.Add((id, false, await DownloadAsync(new AuditSource(client), FolderOf(id, false), cancel)));
+            }
+            catch (Exception error) when (error is HsmUnreachableException or HsmRefusedException or HsmNotTrustedException)
+            {
+                gaps.Add($"The log of {id} could not be read: {error.Message}");
+                Directory.Delete(FolderOf(id, false), recursive: true);
+            }
+        }
+
+        var current = ends.Select(end => end.Hsm).ToHashSet();
+
+        // The newest copy of a segment is the most complete one. So the HSMs' own segments come first, and then the newest export.
+        foreach (var log in stored.OrderByDescending(log => log.End?.Sequence ?? ulong.MaxValue))
+        {
+            AddMissingFiles(log.Folder, FolderOf(log.Hsm, log.IsRestoreTest));
+            ends.Add((log.Hsm, log.IsRestoreTest, log.End));
+        }
+
+        return
+        [
+            .. ends.GroupBy(end => (end.Hsm, end.IsRestoreTest), end => end.End)
+                .Select(log =>
+                    CopiedLog.Verify(log.Key.Hsm.Value, FolderOf(log.Key.Hsm, log.Key.IsRestoreTest), log.Key.IsRestoreTest, [.. log.OfType<AuditHead>()]) with
+                    {
+                        IsCurrent = current.Contains(log.Key.Hsm),
+                    }
+                )
+                .OrderBy(log => log.Hsm, StringComparer.Ordinal),
+        ];
+
+        string FolderOf(HsmId hsm, bool isRestoreTest) =>
+            Directory.CreateDirectory(Path.Combine(evidence, isRestoreTest ? "restore-tests" : "logs", hsm.Value)).FullName;
+    }
+
+    private static async Task<AuditHead> DownloadAsync(AuditSource log, string folder, CancellationToken cancel)
+    {
+        var listed = await log.ListAsync(cancel);
+        foreach (var segment in listed.Segments)
+        {
+            // The HSM can compress the segment during the download, and that changes its name.
+            await using var file = File.Create(Path.Combine(folder, "download"));
+            var isCompressed = await log.CopyAsync(segment, file, cancel);
+            File.Move(file.Name, Path.Combine(folder, LogFiles.NameOf((uint)segment.Number, isCompressed)), overwrite: true);
+        }
+
+        await File.WriteAllTextAsync(Path.Combine(folder, LogFiles.Certificates), listed.Certificates, cancel);
+        await File.WriteAllTextAsync(Path.Combine(folder, LogFiles.End), listed.Head + "\n", cancel);
+        return AuditHead.FromJson(listed.Head);
+    }
+
+    private static void AddMissingFiles(string from, string to)
+    {
+        var present = LogFiles.Segments(to).Select(segment => segment.Number).ToHashSet();
+        foreach (var segment in LogFiles.Segments(from).Where(segment => !present.Contains(segment.Number)))
+        {
+            File.Copy(segment.Path, Path.Combine(to, LogFiles.NameOf(segment.Number, segment.Compressed)));
+        }
+
+        foreach (var name in new[] { LogFiles.Certificates, LogFiles.End })
+        {
+            if (File.Exists(Path.Combine(from, name)) && !File.Exists(Path.Combine(to, name)))
+            {
+                File.Copy(Path.Combine(from, name), Path.Combine(to, name));
+            }
+        }
+    }
+}

@@ -1,0 +1,178 @@
+using Strongroom.Audit;
+using Strongroom.Audit.Records;
+
+namespace Strongroom.Evidence.Gathering;
+
+/// <summary>The signed entries that evidence needs. It reads each log once, and keeps no uses of keys, so a log can be larger than the memory.</summary>
+internal sealed class LogHistory
+{
+    private const ulong SessionBit = 1UL << 62; // of the handle of a session object
+
+    private const int KmsServerRole = 5;
+
+    // Threads read the clock before their events get a number. So the times of neighbouring events can be slightly out of order.
+    private static readonly TimeSpan SmallestClockStep = TimeSpan.FromSeconds(5);
+
+    private readonly List<(Topic Topic, AuditEntry Entry)> _kept = [];
+    private readonly Dictionary<ulong, AuditEntry> _creations = [];
+
+    public LogHistory(IReadOnlyList<CopiedLog> logs, Period period)
+    {
+        (Logs, Period) = (logs, period);
+        foreach (var log in logs)
+        {
+            Read(log);
+        }
+    }
+
+    public IReadOnlyList<CopiedLog> Logs { get; }
+
+    public Period Period { get; }
+
+    /// <summary>The oldest signed entry of each HSM.</summary>
+    public Dictionary<string, AuditEntry> FirstEntries { get; } = [];
+
+    /// <summary>The newest signed entry of each HSM.</summary>
+    public Dictionary<string, AuditEntry> LastEntries { get; } = [];
+
+    /// <summary>
+    /// The entries in which an HSM reports on the state of its log, also outside the period. Each has the time of the last entry before the
+    /// HSM's start, or null if there is none.
+    /// </summary>
+    public List<(AuditEntry Entry, DateTimeOffset? EarlierRunEnded)> LogReports { get; } = [];
+
+    /// <summary>
+    /// The alarms after which an HSM went on without logging, and never reported how many events are missing. Each has the time of the HSM's next
+    /// start, or null if there is none.
+    /// </summary>
+    public List<(AuditEntry Alarm, DateTimeOffset? Until)> UncountedLosses { get; } = [];
+
+    /// <summary>The names of the KMS servers that have used the cluster in the period.</summary>
+    public HashSet<string> KmsServers { get; } = [];
+
+    /// <summary>The restores in the logs of restore tests, in the period.</summary>
+    public List<AuditEntry> RestoreTests { get; } = [];
+
+    /// <summary>Neighbouring entries in the period between which an HSM's clock was set back.</summary>
+    public List<(AuditEntry Before, AuditEntry After)> ClockSteps { get; } = [];
+
+    /// <summary>The number of events in the period that created a session key. Applications can create one for each connection, so they are not kept.</summary>
+    public long SessionKeys { get; private set; }
+
+    /// <summary>Returns the entries of a topic in the period, oldest first.</summary>
+    public IEnumerable<AuditEntry> InPeriod(Topic topic) => Ever(topic).Where(entry => Period.Contains(entry.Event.Time));
+
+    /// <summary>Returns the entries of a topic, oldest first. For HSMs, users, rules and backups this includes entries outside the period.</summary>
+    public IEnumerable<AuditEntry> Ever(Topic topic) => _kept.Where(kept => kept.Topic == topic).Select(kept => kept.Entry).OrderBy(entry => entry.Event.Time);
+
+    /// <summary>
+    /// Returns the entries that show the age of a key: first the creation of its material, then each copy. Empty if the creation is not logged.
+    /// </summary>
+    public IReadOnlyList<AuditEntry> OriginOf(ulong key)
+    {
+        var steps = new List<AuditEntry>();
+        while (_creations.TryGetValue(key, out var entry) && steps.Count < _creations.Count)
+        {
+            steps.Insert(0, entry);
+            if (entry.Event is not { Operation: AuditOperation.CopyObject, SecondKey: { } source })
+            {
+                return steps;
+            }
+
+            key = source;
+        }
+
+        return [];
+    }
+
+    private static ulong? CreatedKey(EventRecord e) => e.Operation == AuditOperation.EncapsulateKey ? e.SecondKey : e.Key;
+
+    private static bool BeginsLoss(EventRecord e) =>
+        e.Operation == AuditOperation.AuditAlarm && e.Detail.EndsWith("without being logged", StringComparison.Ordinal);
+
+    private void Read(CopiedLog log)
+    {
+        AuditEntry? previous = null;
+        AuditEntry? full = null;
+        DateTimeOffset? earlierRunEnded = null;
+        foreach (var entry in log.SignedEntries())
+        {
+            var isInPeriod = Period.Contains(entry.Event.Time);
+            if (previous is null)
+            {
+                FirstEntries[log.Hsm] = entry;
+            }
+            else if (!log.IsRestoreTest && previous.Event.Time - entry.Event.Time >= SmallestClockStep && (isInPeriod || Period.Contains(previous.Event.Time)))
+            {
+                ClockSteps.Add((previous, entry));
+            }
+
+            earlierRunEnded = entry.Log.Reboot != previous?.Log.Reboot ? previous?.Event.Time : earlierRunEnded;
+            if (!log.IsRestoreTest && entry.Event.Operation is AuditOperation.AuditRecovery or AuditOperation.AuditRefusals)
+            {
+                LogReports.Add((entry, earlierRunEnded));
+            }
+
+            if (!log.IsRestoreTest && isInPeriod && entry.Subject.Role == KmsServerRole)
+            {
+                KmsServers.Add(entry.Subject.User);
+            }
+
+            if (full is not null && entry.Log.Reboot != full.Log.Reboot)
+            {
+                UncountedLosses.Add((full, entry.Event.Time));
+                full = null;
+            }
+
+            full =
+                entry.Event.Operation == AuditOperation.AuditRefusals ? null
+                : !log.IsRestoreTest && BeginsLoss(entry.Event) ? entry
+                : full;
+            previous = entry;
+            if (!log.IsRestoreTest && ShownEvents.All.TryGetValue(entry.Event.Operation, out var shown))
+            {
+                Take(entry, shown.Topic, isInPeriod);
+            }
+            else if (isInPeriod && entry.Event.Operation == AuditOperation.RestoreEnd)
+            {
+                RestoreTests.Add(entry);
+            }
+        }
+
+        if (full is not null)
+        {
+            UncountedLosses.Add((full, null));
+        }
+
+        if (previous is not null)
+        {
+            LastEntries[log.Hsm] = previous;
+        }
+    }
+
+    private void Take(AuditEntry entry, Topic topic, bool isInPeriod)
+    {
+        var e = entry.Event;
+        var isOfSession = ((topic == Topic.KeyCreation ? CreatedKey(e) : e.Key) & SessionBit) > 0;
+        if (topic == Topic.KeyCreation && e.Result == 0 && !isOfSession && CreatedKey(e) is { } key)
+        {
+            _creations.TryAdd(key, entry);
+        }
+
+        // A session key that is a copy is listed, because it can be the first step of an export.
+        var isOnlyCounted = topic == Topic.KeyCreation && isOfSession && e.Operation != AuditOperation.CopyObject;
+        SessionKeys += isOnlyCounted && isInPeriod && e.Result == 0 ? 1 : 0;
+        var isKept = topic switch
+        {
+            Topic.Hsms or Topic.Users or Topic.Rules or Topic.Backups => true,
+            Topic.FailedLogins => isInPeriod && e.Result != 0,
+            Topic.KeyCreation => isInPeriod && e.Result == 0 && !isOnlyCounted,
+            Topic.KeyChange => isInPeriod && !isOfSession,
+            _ => isInPeriod,
+        };
+        if (isKept)
+        {
+            _kept.Add((topic, entry));
+        }
+    }
+}

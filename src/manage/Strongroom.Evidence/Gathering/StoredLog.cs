@@ -1,0 +1,74 @@
+using Strongroom.Audit;
+using Strongroom.Audit.Records;
+using Strongroom.Deployment;
+using Strongroom.Files;
+
+namespace Strongroom.Evidence.Gathering;
+
+/// <summary>The audit log of one HSM in a folder: an export, or the log that was kept when the HSM was removed.</summary>
+/// <param name="Hsm">The HSM that the log's first record names.</param>
+/// <param name="Folder">The folder with the segments and hsm.crt.</param>
+/// <param name="End">The signed end of an export. Null if the folder has none.</param>
+/// <param name="IsRestoreTest">Whether the HSM was only created to test a backup. Its other events are not part of the cluster's history.</param>
+internal sealed record StoredLog(HsmId Hsm, string Folder, AuditHead? End, bool IsRestoreTest)
+{
+    /// <exception cref="RefusalException">The folder is not an export of this cluster.</exception>
+    public static IReadOnlyList<StoredLog> InExport(string export, string cluster, bool isRestoreTest)
+    {
+        const string Remedy = "Create an export with: cloudhsm-cli audit export --path FOLDER";
+        var logs = new List<StoredLog>();
+        foreach (var folder in Directory.Exists(export) ? Directory.GetDirectories(export, "hsm-*").Prepend(export) : [])
+        {
+            if (Read(folder, isRestoreTest) is var (log, itsCluster))
+            {
+                logs.Add(itsCluster == cluster ? log : throw new RefusalException($"The log in {folder} is from {itsCluster}, not from {cluster}."));
+            }
+        }
+
+        return logs.Count > 0 ? logs : throw new RefusalException($"{export} does not contain an audit log.", Remedy);
+    }
+
+    /// <summary>Returns the logs that the deployment has kept of the cluster's removed HSMs.</summary>
+    public static IReadOnlyList<StoredLog> OfRemovedHsms(Layout layout, string cluster)
+    {
+        var kept = Path.GetDirectoryName(layout.LostAudit(HsmId.New()))!;
+        return
+        [
+            .. (Directory.Exists(kept) ? Directory.GetDirectories(kept) : [])
+                .Select(folder => Read(folder, isRestoreTest: false))
+                .Where(found => found?.Cluster == cluster)
+                .Select(found => found!.Value.Log),
+        ];
+    }
+
+    // Returns null if the folder has no segments.
+    private static (StoredLog Log, string Cluster)? Read(string folder, bool isRestoreTest)
+    {
+        if (LogFiles.Segments(folder) is not [var first, ..])
+        {
+            return null;
+        }
+
+        try
+        {
+            using var reader = LogFiles.Open(first);
+            if (reader.Next() != SegmentStep.Record || RecordReader.Read(reader.Record) is not OpeningRecord opening)
+            {
+                throw new AuditFormatException($"{Path.GetFileName(first.Path)} does not begin like a segment");
+            }
+
+            if (!File.Exists(Path.Combine(folder, LogFiles.Certificates)))
+            {
+                throw new AuditFormatException($"{LogFiles.Certificates} is missing");
+            }
+
+            var end = Path.Combine(folder, LogFiles.End);
+            var head = File.Exists(end) ? AuditHead.FromJson(SavedText.ReadFile(end)) : null;
+            return (new StoredLog(HsmId.Parse(opening.Hsm), folder, head, isRestoreTest), opening.Cluster);
+        }
+        catch (AuditFormatException error)
+        {
+            throw new RefusalException($"Cannot read the audit log in {folder}: {error.Message}.", "Use an undamaged copy of the folder.", error);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+using System.Text.Json.Nodes;
+using Strongroom.Audit;
+using Strongroom.Evidence.Gathering;
+
+namespace Strongroom.Evidence.Sections;
+
+/// <summary>Statements about backups, restores and tests of restores.</summary>
+internal static class BackupStatements
+{
+    public static IEnumerable<EvidenceStatement> All(LogHistory history)
+    {
+        AuditEntry[] made = [.. history.InPeriod(Topic.Backups).Where(IsVerifiedBackup)];
+        AuditEntry[] restores =
+        [
+            .. history.InPeriod(Topic.Backups).Where(entry => entry.Event.Operation == AuditOperation.RestoreEnd),
+            .. history.RestoreTests,
+        ];
+
+        // An HSM makes one backup at a time. A beginning is shown only if the backup has no end.
+        var finished = history
+            .Ever(Topic.Backups)
+            .GroupBy(entry => entry.Log.Hsm, (_, entries) => entries.OrderBy(entry => entry.Event.Sequence).ToArray())
+            .SelectMany(entries => entries.Zip(entries.Skip(1)))
+            .Where(pair => pair is { First.Event.Operation: AuditOperation.BackupBegin, Second.Event.Operation: AuditOperation.BackupEnd })
+            .Select(pair => pair.First)
+            .ToHashSet();
+        return
+        [
+            Count("backups", "Backups that the HSMs wrote and then verified by reading them", made),
+            Count("restores", "Restores of a backup that an admin accepted, including tests", restores),
+            .. history.InPeriod(Topic.Backups).Where(entry => !finished.Contains(entry)).Select(Of),
+            .. history.RestoreTests.Select(EventStatement.Of).Select(test => test with { Text = $"{test.Text} This was a test on a separate HSM." }),
+        ];
+    }
+
+    private static EvidenceStatement Of(AuditEntry entry)
+    {
+        var statement = EventStatement.Of(entry);
+        var remark = entry.Event switch
+        {
+            { Operation: AuditOperation.BackupBegin } => " The log does not show that this backup was finished.",
+            { Operation: AuditOperation.BackupEnd, Result: 0 } when !IsVerifiedBackup(entry) => " The entry does not show that this backup was made.",
+            _ => null,
+        };
+        return remark is null ? statement : statement with { Text = statement.Text + remark, NeedsAttention = true };
+    }
+
+    // Earlier releases logged a failed backup with CKR_OK. So the detail decides: "PATH: failed" or "PATH: N records at POSITION".
+    private static bool IsVerifiedBackup(AuditEntry entry) =>
+        entry.Event is { Operation: AuditOperation.BackupEnd, Result: 0, Detail: var detail }
+        && detail.Contains(" records at ", StringComparison.Ordinal)
+        && !detail.EndsWith(": failed", StringComparison.Ordinal);
+
+    private static EvidenceStatement Count(string name, string text, AuditEntry[] entries) =>
+        new($"{text}: {entries.Length}.", EvidenceStatement.Logged, new JsonObject { [name] = entries.Length }, entries)
+        {
+            NeedsAttention = entries.Length == 0,
+        };
+}

@@ -1,0 +1,94 @@
+using System.Text.Json.Nodes;
+using Strongroom.Audit;
+using Strongroom.Evidence.Gathering;
+using Strongroom.Wire;
+
+namespace Strongroom.Evidence.Sections;
+
+/// <summary>Statements about the HSMs, the quorum and the settings.</summary>
+internal static class ClusterStatements
+{
+    public static IEnumerable<EvidenceStatement> Hsms(PresentState state, LogHistory history)
+    {
+        var starts = history.Ever(Topic.Hsms).Where(entry => entry.Event.Operation == AuditOperation.Start).ToList();
+
+        // The last start before the period shows which version ran when the period began.
+        var earlier = starts.Where(entry => entry.Event.Time < history.Period.Since).GroupBy(entry => entry.Log.Hsm).Select(hsm => hsm.Last());
+        return
+        [
+            .. state.Hsms.Select(hsm => Hsm(hsm, [.. starts.Where(entry => entry.Log.Hsm == hsm.Place.Hsm).TakeLast(1)])),
+            .. earlier.Concat(history.InPeriod(Topic.Hsms)).Select(EventStatement.Of),
+        ];
+    }
+
+    public static IEnumerable<EvidenceStatement> Rules(PresentState state, LogHistory history)
+    {
+        var changes = history.Ever(Topic.Rules).Where(entry => entry.Event.Result == 0).ToList();
+        (QuorumService Service, string Subject, ulong Approvals)[] services =
+        [
+            (QuorumService.User, "users", state.Quorum.User),
+            (QuorumService.Quorum, "the quorum", state.Quorum.Quorum),
+            (QuorumService.Cluster, "the cluster's settings and HSMs", state.Quorum.Cluster),
+        ];
+        foreach (var (service, subject, approvals) in services)
+        {
+            yield return new EvidenceStatement(
+                approvals > 1 ? $"Changes of {subject} need the approvals of {approvals} admins." : $"One admin can change {subject} without approvals.",
+                EvidenceStatement.Observed,
+                new JsonObject { ["service"] = service.ToString().ToLowerInvariant(), ["approvals"] = approvals },
+                Last(AuditOperation.SetQuorum, $"{service} ")
+            );
+        }
+
+        yield return new EvidenceStatement(
+            state.RequiresClientCertificates ? "Clients need a certificate." : "Clients do not need a certificate.",
+            EvidenceStatement.Observed,
+            new JsonObject { ["client_certificates"] = state.RequiresClientCertificates },
+            Last(AuditOperation.SetMtlsEnforcement, "")
+        );
+        foreach (var (name, value) in state.Settings)
+        {
+            yield return new EvidenceStatement(
+                $"The setting {name} is {value}.",
+                EvidenceStatement.Observed,
+                new JsonObject { ["setting"] = name, ["value"] = value },
+                Last(AuditOperation.ChangeSetting, $"{name}=")
+            );
+        }
+
+        AuditEntry[] Last(AuditOperation operation, string detail) =>
+            [.. changes.Where(entry => entry.Event.Operation == operation && entry.Event.Detail.Contains(detail, StringComparison.Ordinal)).TakeLast(1)];
+    }
+
+    private static EvidenceStatement Hsm(ObservedHsm hsm, AuditEntry[] start)
+    {
+        var (id, address, _, zone) = hsm.Place;
+        var facts = new JsonObject
+        {
+            ["hsm"] = id,
+            ["address"] = address,
+            ["zone"] = zone,
+            ["answers"] = hsm.Info is not null,
+        };
+        if (hsm.Info is not { } info)
+        {
+            return new EvidenceStatement($"{id} at {address} in zone {zone} does not answer.", EvidenceStatement.Observed, facts) { NeedsAttention = true };
+        }
+
+        facts["version"] = info.Version;
+        facts["mode"] = info.Mode;
+        facts["fips_provider"] = info.FipsProvider;
+        facts["root_of_trust"] = info.RootOfTrust;
+        var weakness = RootOfTrustStatements.Weakness(info.RootOfTrust);
+        var module = info.FipsProvider ? "OpenSSL's FIPS provider is loaded" : "It uses OpenSSL without a FIPS provider, which is not a validated module";
+        return new EvidenceStatement(
+            $"{id} at {address} in zone {zone} runs version {info.Version} in mode {info.Mode}. {module}. Its root of trust is now {info.RootOfTrust}.{weakness}",
+            EvidenceStatement.Observed,
+            facts,
+            start
+        )
+        {
+            NeedsAttention = weakness.Length > 0,
+        };
+    }
+}

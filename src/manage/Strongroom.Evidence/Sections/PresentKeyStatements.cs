@@ -1,0 +1,139 @@
+using System.Text.Json.Nodes;
+using Strongroom.Audit;
+using Strongroom.Deployment.KeyRules;
+using Strongroom.Evidence.Gathering;
+
+namespace Strongroom.Evidence.Sections;
+
+/// <summary>Statements about the present keys, and about the rules that they violate.</summary>
+internal sealed class PresentKeyStatements(PresentState state, LogHistory history, KeyRuleFile rules)
+{
+    private readonly KeyFacts[] _clusterKeys =
+    [
+        .. state.Keys.Select(key => key with { MaterialSince = OriginOf(history, key) is [var creation, ..] ? creation.Event.Time : null }),
+    ];
+
+    public static IEnumerable<EvidenceStatement> SessionKeys(LogHistory history) =>
+        history.SessionKeys == 0
+            ? []
+            :
+            [
+                new EvidenceStatement(
+                    $"Events that created session keys, which end with their session: {history.SessionKeys}. They are in the logs but not listed here.",
+                    EvidenceStatement.Logged,
+                    new JsonObject { ["session_keys"] = history.SessionKeys }
+                ),
+            ];
+
+    public IEnumerable<EvidenceStatement> Ages()
+    {
+        foreach (var key in _clusterKeys.Concat(state.KmsKeys))
+        {
+            var days = (state.Time - key.MaterialSince)?.Days;
+            var limit =
+                (key.Owner is null ? rules.OfAccount(key.Scope) : rules.OfCluster(key.Scope)) is { } rule && !rule.Except.Contains(key.Id) && !key.IsRetired
+                    ? rule.RotateWithinDays
+                    : null;
+            var facts = Facts(key);
+            facts["kind"] = key.Kind;
+            facts["material_since"] = Period.Iso(key.MaterialSince);
+            facts["age_days"] = days;
+            facts[KeyRule.RotationName] = limit;
+            facts["extractable"] = key.IsExtractable;
+            facts["approvals"] = key.Approvals;
+            facts["retired"] = key.IsRetired;
+            var age = key.MaterialSince is { } since ? $"has material from {Period.Text(since)}. Age in days: {days}" : "has an unknown age";
+            yield return new EvidenceStatement(
+                $"{Name(key)} {age}{(limit is null ? "" : $", limit: {limit}")}.{(key.IsRetired ? " It is disabled or waits for its deletion." : "")}",
+                EvidenceStatement.Observed,
+                facts,
+                OriginOf(history, key)
+            );
+        }
+    }
+
+    /// <summary>Returns the rules that apply, and then the findings. Adds accounts whose keys were not read to <paramref name="gaps"/>.</summary>
+    public IEnumerable<EvidenceStatement> Violations(List<string> gaps)
+    {
+        var accounts = state.KmsKeys.Select(key => key.Scope).Distinct().ToList();
+        if (state.KmsRegion is null && rules.Accounts.Count > 0)
+        {
+            gaps.Add("The rules for accounts were not checked. Add --kms, and set the AWS_* variables of an account.");
+        }
+
+        var unread = rules.Accounts.Keys.Where(account => account != KeyRuleFile.Others).Except(accounts);
+        var findings = RuleCheck
+            .OfCluster(rules, state.Cluster, state.Quorum, _clusterKeys, state.Time)
+            .Concat(RuleCheck.OfAccounts(rules, state.KmsKeys, state.Time));
+        return
+        [
+            Demands(state.Cluster, state.Cluster, rules.OfCluster(state.Cluster)),
+            .. accounts.Select(account => Demands(account, $"account {account} in {state.KmsRegion}", rules.OfAccount(account))),
+            .. unread.Select(account => new EvidenceStatement(
+                $"Account {account} has rules, but no key of this account was read.",
+                EvidenceStatement.Observed,
+                new JsonObject { ["scope"] = account, ["finding"] = "unchecked" }
+            )
+            {
+                NeedsAttention = true,
+            }),
+            .. findings.Select(Of),
+        ];
+    }
+
+    private static IReadOnlyList<AuditEntry> OriginOf(LogHistory history, KeyFacts? key) =>
+        key?.Owner is null ? [] : history.OriginOf(Convert.ToUInt64(key.Id, 16));
+
+    private static string Name(KeyFacts key) => key.Owner is null ? $"The KMS key {key.Name}" : $"The {key.Kind} {key.Id} \"{key.Name}\" of {key.Owner}";
+
+    private static JsonObject Facts(KeyFacts key) =>
+        new()
+        {
+            ["scope"] = key.Scope,
+            ["key"] = key.Id,
+            ["name"] = key.Name,
+            ["owner"] = key.Owner,
+        };
+
+    private static EvidenceStatement Demands(string scope, string name, KeyRule? given)
+    {
+        var rule = given ?? new KeyRule();
+        string?[] demands =
+        [
+            rule.RotateWithinDays is { } days ? $"rotation within {days} days" : null,
+            rule.NonExtractable ? "non-extractable keys" : null,
+            rule.SecondApprover ? "a second approver" : null,
+        ];
+        var demanded = string.Join(", ", demands.OfType<string>());
+        var exempt = rule.Except.Count > 0 ? $" Exempt keys: {string.Join(", ", rule.Except)}." : "";
+        return new EvidenceStatement(
+            demanded.Length == 0 ? $"There are no rules for the keys of {name}." : $"The rules of {name} demand: {demanded}.{exempt}",
+            EvidenceStatement.Observed,
+            new JsonObject
+            {
+                ["scope"] = scope,
+                [KeyRule.RotationName] = rule.RotateWithinDays,
+                [KeyRule.NonExtractableName] = rule.NonExtractable,
+                [KeyRule.SecondApproverName] = rule.SecondApprover,
+                ["except"] = new JsonArray([.. rule.Except.Select(key => (JsonNode)key)]),
+            }
+        );
+    }
+
+    private EvidenceStatement Of(RuleFinding finding)
+    {
+        var facts = finding.Key is null ? new JsonObject { ["scope"] = finding.Scope } : Facts(finding.Key);
+        facts["rule"] = finding.Rule;
+        facts["finding"] = finding.IsViolation ? "violation" : "unchecked";
+        var subject = finding.Key is null ? "The cluster" : Name(finding.Key);
+        return new EvidenceStatement(
+            $"{subject} {(finding.IsViolation ? "violates" : "could not be checked for")} {finding.Rule}: {finding.Reason.TrimEnd('.')}.",
+            EvidenceStatement.Observed,
+            facts,
+            OriginOf(history, finding.Key)
+        )
+        {
+            NeedsAttention = true,
+        };
+    }
+}

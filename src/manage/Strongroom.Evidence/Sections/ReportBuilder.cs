@@ -1,0 +1,38 @@
+using Strongroom.Deployment;
+using Strongroom.Deployment.KeyRules;
+using Strongroom.Evidence.Gathering;
+
+namespace Strongroom.Evidence.Sections;
+
+/// <summary>The list of all sections of the evidence.</summary>
+internal static class ReportBuilder
+{
+    /// <summary>Builds the report. The sections add their own gaps to <paramref name="gaps"/>.</summary>
+    public static EvidenceReport Build(Layout layout, PresentState state, LogHistory history, KeyRuleFile rules, List<string> gaps)
+    {
+        var keys = new PresentKeyStatements(state, history, rules);
+        var roots = state.Hsms.Where(hsm => hsm.Info is not null).ToDictionary(hsm => hsm.Place.Hsm, hsm => hsm.Info!.Value.RootOfTrust);
+        EvidenceSection[] sections =
+        [
+            new("violations", "Rules for keys and their violations", [.. keys.Violations(gaps)]),
+            new("hsms", "HSMs, versions and cryptographic module", [.. ClusterStatements.Hsms(state, history)]),
+            new("roots_of_trust", "Roots of trust", [.. RootOfTrustStatements.OfPeriod(history, roots), .. RootOfTrustStatements.Holders(layout, state)]),
+            new("roles", "Users and their roles", [.. UserStatements.Roles(state.Users, history)]),
+            new("user_changes", "Changes of users", Events(Topic.Users)),
+            new("failed_logins", "Failed logins", [.. UserStatements.FailedLogins(history)]),
+            new("quorum", "Quorum and settings", [.. ClusterStatements.Rules(state, history), .. Events(Topic.Rules)]),
+            new("key_creations", "Creation and import of keys", [.. Events(Topic.KeyCreation), .. PresentKeyStatements.SessionKeys(history)]),
+            new("key_exports", "Export of keys", Events(Topic.KeyExport)),
+            new("key_destructions", "Destruction of keys", Events(Topic.KeyDestruction)),
+            new("key_changes", "Sharing and attributes of keys", Events(Topic.KeyChange)),
+            new("key_ages", "Present keys and their ages", [.. keys.Ages()]),
+            new("kms_calls", "Management of KMS keys", [.. KmsStatements.Calls(layout, state.Cluster, history, gaps)]),
+            new("backups", "Backups and restores", [.. BackupStatements.All(history)]),
+            new("logs", "Verification of the logs", [.. LogStatements.Verification(history, gaps)]),
+            new("time", "Clocks", [.. LogStatements.Clocks(state, history, KernelClock.IsSynchronised())]),
+        ];
+        return new EvidenceReport(state.Cluster, history.Period, state.Time, gaps, sections);
+
+        EvidenceStatement[] Events(Topic topic) => [.. history.InPeriod(topic).Select(EventStatement.Of)];
+    }
+}

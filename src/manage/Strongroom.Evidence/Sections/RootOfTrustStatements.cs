@@ -1,0 +1,151 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Strongroom.Audit;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Evidence.Gathering;
+using Strongroom.Store.Commits;
+using Strongroom.Wire;
+
+namespace Strongroom.Evidence.Sections;
+
+/// <summary>Statements about what has protected each HSM's keys during the period.</summary>
+internal static partial class RootOfTrustStatements
+{
+    /// <summary>Returns why an auditor should look at a root of trust, as a sentence after a space. Returns "" if there is no reason.</summary>
+    public static string Weakness(string root) =>
+        root == RootsOfTrust.InFile ? " This is only for development: anybody with a copy of the HSM's directory has its keys."
+        : root.EndsWith("PCRs none", StringComparison.Ordinal) ? " Any system that boots on that machine can get the TPM's secret."
+        : "";
+
+    /// <summary>Returns one statement for each time in the period in which an HSM had one root of trust.</summary>
+    /// <param name="history">The logs.</param>
+    /// <param name="present">The root of trust of each HSM that answers now.</param>
+    public static IEnumerable<EvidenceStatement> OfPeriod(LogHistory history, IReadOnlyDictionary<string, string> present)
+    {
+        var entries = history.Ever(Topic.Hsms).Concat(history.Ever(Topic.Rules)).OrderBy(entry => entry.Event.Sequence).ToLookup(entry => entry.Log.Hsm);
+        foreach (var hsm in history.Logs.Where(log => !log.IsRestoreTest && history.FirstEntries.ContainsKey(log.Hsm)).Select(log => log.Hsm))
+        {
+            var uses = Read(entries[hsm], history.FirstEntries[hsm].Event.Time, present.GetValueOrDefault(hsm), history.Period.Until);
+            foreach (var (index, use) in uses.Index())
+            {
+                var to = uses.ElementAtOrDefault(index + 1)?.From ?? (present.ContainsKey(hsm) ? history.Period.Until : history.LastEntries[hsm].Event.Time);
+                if (use.From < history.Period.Until && !(to < history.Period.Since))
+                {
+                    yield return Of(
+                        hsm,
+                        use,
+                        history.Period.Since > use.From ? history.Period.Since.Value : use.From,
+                        to < history.Period.Until ? to : history.Period.Until
+                    );
+                }
+            }
+        }
+    }
+
+    /// <summary>Returns the holders of the shares of each HSM on this machine. The logs name only the holders who gave a share.</summary>
+    public static IEnumerable<EvidenceStatement> Holders(Layout layout, PresentState state)
+    {
+        foreach (var hsm in state.Hsms.Select(hsm => hsm.Place.Hsm))
+        {
+            var folder = layout.Hsm(HsmId.Parse(hsm));
+            if (RootsOfTrust.SetOf(folder) is { } set && RootsOfTrust.HoldersOf(folder) is var (holders, threshold))
+            {
+                yield return new EvidenceStatement(
+                    $"Any {threshold} of these holders of set {set} can open {hsm} and its backups: {string.Join(", ", holders)}.",
+                    EvidenceStatement.Observed,
+                    new JsonObject
+                    {
+                        ["hsm"] = hsm,
+                        ["share_set"] = set,
+                        ["threshold"] = threshold,
+                        ["holders"] = new JsonArray([.. holders.Select(name => JsonValue.Create(name))]),
+                    }
+                );
+            }
+        }
+    }
+
+    // Starts of earlier releases name no root of trust. Then the next change or the present state shows which one it was.
+    private static List<Use> Read(IEnumerable<AuditEntry> entries, DateTimeOffset began, string? present, DateTimeOffset now)
+    {
+        var uses = new List<Use>();
+        foreach (var entry in entries)
+        {
+            if (entry.Event.Operation == AuditOperation.Start && AtStart().Match(entry.Event.Detail) is { Success: true } start)
+            {
+                Found(start.Groups["root"].Value, entry);
+            }
+            else if (entry.Event.Operation == AuditOperation.ChangeSetting && Change().Match(entry.Event.Detail) is { Success: true } change)
+            {
+                Found(change.Groups["from"].Value, entry);
+                if (entry.Event.Result == 0)
+                {
+                    uses.Add(new Use(change.Groups["to"].Value, entry.Event.Time, entry, IsConfirmed: false));
+                }
+            }
+        }
+
+        if (present is not null)
+        {
+            Found(present, null);
+        }
+
+        return uses.Count > 0 ? uses : [new Use(null, began, null, IsConfirmed: false)];
+
+        void Found(string root, AuditEntry? entry)
+        {
+            // A change is logged before it is made. Earlier releases also logged it if it was then refused.
+            if (uses is [.., { IsConfirmed: false } change] && !Fits(root, change.Root!))
+            {
+                uses.RemoveAt(uses.Count - 1);
+            }
+
+            if (uses is [.., var last] && Fits(root, last.Root!))
+            {
+                uses[^1] = last with { IsConfirmed = true };
+            }
+            else
+            {
+                uses.Add(new Use(root, uses.Count == 0 ? began : entry?.Event.Time ?? now, entry, IsConfirmed: true));
+            }
+        }
+    }
+
+    // Some sources name only the type, and not the PCRs.
+    private static bool Fits(string one, string other) => one == other || one == TypeOf(other) || TypeOf(one) == other;
+
+    private static string TypeOf(string root) => root.Split(',')[0];
+
+    private static EvidenceStatement Of(string hsm, Use use, DateTimeOffset from, DateTimeOffset to)
+    {
+        var had = use.Root is { } root ? $"had the root of trust {root}.{Weakness(root)}" : "had a root of trust that its log does not name.";
+        return new EvidenceStatement(
+            $"From {Period.Text(from)} to {Period.Text(to)}, {hsm} {had}",
+            use.Entry is null ? EvidenceStatement.Observed : EvidenceStatement.Logged,
+            new JsonObject
+            {
+                ["hsm"] = hsm,
+                ["root_of_trust"] = use.Root is null ? null : TypeOf(use.Root),
+                ["from"] = Period.Iso(from),
+                ["to"] = Period.Iso(to),
+            },
+            use.Entry is null ? [] : [use.Entry]
+        )
+        {
+            NeedsAttention = use.Root is null || Weakness(use.Root).Length > 0,
+        };
+    }
+
+    [GeneratedRegex("; root of trust (?<root>.+)$", RegexOptions.CultureInvariant)]
+    private static partial Regex AtStart();
+
+    [GeneratedRegex(@"^root of trust of \S+: from (?<from>\S+) to (?<to>[^,]+(, PCRs \S*[^,\s])?)", RegexOptions.CultureInvariant)]
+    private static partial Regex Change();
+
+    /// <param name="Root">The type, and the PCRs if they are known. Null if nothing is known.</param>
+    /// <param name="From">When the HSM got it.</param>
+    /// <param name="Entry">The entry that shows it.</param>
+    /// <param name="IsConfirmed">Whether more than the entry of a change shows it.</param>
+    private sealed record Use(string? Root, DateTimeOffset From, AuditEntry? Entry, bool IsConfirmed);
+}

@@ -1,0 +1,113 @@
+using System.Text.Json.Nodes;
+using Strongroom.Audit;
+using Strongroom.Audit.Exports;
+using Strongroom.Audit.Records;
+using Strongroom.Aws.Identities;
+using Strongroom.Evidence.Gathering;
+using Strongroom.Wire;
+
+namespace Strongroom.Evidence.Sections;
+
+/// <summary>Statements about who had which role when, and about failed logins.</summary>
+internal static class UserStatements
+{
+    private static readonly TargetUser FirstAdmin = new((int)Role.Admin, "admin");
+
+    /// <summary>Returns one statement for each user that existed in the period. A name that was deleted and created again has two.</summary>
+    public static IEnumerable<EvidenceStatement> Roles(IReadOnlyList<WireUser> users, LogHistory history)
+    {
+        var present = users.ToDictionary(user => new TargetUser((int)user.Role, user.Name));
+        var created = new Dictionary<TargetUser, AuditEntry>();
+        var tenures = new List<Tenure>();
+        foreach (var entry in history.Ever(Topic.Users).Where(entry => entry.Event.Result == 0))
+        {
+            switch (entry.Event)
+            {
+                case { Operation: AuditOperation.Activate }:
+                    created.TryAdd(FirstAdmin, entry);
+                    break;
+                case { Operation: AuditOperation.CreateUser, Target: { } user }:
+                    created.TryAdd(user, entry);
+                    break;
+                case { Operation: AuditOperation.DeleteUser, Target: { } user }:
+                    tenures.Add(new Tenure(user, created.Remove(user, out var creation) ? creation : null, entry, null));
+                    break;
+            }
+        }
+
+        tenures.AddRange(
+            created
+                .Keys.Union(present.Keys)
+                .Select(user => new Tenure(user, created.GetValueOrDefault(user), null, present.TryGetValue(user, out var now) ? now : null))
+        );
+        return tenures
+            .Where(tenure => !(tenure.Creation?.Event.Time >= history.Period.Until) && !(tenure.Deletion?.Event.Time < history.Period.Since))
+            .OrderBy(tenure => tenure.User.Role)
+            .ThenBy(tenure => tenure.User.Name, StringComparer.Ordinal)
+            .Select(Of);
+    }
+
+    /// <summary>Returns one statement for all failures with the same user, address and result.</summary>
+    public static IEnumerable<EvidenceStatement> FailedLogins(LogHistory history)
+    {
+        foreach (var group in history.InPeriod(Topic.FailedLogins).GroupBy(entry => (entry.Event.Target, entry.Subject.Address, entry.Event.Result)))
+        {
+            AuditEntry[] entries = [.. group];
+            var (first, last, result) = (entries[0].Event.Time, entries[^1].Event.Time, StandardNames.OfResult(group.Key.Result));
+            var when = entries.Length == 1 ? $"once, at {Period.Text(first)}" : $"{entries.Length} times between {Period.Text(first)} and {Period.Text(last)}";
+            yield return new EvidenceStatement(
+                $"The login as {EventStatement.Target(entries[0])} from {group.Key.Address} failed with {result} {when}.",
+                EvidenceStatement.Logged,
+                new JsonObject
+                {
+                    ["user"] = group.Key.Target?.Name,
+                    ["role"] = group.Key.Target is { } user ? StandardNames.OfRole(user.Role) : null,
+                    ["address"] = group.Key.Address,
+                    ["result"] = result,
+                    ["count"] = entries.Length,
+                    ["first"] = Period.Iso(first),
+                    ["last"] = Period.Iso(last),
+                },
+                entries
+            )
+            {
+                NeedsAttention = true,
+            };
+        }
+    }
+
+    private static EvidenceStatement Of(Tenure tenure)
+    {
+        var (user, creation, deletion, now) = tenure;
+        var from = creation is null ? "a time that the logs do not show" : Period.Text(creation.Event.Time);
+        var role = StandardNames.OfRole(user.Role);
+        var text =
+            now is { } present
+                ? $"{user.Name} has had the role {role} since {from}. The user has {(present.MultiFactor ? "a" : "no")} second factor."
+                    + (present.Approves ? " The user has a key for approvals." : "")
+                    + (present.Locked ? " The user is locked." : "")
+            : deletion is null ? $"{user.Name} had the role {role} from {from}. The user no longer exists, but the logs do not show the deletion."
+            : $"{user.Name} had the role {role} from {from} to {Period.Text(deletion.Event.Time)}.";
+        return new EvidenceStatement(
+            text,
+            deletion is null ? EvidenceStatement.Observed : EvidenceStatement.Logged,
+            new JsonObject
+            {
+                ["user"] = user.Name,
+                ["role"] = role,
+                ["from"] = Period.Iso(creation?.Event.Time),
+                ["to"] = Period.Iso(deletion?.Event.Time),
+                ["exists"] = now is not null,
+                ["second_factor"] = now?.MultiFactor,
+                ["approves"] = now?.Approves,
+                ["locked"] = now?.Locked,
+            },
+            [.. new[] { creation, deletion }.OfType<AuditEntry>()]
+        )
+        {
+            NeedsAttention = now?.Locked ?? deletion is null,
+        };
+    }
+
+    private sealed record Tenure(TargetUser User, AuditEntry? Creation, AuditEntry? Deletion, WireUser? Now);
+}

@@ -1,0 +1,128 @@
+using System.Formats.Asn1;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Aws.Identities;
+using Strongroom.Migration.Pkcs11;
+using Strongroom.Migration.Tokens;
+using static Strongroom.Migration.Pkcs11.Ck.Attribute;
+
+namespace Strongroom.Migration.KeyFiles;
+
+/// <summary>Imports keys and certificates. The id of each object is a hash of its public key, so a certificate gets the id of its key.</summary>
+internal sealed class FileMigration(Pkcs11Token token, MigrationReport report)
+{
+    private const int IdLength = 20;
+    private readonly Lazy<ImportKeyPair> _import = new(() => new ImportKeyPair(token));
+
+    public void Run(FileContents contents)
+    {
+        Dictionary<string, (string Label, bool HasFailed)> keys = [];
+        foreach (var key in contents.Keys)
+        {
+            var id = IdOf(key.PublicKey);
+            var result = Try(() => Move(key.Label, id, key));
+            keys.TryAdd(Convert.ToHexString(id), (key.Label, result.Outcome == MoveOutcome.Failed));
+            report.Add($"{key.Kind} private key", key.Label, result);
+        }
+
+        foreach (var certificate in contents.Certificates.DistinctBy(certificate => certificate.GetCertHashString(HashAlgorithmName.SHA256)))
+        {
+            var id = IdOf(certificate.PublicKey.ExportSubjectPublicKeyInfo());
+            var (label, hasFailed) = keys.GetValueOrDefault(Convert.ToHexString(id), (certificate.GetNameInfo(X509NameType.SimpleName, false), false));
+            report.Add("certificate", label, hasFailed ? MoveResult.Stays("its private key was not moved") : Try(() => Move(label, id, certificate)));
+        }
+    }
+
+    private static byte[] IdOf(byte[] publicKey) => SHA256.HashData(publicKey)[..IdLength];
+
+    private static MoveResult Try(Func<MoveResult> move)
+    {
+        try
+        {
+            return move();
+        }
+        catch (Pkcs11Exception refused) when (!refused.IsTokenLost)
+        {
+            return MoveResult.Failed(refused.Message);
+        }
+    }
+
+    private MoveResult Move(string label, byte[] id, FileKey key)
+    {
+        var same = token.Find(ObjectAttributes.Of(Ck.Class.PrivateKey).Allow(Token).Set(Id, id));
+        if (same is [] && token.Find(ObjectAttributes.Of(Ck.Class.PrivateKey).Allow(Token).Set(Label, label)) is not [])
+        {
+            return MoveResult.Failed("another private key has this label; rename the file or that key");
+        }
+
+        if (same is [] && report.IsDryRun)
+        {
+            return new(MoveOutcome.Moved, "");
+        }
+
+        var handle = same is [var found, ..] ? found : Import(label, id, key);
+        if (!IsSame(handle, key))
+        {
+            return MoveResult.Failed($"the key with id {Convert.ToHexStringLower(id)} in the HSM is not the key in the file");
+        }
+
+        if (!report.IsDryRun)
+        {
+            PublicHalf.Ensure(token, handle);
+        }
+
+        return new(
+            same is [] ? MoveOutcome.Moved : MoveOutcome.Present,
+            $"verified by {(key.Type is Ck.KeyType.Rsa or Ck.KeyType.Ec ? "a signature" : "its public key")}; id {Convert.ToHexStringLower(id)}"
+        );
+    }
+
+    private bool IsSame(ulong handle, FileKey key)
+    {
+        if (key.Type is not (Ck.KeyType.Rsa or Ck.KeyType.Ec))
+        {
+            // The HSM computes the point from the private key.
+            return TokenObject.Read(token, handle).Attributes[EcPoint].AsSpan().EndsWith(key.PublicKey.AsSpan(^32));
+        }
+
+        var challenge = Challenge.Create();
+        using AsymmetricAlgorithm known = key.Type == Ck.KeyType.Rsa ? RSA.Create() : ECDsa.Create();
+        known.ImportSubjectPublicKeyInfo(key.PublicKey, out _);
+        return known is RSA rsa
+            ? rsa.VerifyData(challenge, token.Sign(Ck.Mechanism.Sha256Rsa, handle, challenge), HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
+            : ((ECDsa)known).VerifyData(challenge, token.Sign(Ck.Mechanism.Ecdsa, handle, SHA256.HashData(challenge)), HashAlgorithmName.SHA256);
+    }
+
+    private ulong Import(string label, byte[] id, FileKey key)
+    {
+        var template = ObjectAttributes.Of(Ck.Class.PrivateKey, key.Type).Set(Label, label).Set(Id, id).Allow(Token);
+        template = key.Type switch
+        {
+            Ck.KeyType.Rsa => template.Allow(Sign, Decrypt),
+            Ck.KeyType.Ec => template.Allow(Sign, Derive),
+            Ck.KeyType.Edwards => template.Allow(Sign),
+            _ => template.Allow(Derive),
+        };
+        using var recipient = ImportKeyPair.ToRsa(_import.Value.PublicKey);
+        return _import.Value.Import(RsaAesWrapping.Wrap(recipient, key.Pkcs8), template);
+    }
+
+    private MoveResult Move(string label, byte[] id, X509Certificate2 certificate)
+    {
+        var template = ObjectAttributes.Of(Ck.Class.Certificate).Allow(Token).Set(Id, id).Set(Value, certificate.RawData);
+        if (token.Find(template) is not [])
+        {
+            return new(MoveOutcome.Present, certificate.Subject);
+        }
+
+        var serial = new AsnWriter(AsnEncodingRules.DER);
+        serial.WriteInteger(new System.Numerics.BigInteger(certificate.SerialNumberBytes.Span, isBigEndian: true));
+        if (!report.IsDryRun)
+        {
+            template.Set(CertificateType, 0UL).Set(Label, label).Set(SerialNumber, serial.Encode());
+            token.Create(template.Set(Subject, certificate.SubjectName.RawData).Set(Issuer, certificate.IssuerName.RawData));
+        }
+
+        return new(MoveOutcome.Moved, certificate.Subject);
+    }
+}

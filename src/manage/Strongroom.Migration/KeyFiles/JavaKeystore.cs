@@ -1,0 +1,123 @@
+using System.Buffers.Binary;
+using System.Formats.Asn1;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Strongroom.Migration.KeyFiles;
+
+/// <summary>
+/// Reads a keystore of the type JKS, as OpenJDK's classes JavaKeyStore and KeyProtector write it. Bouncy Castle's JksStore returns
+/// private keys only as objects whose memory can't be cleared.
+/// </summary>
+internal sealed class JavaKeystore
+{
+    private const int PrivateKeyTag = 1;
+    private const int CertificateTag = 2;
+    private const int HashSize = SHA1.HashSizeInBytes;
+
+    private readonly byte[] _file;
+    private ReadOnlyMemory<byte> _rest;
+
+    /// <exception cref="CryptographicException">The file is damaged.</exception>
+    public JavaKeystore(byte[] file)
+    {
+        (_file, _rest) = (file, file);
+        Take(4);
+        var namesTypes = Number() > 1;
+        for (var entries = Number(); entries > 0; entries--)
+        {
+            var (tag, alias) = (Number(), Text());
+            Take(8); // the date
+            if (tag == PrivateKeyTag)
+            {
+                Keys.Add((alias, Take(Number())));
+            }
+            else if (tag != CertificateTag)
+            {
+                throw new CryptographicException($"it has an entry of the unknown kind {tag}");
+            }
+
+            for (var chain = tag == PrivateKeyTag ? Number() : 1; chain > 0; chain--)
+            {
+                _ = namesTypes ? Text() : null;
+                Certificates.Add(Take(Number()));
+            }
+        }
+
+        if (_rest.Length != HashSize)
+        {
+            throw new CryptographicException("it does not end with its checksum");
+        }
+    }
+
+    /// <summary>The private keys, each as an EncryptedPrivateKeyInfo.</summary>
+    public List<(string Alias, ReadOnlyMemory<byte> Encrypted)> Keys { get; } = [];
+
+    public List<ReadOnlyMemory<byte>> Certificates { get; } = [];
+
+    public static bool Is(ReadOnlySpan<byte> bytes) => bytes is [0xFE, 0xED, 0xFE, 0xED, ..];
+
+    /// <summary>Returns a key in PKCS#8, which the caller must clear. Returns null if the key has another passphrase.</summary>
+    /// <exception cref="AsnContentException">The key is damaged.</exception>
+    public static byte[]? Decrypt(ReadOnlyMemory<byte> encrypted, ReadOnlySpan<char> passphrase)
+    {
+        var info = new AsnReader(encrypted, AsnEncodingRules.BER).ReadSequence();
+        info.ReadSequence();
+
+        // The content is a salt, the masked key and a checksum. Each block of the mask is the hash of the passphrase and the block before it.
+        var content = info.ReadOctetString();
+        if (content.Length <= 2 * HashSize)
+        {
+            throw new AsnContentException("a key is too short");
+        }
+
+        var (mask, key) = (content[..HashSize], content[HashSize..^HashSize]);
+        for (var at = 0; at < key.Length; at++)
+        {
+            if (at % HashSize == 0)
+            {
+                Hash(passphrase, mask, mask);
+            }
+
+            key[at] ^= mask[at % HashSize];
+        }
+
+        Hash(passphrase, key, mask);
+        return CryptographicOperations.FixedTimeEquals(mask, content.AsSpan(^HashSize)) ? key : null;
+    }
+
+    /// <summary>Checks the checksum of the whole file. So a changed file also gives false.</summary>
+    public bool HasPassphrase(ReadOnlySpan<char> passphrase)
+    {
+        Span<byte> checksum = stackalloc byte[HashSize];
+        Hash(passphrase, [.. "Mighty Aphrodite"u8, .. _file.AsSpan(..^HashSize)], checksum);
+        return CryptographicOperations.FixedTimeEquals(checksum, _rest.Span);
+    }
+
+    private static void Hash(ReadOnlySpan<char> passphrase, ReadOnlySpan<byte> data, Span<byte> result)
+    {
+        var encoded = new byte[2 * passphrase.Length];
+        Encoding.BigEndianUnicode.GetBytes(passphrase, encoded);
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA1);
+        hash.AppendData(encoded);
+        CryptographicOperations.ZeroMemory(encoded);
+        hash.AppendData(data);
+        hash.GetHashAndReset(result);
+    }
+
+    private int Number() => BinaryPrimitives.ReadInt32BigEndian(Take(4).Span);
+
+    private string Text() => Encoding.UTF8.GetString(Take(BinaryPrimitives.ReadUInt16BigEndian(Take(2).Span)).Span);
+
+    private ReadOnlyMemory<byte> Take(int length)
+    {
+        if (length < 0 || length > _rest.Length)
+        {
+            throw new CryptographicException("it ends too early");
+        }
+
+        var taken = _rest[..length];
+        _rest = _rest[length..];
+        return taken;
+    }
+}

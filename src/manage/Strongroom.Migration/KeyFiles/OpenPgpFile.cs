@@ -1,0 +1,178 @@
+using System.Security.Cryptography;
+using Org.BouncyCastle.Bcpg;
+using Org.BouncyCastle.Bcpg.OpenPgp;
+using Org.BouncyCastle.Math;
+using Strongroom.Crypto;
+
+namespace Strongroom.Migration.KeyFiles;
+
+/// <summary>
+/// Reads the output of `gpg --export-secret-keys`: keys of version 4 (RFC 9580, 5.5.3). Only the packet classes of BouncyCastle are used,
+/// because its key classes would compile all its algorithms into the program.
+/// </summary>
+internal static class OpenPgpFile
+{
+    private const string Ed25519 = "1.3.6.1.4.1.11591.15.1",
+        X25519 = "1.3.6.1.4.1.3029.1.5.1";
+
+    private const int MostKeys = 1000;
+
+    private static ReadOnlySpan<byte> Armor => "-----BEGIN PGP PRIVATE KEY BLOCK"u8;
+
+    /// <summary>Whether the bytes begin like a secret key: with armor, or with the packet's tag in the old or new format.</summary>
+    public static bool Is(ReadOnlySpan<byte> bytes) => bytes is [0x94 or 0x95 or 0xC5, ..] || bytes.IndexOf(Armor) >= 0;
+
+    /// <summary>Returns the primary keys and subkeys.</summary>
+    /// <exception cref="CryptographicException">The file is damaged.</exception>
+    public static List<SecretKeyPacket> Packets(byte[] bytes)
+    {
+        try
+        {
+            List<SecretKeyPacket> keys = [];
+            if (bytes[0] is 0x94 or 0x95 or 0xC5)
+            {
+                Read(new MemoryStream(bytes), keys);
+                return keys;
+            }
+
+            // A file can have several blocks, and BouncyCastle stops after one.
+            for (var start = 0; bytes.AsSpan(start).IndexOf(Armor) is >= 0 and var found; start += found + Armor.Length)
+            {
+                Read(new ArmoredInputStream(new MemoryStream(bytes, start + found, bytes.Length - start - found)), keys);
+            }
+
+            return keys;
+        }
+        catch (Exception damaged)
+            when (damaged is IOException or ArgumentException or UnsupportedPacketVersionException or InvalidOperationException or IndexOutOfRangeException)
+        {
+            throw new CryptographicException(damaged.Message, damaged);
+        }
+    }
+
+    /// <summary>Returns the key id as gpg prints it with --keyid-format long.</summary>
+    public static string IdOf(SecretKeyPacket key)
+    {
+        var content = key.PublicKeyPacket.GetEncodedContents();
+        return Convert.ToHexString(
+            CryptographicOperations.HashData(HashAlgorithmName.SHA1, [0x99, (byte)(content.Length >> 8), (byte)content.Length, .. content])[^8..]
+        );
+    }
+
+    /// <summary>Returns why a key can't move, or null.</summary>
+    public static string? ObstacleOf(SecretKeyPacket key) =>
+        key.PublicKeyPacket.Version != 4 ? $"it has version {key.PublicKeyPacket.Version}, and only version 4 can be read"
+        : key.S2k?.Type == S2k.GnuDummyS2K ? "its secret is on a smart card, or was not exported"
+        : key.PublicKeyPacket.Key is not (RsaPublicBcpgKey or ECPublicBcpgKey) ? "the HSM does not have its algorithm"
+        : IsEncrypted(key)
+        && (
+            key.S2kUsage != SecretKeyPacket.UsageSha1
+            || key.EncAlgorithm is not (SymmetricKeyAlgorithmTag.Aes128 or SymmetricKeyAlgorithmTag.Aes192 or SymmetricKeyAlgorithmTag.Aes256)
+        )
+            ? "it is not encrypted with AES-CFB; import it into GnuPG 2.2 or 2.4, and export it again"
+        : null;
+
+    public static bool IsEncrypted(SecretKeyPacket key) => key.S2kUsage != SecretKeyPacket.UsageNone;
+
+    /// <summary>Returns null if the passphrase is wrong.</summary>
+    /// <exception cref="CryptographicException">The key is damaged, or on an unknown curve.</exception>
+    public static FileKey? Open(string label, SecretKeyPacket key, char[] passphrase)
+    {
+        byte[]? plain = null;
+        try
+        {
+            plain = IsEncrypted(key) ? Decrypt(key, passphrase) : key.GetSecretKeyData();
+            using var numbers = plain is null ? null : new BcpgInputStream(new MemoryStream(plain));
+            return numbers is null ? null
+                : key.PublicKeyPacket.Key is RsaPublicBcpgKey rsa ? Rsa(label, rsa, new RsaSecretBcpgKey(numbers))
+                : Ec(
+                    label,
+                    ((ECPublicBcpgKey)key.PublicKeyPacket.Key).CurveOid.Id,
+                    new MPInteger(numbers).Value,
+                    ((ECPublicBcpgKey)key.PublicKeyPacket.Key).EncodedPoint
+                );
+        }
+        catch (Exception damaged) when (damaged is IOException or ArgumentException or ArithmeticException or PlatformNotSupportedException or PgpException)
+        {
+            throw new CryptographicException(damaged.Message, damaged);
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(plain);
+        }
+    }
+
+    private static void Read(Stream content, List<SecretKeyPacket> keys)
+    {
+        using var packets = new BcpgInputStream(content);
+        while (packets.ReadPacket() is { } packet)
+        {
+            keys.AddRange(packet is SecretKeyPacket key ? [key] : []);
+            if (keys.Count > MostKeys || packet is InputStreamPacket)
+            {
+                throw new CryptographicException($"it contains a message, or more than {MostKeys} keys");
+            }
+        }
+    }
+
+    // The plaintext ends with its SHA-1.
+    private static byte[]? Decrypt(SecretKeyPacket key, char[] passphrase)
+    {
+        const int Block = 16;
+        var data = key.GetSecretKeyData();
+        using var aes = Aes.Create();
+        aes.Key = PgpUtilities.MakeKeyFromPassPhraseUtf8(key.EncAlgorithm, key.S2k, passphrase).GetKey();
+        byte[] wholeBlocks = [.. data, .. new byte[Block - (data.Length % Block)]];
+        var plain = aes.DecryptCfb(wholeBlocks, key.GetIV(), PaddingMode.None, 8 * Block);
+        var end = data.Length - SHA1.HashSizeInBytes;
+        return end > 0 && CryptographicOperations.HashData(HashAlgorithmName.SHA1, plain.AsSpan(0, end)).AsSpan().SequenceEqual(plain.AsSpan(end..data.Length))
+            ? plain
+            : null;
+    }
+
+    private static FileKey Rsa(string label, RsaPublicBcpgKey known, RsaSecretBcpgKey secret)
+    {
+        var size = (known.Modulus.BitLength + 7) / 8;
+        var half = (size + 1) / 2;
+        using var key = RSA.Create(
+            new RSAParameters
+            {
+                Modulus = Bytes(known.Modulus, size),
+                Exponent = known.PublicExponent.ToByteArrayUnsigned(),
+                D = Bytes(secret.PrivateExponent, size),
+                P = Bytes(secret.PrimeP, half),
+                Q = Bytes(secret.PrimeQ, half),
+                DP = Bytes(secret.PrimeExponentP, half),
+                DQ = Bytes(secret.PrimeExponentQ, half),
+                InverseQ = Bytes(secret.CrtCoefficient, half),
+            }
+        );
+        return FileKey.Of(label, key);
+    }
+
+    private static FileKey Ec(string label, string curve, BigInteger secret, BigInteger encodedPoint)
+    {
+        var point = encodedPoint.ToByteArrayUnsigned();
+        if (curve is Ed25519 or X25519)
+        {
+            // OpenPGP stores an X25519 key with its bytes in reverse order.
+            var made = FileKey.Of25519(label, curve == Ed25519, curve == Ed25519 ? Bytes(secret, 32) : [.. Enumerable.Reverse(Bytes(secret, 32))]);
+            return point.Length == 33 && made.PublicKey.AsSpan().EndsWith(point.AsSpan(1))
+                ? made
+                : throw new CryptographicException("its secret does not match its public key");
+        }
+
+        var size = point.Length / 2;
+        using var key = ECDsa.Create(
+            new ECParameters
+            {
+                Curve = ECCurve.CreateFromValue(curve),
+                D = Bytes(secret, size),
+                Q = new ECPoint { X = point[1..(1 + size)], Y = point[(1 + size)..] },
+            }
+        );
+        return FileKey.Of(label, key);
+    }
+
+    private static byte[] Bytes(BigInteger number, int size) => Org.BouncyCastle.Utilities.BigIntegers.AsUnsignedByteArray(size, number);
+}

@@ -1,0 +1,87 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Clients;
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.Migration.KmsKeys;
+
+/// <summary>The keys that migrations have created in the target. A tag on each of them names its original.</summary>
+internal sealed class Counterparts
+{
+    public const string OriginTag = "migrated-from";
+
+    /// <summary>Marks a key that never had material. DescribeKey shows it like a key whose material was deleted on purpose.</summary>
+    public const string WaitingTag = "migration-awaits-material";
+
+    // By the ARN of the original.
+    private readonly Dictionary<string, JsonObject> _current = [];
+    private readonly Dictionary<string, string> _ending = [];
+
+    // Ids of the target's keys.
+    private readonly HashSet<string> _migrated = [];
+    private readonly HashSet<string> _waiting = [];
+    private readonly HashSet<string> _unreadable = [];
+
+    public static bool IsEnding(JsonObject key) => key.Field("KeyState").EndsWith("Deletion", StringComparison.Ordinal);
+
+    public static async Task<Counterparts> FindAsync(MigrationKms target, IProgress<ProgressReport> progress)
+    {
+        var found = new Counterparts();
+        foreach (var listed in await target.ListAsync("Keys"))
+        {
+            var arn = listed.Field("KeyArn");
+            try
+            {
+                var tags = await target.TagsAsync(arn);
+                if (tags.Find(tag => tag.Field("TagKey") == OriginTag) is { } origin)
+                {
+                    var isWaiting = tags.Exists(tag => tag.Field("TagKey") == WaitingTag);
+                    found.Add(origin.Field("TagValue"), await target.DescribeAsync(arn), isWaiting);
+                }
+            }
+            catch (KmsClientException refused) when (refused.Message.Contains("AccessDenied", StringComparison.Ordinal))
+            {
+                found._unreadable.Add(listed.Field("KeyId"));
+                progress.Warning($"You may not read the tags of {Printable.Text(arn)}. If an earlier run created this key, this run can create a second one.");
+            }
+        }
+
+        return found;
+    }
+
+    public void Add(string originalArn, JsonObject copy, bool isWaiting = false)
+    {
+        _migrated.Add(copy.Field("KeyId"));
+        if (isWaiting)
+        {
+            _waiting.Add(copy.Field("KeyId"));
+        }
+
+        if (IsEnding(copy))
+        {
+            _ending[originalArn] = copy.Field("Arn");
+        }
+        else if (!_current.TryAdd(originalArn, copy))
+        {
+            throw new RefusalException(
+                $"{copy.Field("Arn")} and {_current[originalArn].Field("Arn")} have the same tag {OriginTag}.",
+                "Remove the tag from the key that no migration has created."
+            );
+        }
+    }
+
+    /// <summary>Returns the metadata of the counterpart whose deletion is not scheduled, or null.</summary>
+    public JsonObject? Of(string originalArn) => _current.GetValueOrDefault(originalArn);
+
+    public bool Contains(string id) => _migrated.Contains(id);
+
+    public bool IsWaiting(string id) => _waiting.Contains(id);
+
+    /// <summary>Returns how the target has withdrawn an earlier counterpart, or null. A new one would undo that.</summary>
+    /// <param name="likelyIds">The original's id, and the ids that its aliases name in the target.</param>
+    public string? WithdrawalOf(string originalArn, IEnumerable<string> likelyIds) =>
+        _ending.TryGetValue(originalArn, out var arn) ? $"the deletion of its copy {arn} is scheduled"
+        : likelyIds.FirstOrDefault(_unreadable.Contains) is { } id ? $"you may not read the key {id}, which has its id or alias"
+        : null;
+}

@@ -1,0 +1,137 @@
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Strongroom.Deployment;
+
+namespace Strongroom.Migration.KmsKeys;
+
+/// <summary>Imports the material of a key again, if its owner imported it into the source. No KMS gives out other material.</summary>
+/// <param name="key">The original's metadata.</param>
+/// <param name="folder">The folder with the material, or null.</param>
+/// <param name="isAwaited">Whether an earlier counterpart has <see cref="Counterparts.WaitingTag"/>.</param>
+internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target, JsonObject key, string? folder, bool isAwaited)
+{
+    public const string Symmetric = "SYMMETRIC_DEFAULT";
+    public const string Imported = "EXTERNAL";
+    private const int Largest = 16 << 10;
+    private readonly byte[] _challenge = Challenge.Create();
+
+    public bool LacksFile => IsImported && (folder is null || new FileInfo(FilePath) is not { Exists: true, Length: > 0 and <= Largest });
+
+    private bool IsImported => key.Field("Origin") == Imported;
+
+    private string FileName => $"{Path.GetFileName(key.Field("KeyId"))}.bin";
+
+    private string FilePath => Path.Combine(folder!, FileName);
+
+    private bool IsSecretKey => SpecOf(key) == Symmetric || key.Field("KeyUsage") == "GENERATE_VERIFY_MAC";
+
+    private string? WhyIncomparable =>
+        SpecOf(key) == Symmetric ? "each KMS has its own ciphertexts; re-encrypt its data"
+        : key.Field("KeyState") != "Enabled" ? "the key is not enabled"
+        : null;
+
+    public static string SpecOf(JsonObject key) => new[] { key.Field("KeySpec"), key.Field("CustomerMasterKeySpec"), Symmetric }.First(spec => spec.Length > 0);
+
+    /// <summary>Returns why the file must not be imported, or null. A key never accepts other material later, so this runs before the key is created.</summary>
+    public async Task<MoveResult?> CheckAsync(JsonObject? copy, bool loosens)
+    {
+        if (!IsImported || !IsMissingIn(copy) || LacksFile)
+        {
+            return null;
+        }
+
+        if (copy is not null && !isAwaited && !loosens)
+        {
+            return Loosening.Refuse($"the material of its copy {copy.Field("Arn")} may have been deleted on purpose", "imports it");
+        }
+
+        if (WhyIncomparable is not null)
+        {
+            return null;
+        }
+
+        var answer = await AskAsync(source, key);
+        var material = File.ReadAllBytes(FilePath);
+        var isSame = MaterialCheck.Gives(SpecOf(key), material, _challenge, answer);
+        CryptographicOperations.ZeroMemory(material);
+        return isSame == false ? MoveResult.Failed($"{FileName} is not the material of this key, and was not imported; correct the file") : null;
+    }
+
+    /// <param name="copy">The counterpart's metadata. Null in a dry run, if the counterpart does not exist.</param>
+    public async Task<MoveResult> MoveAsync(JsonObject? copy, bool isDryRun)
+    {
+        var where =
+            copy is null ? ""
+            : copy.Field("Arn") == key.Field("Arn") ? "same ARN; "
+            : $"now {copy.Field("Arn")}; ";
+        if (!IsImported)
+        {
+            var duty = key.Field("KeyUsage") switch
+            {
+                "ENCRYPT_DECRYPT" => "re-encrypt its data",
+                "GENERATE_VERIFY_MAC" => "compute its MACs again",
+                _ => "certify or distribute the new public key",
+            };
+            return new(MoveOutcome.Replaced, $"{where}its material can't leave the KMS; {duty}");
+        }
+
+        var isMissing = IsMissingIn(copy);
+        if (isMissing && LacksFile)
+        {
+            return MoveResult.Stays($"{where}its material was imported; give --material a folder with {FileName}");
+        }
+
+        if (isAwaited && !isDryRun)
+        {
+            await target.UntagAsync(copy!.Field("KeyId"), [Counterparts.WaitingTag]);
+        }
+
+        if (isMissing && !isDryRun)
+        {
+            await ImportAsync(copy!.Field("KeyId"));
+        }
+
+        var outcome = isMissing ? MoveOutcome.Moved : MoveOutcome.Present;
+        return (WhyIncomparable ?? (copy?.Field("KeyState") == "Disabled" ? "the copy is not enabled" : null)) is { } reason
+                ? new(outcome, $"{where}not verified, because {reason}", NeedsOriginal: true)
+            : isMissing && isDryRun ? new(outcome, "")
+            : await VerifyAsync(copy!, isDryRun) ? new(outcome, $"{where}verified by {(IsSecretKey ? "a MAC" : "its public key")}")
+            : MoveResult.Failed(
+                $"{where}the copy has other material{(isDryRun ? "" : ", so it was disabled")}; schedule its deletion, correct {FileName}, and add --loosen"
+            );
+    }
+
+    private static bool IsMissingIn(JsonObject? copy) => copy is null || copy.Field("KeyState") == "PendingImport";
+
+    private async Task ImportAsync(string copyId)
+    {
+        var material = File.ReadAllBytes(FilePath);
+        try
+        {
+            await target.ImportAsync(copyId, material, IsSecretKey, key.Pick("ValidTo"));
+        }
+        catch (Exception error) when (error is CryptographicException or FormatException)
+        {
+            throw new RefusalException($"Cannot wrap {FilePath}: {error.Message}", "The file must contain only the key's bytes.", error);
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(material);
+        }
+    }
+
+    // A copy that differs is disabled, because it may already have the original's aliases.
+    private async Task<bool> VerifyAsync(JsonObject copy, bool isDryRun)
+    {
+        var (expected, found) = (await AskAsync(source, key), await AskAsync(target, copy));
+        var isSame = expected is not [] && expected.SequenceEqual(found);
+        if (!isSame && !isDryRun)
+        {
+            await target.CallAsync("DisableKey", copy.Field("KeyId"));
+        }
+
+        return isSame;
+    }
+
+    private Task<byte[]> AskAsync(MigrationKms kms, JsonObject which) => MaterialCheck.AskAsync(kms, which.Field("Arn"), SpecOf(key), _challenge);
+}

@@ -1,0 +1,93 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Clients;
+using Strongroom.Aws.Identities;
+
+namespace Strongroom.Migration.KmsKeys;
+
+/// <summary>Copies the aliases and grants of a key. Each of them has its own line in the report.</summary>
+/// <param name="targetAliases">The target's aliases before this run.</param>
+internal sealed class KeyAttachments(MigrationKms source, MigrationKms target, MigrationReport report, List<JsonObject> targetAliases, Counterparts counterparts)
+{
+    /// <summary>Returns the ids of the keys that these aliases name in the target.</summary>
+    public IEnumerable<string> TargetsOf(List<string> aliases) =>
+        targetAliases.Where(alias => aliases.Contains(alias.Field("AliasName"))).Select(alias => alias.TargetKeyId());
+
+    /// <param name="key">The original's metadata.</param>
+    /// <param name="copy">The counterpart's metadata. Null in a dry run, if the counterpart does not exist.</param>
+    /// <param name="aliases">The original's aliases.</param>
+    /// <param name="mayLoosen">Whether grants and aliases may be created. A policy can allow access by alias.</param>
+    public async Task CopyAsync(JsonObject key, JsonObject? copy, IEnumerable<string> aliases, bool mayLoosen)
+    {
+        var copyId = copy?.Field("KeyId") ?? "";
+        foreach (var alias in aliases)
+        {
+            report.Add("alias", alias, await CopyAliasAsync(alias, copyId, mayLoosen));
+        }
+
+        // A failure here must not keep the caller from disabling the copy.
+        try
+        {
+            await CopyGrantsAsync(key, copyId, mayLoosen);
+        }
+        catch (KmsClientException refused)
+        {
+            report.Add("grants", key.Field("Arn"), MoveResult.Failed(refused.Message));
+        }
+    }
+
+    private async Task CopyGrantsAsync(JsonObject key, string copyId, bool mayLoosen)
+    {
+        var present = copyId is "" ? [] : await target.GrantsAsync(copyId);
+        foreach (var grant in await source.GrantsAsync(key.Field("Arn")))
+        {
+            var (terms, same) = (TermsOf(grant), present.Find(other => JsonNode.DeepEquals(TermsOf(other), TermsOf(grant))));
+            var result =
+                same is not null && present.Remove(same) ? new(MoveOutcome.Present, "")
+                : grant.Field("GranteePrincipal") is "" || grant.Field("GranteePrincipal").EndsWith(".amazonaws.com", StringComparison.Ordinal)
+                    ? MoveResult.Stays("its grantee is an AWS service")
+                : !mayLoosen ? Loosening.Refuse("only the source has this grant", "copies it")
+                : await ChangeAsync(() => target.CallAsync("CreateGrant", copyId, terms));
+            report.Add("grant", NameOf(key, grant), result);
+        }
+
+        // Such a grant was revoked in the source, or created in the target. Only the owner knows which.
+        foreach (var grant in present)
+        {
+            var revoke = $"aws kms revoke-grant --key-id {copyId} --grant-id {grant.Field("GrantId")}";
+            report.Add("grant", NameOf(key, grant), MoveResult.Failed($"only the target has this grant; to remove it, run: {revoke}"));
+        }
+    }
+
+    private static string NameOf(JsonObject key, JsonObject grant) => $"{key.Field("KeyId")} to {grant.Field("GranteePrincipal")}";
+
+    private static JsonObject TermsOf(JsonObject grant)
+    {
+        var terms = grant.Pick("Name", "GranteePrincipal", "RetiringPrincipal", "Constraints");
+        var operations = (grant["Operations"] as JsonArray ?? []).Select(operation => $"{operation}").Order(StringComparer.Ordinal);
+        terms["Operations"] = new JsonArray([.. operations.Select(operation => JsonValue.Create(operation))]);
+        return terms;
+    }
+
+    private async Task<MoveResult> CopyAliasAsync(string alias, string copyId, bool mayLoosen)
+    {
+        var now = targetAliases.Find(other => other.Field("AliasName") == alias)?.TargetKeyId();
+        var request = new JsonObject { ["AliasName"] = alias, ["TargetKeyId"] = copyId };
+        return now == copyId ? new(MoveOutcome.Present, "")
+            : now is not null && !counterparts.Contains(now) ? MoveResult.Failed($"in the target, it names the key {now}, which was not migrated")
+            : !mayLoosen ? Loosening.Refuse(now is null ? "only the source has this alias" : $"in the target, it names the key {now}", "copies it")
+            : await ChangeAsync(() => target.CallAsync(now is null ? "CreateAlias" : "UpdateAlias", request));
+    }
+
+    private async Task<MoveResult> ChangeAsync(Func<Task> change)
+    {
+        try
+        {
+            await (report.IsDryRun ? Task.CompletedTask : change());
+            return new(MoveOutcome.Moved, "");
+        }
+        catch (KmsClientException refused)
+        {
+            return MoveResult.Failed(refused.Message);
+        }
+    }
+}

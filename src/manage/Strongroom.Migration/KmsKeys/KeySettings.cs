@@ -1,0 +1,139 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Clients;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Migration.KmsKeys;
+
+/// <summary>Gives a counterpart the present description, tags, rotation, state and policy of its original.</summary>
+/// <param name="key">The original's metadata.</param>
+/// <param name="copyId">The counterpart's id.</param>
+/// <param name="isNew">Whether this run has created the counterpart. Otherwise each change has its own line in the report.</param>
+/// <param name="mayLoosen">Whether changes may give more access.</param>
+internal sealed class KeySettings(MigrationKms source, MigrationKms target, MigrationReport report, JsonObject key, string copyId, bool isNew, bool mayLoosen)
+{
+    // LocalStack accepts a key's material in this tag.
+    private const string MaterialTag = "_custom_key_material_";
+
+    private string Arn => key.Field("Arn");
+
+    public static bool IsCopied(JsonObject tag) =>
+        tag.Field("TagKey") is not (Counterparts.OriginTag or Counterparts.WaitingTag or MaterialTag)
+        && !tag.Field("TagKey").StartsWith("aws:", StringComparison.Ordinal);
+
+    /// <summary>Must run before grants and rotation are copied, because a disabled key accepts neither.</summary>
+    public Task EnableAsync() => key.Field("KeyState") == "Enabled" ? ApplyAsync("state", CompareStateAsync) : Task.CompletedTask;
+
+    public async Task CopyAsync()
+    {
+        await ApplyAsync("description", CompareDescriptionAsync);
+        await ApplyAsync("tags", CompareTagsAsync);
+        await ApplyAsync("rotation", CompareRotationAsync);
+        if (key.Field("KeyState") != "Enabled")
+        {
+            await ApplyAsync("state", CompareStateAsync);
+        }
+
+        // The policy comes last, because it may take the rights for the other changes away.
+        await ApplyAsync("policy", ComparePolicyAsync);
+    }
+
+    private async Task ApplyAsync(string name, Func<Task<Change?>> compare)
+    {
+        try
+        {
+            var change = await compare();
+            if (change is { CanLoosen: true } && !mayLoosen)
+            {
+                report.Add(name, Arn, Loosening.Refuse(change.Difference, $"copies the {name}"));
+            }
+            else if (change is not null)
+            {
+                await (report.IsDryRun ? Task.CompletedTask : change.Apply());
+                if (!isNew)
+                {
+                    report.Add(name, Arn, new(MoveOutcome.Moved, change.Difference));
+                }
+            }
+        }
+        catch (KmsClientException refused)
+        {
+            report.Add(name, Arn, KmsMigration.Failure(refused));
+        }
+    }
+
+    private async Task<string> ReadCopyAsync(string member) => (await target.DescribeAsync(copyId)).Field(member);
+
+    private async Task<Change?> CompareDescriptionAsync() =>
+        key.Field("Description") is var wanted && wanted != await ReadCopyAsync("Description")
+            ? new("the descriptions differ", false, () => target.CallAsync("UpdateKeyDescription", copyId, new() { ["Description"] = wanted }))
+            : null;
+
+    // An original without material can't be used either.
+    private async Task<Change?> CompareStateAsync() =>
+        (key.Field("KeyState"), await ReadCopyAsync("KeyState")) switch
+        {
+            ("Enabled", "Disabled") => new("the original is enabled, and the copy is disabled", true, () => target.CallAsync("EnableKey", copyId)),
+            ("Disabled" or "PendingImport", "Enabled") => new("the original is not enabled", false, () => target.CallAsync("DisableKey", copyId)),
+            _ => null,
+        };
+
+    private async Task<Change?> ComparePolicyAsync()
+    {
+        var (wanted, present) = (await source.PolicyAsync(Arn), await target.PolicyAsync(copyId));
+        var canLoosen = !PolicyOrder.IsWithin(wanted, present);
+        return !canLoosen && PolicyOrder.IsWithin(present, wanted)
+            ? null
+            : new(canLoosen ? "the original's policy may allow more than the copy's" : "the original's policy is stricter", canLoosen, () =>
+                target.CallAsync("PutKeyPolicy", copyId, new() { ["PolicyName"] = "default", ["Policy"] = wanted })
+            );
+    }
+
+    // Policies can allow and deny by tags, so both adding and removing a tag can give access.
+    private async Task<Change?> CompareTagsAsync()
+    {
+        var wanted = (await source.TagsAsync(Arn)).FindAll(IsCopied);
+        var present = (await target.TagsAsync(copyId)).FindAll(IsCopied);
+        var surplus = present.Select(tag => tag.Field("TagKey")).Except(wanted.Select(tag => tag.Field("TagKey"))).ToList();
+        var missing = wanted.FindAll(tag => !present.Exists(other => JsonNode.DeepEquals(tag, other)));
+        var names = string.Join(", ", missing.Select(tag => tag.Field("TagKey")).Concat(surplus));
+        return surplus is [] && missing is [] ? null : new($"these tags differ: {names}", true, CopyTagsAsync);
+
+        async Task CopyTagsAsync()
+        {
+            if (surplus is not [])
+            {
+                await target.UntagAsync(copyId, surplus);
+            }
+
+            if (missing is not [])
+            {
+                await target.CallAsync("TagResource", copyId, new() { ["Tags"] = new JsonArray([.. missing.Select(tag => tag.DeepClone())]) });
+            }
+        }
+    }
+
+    private async Task<Change?> CompareRotationAsync()
+    {
+        const string Enabled = "KeyRotationEnabled";
+        const string Period = "RotationPeriodInDays";
+        if (
+            ImportedMaterial.SpecOf(key) != ImportedMaterial.Symmetric
+            || key.Field("Origin") == ImportedMaterial.Imported
+            || await ReadCopyAsync("KeyState") != "Enabled"
+        )
+        {
+            return null;
+        }
+
+        var wanted = await source.CallAsync("GetKeyRotationStatus", Arn);
+        var present = await target.CallAsync("GetKeyRotationStatus", copyId);
+        var (rotates, copyRotates) = (wanted.Field(Enabled) == "true", present.Field(Enabled) == "true");
+        return rotates != copyRotates || (rotates && wanted.Field(Period) is { Length: > 0 } days && days != present.Field(Period))
+            ? new(rotates ? "the original rotates on another schedule" : "the original does not rotate", copyRotates, () =>
+                target.CallAsync(rotates ? "EnableKeyRotation" : "DisableKeyRotation", copyId, rotates ? wanted.Pick(Period) : null)
+            )
+            : null;
+    }
+
+    private sealed record Change(string Difference, bool CanLoosen, Func<Task> Apply);
+}

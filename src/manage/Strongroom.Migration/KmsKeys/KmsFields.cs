@@ -1,0 +1,21 @@
+using System.Text.Json.Nodes;
+
+namespace Strongroom.Migration.KmsKeys;
+
+/// <summary>Reads the answers of a KMS. Emulators omit members or send them empty, so nothing here requires a member.</summary>
+internal static class KmsFields
+{
+    /// <summary>Returns the member as text, or an empty text.</summary>
+    public static string Field(this JsonObject item, string name) => $"{item[name]}";
+
+    /// <summary>Returns the id of an alias's key. LocalStack and local-kms can have the key's ARN in this member.</summary>
+    public static string TargetKeyId(this JsonObject alias) => alias.Field("TargetKeyId").Split('/')[^1];
+
+    /// <summary>Copies those of the members that are not empty.</summary>
+    public static JsonObject Pick(this JsonObject item, params string[] names) =>
+        new(
+            from name in names
+            where item[name] is not (null or JsonObject { Count: 0 }) && item.Field(name).Length > 0
+            select KeyValuePair.Create<string, JsonNode?>(name, item[name]!.DeepClone())
+        );
+}

@@ -1,0 +1,109 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Clients;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.Migration.KmsKeys;
+
+/// <summary>Creates a counterpart for each key of one KMS in another KMS.</summary>
+internal sealed class KmsMigration(MigrationKms source, MigrationKms target, MigrationReport report, KmsMigrationOptions options)
+{
+    public async Task RunAsync(IProgress<ProgressReport> progress)
+    {
+        var keys = await source.ListAsync("Keys");
+        var aliases = (await source.ListAsync("Aliases")).ToLookup(alias => alias.TargetKeyId(), alias => alias.Field("AliasName"));
+        var counterparts = await Counterparts.FindAsync(target, progress);
+        var attachments = new KeyAttachments(source, target, report, await target.ListAsync("Aliases"), counterparts);
+        foreach (var arn in keys.Select(listed => listed.Field("KeyArn")))
+        {
+            try
+            {
+                var key = await source.DescribeAsync(arn);
+                await MoveAsync(key, [.. aliases[key.Field("KeyId")]], counterparts, attachments);
+            }
+            catch (KmsClientException refused)
+            {
+                report.Add("key", arn, Failure(refused));
+            }
+        }
+    }
+
+    public static MoveResult Failure(KmsClientException refused) =>
+        MoveResult.Failed(
+            refused.Message.Contains("MalformedPolicy", StringComparison.Ordinal)
+                ? $"{refused.Message} The target needs an account with the same number, and the users and roles that the policy names."
+                : refused.Message
+        );
+
+    private static (string Spec, string Usage, bool IsImported) KindOf(JsonObject key) =>
+        (ImportedMaterial.SpecOf(key), key.Field("KeyUsage"), key.Field("Origin") == ImportedMaterial.Imported);
+
+    private static MoveResult? ObstacleOf(JsonObject key, JsonObject? copy) =>
+        key.Field("KeyManager") == "AWS" ? MoveResult.Stays("an AWS service manages it")
+        // The copy is not disabled, because the originals are also deleted after the switch, when programs use the copies.
+        : Counterparts.IsEnding(key) && copy?.Field("KeyState") == "Enabled"
+            ? MoveResult.Failed($"its deletion is scheduled, but its copy {copy.Field("Arn")} is enabled; disable the copy unless you still need it")
+        : Counterparts.IsEnding(key) ? MoveResult.Stays("its deletion is scheduled")
+        : key.Field("CustomKeyStoreId").Length > 0 ? MoveResult.Stays("it is in a custom key store, which must be set up by hand")
+        : (key["MultiRegionConfiguration"] as JsonObject)?.Field("MultiRegionKeyType") == "REPLICA"
+            ? MoveResult.Stays("it is a replica; migrate its primary, and replicate that")
+        // Other users can set the tag too. A key with their own imported material must not get the original's aliases and data.
+        : copy is not null && KindOf(copy) != KindOf(key)
+            ? MoveResult.Failed($"{copy.Field("Arn")} has its tag {Counterparts.OriginTag}, but is another kind of key; remove the tag")
+        : null;
+
+    private async Task MoveAsync(JsonObject key, List<string> aliases, Counterparts counterparts, KeyAttachments attachments)
+    {
+        var arn = key.Field("Arn");
+        var earlier = counterparts.Of(arn);
+        var material = new ImportedMaterial(
+            source,
+            target,
+            key,
+            options.MaterialFolder,
+            isAwaited: earlier is not null && counterparts.IsWaiting(earlier.Field("KeyId"))
+        );
+        var withdrawal = earlier is null && !options.Loosens ? counterparts.WithdrawalOf(arn, attachments.TargetsOf(aliases).Append(key.Field("KeyId"))) : null;
+        var obstacle = ObstacleOf(key, earlier)
+            ?? (withdrawal is null ? await material.CheckAsync(earlier, options.Loosens) : Loosening.Refuse(withdrawal, "creates a new copy"));
+        if (obstacle is not null)
+        {
+            report.Add("key", arn, obstacle.Value);
+            return;
+        }
+
+        var copy = earlier;
+        if (copy is null && !report.IsDryRun)
+        {
+            copy = await CreateAsync(key, material.LacksFile);
+            counterparts.Add(arn, copy);
+        }
+
+        var result = await material.MoveAsync(copy, report.IsDryRun);
+        report.Add("key", arn, result);
+        if (result.Outcome == MoveOutcome.Failed)
+        {
+            return;
+        }
+
+        var mayLoosen = earlier is null || options.Loosens;
+        var settings = copy is null ? null : new KeySettings(source, target, report, key, copy.Field("KeyId"), isNew: earlier is null, mayLoosen);
+        await (settings?.EnableAsync() ?? Task.CompletedTask);
+        await attachments.CopyAsync(key, copy, aliases, mayLoosen);
+        await (settings?.CopyAsync() ?? Task.CompletedTask);
+    }
+
+    // Policy and tag are part of the creation. So the key is never open to more users than its original, and an interrupted run finds it again.
+    private async Task<JsonObject> CreateAsync(JsonObject key, bool awaitsMaterial)
+    {
+        var arn = key.Field("Arn");
+        var request = key.Pick("Description", "KeyUsage", "Origin", "MultiRegion");
+        request["KeySpec"] = ImportedMaterial.SpecOf(key);
+        request["Policy"] = await source.PolicyAsync(arn);
+        string[] marks = awaitsMaterial ? [Counterparts.OriginTag, Counterparts.WaitingTag] : [Counterparts.OriginTag];
+        request["Tags"] = new JsonArray([
+            .. (await source.TagsAsync(arn)).Where(KeySettings.IsCopied).Select(tag => tag.DeepClone()),
+            .. marks.Select(mark => new JsonObject { ["TagKey"] = mark, ["TagValue"] = arn }),
+        ]);
+        return await target.CreateKeyAsync(request, options.KeepsIds ? key.Field("KeyId") : null);
+    }
+}

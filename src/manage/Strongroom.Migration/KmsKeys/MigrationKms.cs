@@ -1,0 +1,102 @@
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Clients;
+using Strongroom.Files;
+
+namespace Strongroom.Migration.KmsKeys;
+
+/// <summary>The source or the target of a migration. It hides the differences between AWS KMS, its emulators and Strongroom.</summary>
+internal sealed class MigrationKms(KmsAccess access, TimeProvider time, CancellationToken cancel) : IDisposable
+{
+    private readonly KmsConnection _connection = new(access, time, KmsRetries.Throttled);
+
+    public Task<JsonObject> CallAsync(string operation, JsonObject input) => _connection.CallJsonAsync(operation, input, cancel);
+
+    public Task<JsonObject> CallAsync(string operation, string key, JsonObject? more = null)
+    {
+        more ??= [];
+        more["KeyId"] = key;
+        return CallAsync(operation, more);
+    }
+
+    /// <summary>Creates a key, and returns its metadata. A KMS of Strongroom gives it the wanted id if that is free and has the right form.</summary>
+    /// <param name="request">The request of CreateKey.</param>
+    /// <param name="id">Null for a KMS that chooses all ids itself.</param>
+    public async Task<JsonObject> CreateKeyAsync(JsonObject request, string? id)
+    {
+        try
+        {
+            if (id is not null)
+            {
+                var withId = (JsonObject)request.DeepClone();
+                withId["NewKeyId"] = id;
+                return (await CallAsync("CreateKeyWithId", withId))["KeyMetadata"] as JsonObject ?? [];
+            }
+        }
+        catch (KmsClientException refused)
+            when (refused.Message.Contains("AlreadyExistsException", StringComparison.Ordinal) || refused.Message.Contains("NewKeyId", StringComparison.Ordinal)
+            )
+        {
+            // The report names the new ARN.
+        }
+
+        return (await CallAsync("CreateKey", request))["KeyMetadata"] as JsonObject ?? [];
+    }
+
+    /// <summary>Wraps material for a key whose origin is EXTERNAL, and imports it.</summary>
+    /// <param name="material">The bytes of a secret key, or a private key in PKCS#8.</param>
+    /// <param name="expiry">Contains ValidTo, or nothing.</param>
+    public async Task ImportAsync(string key, byte[] material, bool isSecretKey, JsonObject expiry)
+    {
+        var wanted = new JsonObject
+        {
+            ["WrappingAlgorithm"] = isSecretKey ? "RSAES_OAEP_SHA_256" : "RSA_AES_KEY_WRAP_SHA_256",
+            ["WrappingKeySpec"] = "RSA_3072",
+        };
+        var parameters = await CallAsync("GetParametersForImport", key, wanted);
+        using var recipient = RSA.Create();
+        recipient.ImportSubjectPublicKeyInfo(Convert.FromBase64String(parameters.Field("PublicKey")), out _);
+        var wrapped = isSecretKey ? recipient.Encrypt(material, RSAEncryptionPadding.OaepSHA256) : RsaAesWrapping.Wrap(recipient, material);
+        expiry["ExpirationModel"] = expiry.Count > 0 ? "KEY_MATERIAL_EXPIRES" : "KEY_MATERIAL_DOES_NOT_EXPIRE";
+        expiry["ImportToken"] = parameters.Field("ImportToken");
+        expiry["EncryptedKeyMaterial"] = Convert.ToBase64String(wrapped);
+        await CallAsync("ImportKeyMaterial", key, expiry);
+    }
+
+    /// <summary>Returns a key's metadata. moto leaves out the usage if the key was created without one.</summary>
+    public async Task<JsonObject> DescribeAsync(string key)
+    {
+        var metadata = (await CallAsync("DescribeKey", key))["KeyMetadata"] as JsonObject ?? [];
+        metadata["KeyUsage"] ??= "ENCRYPT_DECRYPT";
+        return metadata;
+    }
+
+    /// <summary>Calls List<paramref name="member"/>, or <paramref name="operation"/>, until the last page.</summary>
+    public Task<List<JsonObject>> ListAsync(string member, string? key = null, string? operation = null) =>
+        _connection.ListAsync(operation ?? $"List{member}", member, key is null ? [] : new() { ["KeyId"] = key }, cancel);
+
+    /// <summary>local-kms has no grants. Depending on its version, it refuses the call with one of two answers.</summary>
+    public async Task<List<JsonObject>> GrantsAsync(string key)
+    {
+        try
+        {
+            return await ListAsync("Grants", key);
+        }
+        catch (KmsClientException refused)
+            when (refused.Message.Contains("HTTP status 501", StringComparison.Ordinal)
+                || refused.Message.Contains("is not implemented", StringComparison.Ordinal)
+            )
+        {
+            return [];
+        }
+    }
+
+    public Task<List<JsonObject>> TagsAsync(string key) => ListAsync("Tags", key, "ListResourceTags");
+
+    public Task UntagAsync(string key, IEnumerable<string> names) =>
+        CallAsync("UntagResource", key, new() { ["TagKeys"] = new JsonArray([.. names.Select(name => JsonValue.Create(name))]) });
+
+    public async Task<string> PolicyAsync(string key) => (await CallAsync("GetKeyPolicy", key, new() { ["PolicyName"] = "default" })).Field("Policy");
+
+    public void Dispose() => _connection.Dispose();
+}

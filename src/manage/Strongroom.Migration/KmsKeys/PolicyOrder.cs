@@ -1,0 +1,67 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Strongroom.Migration.KmsKeys;
+
+/// <summary>Compares key policies statement by statement. If that does not prove a result, the answer is false.</summary>
+internal static class PolicyOrder
+{
+    /// <summary>Whether <paramref name="policy"/> certainly allows nothing that <paramref name="limit"/> does not allow.</summary>
+    public static bool IsWithin(string policy, string limit)
+    {
+        try
+        {
+            return policy == limit || (JsonNode.Parse(policy) is JsonObject inner && JsonNode.Parse(limit) is JsonObject outer && IsWithin(inner, outer));
+        }
+        catch (Exception unreadable) when (unreadable is JsonException or ArgumentException)
+        {
+            return false;
+        }
+    }
+
+    // The version decides whether variables are replaced.
+    private static bool IsWithin(JsonObject policy, JsonObject limit) =>
+        policy.Field("Version") == limit.Field("Version")
+        && Statements(policy, denies: false).All(allow => Statements(limit, denies: false).Any(wider => Covers(wider, allow)))
+        && Statements(limit, denies: true).All(deny => Statements(policy, denies: true).Any(wider => Covers(wider, deny)));
+
+    private static IEnumerable<JsonObject> Statements(JsonObject policy, bool denies) =>
+        Items(policy["Statement"]).OfType<JsonObject>().Where(statement => (statement.Field("Effect") == "Deny") == denies);
+
+    /// <summary>Whether <paramref name="wide"/> applies to every request that <paramref name="narrow"/> applies to.</summary>
+    private static bool Covers(JsonObject wide, JsonObject narrow) =>
+        wide.Concat(narrow)
+            .All(member =>
+                member.Key switch
+                {
+                    "Sid" => true,
+                    "Action" => Items(narrow["Action"]).All(action => Items(wide["Action"]).Any(pattern => Matches($"{pattern}", $"{action}"))),
+                    "Principal" => Leaves(narrow["Principal"]).IsSubsetOf(Leaves(wide["Principal"])),
+                    "Condition" when wide["Condition"] is null => true,
+                    var name => Leaves(narrow[name]).SetEquals(Leaves(wide[name])),
+                }
+            );
+
+    private static bool Matches(string pattern, string action) =>
+        pattern.EndsWith('*')
+            ? action.StartsWith(pattern[..^1], StringComparison.OrdinalIgnoreCase)
+            : action.Equals(pattern, StringComparison.OrdinalIgnoreCase);
+
+    // A single value means the same as a list with this value.
+    private static List<JsonNode?> Items(JsonNode? node) =>
+        node switch
+        {
+            null => [],
+            JsonArray list => [.. list],
+            _ => [node],
+        };
+
+    /// <summary>Returns each value with the names that lead to it.</summary>
+    private static HashSet<string> Leaves(JsonNode? node) =>
+        node switch
+        {
+            JsonObject members => [.. members.SelectMany(member => Leaves(member.Value), (member, leaf) => $"{member.Key}\0{leaf}")],
+            JsonArray and [] => ["\0"],
+            _ => [.. Items(node).Select(item => $"{item}")],
+        };
+}

@@ -1,0 +1,76 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.Pkcs;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Identities;
+using Strongroom.Crypto;
+using Strongroom.Migration.KeyFiles;
+using Strongroom.Migration.KmsKeys;
+
+namespace Strongroom.Migration.LocalKms;
+
+/// <summary>A key of a seed file of local-kms.</summary>
+/// <param name="Spec">The KMS's key spec.</param>
+/// <param name="Usage">The KMS's key usage.</param>
+/// <param name="Material">The bytes of a secret key, or a private key in PKCS#8.</param>
+/// <param name="PublicKey">The SubjectPublicKeyInfo. Null for a secret key, and for ML-DSA.</param>
+internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte[]? PublicKey)
+{
+    private const string Ed25519 = "ECC_NIST_EDWARDS25519";
+
+    public bool IsSecretKey => Spec == ImportedMaterial.Symmetric || Usage == "GENERATE_VERIFY_MAC";
+
+    /// <summary>Returns null if the entry has no material because local-kms waits for an import.</summary>
+    /// <exception cref="FormatException">The material is missing, can't be read, or is not of the entry's spec.</exception>
+    public static LocalKey? Read(SeedEntry entry)
+    {
+        var stated = entry.Metadata.Field("KeySpec");
+        var key =
+            entry.Material["BackingKeys"] is JsonArray and [.., JsonValue newest]
+                ? ReadSecret(entry.List == "Hmac" || stated.StartsWith("HMAC", StringComparison.Ordinal), newest.ToString())
+            : entry.Material.Field("PrivateKeyPem") is { Length: > 0 } pem
+                ? ReadPair(entry.List, stated, entry.Metadata.Field("KeyUsage") is { Length: > 0 } usage ? usage : "SIGN_VERIFY", pem)
+            : entry.Metadata.Field("Origin") == ImportedMaterial.Imported ? null
+            : throw new FormatException("it has neither a list BackingKeys nor a PrivateKeyPem");
+        return key is null || stated is "" || stated == key.Spec ? key : throw new FormatException($"its spec is {stated}, but its material is {key.Spec}");
+    }
+
+    // The material must not appear in a log.
+    public override string ToString() => Spec;
+
+    private static LocalKey ReadSecret(bool isHmac, string digits) =>
+        (isHmac, digits.All(char.IsAsciiHexDigit) ? 4 * digits.Length : 0) switch
+        {
+            (true, (224 or 256 or 384 or 512) and var bits) => new($"HMAC_{bits}", "GENERATE_VERIFY_MAC", Convert.FromHexString(digits), null),
+            (false, 256) => new(ImportedMaterial.Symmetric, "ENCRYPT_DECRYPT", Convert.FromHexString(digits), null),
+            _ => throw new FormatException($"its backing key must be {(isHmac ? "56, 64, 96 or 128" : "64")} hexadecimal digits"),
+        };
+
+    private static LocalKey ReadPair(string list, string stated, string usage, string pem)
+    {
+        try
+        {
+            // .NET has no classes for these keys.
+            if (stated is Ed25519 or "ML_DSA_44" or "ML_DSA_65" or "ML_DSA_87")
+            {
+                var der = Convert.FromBase64String(pem[PemEncoding.Find(pem).Base64Data]);
+                var info = Pkcs8PrivateKeyInfo.Decode(der, out _, skipCopy: true);
+                using var edwards = stated == Ed25519 ? FileKey.Find25519("", info) ?? throw new CryptographicException() : null;
+                return new(stated, usage, der, edwards?.PublicKey);
+            }
+
+            using AsymmetricAlgorithm pair = list == "Rsa" || stated.StartsWith("RSA", StringComparison.Ordinal) ? RSA.Create() : ECDsa.Create();
+            pair.ImportFromPem(pem);
+            var spec = pair switch
+            {
+                ECDsa ec when ec.ExportParameters(false).Curve.Oid.Value == "1.3.132.0.10" => "ECC_SECG_P256K1",
+                ECDsa => $"ECC_NIST_P{pair.KeySize}",
+                _ => $"RSA_{pair.KeySize}",
+            };
+            return new(spec, usage, pair.ExportPkcs8PrivateKey(), pair.ExportSubjectPublicKeyInfo());
+        }
+        catch (Exception wrong) when (wrong is ArgumentException or CryptographicException)
+        {
+            throw new FormatException($"PrivateKeyPem is not a private key of the kind {(stated is "" ? list : stated)}", wrong);
+        }
+    }
+}

@@ -1,0 +1,31 @@
+using System.Text.Json.Nodes;
+using Strongroom.Migration.KmsKeys;
+
+namespace Strongroom.Migration.LocalKms;
+
+/// <summary>A key as a seed file describes it, in any of the three layouts that local-kms has had.</summary>
+/// <param name="List">The name of the entry's list, such as Aes or Rsa. Empty in the layouts that have only one list.</param>
+internal sealed record SeedEntry(string List, JsonObject Entry)
+{
+    public JsonObject Metadata => Entry[nameof(Metadata)] as JsonObject ?? [];
+
+    public string Id => (Entry.ContainsKey("KeyId") ? Entry : Metadata).Field("KeyId");
+
+    /// <summary>The mapping that contains BackingKeys or PrivateKeyPem.</summary>
+    public JsonObject Material => Entry[nameof(Material)] as JsonObject ?? Entry;
+
+    /// <summary>
+    /// In the oldest layout, Keys is a list of AES keys. In the next one, it contains lists such as Symmetric.Aes and Asymmetric.Rsa. With
+    /// <c>Version: 2</c>, it is one list again, and each entry has a KeySpec.
+    /// </summary>
+    public static List<SeedEntry> AllOf(JsonObject seed)
+    {
+        var lists = seed["Keys"] is JsonObject groups
+            ? groups.Select(group => group.Value).OfType<JsonObject>().SelectMany(kinds => kinds)
+            : [new("", seed["Keys"])];
+        return [.. lists.SelectMany(list => (list.Value as JsonArray ?? []).OfType<JsonObject>(), (list, entry) => new SeedEntry(list.Key, entry))];
+    }
+
+    // The material must not appear in a log.
+    public override string ToString() => Id;
+}

@@ -1,0 +1,144 @@
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Clients;
+using Strongroom.Aws.Identities;
+using Strongroom.Migration.KmsKeys;
+
+namespace Strongroom.Migration.LocalKms;
+
+/// <summary>Creates the keys and aliases of a seed file of local-kms. The keys keep their ids, so a later run finds them.</summary>
+internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bool loosens)
+{
+    /// <exception cref="FormatException">The file has no keys.</exception>
+    public async Task RunAsync(JsonObject seed)
+    {
+        HashSet<string> usable = [];
+        foreach (var entry in SeedEntry.AllOf(seed) is [_, ..] entries ? entries : throw new FormatException("it has no keys"))
+        {
+            var result = await TryAsync(() => MoveKeyAsync(entry));
+            if (result.Outcome is MoveOutcome.Moved or MoveOutcome.Present)
+            {
+                usable.Add(entry.Id);
+                if (entry.Entry["NextKeyRotation"] is not null)
+                {
+                    result = result with { Detail = $"{result.Detail}; imported keys do not rotate automatically" };
+                }
+            }
+
+            report.Add("key", entry.Id, result);
+            if (entry.Material["BackingKeys"] is JsonArray { Count: > 1 } versions)
+            {
+                report.Add("older backing keys", entry.Id, MoveResult.Stays($"only the last of {versions.Count} is imported"));
+            }
+        }
+
+        var present = await kms.ListAsync("Aliases");
+        foreach (var alias in (seed["Aliases"] as JsonArray ?? []).OfType<JsonObject>())
+        {
+            var (name, id) = (alias.Field("AliasName"), alias.TargetKeyId());
+            name = name.StartsWith("alias/", StringComparison.Ordinal) ? name : $"alias/{name}";
+            var other = present.Find(one => one.Field("AliasName") == name)?.TargetKeyId();
+            var result =
+                !usable.Contains(id) ? MoveResult.Stays("its key was not moved")
+                : other is null ? await TryAsync(() => CreateAliasAsync(name, id))
+                : other == id ? new(MoveOutcome.Present, "")
+                : MoveResult.Failed($"the KMS has this alias for the key {other}");
+            report.Add("alias", name, result);
+        }
+    }
+
+    private static async Task<MoveResult> TryAsync(Func<Task<MoveResult>> move)
+    {
+        try
+        {
+            return await move();
+        }
+        catch (Exception refused) when (refused is KmsClientException or FormatException or CryptographicException)
+        {
+            return MoveResult.Failed(refused.Message);
+        }
+    }
+
+    private async Task<MoveResult> CreateAliasAsync(string name, string id)
+    {
+        if (!report.IsDryRun)
+        {
+            await kms.CallAsync("CreateAlias", new JsonObject { ["AliasName"] = name, ["TargetKeyId"] = id });
+        }
+
+        return new(MoveOutcome.Moved, "");
+    }
+
+    private async Task<MoveResult> MoveKeyAsync(SeedEntry entry)
+    {
+        if (LocalKey.Read(entry) is not { } key)
+        {
+            return MoveResult.Stays("the file has no material for it");
+        }
+
+        try
+        {
+            var id = entry.Id is { Length: > 0 } named ? named : throw new FormatException("it has no KeyId");
+            var copy = await FindAsync(id);
+            if (copy is not null && (copy.Field("KeySpec"), copy.Field("KeyUsage"), copy.Field("Origin")) != (key.Spec, key.Usage, ImportedMaterial.Imported))
+            {
+                return MoveResult.Failed("the KMS has another kind of key with this id");
+            }
+
+            var isMissing = copy is null || copy.Field("KeyState") == "PendingImport";
+            if (copy is not null && isMissing && !loosens)
+            {
+                return Loosening.Refuse("the KMS has this key, but its material may have been deleted on purpose", "imports it");
+            }
+
+            var outcome = isMissing ? MoveOutcome.Moved : MoveOutcome.Present;
+            MoveResult? symmetric =
+                key.Spec == ImportedMaterial.Symmetric ? new(outcome, "each KMS has its own ciphertexts; re-encrypt its data", NeedsOriginal: true) : null;
+            if (report.IsDryRun)
+            {
+                return symmetric ?? new(outcome, isMissing ? "" : "not verified in a dry run", NeedsOriginal: !isMissing);
+            }
+
+            if (copy is null)
+            {
+                var request = entry.Metadata.Pick("Description");
+                (request["NewKeyId"], request["KeySpec"], request["KeyUsage"], request["Origin"]) = (id, key.Spec, key.Usage, ImportedMaterial.Imported);
+                await kms.CallAsync("CreateKeyWithId", request);
+            }
+
+            // A KMS accepts a repeated import only of the same material. That verifies the keys whose results .NET can't compute.
+            var isComparable = key.PublicKey is not null || key.Spec is "HMAC_256" or "HMAC_384" or "HMAC_512";
+            if (isMissing || !isComparable)
+            {
+                await kms.ImportAsync(id, key.Material, key.IsSecretKey, isMissing ? [] : copy!.Pick("ValidTo"));
+            }
+
+            return symmetric is not null ? symmetric.Value
+                : !isComparable ? new(outcome, "")
+                : await IsSameAsync(id, key) ? new(outcome, $"verified by {(key.PublicKey is null ? "a MAC" : "its public key")}")
+                : MoveResult.Failed("the KMS has other material under this id");
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(key.Material);
+        }
+    }
+
+    private async Task<JsonObject?> FindAsync(string id)
+    {
+        try
+        {
+            return await kms.DescribeAsync(id);
+        }
+        catch (KmsClientException missing) when (missing.Message.Contains("NotFoundException", StringComparison.Ordinal))
+        {
+            return null;
+        }
+    }
+
+    private async Task<bool> IsSameAsync(string id, LocalKey key)
+    {
+        var message = Challenge.Create();
+        return MaterialCheck.Gives(key.Spec, key.Material, message, await MaterialCheck.AskAsync(kms, id, key.Spec, message)) == true;
+    }
+}

@@ -1,0 +1,115 @@
+using System.Text.Json.Nodes;
+using YamlDotNet.Core;
+using YamlDotNet.Core.Events;
+
+namespace Strongroom.Migration.LocalKms;
+
+/// <summary>Reads the first document of a YAML file, with its aliases and merge keys. Every scalar becomes a text or null.</summary>
+internal sealed class YamlTree(IParser parser)
+{
+    private const int Deepest = 16;
+    private const string MergeKey = "<<";
+
+    // Aliases can make a huge tree from a small file. So the size of the tree is limited: its characters, and a fixed amount for each node.
+    private const int Largest = 32 << 20;
+    private const int SizeOfNode = 128;
+
+    private readonly Dictionary<AnchorName, JsonNode?> _anchors = [];
+    private int _size;
+
+    /// <returns>Null for an empty file.</returns>
+    /// <exception cref="FormatException">The text is not such a document. The message has the line, but no text of the file.</exception>
+    public static JsonNode? Parse(string text)
+    {
+        try
+        {
+            var parser = new Parser(new PeekingScanner(new Scanner(new StringReader(text))));
+            parser.Consume<StreamStart>();
+            return parser.TryConsume<DocumentStart>(out _) ? new YamlTree(parser).Read(0) : null;
+        }
+        catch (Exception wrong) when (wrong is YamlException or InvalidOperationException)
+        {
+            throw new FormatException(wrong is YamlException { Start.Line: var line } ? $"line {line} is not valid YAML" : "it is not valid YAML", wrong);
+        }
+    }
+
+    private JsonNode? Read(int depth)
+    {
+        if (parser.TryConsume<AnchorAlias>(out var alias))
+        {
+            if (!_anchors.TryGetValue(alias.Value, out var original))
+            {
+                throw new FormatException($"line {alias.Start.Line} has an alias whose anchor is not defined before it");
+            }
+
+            Count(original, depth, alias.Start);
+            return original?.DeepClone();
+        }
+
+        var next = parser.Consume<NodeEvent>();
+        Count((next as Scalar)?.Value, depth, next.Start);
+        return _anchors[next.Anchor] = next switch
+        {
+            Scalar { Value: "" } or Scalar { Style: ScalarStyle.Plain, Value: "~" or "null" or "Null" or "NULL" } => null,
+            Scalar scalar => JsonValue.Create(scalar.Value),
+            SequenceStart => ReadItems(depth + 1),
+            _ => ReadMembers(depth + 1),
+        };
+    }
+
+    private JsonArray ReadItems(int depth)
+    {
+        JsonArray items = [];
+        while (!parser.TryConsume<SequenceEnd>(out _))
+        {
+            items.Add(Read(depth));
+        }
+
+        return items;
+    }
+
+    private JsonObject ReadMembers(int depth)
+    {
+        JsonObject members = [];
+        List<JsonObject> merged = [];
+        while (!parser.TryConsume<MappingEnd>(out _))
+        {
+            var (name, value) = (parser.Consume<Scalar>(), Read(depth));
+            if (name.Value == MergeKey)
+            {
+                merged.AddRange(value is JsonObject one ? [one] : (value as JsonArray ?? []).OfType<JsonObject>());
+            }
+            else if (!members.TryAdd(name.Value, value))
+            {
+                throw new FormatException($"line {name.Start.Line} repeats a name of its mapping");
+            }
+        }
+
+        foreach (var (name, value) in merged.SelectMany(mapping => mapping))
+        {
+            members.TryAdd(name, value?.DeepClone());
+        }
+
+        return members;
+    }
+
+    private void Count(JsonNode? node, int depth, Mark place)
+    {
+        _size += SizeOfNode + (node is JsonValue text ? text.GetValue<string>().Length : 0);
+        if (depth > Deepest || _size > Largest)
+        {
+            throw new FormatException($"line {place.Line} {(depth > Deepest ? "is nested too deeply" : "makes the document too large")}");
+        }
+
+        foreach (var (name, child) in node as JsonObject ?? [])
+        {
+            _size += name.Length;
+            Count(child, depth + 1, place);
+        }
+
+        foreach (var child in node as JsonArray ?? [])
+        {
+            Count(child, depth + 1, place);
+        }
+    }
+}

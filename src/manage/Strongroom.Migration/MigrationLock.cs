@@ -1,0 +1,32 @@
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Text;
+using Strongroom.Deployment;
+
+namespace Strongroom.Migration;
+
+/// <summary>
+/// Prevents two migrations on this machine from using the same target, because both would create the missing objects. The lock is an abstract socket, which
+/// needs no folder and ends with the process.
+/// </summary>
+internal static class MigrationLock
+{
+    public static IDisposable Take(string target)
+    {
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            socket.Bind(new UnixDomainSocketEndPoint($"\0strongroom-migrate-{Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(target)))}"));
+            return socket;
+        }
+        catch (SocketException taken) when (taken.SocketErrorCode == SocketError.AddressAlreadyInUse)
+        {
+            socket.Dispose();
+            throw new RefusalException(
+                "Another migration is running for the same crypto user or KMS region.",
+                "Wait until it ends, and repeat the command.",
+                taken
+            );
+        }
+    }
+}

@@ -1,0 +1,79 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Clients;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Files;
+using Strongroom.Migration.KeyFiles;
+using Strongroom.Migration.KmsKeys;
+using Strongroom.Migration.LocalKms;
+using Strongroom.Migration.Tokens;
+
+namespace Strongroom.Migration;
+
+/// <summary>Opens the source, locks the target, and runs a migration. For PKCS#11 tokens, see <see cref="ModuleMigration"/>.</summary>
+public static class Migrations
+{
+    private const int MaxSeedSize = 4 << 20;
+
+    /// <summary>Imports the private keys and certificates of files into the HSM.</summary>
+    /// <param name="askPassphrase">Gets the path of an encrypted file, and returns its passphrase in UTF-8. The result is cleared.</param>
+    public static async Task FromFilesAsync(IEnumerable<string> paths, Func<string, byte[]> askPassphrase, OwnToken strongroom, MigrationReport report)
+    {
+        using var contents = new FileContents(askPassphrase, report);
+        foreach (var path in paths)
+        {
+            contents.Read(path);
+        }
+
+        await strongroom.UseAsync(token =>
+        {
+            new FileMigration(token, report).Run(contents);
+            return Task.CompletedTask;
+        });
+    }
+
+    /// <summary>Copies the exportable keys of Vault's transit engine into the HSM.</summary>
+    /// <param name="variable">Returns the environment variables that name the Vault and the HSM.</param>
+    public static async Task FromVaultAsync(string mount, Func<string, string?> variable, MigrationReport report, CancellationToken cancel)
+    {
+        using var vault = new TransitClient(mount, variable, cancel);
+        await new OwnToken(variable).UseAsync(token => new TransitMigration(vault, token, report).RunAsync());
+    }
+
+    public static async Task BetweenKmsAsync(
+        KmsAccess from,
+        KmsAccess to,
+        KmsMigrationOptions options,
+        MigrationReport report,
+        IProgress<ProgressReport> progress,
+        TimeProvider time,
+        CancellationToken cancel
+    )
+    {
+        using var alone = MigrationLock.Take($"{to.Endpoint} {to.Region}");
+        using var source = new MigrationKms(from, time, cancel);
+        using var target = new MigrationKms(to, time, cancel);
+        await new KmsMigration(source, target, report, options).RunAsync(progress);
+    }
+
+    /// <summary>Creates the keys and aliases of a seed file of local-kms in a KMS.</summary>
+    public static async Task FromSeedAsync(string path, KmsAccess access, bool loosens, MigrationReport report, TimeProvider time, CancellationToken cancel)
+    {
+        if (new FileInfo(path) is not { Exists: true, Length: <= MaxSeedSize })
+        {
+            throw new RefusalException(File.Exists(path) ? $"{path} is too large for a seed file." : $"There is no file {path}.");
+        }
+
+        using var alone = MigrationLock.Take($"{access.Endpoint} {access.Region}");
+        using var kms = new MigrationKms(access, time, cancel);
+        try
+        {
+            var seed = YamlTree.Parse(await SavedText.ReadFileAsync(path, cancel)) as JsonObject ?? [];
+            await new SeedMigration(kms, report, loosens).RunAsync(seed);
+        }
+        catch (FormatException wrong)
+        {
+            throw new RefusalException($"{path} is not a seed file of local-kms: {wrong.Message}.", null, wrong);
+        }
+    }
+}

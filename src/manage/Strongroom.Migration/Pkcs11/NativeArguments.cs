@@ -1,0 +1,50 @@
+using System.Runtime.InteropServices;
+
+namespace Strongroom.Migration.Pkcs11;
+
+/// <summary>The native memory of one call. On 64-bit Linux, pointers and CK_ULONG are both words of 8 bytes.</summary>
+internal sealed unsafe class NativeArguments : IDisposable
+{
+    private readonly List<(ulong Address, int Length)> _blocks = [];
+
+    public static ulong Word(ulong address, int index = 0) => ((ulong*)address)[index];
+
+    public static byte[] Read(ulong address, ulong length) => new ReadOnlySpan<byte>((void*)address, checked((int)length)).ToArray();
+
+    public ulong Room(int length)
+    {
+        _blocks.Add(((ulong)NativeMemory.AllocZeroed((nuint)Math.Max(length, 1)), length));
+        return _blocks[^1].Address;
+    }
+
+    public ulong Bytes(ReadOnlySpan<byte> bytes)
+    {
+        var address = Room(bytes.Length);
+        bytes.CopyTo(new Span<byte>((void*)address, bytes.Length));
+        return address;
+    }
+
+    public ulong Words(params ReadOnlySpan<ulong> words) => Bytes(MemoryMarshal.AsBytes(words));
+
+    public ulong Template(ObjectAttributes template) =>
+        Words([.. template.Values.SelectMany(pair => new[] { (ulong)pair.Key, Bytes(pair.Value), (ulong)pair.Value.Length })]);
+
+    public ulong Mechanism(Pkcs11Mechanism call) =>
+        Words(
+            (ulong)call.Type,
+            call.Fields.Length == 0 ? 0 : Words([.. call.Fields.Select(field => field is byte[] bytes ? Bytes(bytes) : (ulong)field)]),
+            (ulong)call.Fields.Length * sizeof(ulong)
+        );
+
+    /// <summary>Also clears the memory, which may contain a PIN.</summary>
+    public void Dispose()
+    {
+        foreach (var (address, length) in _blocks)
+        {
+            NativeMemory.Clear((void*)address, (nuint)length);
+            NativeMemory.Free((void*)address);
+        }
+
+        _blocks.Clear();
+    }
+}

@@ -1,0 +1,16 @@
+namespace Strongroom.Migration.Pkcs11;
+
+/// <summary>A token refused a call.</summary>
+internal sealed class Pkcs11Exception(Ck.Result result, string message) : Exception(message)
+{
+    public Ck.Result Result { get; } = result;
+
+    /// <summary>True if the token or the login is gone, so that calls for other objects would fail too.</summary>
+    public bool IsTokenLost =>
+        Result
+            is Ck.Result.CKR_DEVICE_ERROR
+                or Ck.Result.CKR_DEVICE_REMOVED
+                or Ck.Result.CKR_TOKEN_NOT_PRESENT
+                or Ck.Result.CKR_SESSION_HANDLE_INVALID
+                or Ck.Result.CKR_USER_NOT_LOGGED_IN;
+}

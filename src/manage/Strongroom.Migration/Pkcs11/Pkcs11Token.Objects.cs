@@ -1,0 +1,114 @@
+namespace Strongroom.Migration.Pkcs11;
+
+internal sealed partial class Pkcs11Token
+{
+    private const int HandlesAtOnce = 256;
+    private const ulong LongestValue = 16 << 20;
+
+    public List<ulong> Find(ObjectAttributes template)
+    {
+        using var memory = new NativeArguments();
+        var (handles, count) = (memory.Room(HandlesAtOnce * sizeof(ulong)), memory.Words(0));
+        List<ulong> found = [];
+        Call(Ck.Function.C_FindObjectsInit, _session, memory.Template(template), (ulong)template.Values.Count);
+        do
+        {
+            Call(Ck.Function.C_FindObjects, _session, handles, HandlesAtOnce, count);
+            found.AddRange(Enumerable.Range(0, (int)Math.Min(NativeArguments.Word(count), HandlesAtOnce)).Select(at => NativeArguments.Word(handles, at)));
+        } while (NativeArguments.Word(count) > 0);
+        Call(Ck.Function.C_FindObjectsFinal, _session);
+        return found;
+    }
+
+    /// <summary>
+    /// Returns those of the attributes that the object has. Each is read by itself, because some tokens stop at the first one that they lack.
+    /// </summary>
+    public ObjectAttributes Read(ulong handle, params IEnumerable<Ck.Attribute> names)
+    {
+        using var memory = new NativeArguments();
+        var values = new ObjectAttributes();
+        foreach (var name in names)
+        {
+            if (LengthOf(handle, name) is { } length)
+            {
+                var room = memory.Room(length);
+                var attribute = memory.Words((ulong)name, room, (ulong)length);
+                Call(Ck.Function.C_GetAttributeValue, _session, handle, attribute, 1);
+                values.Set(name, NativeArguments.Read(room, Math.Min(NativeArguments.Word(attribute, 2), (ulong)length)));
+            }
+        }
+
+        return values;
+    }
+
+    /// <summary>Returns the length of an attribute's value, or null if the object does not have or does not show the attribute.</summary>
+    public int? LengthOf(ulong handle, Ck.Attribute name)
+    {
+        using var memory = new NativeArguments();
+        var attribute = memory.Words((ulong)name, 0, 0);
+        var result = Try(Ck.Function.C_GetAttributeValue, _session, handle, attribute, 1);
+        if (result is Ck.Result.CKR_ATTRIBUTE_TYPE_INVALID or Ck.Result.CKR_ATTRIBUTE_SENSITIVE)
+        {
+            return null;
+        }
+
+        Check(Ck.Function.C_GetAttributeValue, result);
+        return NativeArguments.Word(attribute, 2) switch
+        {
+            ulong.MaxValue => null,
+            <= LongestValue and var length => (int)length,
+            _ => throw new Pkcs11Exception(Ck.Result.CKR_HOST_MEMORY, $"The attribute {name} is longer than {LongestValue >> 20} MiB"),
+        };
+    }
+
+    public ulong Create(ObjectAttributes template)
+    {
+        using var memory = new NativeArguments();
+        return NewObject(Ck.Function.C_CreateObject, memory, template);
+    }
+
+    public void Destroy(ulong handle) => Call(Ck.Function.C_DestroyObject, _session, handle);
+
+    public ulong Generate(Pkcs11Mechanism mechanism, ObjectAttributes template)
+    {
+        using var memory = new NativeArguments();
+        return NewObject(Ck.Function.C_GenerateKey, memory, template, memory.Mechanism(mechanism));
+    }
+
+    public (ulong Public, ulong Private) GeneratePair(Pkcs11Mechanism mechanism, ObjectAttributes publicKey, ObjectAttributes privateKey)
+    {
+        using var memory = new NativeArguments();
+        var handles = memory.Words(0, 0);
+        Call(
+            Ck.Function.C_GenerateKeyPair,
+            _session,
+            memory.Mechanism(mechanism),
+            memory.Template(publicKey),
+            (ulong)publicKey.Values.Count,
+            memory.Template(privateKey),
+            (ulong)privateKey.Values.Count,
+            handles,
+            handles + sizeof(ulong)
+        );
+        return (NativeArguments.Word(handles), NativeArguments.Word(handles, 1));
+    }
+
+    public ulong Unwrap(Pkcs11Mechanism mechanism, ulong key, ReadOnlySpan<byte> wrapped, ObjectAttributes template)
+    {
+        using var memory = new NativeArguments();
+        return NewObject(Ck.Function.C_UnwrapKey, memory, template, memory.Mechanism(mechanism), key, memory.Bytes(wrapped), (ulong)wrapped.Length);
+    }
+
+    public ulong Derive(Pkcs11Mechanism mechanism, ulong key, ObjectAttributes template)
+    {
+        using var memory = new NativeArguments();
+        return NewObject(Ck.Function.C_DeriveKey, memory, template, memory.Mechanism(mechanism), key);
+    }
+
+    private ulong NewObject(Ck.Function function, NativeArguments memory, ObjectAttributes template, params ReadOnlySpan<ulong> before)
+    {
+        var handle = memory.Words(0);
+        Call(function, [_session, .. before, memory.Template(template), (ulong)template.Values.Count, handle]);
+        return NativeArguments.Word(handle);
+    }
+}

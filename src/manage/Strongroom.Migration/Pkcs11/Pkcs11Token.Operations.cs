@@ -1,0 +1,43 @@
+namespace Strongroom.Migration.Pkcs11;
+
+internal sealed partial class Pkcs11Token
+{
+    // More than any wrapped key or signature.
+    private const int LongestOutput = 32 << 10;
+
+    public byte[] Wrap(Pkcs11Mechanism mechanism, ulong wrappingKey, ulong key)
+    {
+        using var memory = new NativeArguments();
+        return Output(Ck.Function.C_WrapKey, memory, memory.Mechanism(mechanism), wrappingKey, key);
+    }
+
+    public byte[] Encrypt(Pkcs11Mechanism mechanism, ulong key, byte[] data) =>
+        Transform(Ck.Function.C_EncryptInit, Ck.Function.C_Encrypt, mechanism, key, data);
+
+    public byte[] Decrypt(Pkcs11Mechanism mechanism, ulong key, byte[] data) =>
+        Transform(Ck.Function.C_DecryptInit, Ck.Function.C_Decrypt, mechanism, key, data);
+
+    public byte[] Sign(Pkcs11Mechanism mechanism, ulong key, byte[] data) => Transform(Ck.Function.C_SignInit, Ck.Function.C_Sign, mechanism, key, data);
+
+    public bool Verify(Pkcs11Mechanism mechanism, ulong key, byte[] data, byte[] signature)
+    {
+        using var memory = new NativeArguments();
+        Call(Ck.Function.C_VerifyInit, _session, memory.Mechanism(mechanism), key);
+        return Try(Ck.Function.C_Verify, _session, memory.Bytes(data), (ulong)data.Length, memory.Bytes(signature), (ulong)signature.Length)
+            == Ck.Result.CKR_OK;
+    }
+
+    private byte[] Transform(Ck.Function begin, Ck.Function finish, Pkcs11Mechanism mechanism, ulong key, byte[] data)
+    {
+        using var memory = new NativeArguments();
+        Call(begin, _session, memory.Mechanism(mechanism), key);
+        return Output(finish, memory, memory.Bytes(data), (ulong)data.Length);
+    }
+
+    private byte[] Output(Ck.Function function, NativeArguments memory, params ReadOnlySpan<ulong> before)
+    {
+        var (room, length) = (memory.Room(LongestOutput), memory.Words(LongestOutput));
+        Call(function, [_session, .. before, room, length]);
+        return NativeArguments.Read(room, Math.Min(NativeArguments.Word(length), LongestOutput));
+    }
+}

@@ -1,0 +1,151 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Pkcs11;
+
+namespace Strongroom.Migration.Pkcs11;
+
+/// <summary>A session with a token of any PKCS#11 module. Only one thread may use it.</summary>
+internal sealed unsafe partial class Pkcs11Token : IDisposable
+{
+    private const int MostSlots = 1024;
+    private const int SizeOfTokenInfo = 208;
+    private const int SizeOfLabel = 32;
+    private const ulong SerialReadWriteSession = Ckf.SerialSession | Ckf.RwSession;
+    private const ulong NormalUser = 1;
+    private readonly ulong _functions;
+    private readonly ulong _lastCause; // SR_LastCause; 0 in the modules of other vendors
+    private ulong _session;
+
+    private Pkcs11Token(string module)
+    {
+        Label = module;
+        using var memory = new NativeArguments();
+        var list = memory.Words(0);
+        nint library;
+        try
+        {
+            library = NativeLibrary.Load(module);
+            Invoke((ulong)NativeLibrary.GetExport(library, "C_GetFunctionList"), list);
+        }
+        catch (Exception error) when (error is DllNotFoundException or BadImageFormatException or EntryPointNotFoundException)
+        {
+            throw new RefusalException($"Cannot load {module} as a PKCS#11 module: {error.Message.Trim().Split('\n')[^1]}", inner: error);
+        }
+
+        _functions = NativeArguments.Word(list) is not 0 and var functions ? functions : throw new RefusalException($"{module} has no PKCS#11 functions.");
+        if (NativeLibrary.TryGetExport(library, "C_GetInterface", out var find) && Invoke((ulong)find, memory.Bytes("Vendor Strongroom\0"u8), 0, list, 0) == 0)
+        {
+            _lastCause = NativeArguments.Word(NativeArguments.Word(NativeArguments.Word(list), 1), 2);
+        }
+
+        var result = Try(Ck.Function.C_Initialize, memory.Words(0, 0, 0, 0, Ckf.OsLockingOk, 0));
+        if (result == Ck.Result.CKR_CRYPTOKI_ALREADY_INITIALIZED)
+        {
+            throw new RefusalException($"{module} is Strongroom's own module.", "Give --module the module of the other token.");
+        }
+
+        Check(Ck.Function.C_Initialize, result);
+    }
+
+    public string Label { get; private set; }
+
+    /// <summary>Loads the module and opens a session.</summary>
+    /// <param name="module">The path of the shared library.</param>
+    /// <param name="label">The token's label. Null if the module has only one initialized token.</param>
+    public static Pkcs11Token Open(string module, string? label)
+    {
+        var token = new Pkcs11Token(module);
+        try
+        {
+            token.OpenSession(label);
+            return token;
+        }
+        catch
+        {
+            token.Dispose();
+            throw;
+        }
+    }
+
+    public void LogIn(ReadOnlySpan<byte> pin)
+    {
+        using var memory = new NativeArguments();
+        Call(Ck.Function.C_Login, _session, NormalUser, memory.Bytes(pin), (ulong)pin.Length);
+    }
+
+    /// <summary>Ends the session, which destroys its temporary keys.</summary>
+    public void Dispose()
+    {
+        _ = Try(Ck.Function.C_CloseSession, _session);
+        _ = Try(Ck.Function.C_Finalize, 0);
+    }
+
+    // The C calling conventions of Linux ignore surplus arguments, so one signature serves all functions.
+    private static ulong Invoke(ulong function, params ReadOnlySpan<ulong> arguments)
+    {
+        Span<ulong> a = stackalloc ulong[8];
+        arguments.CopyTo(a);
+        return ((delegate* unmanaged<ulong, ulong, ulong, ulong, ulong, ulong, ulong, ulong, ulong>)function)(a[0], a[1], a[2], a[3], a[4], a[5], a[6], a[7]);
+    }
+
+    private void OpenSession(string? label)
+    {
+        using var memory = new NativeArguments();
+        var (slots, count, info) = (memory.Room(MostSlots * sizeof(ulong)), memory.Words(MostSlots), memory.Room(SizeOfTokenInfo));
+        Call(Ck.Function.C_GetSlotList, 1, slots, count);
+        List<(ulong Slot, string Label)> tokens = [];
+        for (var index = 0; index < (int)Math.Min(NativeArguments.Word(count), MostSlots); index++)
+        {
+            // SoftHSM always offers an empty token without a label.
+            var slot = NativeArguments.Word(slots, index);
+            if (
+                Try(Ck.Function.C_GetTokenInfo, slot, info) == Ck.Result.CKR_OK
+                && Encoding.UTF8.GetString(NativeArguments.Read(info, SizeOfLabel)).TrimEnd(' ', '\0') is { Length: > 0 } name
+            )
+            {
+                tokens.Add((slot, name));
+            }
+        }
+
+        var matching = tokens.FindAll(token => label is null || token.Label == label);
+        if (matching.Count != 1)
+        {
+            throw new RefusalException(
+                $"{Label} has {matching.Count} tokens{(label is null ? "" : $" with the label {label}")}.",
+                tokens.Count == 0
+                    ? "Check the module's configuration, for example SOFTHSM2_CONF."
+                    : $"Its tokens are: {Printable.Text(string.Join(", ", tokens.Select(token => token.Label)))}. Name one with --token."
+            );
+        }
+
+        Label = Printable.Text(matching[0].Label);
+        var session = memory.Words(0);
+        Call(Ck.Function.C_OpenSession, matching[0].Slot, SerialReadWriteSession, 0, 0, session);
+        _session = NativeArguments.Word(session);
+    }
+
+    // The first word of the list is its version.
+    private Ck.Result Try(Ck.Function function, params ReadOnlySpan<ulong> arguments) =>
+        (Ck.Result)Invoke(NativeArguments.Word(_functions, 1 + (int)function), arguments);
+
+    private void Call(Ck.Function function, params ReadOnlySpan<ulong> arguments) => Check(function, Try(function, arguments));
+
+    private void Check(Ck.Function function, Ck.Result result)
+    {
+        const int LongestCause = 1024;
+        if (result == Ck.Result.CKR_OK)
+        {
+            return;
+        }
+
+        using var memory = new NativeArguments();
+        var (text, length) = (memory.Room(LongestCause), memory.Words(LongestCause));
+        var cause =
+            _lastCause != 0 && Invoke(_lastCause, text, length) == 0 && NativeArguments.Word(length) > 0
+                ? $" ({Encoding.UTF8.GetString(NativeArguments.Read(text, NativeArguments.Word(length)))})"
+                : "";
+        throw new Pkcs11Exception(result, $"{Label} refused {function}: {(Enum.IsDefined(result) ? result.ToString() : $"0x{(ulong)result:X}")}{cause}");
+    }
+}

@@ -1,0 +1,54 @@
+using Strongroom.Migration.Pkcs11;
+using static Strongroom.Migration.Pkcs11.Ck.Attribute;
+
+namespace Strongroom.Migration.Tokens;
+
+/// <summary>Generates a new key with the names, size and uses of a key that can't leave its token.</summary>
+internal static class KeyReplacement
+{
+    private const int FewestRsaBits = 2048;
+
+    /// <summary>Returns what the owner must do before the old token can be retired.</summary>
+    public static string Duties(ObjectAttributes key) =>
+        string.Join(
+            ", ",
+            new[]
+            {
+                key.Is(Decrypt) || key.Is(Unwrap) || key.Is(Derive) || key.Is(Decapsulate) ? "re-encrypt its data" : null,
+                key.Class == Ck.Class.PrivateKey ? "certify or distribute the new public key" : null,
+                key.Class == Ck.Class.SecretKey && (key.Is(Sign) || key.Is(Verify)) ? "compute its MACs again" : null,
+            }.OfType<string>()
+        );
+
+    public static bool IsPossible(ObjectAttributes key) => GeneratorOf(key.KeyType) is not null;
+
+    /// <summary>Returns the handle of the secret or private key.</summary>
+    public static ulong Generate(TokenObject old, Pkcs11Token target)
+    {
+        var (key, template, generator) = (old.Attributes, old.Template(), GeneratorOf(old.Attributes.KeyType)!.Value);
+        if (key.Class == Ck.Class.SecretKey)
+        {
+            return target.Generate(generator, key.KeyType == Ck.KeyType.Des3 ? template : template.Copy(key, ValueLength));
+        }
+
+        var publicKey = PublicHalf.Template(key).Copy(key, EcParameters);
+        if (key.KeyType == Ck.KeyType.Rsa)
+        {
+            publicKey.Set(ModulusBits, (ulong)Math.Max(key[Modulus].AsSpan().TrimStart((byte)0).Length * 8, FewestRsaBits)).Set(PublicExponent, [1, 0, 1]);
+        }
+
+        return target.GeneratePair(generator, publicKey, template).Private;
+    }
+
+    private static Ck.Mechanism? GeneratorOf(Ck.KeyType type) =>
+        type switch
+        {
+            Ck.KeyType.Rsa => Ck.Mechanism.RsaKeyPairGen,
+            Ck.KeyType.Ec => Ck.Mechanism.EcKeyPairGen,
+            Ck.KeyType.Edwards => Ck.Mechanism.EdwardsKeyPairGen,
+            Ck.KeyType.Montgomery => Ck.Mechanism.MontgomeryKeyPairGen,
+            Ck.KeyType.Aes => Ck.Mechanism.AesKeyGen,
+            Ck.KeyType.Des3 => Ck.Mechanism.Des3KeyGen,
+            _ => type == Ck.KeyType.Generic || Ck.IsHmac(type) ? Ck.Mechanism.GenericKeyGen : null,
+        };
+}

@@ -1,0 +1,111 @@
+using System.Formats.Asn1;
+using System.Security.Cryptography;
+using Strongroom.Migration.Pkcs11;
+using static Strongroom.Migration.Pkcs11.Ck.Attribute;
+
+namespace Strongroom.Migration.Tokens;
+
+/// <summary>Finds out whether objects in two tokens are the same. For keys, both tokens do an operation that the key's attributes allow.</summary>
+internal sealed class ObjectComparison(TokenObject original, TokenObject copy, Lazy<TokenChannel> channel)
+{
+    private readonly byte[] _challenge = Challenge.Create();
+
+    /// <summary>Returns the result and the way in which it was found. Returns null if the keys allow no operation that shows it.</summary>
+    public (bool IsSame, string By)? Run()
+    {
+        if (!original.IsSecret || !Equal(KeyType) || Differs(Modulus))
+        {
+            return (Equal(KeyType) && Equal(Value) && Equal(Modulus) && Equal(EcPoint), "its value");
+        }
+
+        // HMAC pads short keys with zeros, so it would not notice a longer copy. SoftHSM gives unwrapped keys the length 0.
+        if (Differs(ValueLength) && original.Attributes.Number(ValueLength) != 0 && copy.Attributes.Number(ValueLength) != 0)
+        {
+            return (false, "its length");
+        }
+
+        foreach (var (by, check) in Checks())
+        {
+            try
+            {
+                return (check(), by);
+            }
+            catch (Pkcs11Exception refused) when (!refused.IsTokenLost)
+            {
+                // One of the tokens lacks the mechanism, or the key does not allow it. The next check may work.
+            }
+        }
+
+        return null;
+    }
+
+    private IEnumerable<(string By, Func<bool> Check)> Checks()
+    {
+        var key = original.Attributes;
+
+        // A key with CKA_ALWAYS_AUTHENTICATE would need the PIN again, and would leave its operation open without it.
+        bool Allows(Ck.Attribute use) => key.Is(use) && !key.Is(AlwaysAuthenticate);
+        (bool Applies, string By, Func<bool> Check)[] checks =
+        [
+            (key.KeyType == Ck.KeyType.Aes && Allows(Encrypt), "encryption", () => Same(it => it.Owner.Encrypt(Ck.Mechanism.AesEcb, it.Handle, _challenge))),
+            (key.KeyType == Ck.KeyType.Aes && Allows(Decrypt), "decryption", () => Same(it => it.Owner.Decrypt(Ck.Mechanism.AesEcb, it.Handle, _challenge))),
+            (key.KeyType == Ck.KeyType.Des3 && Allows(Decrypt), "decryption", () => Same(it => it.Owner.Decrypt(Ck.Mechanism.Des3Ecb, it.Handle, _challenge))),
+            (key.KeyType == Ck.KeyType.Aes && Allows(Sign), "a MAC", () => SameSignature(Ck.Mechanism.AesCmac)),
+            (key.Class == Ck.Class.SecretKey && Allows(Sign), "a MAC", () => SameSignature(Ck.Mechanism.Sha256Hmac)),
+            (key.KeyType == Ck.KeyType.Rsa && Allows(Sign), "a signature", () => SameSignature(Ck.Mechanism.Sha256Rsa)),
+            (key.KeyType == Ck.KeyType.Rsa && Allows(Decrypt), "decryption", BothDecrypt),
+            (key.KeyType == Ck.KeyType.Ec && Allows(Sign), "a signature", BothSign),
+            (key.KeyType == Ck.KeyType.Ec && Allows(Derive), "key agreement", BothAgree),
+            (key.KeyType == Ck.KeyType.Edwards && Allows(Sign), "a signature", () => SameSignature(Ck.Mechanism.Eddsa)),
+            // Private keys are left out, because tokens encode them differently.
+            (key.Class == Ck.Class.SecretKey && !TokenChannel.NeedsRsa(key), "wrapping", () => channel.Value.WrapsEqually(original.Handle, copy.Handle)),
+            (key[Modulus] is not [] && copy.Attributes[Modulus] is not [], "its public key", () => Equal(Modulus)),
+            (key[EcPoint] is not [] && copy.Attributes[EcPoint] is not [], "its public key", () => Equal(EcPoint)),
+        ];
+        return checks.Where(check => check.Applies).Select(check => (check.By, check.Check));
+    }
+
+    private bool Equal(Ck.Attribute name) => original.Attributes[name].SequenceEqual(copy.Attributes[name]);
+
+    private bool Differs(Ck.Attribute name) => original.Attributes[name] is not [] && copy.Attributes[name] is not [] && !Equal(name);
+
+    private bool Same(Func<TokenObject, byte[]> operation) => CryptographicOperations.FixedTimeEquals(operation(original), operation(copy));
+
+    private bool SameSignature(Ck.Mechanism mechanism) => Same(key => key.Owner.Sign(mechanism, key.Handle, _challenge));
+
+    private bool BothDecrypt()
+    {
+        using var rsa = ImportKeyPair.ToRsa(original.Attributes);
+        var ciphertext = rsa.Encrypt(_challenge, RSAEncryptionPadding.OaepSHA1);
+        return Same(key => key.Owner.Decrypt(Pkcs11Mechanism.OaepSha1, key.Handle, ciphertext));
+    }
+
+    // Strongroom's private keys show their public point. Those of other tokens usually don't.
+    private TokenObject WithPoint() => original.Attributes[EcPoint] is [] ? copy : original;
+
+    private bool BothSign()
+    {
+        var (known, hash) = (WithPoint(), SHA256.HashData(_challenge));
+        var signatures = new[] { original, copy }.Select(key => key.Owner.Sign(Ck.Mechanism.Ecdsa, key.Handle, hash)).ToList();
+        var publicKey = known.Owner.Create(
+            ObjectAttributes.Of(Ck.Class.PublicKey, Ck.KeyType.Ec).Set(Token, false).Copy(known.Attributes, EcParameters, EcPoint).Allow(Verify)
+        );
+        var isSame = signatures.TrueForAll(signature => known.Owner.Verify(Ck.Mechanism.Ecdsa, publicKey, hash, signature));
+        known.Owner.Destroy(publicKey);
+        return isSame;
+    }
+
+    // The peer is the key's own public point, so the readable result is a secret that no application uses.
+    private bool BothAgree()
+    {
+        var point = AsnDecoder.ReadOctetString(WithPoint().Attributes[EcPoint], AsnEncodingRules.DER, out _);
+        return Same(key =>
+        {
+            var template = ObjectAttributes.Of(Ck.Class.SecretKey, Ck.KeyType.Generic).Set(ValueLength, (ulong)(point.Length / 2));
+            var agreed = key.Owner.Derive(Pkcs11Mechanism.Ecdh(point), key.Handle, template.Set(Token, false).Set(Sensitive, false).Allow(Extractable));
+            var value = key.Owner.Read(agreed, Value)[Value];
+            key.Owner.Destroy(agreed);
+            return value is [] ? throw new Pkcs11Exception(Ck.Result.CKR_ATTRIBUTE_SENSITIVE, "The agreed secret is not readable") : value;
+        });
+    }
+}

@@ -1,0 +1,30 @@
+using Strongroom.Aws.Identities;
+using Strongroom.Migration.Pkcs11;
+using static Strongroom.Migration.Pkcs11.Ck.Attribute;
+
+namespace Strongroom.Migration.Tokens;
+
+/// <summary>The public key object that applications expect next to a private key.</summary>
+internal static class PublicHalf
+{
+    /// <summary>Returns the names of the private key, and the uses that correspond to its uses.</summary>
+    public static ObjectAttributes Template(ObjectAttributes privateKey) =>
+        ObjectAttributes
+            .Of(Ck.Class.PublicKey, privateKey.KeyType)
+            .Allow(Token)
+            .Copy(privateKey, Label, Id)
+            .Set(Verify, privateKey.Is(Sign))
+            .Set(Encrypt, privateKey.Is(Decrypt))
+            .Set(Wrap, privateKey.Is(Unwrap));
+
+    /// <summary>Creates the public key of a private key in Strongroom, unless it exists.</summary>
+    public static void Ensure(Pkcs11Token token, ulong privateKey, bool onlyVerifies = false)
+    {
+        var key = TokenObject.Read(token, privateKey).Attributes;
+        if (token.Find(ObjectAttributes.Of(Ck.Class.PublicKey).Allow(Token).Copy(key, Label, Id, Modulus, EcPoint)) is [])
+        {
+            var template = onlyVerifies ? Template(key).Allow(Verify).Set(Encrypt, false) : Template(key);
+            token.Create(template.Copy(key, Modulus, PublicExponent, EcParameters, EcPoint));
+        }
+    }
+}

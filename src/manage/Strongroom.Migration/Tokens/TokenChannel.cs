@@ -1,0 +1,86 @@
+using Strongroom.Deployment;
+using Strongroom.Migration.Pkcs11;
+using static Strongroom.Migration.Pkcs11.Ck.Attribute;
+
+namespace Strongroom.Migration.Tokens;
+
+/// <summary>A temporary AES key that two tokens share and this process never sees. Keys travel wrapped under it.</summary>
+internal sealed class TokenChannel
+{
+    // Vendors give RFC 5649 different numbers. SoftHSM uses AesKeyWrapPad, which means PKCS#7 padding in the standard.
+    private static readonly Ck.Mechanism[] Wrappings = [Ck.Mechanism.AesKeyWrapKwp, Ck.Mechanism.CloudHsmAesKeyWrapZeroPad, Ck.Mechanism.AesKeyWrapPad];
+    private readonly ImportKeyPair _pair;
+    private readonly ulong _recipient; // the public half of _pair, in the source
+    private readonly Pkcs11Mechanism _oaep;
+    private readonly Side _source;
+    private readonly Side _target;
+
+    public TokenChannel(Pkcs11Token source, Pkcs11Token target)
+    {
+        _pair = new ImportKeyPair(target);
+        _recipient = source.Create(
+            ObjectAttributes.Of(Ck.Class.PublicKey, Ck.KeyType.Rsa).Set(Token, false).Copy(_pair.PublicKey, Modulus, PublicExponent).Allow(Ck.Attribute.Wrap)
+        );
+        var sent = source.Generate(Ck.Mechanism.AesKeyGen, ImportKeyPair.TransportTemplate.Set(ValueLength, 32).Allow(Extractable));
+
+        // SoftHSM 2.6 has OAEP only with SHA-1.
+        (_oaep, var received) = FirstAccepted([Pkcs11Mechanism.OaepSha256, Pkcs11Mechanism.OaepSha1], oaep =>
+            (oaep, _pair.UnwrapTransportKey(oaep, source.Wrap(oaep, _recipient, sent)))
+        );
+
+        // The wrappings have different check values, so a key unwraps only if both tokens mean the same wrapping.
+        var probe = source.Generate(Ck.Mechanism.AesKeyGen, ImportKeyPair.TransportTemplate.Set(ValueLength, 32).Allow(Extractable));
+        (_source, _target) = FirstAccepted(
+            from wrapping in Wrappings
+            from unwrapping in Wrappings
+            select (Source: new Side(source, sent, wrapping), Target: new Side(target, received, unwrapping)),
+            sides =>
+            {
+                target.Destroy(target.Unwrap(sides.Target.Wrapping, received, sides.Source.Wrap(probe), ImportKeyPair.TransportTemplate));
+                return sides;
+            }
+        );
+    }
+
+    /// <summary>SoftHSM 2.6 appends zeros to a secret key until its length is a multiple of 8, and wraps that. So other lengths travel under RSA.</summary>
+    public static bool NeedsRsa(ObjectAttributes key) =>
+        key is { Class: Ck.Class.SecretKey, KeyType: not (Ck.KeyType.Aes or Ck.KeyType.Des3) }
+        && key.Number(ValueLength) is var length
+        && (length == 0 || length % 8 != 0);
+
+    public byte[] Wrap(TokenObject key) => NeedsRsa(key.Attributes) ? _source.Token.Wrap(_oaep, _recipient, key.Handle) : _source.Wrap(key.Handle);
+
+    public ulong Unwrap(TokenObject key, byte[] wrapped) =>
+        NeedsRsa(key.Attributes)
+            ? _pair.UnwrapSecret(_oaep, wrapped, key.Template())
+            : _target.Token.Unwrap(_target.Wrapping, _target.Key, wrapped, key.Template());
+
+    /// <summary>AES key wrap is deterministic, so equal secret keys give equal results.</summary>
+    public bool WrapsEqually(ulong original, ulong copy) => _source.Wrap(original).SequenceEqual(_target.Wrap(copy));
+
+    private static TResult FirstAccepted<T, TResult>(IEnumerable<T> choices, Func<T, TResult> attempt)
+    {
+        List<string> refusals = [];
+        foreach (var choice in choices)
+        {
+            try
+            {
+                return attempt(choice);
+            }
+            catch (Pkcs11Exception refused) when (!refused.IsTokenLost)
+            {
+                refusals.Add(refused.Message);
+            }
+        }
+
+        throw new RefusalException(
+            $"The two tokens have no way of wrapping keys in common:\n{string.Join('\n', refusals.Distinct())}",
+            "Both tokens must allow RSA-OAEP and AES key wrap with padding for temporary keys."
+        );
+    }
+
+    private sealed record Side(Pkcs11Token Token, ulong Key, Ck.Mechanism Wrapping)
+    {
+        public byte[] Wrap(ulong key) => Token.Wrap(Wrapping, Key, key);
+    }
+}

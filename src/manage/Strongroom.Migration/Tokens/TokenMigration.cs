@@ -1,0 +1,180 @@
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment;
+using Strongroom.Migration.Pkcs11;
+using static Strongroom.Migration.Pkcs11.Ck.Attribute;
+
+namespace Strongroom.Migration.Tokens;
+
+/// <summary>
+/// Copies the objects of one token to another. It keeps no state between runs: an object counts as moved if the target has the same object under the same
+/// names.
+/// </summary>
+internal sealed class TokenMigration
+{
+    private readonly Pkcs11Token _source;
+    private readonly Pkcs11Token _target;
+    private readonly MigrationReport _report;
+    private readonly bool _replaces;
+    private readonly Lazy<TokenChannel> _channel;
+    private readonly TokenCopies _copies;
+    private readonly List<TokenObject> _privateKeysLeft = [];
+    private readonly List<TokenObject> _privateKeysAssumed = [];
+
+    public TokenMigration(Pkcs11Token source, Pkcs11Token target, MigrationReport report, bool replaces)
+    {
+        (_source, _target, _report, _replaces) = (source, target, report, replaces);
+        _channel = new(() => new TokenChannel(source, target));
+        _copies = new(target, _channel);
+    }
+
+    /// <param name="labels">Only objects with one of these labels are moved. Empty: all objects.</param>
+    public void Run(string[] labels)
+    {
+        var handles = labels is [] ? _source.Find(new ObjectAttributes().Allow(Token)) : labels.Distinct().SelectMany(WithLabel);
+
+        // Secret and private keys come first, because public keys and certificates follow their private key.
+        var objects = handles.Select(handle => TokenObject.Read(_source, handle)).ToList();
+        var namesakes = objects.ToLookup(item => (item.Attributes.Class, item.Name));
+        var obstacles = objects.ToDictionary(item => item.Handle, item => Try(() => Compare(item)));
+        foreach (var item in objects.OrderByDescending(item => item.Attributes.Class).ThenBy(item => item.Name, StringComparer.Ordinal))
+        {
+            var hasOwnName = item.Name.Length > 0 && namesakes[(item.Attributes.Class, item.Name)].Count() == 1;
+            var result = obstacles[item.Handle] ?? Try(() => Move(item, hasOwnName))!.Value;
+            _report.Add(item.Kind, item.Name, result);
+            if (item.Attributes.Class == Ck.Class.PrivateKey && result.Outcome is not (MoveOutcome.Moved or MoveOutcome.Present))
+            {
+                _privateKeysLeft.Add(item);
+            }
+        }
+    }
+
+    private List<ulong> WithLabel(string label) =>
+        _source.Find(new ObjectAttributes().Allow(Token).Set(Label, label)) is [_, ..] found
+            ? found
+            : throw new RefusalException($"{_source.Label} has no object with the label {label}.", "--dry-run without --label lists all objects.");
+
+    private static MoveResult? Try(Func<MoveResult?> step)
+    {
+        try
+        {
+            return step();
+        }
+        catch (Pkcs11Exception refused) when (!refused.IsTokenLost)
+        {
+            return MoveResult.Failed(refused.Message);
+        }
+    }
+
+    /// <summary>Returns null if the object can go on to <see cref="Move"/>.</summary>
+    private MoveResult? Compare(TokenObject item)
+    {
+        if (!item.HasKnownType)
+        {
+            return MoveResult.Stays("this type is not supported");
+        }
+
+        _copies.Compare(item);
+        return null;
+    }
+
+    private MoveResult Move(TokenObject item, bool hasOwnName)
+    {
+        // Next to a new key with the same id, the old public key or certificate would mislead applications.
+        if (_privateKeysLeft.Exists(item.BelongsTo))
+        {
+            return MoveResult.Stays("its private key was not moved");
+        }
+
+        if (_copies.TakeCopy(item) is var (copy, by))
+        {
+            if (by is null && item.Attributes.Class == Ck.Class.PrivateKey)
+            {
+                _privateKeysAssumed.Add(item);
+            }
+
+            return Describe(MoveOutcome.Present, item, copy, by);
+        }
+
+        if (_privateKeysAssumed.Exists(item.BelongsTo))
+        {
+            return MoveResult.Stays($"the private key in {_target.Label} is not verified; delete it there to copy both again");
+        }
+
+        if (item.HasTemplate)
+        {
+            return MoveResult.Stays("it has a wrap, unwrap or derive template, which the copy would lose");
+        }
+
+        byte[] wrapped = [];
+        var obstacle = item.IsSecret ? Wrap(item, out wrapped) : null;
+        return obstacle is not null && _copies.TakeReplacement(item)
+                ? new(
+                    MoveOutcome.Replaced,
+                    $"{obstacle}, and {_target.Label} has generated another key with its names; {KeyReplacement.Duties(item.Attributes)}"
+                )
+            : hasOwnName && _copies.Namesakes(item) is not []
+                ? MoveResult.Failed($"{_target.Label} has another object with this label and id; rename one of them")
+            : obstacle is not null ? Replace(item, obstacle)
+            : _report.IsDryRun ? new(MoveOutcome.Moved, "")
+            : Verify(item, item.IsSecret ? _channel.Value.Unwrap(item, wrapped) : _target.Create(item.Template()));
+    }
+
+    /// <summary>Returns why the key can't leave its token, or null.</summary>
+    private string? Wrap(TokenObject key, out byte[] wrapped)
+    {
+        wrapped = [];
+        if (!key.Attributes.Is(Extractable) || key.Attributes.Is(WrapWithTrusted))
+        {
+            return key.Attributes.Is(Extractable) ? "only a trusted key may wrap it" : "it is not extractable";
+        }
+
+        try
+        {
+            wrapped = _channel.Value.Wrap(key);
+            return null;
+        }
+        catch (Pkcs11Exception refused) when (refused.Result is Ck.Result.CKR_KEY_NOT_WRAPPABLE or Ck.Result.CKR_KEY_UNEXTRACTABLE)
+        {
+            return refused.Message;
+        }
+    }
+
+    private MoveResult Replace(TokenObject key, string obstacle)
+    {
+        if (!_replaces || !KeyReplacement.IsPossible(key.Attributes))
+        {
+            return MoveResult.Stays(KeyReplacement.IsPossible(key.Attributes) ? $"{obstacle}; --replace generates a new key with its names" : obstacle);
+        }
+
+        if (!_report.IsDryRun)
+        {
+            _copies.Claim(KeyReplacement.Generate(key, _target));
+        }
+
+        return new(MoveOutcome.Replaced, $"{obstacle}; {KeyReplacement.Duties(key.Attributes)}");
+    }
+
+    private MoveResult Verify(TokenObject item, ulong handle)
+    {
+        var copy = TokenObject.Read(_target, handle);
+        var comparison = new ObjectComparison(item, copy, _channel).Run();
+        if (comparison is { IsSame: false })
+        {
+            _target.Destroy(handle);
+            return MoveResult.Failed($"{comparison.Value.By} showed that the copy differs, so the copy was deleted");
+        }
+
+        _copies.Claim(handle);
+        return Describe(MoveOutcome.Moved, item, copy, comparison?.By);
+    }
+
+    private static MoveResult Describe(MoveOutcome outcome, TokenObject item, TokenObject copy, string? verifiedBy)
+    {
+        var lost = item.UsesMissingIn(copy);
+        var detail =
+            (verifiedBy is null ? "not verified, because the key allows no suitable operation" : $"verified by {verifiedBy}")
+            + (lost is [] ? "" : $"; the copy does not allow: {string.Join(", ", lost)}")
+            + (item.Attributes.Is(Trusted) ? "; an admin must mark the copy as trusted" : "");
+        return new(outcome, detail, NeedsOriginal: verifiedBy is null || lost is not []);
+    }
+}

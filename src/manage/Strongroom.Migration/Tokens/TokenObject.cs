@@ -1,0 +1,99 @@
+using System.Text;
+using Strongroom.Aws.Identities;
+using Strongroom.Migration.Pkcs11;
+using static Strongroom.Migration.Pkcs11.Ck.Attribute;
+
+namespace Strongroom.Migration.Tokens;
+
+/// <summary>A key, certificate or data object of a token, with all its attributes that are not secret.</summary>
+internal sealed record TokenObject(Pkcs11Token Owner, ulong Handle, ObjectAttributes Attributes)
+{
+    private static readonly Ck.Attribute[] OfKeys = [KeyType, Id, StartDate, EndDate, Derive, AllowedMechanisms];
+    private static readonly Ck.Attribute[] Uses = [Encrypt, Decrypt, Sign, Verify, Wrap, Unwrap, Derive, Encapsulate, Decapsulate];
+    private static readonly Ck.Attribute[] Protection = [Sensitive, Extractable, WrapWithTrusted];
+    private static readonly Ck.Attribute[] PublicNumbers = [Modulus, PublicExponent, EcParameters, EcPoint, ParameterSet];
+    private static readonly Ck.Attribute[] Templates = [WrapTemplate, UnwrapTemplate, DeriveTemplate, EncapsulateTemplate, DecapsulateTemplate];
+
+    // Older tokens refuse templates that mention these attributes. So they are copied only if they differ from the standard's default.
+    private static readonly Ck.Attribute[] UsuallyTrue = [Modifiable, Copyable, Destroyable];
+    private static readonly Ck.Attribute[] UsuallyFalse = [AlwaysAuthenticate, WrapWithTrusted, Encapsulate, Decapsulate];
+
+    public bool IsKey => Attributes.Class is Ck.Class.PublicKey or Ck.Class.PrivateKey or Ck.Class.SecretKey;
+
+    public bool IsSecret => Attributes.Class is Ck.Class.PrivateKey or Ck.Class.SecretKey;
+
+    /// <summary>Label and id, for people.</summary>
+    public string Name =>
+        $"{Encoding.UTF8.GetString(Attributes[Label])}{(Attributes[Id] is [] ? "" : $" (id {Convert.ToHexStringLower(Attributes[Id])})")}".Trim();
+
+    public string Kind =>
+        Attributes.Class switch
+        {
+            Ck.Class.PublicKey => $"{TypeName} public key",
+            Ck.Class.PrivateKey => $"{TypeName} private key",
+            Ck.Class.SecretKey => $"{TypeName} secret key",
+            Ck.Class.Certificate => "certificate",
+            Ck.Class.Data => "data",
+            var other => $"object of class 0x{(ulong)other:X}",
+        };
+
+    public bool HasKnownType => Enum.IsDefined(Attributes.Class) && (!IsKey || Enum.IsDefined(Attributes.KeyType) || Ck.IsHmac(Attributes.KeyType));
+
+    public bool HasTemplate => IsKey && Templates.Any(name => Owner.LengthOf(Handle, name) > 0);
+
+    /// <summary>The template that finds objects with the same names.</summary>
+    public ObjectAttributes Names
+    {
+        get
+        {
+            var names = ObjectAttributes.Of(Attributes.Class).Allow(Token).Set(Label, Attributes[Label]);
+            return Attributes.Class == Ck.Class.Data ? names : names.Set(Id, Attributes[Id]);
+        }
+    }
+
+    private string TypeName =>
+        Attributes.KeyType switch
+        {
+            Ck.KeyType.Generic or Ck.KeyType.Edwards or Ck.KeyType.Montgomery => Attributes.KeyType.ToString(),
+            var type when Enum.IsDefined(type) => type.ToString().ToUpperInvariant().Replace("ML", "ML-", StringComparison.Ordinal),
+            var type => Ck.IsHmac(type) ? "HMAC" : $"type 0x{(ulong)type:X}",
+        };
+
+    public static TokenObject Read(Pkcs11Token token, ulong handle)
+    {
+        var kind = token.Read(handle, Class).Class;
+        Ck.Attribute[] names = kind switch
+        {
+            Ck.Class.SecretKey => [.. OfKeys, .. Protection, Encrypt, Decrypt, Sign, Verify, Wrap, Unwrap, Trusted, ValueLength],
+            Ck.Class.PrivateKey => [.. OfKeys, .. Protection, .. PublicNumbers, Subject, Decrypt, Sign, SignRecover, Unwrap, Decapsulate, AlwaysAuthenticate],
+            Ck.Class.PublicKey => [.. OfKeys, .. PublicNumbers, Subject, Encrypt, Verify, VerifyRecover, Wrap, Encapsulate, Trusted, Value],
+            Ck.Class.Certificate => [CertificateType, Id, Subject, Issuer, SerialNumber, StartDate, EndDate, Trusted, Value],
+            Ck.Class.Data => [Application, ObjectId, Value],
+            _ => [],
+        };
+        return new(token, handle, token.Read(handle, [Class, Private, Label, .. UsuallyTrue, .. names]));
+    }
+
+    /// <summary>The template for the object's copy. Only a security officer can set CKA_TRUSTED, and a wrapped key contains its own numbers.</summary>
+    public ObjectAttributes Template() =>
+        new ObjectAttributes()
+            .Allow(Token)
+            .Copy(
+                Attributes,
+                Attributes.Values.Keys.Where(name =>
+                    name is not (Trusted or ValueLength)
+                    && !(IsSecret && PublicNumbers.Contains(name))
+                    && !(UsuallyTrue.Contains(name) && Attributes.Is(name))
+                    && !(UsuallyFalse.Contains(name) && !Attributes.Is(name))
+                )
+            );
+
+    public List<Ck.Attribute> UsesMissingIn(TokenObject other) => [.. Uses.Where(use => Attributes.Is(use) && !other.Attributes.Is(use))];
+
+    /// <summary>Whether this public key or certificate belongs to the private key. Applications pair them by id, or else by label.</summary>
+    public bool BelongsTo(TokenObject privateKey) =>
+        Attributes.Class is Ck.Class.PublicKey or Ck.Class.Certificate
+        && (Attributes[Id] is [] ? Label : Id) is var name
+        && Attributes[name] is not []
+        && Attributes[name].SequenceEqual(privateKey.Attributes[name]);
+}

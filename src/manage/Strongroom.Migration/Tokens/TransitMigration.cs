@@ -1,0 +1,214 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment;
+using Strongroom.Migration.Pkcs11;
+using static Strongroom.Migration.Pkcs11.Ck.Attribute;
+
+namespace Strongroom.Migration.Tokens;
+
+/// <summary>Makes each version of an exportable transit key an object of the HSM. Vault wraps it under a public key of the HSM (byok-export).</summary>
+internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, MigrationReport report)
+{
+    // Vault wraps only under its own keys, so the HSM's public key becomes a transit key with this name for a moment.
+    private const string RecipientPrefix = "strongroom-migrate-";
+    private readonly string _recipient = RecipientPrefix + RandomNumberGenerator.GetHexString(8, lowercase: true);
+    private ImportKeyPair? _import;
+
+    public async Task RunAsync()
+    {
+        var names = (await vault.CallAsync(HttpMethod.Get, "keys?list=true"))["keys"] as JsonArray ?? [];
+        try
+        {
+            foreach (var name in names.Select(name => $"{name}").Where(name => !IsRecipient(name)))
+            {
+                await MoveAsync(name);
+            }
+        }
+        finally
+        {
+            if (_import is not null)
+            {
+                await vault.CallAsync(HttpMethod.Post, $"keys/{_recipient}/config", new() { ["deletion_allowed"] = true });
+                await vault.CallAsync(HttpMethod.Delete, $"keys/{_recipient}");
+            }
+        }
+    }
+
+    private bool IsRecipient(string name) =>
+        name.StartsWith(RecipientPrefix, StringComparison.Ordinal)
+        && name.Length == _recipient.Length
+        && name[RecipientPrefix.Length..].All(char.IsAsciiHexDigitLower);
+
+    // The use that Vault's min_encryption_version takes from older versions.
+    private static Ck.Attribute WritingUseOf(ObjectAttributes key) => key.KeyType == Ck.KeyType.Aes ? Encrypt : Sign;
+
+    private static ObjectAttributes? TemplateOf(string type) =>
+        type switch
+        {
+            "aes128-gcm96" or "aes256-gcm96" => ObjectAttributes.Of(Ck.Class.SecretKey, Ck.KeyType.Aes).Allow(Encrypt, Decrypt),
+            "hmac" => ObjectAttributes.Of(Ck.Class.SecretKey, Ck.KeyType.Generic).Allow(Sign, Verify),
+            "rsa-2048" or "rsa-3072" or "rsa-4096" => ObjectAttributes.Of(Ck.Class.PrivateKey, Ck.KeyType.Rsa).Allow(Sign, Decrypt),
+            "ecdsa-p256" or "ecdsa-p384" or "ecdsa-p521" => ObjectAttributes.Of(Ck.Class.PrivateKey, Ck.KeyType.Ec).Allow(Sign),
+            "ed25519" => ObjectAttributes.Of(Ck.Class.PrivateKey, Ck.KeyType.Edwards).Allow(Sign),
+            _ => null,
+        };
+
+    private async Task MoveAsync(string name)
+    {
+        var key = await vault.CallAsync(HttpMethod.Get, $"keys/{Uri.EscapeDataString(name)}");
+        var type = $"{key["type"]}";
+        int Number(string member) => int.TryParse($"{key[member]}", out var number) ? number : 0;
+        var obstacle =
+            TemplateOf(type) is null ? "the HSM does not have this type"
+            : $"{key["derived"]}" == "true" ? "Vault derives a key from it for each context"
+            : $"{key["exportable"]}" != "true" ? "it is not exportable; Vault's setting exportable=true can't be undone"
+            : Number("latest_version") < 1 ? "Vault names no version of it"
+            : null;
+        if (obstacle is not null)
+        {
+            report.Add($"{type} key", name, MoveResult.Stays(obstacle));
+            return;
+        }
+
+        for (var version = Math.Max(Number("min_available_version"), 1); version <= Number("latest_version"); version++)
+        {
+            var label = $"{name}-v{version}";
+            var template = TemplateOf(type)!.Set(Label, label).Set(Id, label);
+            try
+            {
+                var result =
+                    version < Number("min_decryption_version")
+                        ? DescribeArchived(template)
+                        : await MoveAsync(Uri.EscapeDataString(name), version, template, isRetired: version < Number("min_encryption_version"));
+                report.Add($"{type} key", label, result);
+            }
+            catch (Exception refused) when (refused is Pkcs11Exception { IsTokenLost: false } or RefusalException { InnerException: null } or FormatException)
+            {
+                report.Add($"{type} key", label, MoveResult.Failed(refused.Message));
+            }
+        }
+
+        if (type != "hmac")
+        {
+            report.Add(
+                "HMAC keys",
+                name,
+                MoveResult.Stays("each version has a second key for transit/hmac, which Vault can't wrap; if you use it, compute the MACs again")
+            );
+        }
+    }
+
+    private List<ulong> Find(ObjectAttributes template) => token.Find(ObjectAttributes.Of(template.Class).Allow(Token).Copy(template, Label));
+
+    private MoveResult DescribeArchived(ObjectAttributes template) =>
+        Find(template) is []
+            ? MoveResult.Stays("it is below min_decryption_version; lower that setting to move it, or trim it in Vault")
+            : MoveResult.Failed("it is below min_decryption_version, but the HSM has a key with its label; delete that key, or lower the setting");
+
+    private async Task<MoveResult> MoveAsync(string name, int version, ObjectAttributes template, bool isRetired)
+    {
+        var (same, use) = (Find(template), WritingUseOf(template));
+        if (same is [] && report.IsDryRun)
+        {
+            return new(MoveOutcome.Moved, "");
+        }
+
+        var handle = same is [var found, ..] ? found : await ImportAsync(name, version, template.Allow(Token).Set(use, !isRetired));
+        var canWrite = token.Read(handle, use).Is(use);
+        if (!canWrite && report.IsDryRun)
+        {
+            return new(MoveOutcome.Present, "not verified in a dry run", NeedsOriginal: true);
+        }
+
+        if (!await (canWrite ? IsAcceptedAsync(name, version, template.KeyType, handle) : IsSameAsync(name, version, template, handle)))
+        {
+            return MoveResult.Failed("the HSM has another key with this label; rename or delete it");
+        }
+
+        var attribute = use == Encrypt ? "encrypt" : "sign";
+        if (canWrite && isRetired)
+        {
+            return MoveResult.Failed($"it is below min_encryption_version, but its copy can {attribute}; set the copy's attribute {attribute} to false");
+        }
+
+        if (template.Class == Ck.Class.PrivateKey && !report.IsDryRun)
+        {
+            PublicHalf.Ensure(token, handle, onlyVerifies: !canWrite);
+        }
+
+        var by = template.KeyType == Ck.KeyType.Aes ? "encryption" : "a signature";
+        return new(
+            same is [] ? MoveOutcome.Moved : MoveOutcome.Present,
+            canWrite ? $"verified by {by}" : $"verified by {by}; the copy can't {attribute}{(isRetired ? ", as in Vault" : "")}",
+            NeedsOriginal: !canWrite && !isRetired
+        );
+    }
+
+    // Vault can't check a key that may not encrypt or sign. So Vault checks a temporary copy, and the HSM compares the two.
+    private async Task<bool> IsSameAsync(string name, int version, ObjectAttributes template, ulong key)
+    {
+        var twin = await ImportAsync(name, version, template.Set(Token, false).Allow(WritingUseOf(template)));
+        try
+        {
+            var challenge = Challenge.Create();
+            bool Equal(Ck.Attribute part) => token.Read(twin, part)[part] is [_, ..] value && value.SequenceEqual(token.Read(key, part)[part]);
+            return await IsAcceptedAsync(name, version, template.KeyType, twin)
+                && template.KeyType switch
+                {
+                    Ck.KeyType.Aes => token.Decrypt(Ck.Mechanism.AesEcb, key, token.Encrypt(Ck.Mechanism.AesEcb, twin, challenge)).SequenceEqual(challenge),
+                    Ck.KeyType.Generic => token.Verify(Ck.Mechanism.Sha256Hmac, key, challenge, token.Sign(Ck.Mechanism.Sha256Hmac, twin, challenge)),
+                    _ => Equal(template.KeyType == Ck.KeyType.Rsa ? Modulus : EcPoint),
+                };
+        }
+        finally
+        {
+            token.Destroy(twin);
+        }
+    }
+
+    private async Task<ulong> ImportAsync(string name, int version, ObjectAttributes template)
+    {
+        if (_import is null)
+        {
+            var pair = new ImportKeyPair(token);
+            using var rsa = ImportKeyPair.ToRsa(pair.PublicKey);
+            var recipient = new JsonObject { ["type"] = $"rsa-{ImportKeyPair.Bits}", ["public_key"] = rsa.ExportSubjectPublicKeyInfoPem() };
+            await vault.CallAsync(HttpMethod.Post, $"keys/{_recipient}/import", recipient);
+            _import = pair;
+        }
+
+        var exported = await vault.CallAsync(HttpMethod.Get, $"byok-export/{_recipient}/{name}/{version}?hash=SHA256");
+        return _import.Import(Convert.FromBase64String($"{(exported["keys"] as JsonObject)?[$"{version}"]}"), template);
+    }
+
+    // The HSM encrypts or signs, and Vault checks the result. The other direction would fail for versions below min_encryption_version.
+    private async Task<bool> IsAcceptedAsync(string name, int version, Ck.KeyType type, ulong key)
+    {
+        var challenge = Challenge.Create();
+        string Marked(byte[] value) => $"vault:v{version}:{(type == Ck.KeyType.Ec ? Base64Url.EncodeToString(value) : Convert.ToBase64String(value))}";
+        if (type == Ck.KeyType.Aes)
+        {
+            var item = new JsonObject { ["ciphertext"] = Marked(token.Encrypt(Pkcs11Mechanism.GcmWithIvFirst, key, challenge)) };
+            var opened = await vault.CallAsync(HttpMethod.Post, $"decrypt/{name}", new() { ["batch_input"] = new JsonArray(item) });
+            return opened["batch_results"] is JsonArray and [JsonObject result] && $"{result["plaintext"]}" == Convert.ToBase64String(challenge);
+        }
+
+        var signature = type switch
+        {
+            Ck.KeyType.Rsa => token.Sign(Ck.Mechanism.Sha256Rsa, key, challenge),
+            Ck.KeyType.Ec => token.Sign(Ck.Mechanism.Ecdsa, key, SHA256.HashData(challenge)),
+            Ck.KeyType.Edwards => token.Sign(Ck.Mechanism.Eddsa, key, challenge),
+            _ => token.Sign(Ck.Mechanism.Sha256Hmac, key, challenge),
+        };
+        var request = new JsonObject
+        {
+            ["input"] = Convert.ToBase64String(challenge),
+            [type == Ck.KeyType.Generic ? "hmac" : "signature"] = Marked(signature),
+            ["signature_algorithm"] = "pkcs1v15",
+            ["marshaling_algorithm"] = type == Ck.KeyType.Ec ? "jws" : "asn1",
+        };
+        return $"{(await vault.CallAsync(HttpMethod.Post, $"verify/{name}", request))["valid"]}" == "true";
+    }
+}

@@ -1,0 +1,64 @@
+using System.CommandLine;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Aws.Clients;
+using Strongroom.Deployment;
+using Strongroom.Migration;
+using Strongroom.Migration.KmsKeys;
+
+namespace Strongroom.AdminCli.Migration;
+
+/// <summary><c>strongroom migrate kms</c>.</summary>
+internal static class MigrateKmsCommand
+{
+    private const string Prefix = "OTHER_";
+    private static readonly Option<string?> Material = new("--material")
+    {
+        Description = "folder with the material of imported keys, as KEY-ID.bin: raw bytes, or PKCS#8 in DER",
+        HelpName = "FOLDER",
+    };
+
+    public static Command Create() =>
+        MigrateCommand.Source(
+            "kms",
+            $"Copy the keys' aliases, policies, grants and tags from AWS KMS, LocalStack or moto. Variables such as {Prefix}AWS_ENDPOINT_URL name that KMS.",
+            "strongroom migrate kms --dry-run",
+            RunAsync,
+            Material,
+            MigrateCommand.Loosen,
+            MigrateCommand.Out
+        );
+
+    private static async Task RunAsync(ParseResult parsed, MigrationReport report, CancellationToken cancel)
+    {
+        var (own, other) = (KmsAccess.Read(Environment.GetEnvironmentVariable), OtherAccess());
+        if (own.Endpoint == other.Endpoint && own.Region == other.Region && own.AccessKeyId == other.AccessKeyId)
+        {
+            throw new RefusalException($"{Prefix}AWS_ENDPOINT_URL and AWS_ENDPOINT_URL name the same KMS and region.");
+        }
+
+        if (parsed.GetValue(Material) is { } folder && !Directory.Exists(folder))
+        {
+            throw new RefusalException($"There is no folder {folder}.");
+        }
+
+        var (from, to) = parsed.GetValue(MigrateCommand.Out) ? (own, other) : (other, own);
+        var options = new KmsMigrationOptions(parsed.GetValue(Material), KeepsIds: !parsed.GetValue(MigrateCommand.Out), parsed.GetValue(MigrateCommand.Loosen));
+        await Migrations.BetweenKmsAsync(from, to, options, report, Screen.Progress, TimeProvider.System, cancel);
+    }
+
+    private static KmsAccess OtherAccess()
+    {
+        try
+        {
+            return KmsAccess.Read(name => Environment.GetEnvironmentVariable(Prefix + name));
+        }
+        catch (KmsClientException missing)
+        {
+            throw new RefusalException(
+                Prefix + missing.Message,
+                $"Name the other KMS with {Prefix}AWS_ENDPOINT_URL, {Prefix}AWS_REGION, {Prefix}AWS_ACCESS_KEY_ID and {Prefix}AWS_SECRET_ACCESS_KEY.",
+                missing
+            );
+        }
+    }
+}

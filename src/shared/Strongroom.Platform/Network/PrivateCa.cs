@@ -1,0 +1,27 @@
+using System.Security.Cryptography.X509Certificates;
+
+namespace Strongroom.Files;
+
+/// <summary>Sets up TLS clients that trust only the given CAs. Revocation is not checked.</summary>
+public static class PrivateCa
+{
+    /// <summary>Returns an HTTP handler that connects without a proxy.</summary>
+    /// <param name="caFile">A PEM file with the CAs. Null: the CAs that this machine trusts.</param>
+    public static SocketsHttpHandler Handler(string? caFile) =>
+        new() { UseProxy = false, SslOptions = { CertificateChainPolicy = caFile is null ? null : Policy(File.ReadAllText(caFile)) } };
+
+    /// <summary>Returns the policy that checks a server's certificate.</summary>
+    /// <param name="pem">The certificates of the CAs.</param>
+    /// <param name="offline">Forbids the download of intermediate certificates that the server does not send.</param>
+    public static X509ChainPolicy Policy(string pem, bool offline = false)
+    {
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = offline,
+        };
+        policy.CustomTrustStore.ImportFromPem(pem);
+        return policy;
+    }
+}

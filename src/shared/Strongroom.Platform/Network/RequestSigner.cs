@@ -1,0 +1,52 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Strongroom.Files;
+
+/// <summary>Creates HTTP requests that are signed with AWS Signature Version 4.</summary>
+public sealed class RequestSigner(string accessKeyId, string secret, string region, string service, string? sessionToken = null)
+{
+    public const string Algorithm = "AWS4-HMAC-SHA256";
+    public const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
+
+    /// <summary>Creates a POST request. The signature covers the body, the header Host and all X-Amz headers.</summary>
+    /// <param name="url">A URL without a query string.</param>
+    /// <param name="body">JSON in UTF-8.</param>
+    /// <param name="now">The time of the signature.</param>
+    /// <param name="target">The X-Amz-Target of the protocol AWS JSON 1.1, whose Content-Type is also signed. Null for a REST API.</param>
+    public HttpRequestMessage Post(Uri url, byte[] body, DateTimeOffset now, string? target = null)
+    {
+        var time = now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
+        var type = target is null ? null : "application/x-amz-json-1.1";
+
+        // The signature needs the headers in alphabetical order.
+        List<(string Name, string? Value)> headers =
+        [
+            ("Content-Type", type),
+            ("Host", url.Authority),
+            ("X-Amz-Date", time),
+            ("X-Amz-Security-Token", sessionToken),
+            ("X-Amz-Target", target),
+        ];
+        headers.RemoveAll(header => header.Value is null);
+        var names = string.Join(';', headers.Select(header => header.Name.ToLowerInvariant()));
+        var lines = string.Concat(headers.Select(header => $"{header.Name.ToLowerInvariant()}:{header.Value}\n"));
+        var canonical = Encoding.UTF8.GetBytes($"POST\n{url.AbsolutePath}\n\n{lines}\n{names}\n{Hash(body)}");
+        var scope = $"{time[..8]}/{region}/{service}/aws4_request";
+        var signed = Encoding.UTF8.GetBytes($"{Algorithm}\n{time}\n{scope}\n{Hash(canonical)}");
+        var signature = Convert.ToHexStringLower(HMACSHA256.HashData(RequestSigningKey.Derive(secret, time[..8], region, service), signed));
+
+        var request = new HttpRequestMessage(HttpMethod.Post, url) { Content = new ByteArrayContent(body) };
+        request.Content.Headers.ContentType = new(type ?? "application/json");
+        foreach (var (name, value) in headers.Where(header => header.Name.StartsWith("X-Amz-", StringComparison.Ordinal)))
+        {
+            request.Headers.TryAddWithoutValidation(name, value);
+        }
+
+        request.Headers.TryAddWithoutValidation("Authorization", $"{Algorithm} Credential={accessKeyId}/{scope}, SignedHeaders={names}, Signature={signature}");
+        return request;
+    }
+
+    private static string Hash(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
+}

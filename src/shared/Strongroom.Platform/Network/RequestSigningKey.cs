@@ -1,0 +1,36 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Strongroom.Files;
+
+/// <summary>
+/// Derives the key of Signature Version 4 for one day, region and service. The keys are cached, because clients sign thousands of requests
+/// with the same one.
+/// </summary>
+public static class RequestSigningKey
+{
+    private const int MostKept = 1000;
+    private static readonly ConcurrentDictionary<(string Secret, string Date, string Region, string Service), byte[]> Kept = new();
+
+    public static byte[] Derive(string secret, string date, string region, string service)
+    {
+        if (Kept.TryGetValue((secret, date, region, service), out var kept))
+        {
+            return kept;
+        }
+
+        var key = Encoding.UTF8.GetBytes("AWS4" + secret);
+        foreach (var part in (string[])[date, region, service, "aws4_request"])
+        {
+            key = HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(part));
+        }
+
+        if (Kept.Count >= MostKept)
+        {
+            Kept.Clear();
+        }
+
+        return Kept[(secret, date, region, service)] = key;
+    }
+}
