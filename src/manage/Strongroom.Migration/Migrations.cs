@@ -3,7 +3,7 @@ using Strongroom.Aws.Clients;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Files;
-using Strongroom.Migration.KeyFiles;
+using Strongroom.KeyFiles;
 using Strongroom.Migration.KmsKeys;
 using Strongroom.Migration.LocalKms;
 using Strongroom.Migration.Tokens;
@@ -19,10 +19,11 @@ public static class Migrations
     /// <param name="askPassphrase">Gets the path of an encrypted file, and returns its passphrase in UTF-8. The result is cleared.</param>
     public static async Task FromFilesAsync(IEnumerable<string> paths, Func<string, byte[]> askPassphrase, OwnToken strongroom, MigrationReport report)
     {
-        using var contents = new FileContents(askPassphrase, report);
+        using var contents = new KeyFileReader(askPassphrase, skipped => report.Add(skipped.Kind, skipped.Name, ResultOf(skipped)));
         foreach (var path in paths)
         {
-            contents.Read(path);
+            RequireFile(path, KeyFileReader.MaxFileSize, "a file of keys");
+            contents.Read(path, File.ReadAllBytes(path));
         }
 
         await strongroom.UseAsync(token =>
@@ -59,11 +60,7 @@ public static class Migrations
     /// <summary>Creates the keys and aliases of a seed file of local-kms in a KMS.</summary>
     public static async Task FromSeedAsync(string path, KmsAccess access, bool loosens, MigrationReport report, TimeProvider time, CancellationToken cancel)
     {
-        if (new FileInfo(path) is not { Exists: true, Length: <= MaxSeedSize })
-        {
-            throw new RefusalException(File.Exists(path) ? $"{path} is too large for a seed file." : $"There is no file {path}.");
-        }
-
+        RequireFile(path, MaxSeedSize, "a seed file");
         using var alone = MigrationLock.Take($"{access.Endpoint} {access.Region}");
         using var kms = new MigrationKms(access, time, cancel);
         try
@@ -74,6 +71,17 @@ public static class Migrations
         catch (FormatException wrong)
         {
             throw new RefusalException($"{path} is not a seed file of local-kms: {wrong.Message}.", null, wrong);
+        }
+    }
+
+    private static MoveResult ResultOf(SkippedEntry entry) =>
+        new(entry.IsUnsupported ? MoveOutcome.Stays : MoveOutcome.Failed, string.Join(' ', entry.Remedy.Select(ShellEnvironment.Quote).Prepend(entry.Reason)));
+
+    private static void RequireFile(string path, int maxSize, string kind)
+    {
+        if (new FileInfo(path) is var file && (!file.Exists || file.Length > maxSize))
+        {
+            throw new RefusalException(file.Exists ? $"{path} is too large for {kind}." : $"There is no file {path}.");
         }
     }
 }

@@ -11,7 +11,7 @@ namespace Strongroom.Evidence.Sections;
 /// <summary>Statements about who had which role when, and about failed logins.</summary>
 internal static class UserStatements
 {
-    private static readonly TargetUser FirstAdmin = new((int)Role.Admin, "admin");
+    private static readonly TargetUser FirstAdmin = new((int)Wire.Role.Admin, "admin");
 
     /// <summary>Returns one statement for each user that existed in the period. A name that was deleted and created again has two.</summary>
     public static IEnumerable<EvidenceStatement> Roles(IReadOnlyList<WireUser> users, LogHistory history)

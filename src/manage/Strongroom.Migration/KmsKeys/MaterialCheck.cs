@@ -5,7 +5,7 @@ using Org.BouncyCastle.Crypto.Digests;
 using Org.BouncyCastle.Crypto.Macs;
 using Org.BouncyCastle.Crypto.Parameters;
 using Strongroom.Aws.Identities;
-using Strongroom.Migration.KeyFiles;
+using Strongroom.KeyFiles;
 
 namespace Strongroom.Migration.KmsKeys;
 
@@ -45,11 +45,10 @@ internal static class MaterialCheck
         {
             "HMAC_224" => Hmac224(material, message),
             "HMAC_256" or "HMAC_384" or "HMAC_512" => CryptographicOperations.HmacData(new HashAlgorithmName($"SHA{spec[^3..]}"), material, message),
-            "ECC_NIST_EDWARDS25519" => EdwardsPublicKey(material),
             "ML_DSA_44" => MlDsaPublicKey(MLDsaParameters.ml_dsa_44, material),
             "ML_DSA_65" => MlDsaPublicKey(MLDsaParameters.ml_dsa_65, material),
             "ML_DSA_87" => MlDsaPublicKey(MLDsaParameters.ml_dsa_87, material),
-            ['R', 'S', 'A', ..] or ['E', 'C', 'C', ..] => PublicKey(spec[0] == 'R', material),
+            ['R', 'S', 'A', ..] or ['E', 'C', 'C', ..] => PublicKey(material),
             _ => null,
         };
 
@@ -63,16 +62,9 @@ internal static class MaterialCheck
         return mac;
     }
 
-    private static byte[] PublicKey(bool isRsa, byte[] pkcs8)
+    private static byte[] PublicKey(byte[] pkcs8)
     {
-        using AsymmetricAlgorithm pair = isRsa ? RSA.Create() : ECDsa.Create();
-        pair.ImportPkcs8PrivateKey(pkcs8, out _);
-        return pair.ExportSubjectPublicKeyInfo();
-    }
-
-    private static byte[] EdwardsPublicKey(byte[] pkcs8)
-    {
-        using var key = FileKey.Find25519("", Pkcs8PrivateKeyInfo.Decode(pkcs8, out _, skipCopy: true)) ?? throw new CryptographicException();
+        using var key = FileKey.FromPkcs8("", pkcs8) ?? throw new CryptographicException();
         return key.PublicKey;
     }
 

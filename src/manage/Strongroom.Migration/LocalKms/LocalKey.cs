@@ -3,8 +3,9 @@ using System.Security.Cryptography.Pkcs;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
 using Strongroom.Crypto;
-using Strongroom.Migration.KeyFiles;
+using Strongroom.KeyFiles;
 using Strongroom.Migration.KmsKeys;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Migration.LocalKms;
 
@@ -52,21 +53,25 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
             // .NET has no classes for these keys.
             if (stated is Ed25519 or "ML_DSA_44" or "ML_DSA_65" or "ML_DSA_87")
             {
-                var der = Convert.FromBase64String(pem[PemEncoding.Find(pem).Base64Data]);
-                var info = Pkcs8PrivateKeyInfo.Decode(der, out _, skipCopy: true);
-                using var edwards = stated == Ed25519 ? FileKey.Find25519("", info) ?? throw new CryptographicException() : null;
-                return new(stated, usage, der, edwards?.PublicKey);
+                using var file = new PemFile(pem);
+                var der = file.Blocks is [var first, ..] ? first.Der : throw new CryptographicException();
+                Pkcs8PrivateKeyInfo.Decode(der, out _, skipCopy: true);
+                using var edwards = stated == Ed25519 ? FileKey.FromPkcs8("", der) : null;
+                return stated != Ed25519 || edwards?.Type is Ckk.EcEdwards or Ckk.EcMontgomery
+                    ? new(stated, usage, [.. der], edwards?.PublicKey)
+                    : throw new CryptographicException();
             }
 
-            using AsymmetricAlgorithm pair = list == "Rsa" || stated.StartsWith("RSA", StringComparison.Ordinal) ? RSA.Create() : ECDsa.Create();
-            pair.ImportFromPem(pem);
+            using var key = FileKey.FromPem(pem, isRsa: list == "Rsa" || stated.StartsWith("RSA", StringComparison.Ordinal));
+            using AsymmetricAlgorithm pair = key.Type == Ckk.Rsa ? RSA.Create() : ECDsa.Create();
+            pair.ImportSubjectPublicKeyInfo(key.PublicKey, out _);
             var spec = pair switch
             {
                 ECDsa ec when ec.ExportParameters(false).Curve.Oid.Value == "1.3.132.0.10" => "ECC_SECG_P256K1",
                 ECDsa => $"ECC_NIST_P{pair.KeySize}",
                 _ => $"RSA_{pair.KeySize}",
             };
-            return new(spec, usage, pair.ExportPkcs8PrivateKey(), pair.ExportSubjectPublicKeyInfo());
+            return new(spec, usage, [.. key.PrivateKey], key.PublicKey);
         }
         catch (Exception wrong) when (wrong is ArgumentException or CryptographicException)
         {

@@ -1,11 +1,11 @@
 using System.CommandLine;
-using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Strongroom.Client;
 using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Keys;
 using Strongroom.CloudHsmCli.Logins;
 using Strongroom.CloudHsmCli.Shell;
+using Strongroom.KeyFiles;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Importing;
@@ -79,18 +79,7 @@ internal static class ImportKeyCommands
     private static ClearKey Pkcs8Key(Call call, string path, byte[] file) =>
         Pkcs8.Read(path, file, () => PasswordChoice.Existing(call.Prompt, call.Get(Passphrase)));
 
-    private static ClearKey Pkcs12Key(Call call, string path, byte[] file)
-    {
-        var passphrase = PasswordChoice.Existing(call.Prompt, call.Get(Passphrase));
-        try
-        {
-            return Pkcs12.Read(path, file, passphrase);
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(passphrase);
-        }
-    }
+    private static ClearKey Pkcs12Key(Call call, string path, byte[] file) => Pkcs12.Read(path, file, PasswordChoice.Existing(call.Prompt, call.Get(Passphrase)));
 
     private static ClearKey JwkKey(Call call, string path, byte[] file) => Jwk.Read(path, file, SecretClasses[call.Need(OctClass)].Number);
 
@@ -98,7 +87,7 @@ internal static class ImportKeyCommands
     {
         var kind = call.Need(SecretClass);
         RawKeyFile.Check(path, file, kind);
-        return new(KeyClass.Secret, SecretClasses[kind].Number, [.. file]);
+        return new(Cko.SecretKey, SecretClasses[kind].Number, [.. file]);
     }
 
     private static async Task<JsonNode> RunAsync(Call call, Func<Call, string, byte[], ClearKey> read)
@@ -107,9 +96,9 @@ internal static class ImportKeyCommands
         using var file = SecretFile.Read(path);
         using var key = read(call, path, file.Bytes);
         var (label, isSession) = (call.Need(Label), call.Get(NewKey.Session));
-        var template = (key.Class == KeyClass.Private ? NewKey.Private(label, isSession) : NewKey.Secret(label, isSession)).Set(call.Get(Attributes) ?? []);
+        var template = (key.Class == Cko.PrivateKey ? NewKey.Private(label, isSession) : NewKey.Secret(label, isSession)).Set(call.Get(Attributes) ?? []);
         var publicTemplate = call.Get(PublicLabel) is { } publicLabel ? NewKey.Public(publicLabel, isSession).Set(Cka.Class, KeyClass.Public.Number) : null;
-        if (publicTemplate is not null && key.Class != KeyClass.Private)
+        if (publicTemplate is not null && key.Class != Cko.PrivateKey)
         {
             throw new CommandRefusedException($"{PublicLabel.Name}: a secret key has no public key");
         }

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Strongroom.Client;
 using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Crypto;
+using Strongroom.KeyFiles;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -21,8 +22,6 @@ internal static class SecureImport
     private static readonly byte[] SharedInfo = "strongroom key import v1"u8.ToArray();
 
     /// <summary>Imports a key.</summary>
-    /// <param name="session">The session of the user who imports the key.</param>
-    /// <param name="key">The key to import.</param>
     /// <param name="template">The attributes of the new key, without class and type.</param>
     /// <param name="cancel">Cancels the import. The key may then exist.</param>
     /// <returns>The handle of the new key.</returns>
@@ -45,7 +44,7 @@ internal static class SecureImport
                 Mechanisms.Plain(Mechanisms.AesKeyWrapKwp),
                 agreed,
                 wrapped,
-                template.Set(Cka.Class, key.Class.Number).Set(Cka.KeyType, key.Type).ToArray(),
+                template.Set(Cka.Class, key.Class).Set(Cka.KeyType, key.Type).ToArray(),
                 cancel
             );
         }

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Client;
 using Strongroom.CloudHsmCli.Shell;
+using Strongroom.KeyFiles;
 
 namespace Strongroom.CloudHsmCli.Terminal;
 
@@ -110,7 +111,7 @@ internal static class Envelope
     private static string? Explain(Exception e) =>
         e switch
         {
-            CommandRefusedException => e.Message,
+            CommandRefusedException or KeyFileException => e.Message,
             HsmRefusedException refused => RefusalText.Of(refused),
             HsmUnreachableException or HsmNotTrustedException => e.Message,
             IOException or UnauthorizedAccessException or InvalidDataException => e.Message,

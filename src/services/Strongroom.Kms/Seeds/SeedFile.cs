@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Signatures;
 using Strongroom.Files;
+using Strongroom.KeyFiles;
 using Strongroom.Kms.Keys;
 
 namespace Strongroom.Kms.Seeds;
@@ -116,9 +117,7 @@ public sealed record SeedKey(
 
         try
         {
-            using AsymmetricAlgorithm pair = Spec.StartsWith("RSA_", StringComparison.Ordinal) ? RSA.Create() : ECDsa.Create();
-            pair.ImportFromPem(PrivateKey);
-            return pair.ExportPkcs8PrivateKey();
+            return FileKey.FromPem(PrivateKey!, isRsa: Spec.StartsWith("RSA_", StringComparison.Ordinal)).PrivateKey;
         }
         catch (Exception wrong) when (wrong is ArgumentException or CryptographicException)
         {

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Strongroom.CloudHsmCli.Importing;
 using Strongroom.CloudHsmCli.Shell;
+using Strongroom.KeyFiles;
 
 namespace Strongroom.CloudHsmCli.Tests.Importing;
 
@@ -45,7 +46,7 @@ public sealed class PrivateKeyFormsTests : IDisposable
 
         if (command.Contains("-pass", StringComparison.Ordinal))
         {
-            Assert.Contains("password is wrong", Assert.Throws<CommandRefusedException>(() => Read("another")).Message, StringComparison.Ordinal);
+            Assert.Contains("password is wrong", Assert.Throws<KeyFileException>(() => Read("another")).Message, StringComparison.Ordinal);
         }
 
         using var key = Read("secret1");
@@ -72,7 +73,7 @@ public sealed class PrivateKeyFormsTests : IDisposable
 
             """
         );
-        Assert.Contains("password is wrong", Assert.Throws<CommandRefusedException>(() => Read("166479")).Message, StringComparison.Ordinal);
+        Assert.Contains("password is wrong", Assert.Throws<KeyFileException>(() => Read("166479")).Message, StringComparison.Ordinal);
         Read("secret1").Dispose();
     }
 
@@ -83,7 +84,7 @@ public sealed class PrivateKeyFormsTests : IDisposable
     {
         using var rsa = RSA.Create(1024);
         Make(command, rsa);
-        var refused = Assert.Throws<CommandRefusedException>(() => Read("secret1")).Message;
+        var refused = Assert.Throws<KeyFileException>(() => Read("secret1")).Message;
         Assert.Contains(cause, refused, StringComparison.Ordinal);
 
         var conversion = refused[(refused.IndexOf("openssl ", StringComparison.Ordinal) + "openssl ".Length)..];

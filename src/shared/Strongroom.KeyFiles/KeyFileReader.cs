@@ -2,36 +2,30 @@ using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.Pkcs;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
-using Strongroom.Aws.Identities;
-using Strongroom.Deployment;
 using Strongroom.Files;
 
-namespace Strongroom.Migration.KeyFiles;
+namespace Strongroom.KeyFiles;
 
-/// <summary>The private keys and certificates of several files. What can't be read goes into the report.</summary>
-internal sealed class FileContents(Func<string, byte[]> askPassphrase, MigrationReport report) : IDisposable
+/// <summary>Collects the private keys and certificates of several files. It recognizes each format by the file's content.</summary>
+/// <param name="askPassphrase">Gets a path, and returns the passphrase in UTF-8. It is called at most once for each file, and its result is cleared.</param>
+/// <param name="skip">Gets each file or entry that can't be read.</param>
+public sealed class KeyFileReader(Func<string, byte[]> askPassphrase, Action<SkippedEntry> skip) : IDisposable
 {
-    private const int Largest = 16 << 20;
+    public const int MaxFileSize = 16 << 20;
     private const string FriendlyName = "1.2.840.113549.1.9.20";
     private const string OtherKey =
         "the passphrase is wrong, or the key is not of the types RSA, EC, Ed25519 and X25519; `cloudhsm-cli key import pkcs8` reads more types";
 
     // The passphrase of the file that is being read.
-    private char[]? _passphrase;
+    private FilePassphrase? _passphrase;
 
     public List<FileKey> Keys { get; } = [];
 
     public List<X509Certificate2> Certificates { get; } = [];
 
-    public void Read(string path)
+    /// <param name="bytes">The content of the file. It is cleared.</param>
+    public void Read(string path, byte[] bytes)
     {
-        if (new FileInfo(path) is not { Exists: true, Length: <= Largest })
-        {
-            throw new RefusalException(File.Exists(path) ? $"{path} is too large for a file of keys." : $"There is no file {path}.");
-        }
-
-        var bytes = File.ReadAllBytes(path);
         var text = SavedText.ToUtf8(bytes);
         try
         {
@@ -41,8 +35,8 @@ internal sealed class FileContents(Func<string, byte[]> askPassphrase, Migration
             }
             else if (bytes is [0xCE, 0xCE, 0xCE, 0xCE, ..])
             {
-                var (from, to) = (ShellEnvironment.Quote(path), ShellEnvironment.Quote(Path.ChangeExtension(path, "p12")));
-                Refuse(path, $"convert this JCEKS keystore first: keytool -importkeystore -srckeystore {from} -destkeystore {to} -deststoretype PKCS12");
+                string[] convert = ["keytool", "-importkeystore", "-srckeystore", path, "-destkeystore", Path.ChangeExtension(path, "p12")];
+                Refuse(path, "convert this JCEKS keystore first:", [.. convert, "-deststoretype", "PKCS12"]);
             }
             else if (OpenPgpFile.Is(bytes) || OpenPgpFile.Is(text))
             {
@@ -54,7 +48,7 @@ internal sealed class FileContents(Func<string, byte[]> askPassphrase, Migration
             }
             else
             {
-                ReadPem(path, SavedText.ReadPemFile(path));
+                ReadPem(path, bytes);
             }
         }
         catch (Exception damaged) when (damaged is CryptographicException or AsnContentException)
@@ -65,7 +59,7 @@ internal sealed class FileContents(Func<string, byte[]> askPassphrase, Migration
         {
             CryptographicOperations.ZeroMemory(bytes);
             CryptographicOperations.ZeroMemory(text);
-            _passphrase.AsSpan().Clear();
+            _passphrase?.Dispose();
             _passphrase = null;
         }
     }
@@ -76,39 +70,33 @@ internal sealed class FileContents(Func<string, byte[]> askPassphrase, Migration
         Certificates.ForEach(certificate => certificate.Dispose());
     }
 
-    private void Refuse(string path, string reason) => report.Add("file", path, MoveResult.Failed(reason));
+    private void Refuse(string path, string reason, params string[] remedy) => skip(new("file", path, reason, remedy));
 
-    private void ReadPem(string path, string text)
+    private void ReadPem(string path, byte[] bytes)
     {
-        if (text.Contains("Proc-Type: 4,ENCRYPTED", StringComparison.Ordinal))
+        using var pem = new PemFile(bytes);
+        if (EncryptedPem.IsIn(pem.Text))
         {
-            Refuse(path, $"convert this older encryption first: openssl pkcs8 -topk8 -in {ShellEnvironment.Quote(path)} -out new.key");
+            Refuse(path, "convert this older encryption first:", "openssl", "pkcs8", "-topk8", "-in", path, "-out", "new.key");
             return;
         }
 
-        var (isEmpty, blocks) = (true, 0);
-        for (var rest = text.AsSpan(); PemEncoding.TryFind(rest, out var fields); rest = rest[fields.Location.End..])
+        var isEmpty = true;
+        foreach (var (kind, der) in pem.Blocks)
         {
-            blocks++;
-            var (kind, block) = (rest[fields.Label].ToString(), rest[fields.Location].ToString());
             if (kind == "CERTIFICATE")
             {
                 isEmpty = false;
-                Certificates.Add(X509Certificate2.CreateFromPem(block));
+                Certificates.Add(X509CertificateLoader.LoadCertificate(der));
             }
             else if (kind.EndsWith("PRIVATE KEY", StringComparison.Ordinal))
             {
                 isEmpty = false;
-                var isEncrypted = kind.StartsWith("ENCRYPTED", StringComparison.Ordinal);
-                var der = Convert.FromBase64String(rest[fields.Base64Data].ToString());
-                AddKey(path, null, isEncrypted ? key => key.ImportFromEncryptedPem(block, Passphrase(path)) : key => key.ImportFromPem(block), () =>
-                    isEncrypted ? Pkcs8PrivateKeyInfo.DecryptAndDecode(Passphrase(path), der, out _) : Pkcs8PrivateKeyInfo.Decode(der, out _, skipCopy: true)
-                );
-                CryptographicOperations.ZeroMemory(der);
+                AddKey(path, null, der);
             }
             else if (!kind.EndsWith("PARAMETERS", StringComparison.Ordinal) && !kind.Contains("PUBLIC KEY", StringComparison.Ordinal))
             {
-                report.Add("entry", path, MoveResult.Stays($"its block {kind} is neither a private key nor a certificate"));
+                skip(new("entry", path, $"its block {kind} is neither a private key nor a certificate") { IsUnsupported = true });
             }
         }
 
@@ -116,12 +104,12 @@ internal sealed class FileContents(Func<string, byte[]> askPassphrase, Migration
         {
             Refuse(
                 path,
-                text.Contains("BEGIN PGP", StringComparison.Ordinal)
+                pem.Text.Contains("BEGIN PGP", StringComparison.Ordinal)
                     ? "it contains no secret key; run: gpg --export-secret-keys"
                     : "it contains no private key or certificate in PEM"
             );
         }
-        else if (text.AsSpan().Count("-----BEGIN ") > blocks)
+        else if (pem.Text.Count("-----BEGIN ") > pem.Blocks.Count)
         {
             Refuse(path, "one of its PEM blocks is damaged");
         }
@@ -133,7 +121,7 @@ internal sealed class FileContents(Func<string, byte[]> askPassphrase, Migration
         var hasMac = file.IntegrityMode == Pkcs12IntegrityMode.Password;
         if (hasMac && file.VerifyMac(""))
         {
-            _passphrase = [];
+            _passphrase = new([]);
         }
         else if (hasMac && !file.VerifyMac(Passphrase(path)))
         {
@@ -145,7 +133,7 @@ internal sealed class FileContents(Func<string, byte[]> askPassphrase, Migration
         {
             if (safe.ConfidentialityMode == Pkcs12ConfidentialityMode.Password)
             {
-                safe.Decrypt(_passphrase is [] ? "" : Passphrase(path));
+                safe.Decrypt(Passphrase(path));
             }
 
             foreach (var bag in safe.GetBags())
@@ -167,18 +155,13 @@ internal sealed class FileContents(Func<string, byte[]> askPassphrase, Migration
                 Certificates.Add(certificate.GetCertificate());
                 break;
             case Pkcs12ShroudedKeyBag encrypted:
-                AddKey(
-                    path,
-                    name,
-                    key => key.ImportEncryptedPkcs8PrivateKey(_passphrase is [] ? "" : Passphrase(path), encrypted.EncryptedPkcs8PrivateKey.Span, out _),
-                    () => Pkcs8PrivateKeyInfo.DecryptAndDecode(_passphrase is [] ? "" : Passphrase(path), encrypted.EncryptedPkcs8PrivateKey, out _)
-                );
+                AddKey(path, name, encrypted.EncryptedPkcs8PrivateKey);
                 break;
             case Pkcs12KeyBag plain:
                 AddKey(path, name, plain.Pkcs8PrivateKey);
                 break;
             default:
-                report.Add("entry", name ?? path, MoveResult.Stays("it is neither a private key nor a certificate"));
+                skip(new("entry", name ?? path, "it is neither a private key nor a certificate") { IsUnsupported = true });
                 break;
         }
     }
@@ -201,8 +184,8 @@ internal sealed class FileContents(Func<string, byte[]> askPassphrase, Migration
             }
             else
             {
-                var change = $"keytool -keypasswd -keystore {ShellEnvironment.Quote(path)} -alias {ShellEnvironment.Quote(alias)}";
-                report.Add("private key", alias, MoveResult.Failed($"it has its own passphrase; give it that of the keystore: {change}"));
+                string[] change = ["keytool", "-keypasswd", "-keystore", path, "-alias", alias];
+                skip(new("private key", alias, "it has its own passphrase; give it that of the keystore:", change));
             }
         }
     }
@@ -214,68 +197,32 @@ internal sealed class FileContents(Func<string, byte[]> askPassphrase, Migration
             var label = $"{Path.GetFileNameWithoutExtension(path)}-{OpenPgpFile.IdOf(packet)}";
             if (OpenPgpFile.ObstacleOf(packet) is { } obstacle)
             {
-                report.Add("OpenPGP key", label, MoveResult.Stays(obstacle));
+                skip(new("OpenPGP key", label, obstacle) { IsUnsupported = true });
                 continue;
             }
 
-            _ = OpenPgpFile.IsEncrypted(packet) ? Passphrase(path) : default;
-            if (OpenPgpFile.Open(label, packet, _passphrase ?? []) is { } key)
+            if (OpenPgpFile.Open(label, packet, OpenPgpFile.IsEncrypted(packet) ? Passphrase(path) : []) is { } key)
             {
                 Keys.Add(key);
             }
             else
             {
-                report.Add("OpenPGP key", label, MoveResult.Failed("the passphrase is wrong"));
+                skip(new("OpenPGP key", label, "the passphrase is wrong"));
             }
         }
     }
 
-    private void AddKey(string path, string? label, ReadOnlyMemory<byte> pkcs8) =>
-        AddKey(path, label, key => key.ImportPkcs8PrivateKey(pkcs8.Span, out _), () => Pkcs8PrivateKeyInfo.Decode(pkcs8, out _, skipCopy: true));
-
-    private void AddKey(string path, string? label, Action<AsymmetricAlgorithm> import, Func<Pkcs8PrivateKeyInfo> decode)
+    private void AddKey(string path, string? label, ReadOnlyMemory<byte> der)
     {
-        label ??= Path.GetFileNameWithoutExtension(path);
-        if ((Try(() => Import(RSA.Create())) ?? Try(() => Import(ECDsa.Create())) ?? Try(() => FileKey.Find25519(label, decode()))) is { } found)
+        if (FileKey.FromDer(label ?? Path.GetFileNameWithoutExtension(path), der, () => Passphrase(path)) is { } key)
         {
-            Keys.Add(found);
+            Keys.Add(key);
         }
         else
         {
             Refuse(path, OtherKey);
         }
-
-        FileKey Import(AsymmetricAlgorithm key)
-        {
-            using (key)
-            {
-                import(key);
-                return FileKey.Of(label, key);
-            }
-        }
-
-        static FileKey? Try(Func<FileKey?> read)
-        {
-            try
-            {
-                return read();
-            }
-            catch (Exception other) when (other is CryptographicException or ArgumentException or PlatformNotSupportedException)
-            {
-                return null;
-            }
-        }
     }
 
-    private ReadOnlySpan<char> Passphrase(string path)
-    {
-        if (_passphrase is null)
-        {
-            var bytes = askPassphrase(path);
-            _passphrase = Encoding.UTF8.GetChars(bytes);
-            CryptographicOperations.ZeroMemory(bytes);
-        }
-
-        return _passphrase;
-    }
+    private char[] Passphrase(string path) => (_passphrase ??= new(askPassphrase(path))).Text;
 }

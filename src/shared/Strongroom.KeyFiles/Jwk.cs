@@ -1,22 +1,19 @@
 using System.Buffers.Text;
-using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Text.Json;
-using Strongroom.CloudHsmCli.Attributes;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.Files;
+using Strongroom.Pkcs11;
 
-namespace Strongroom.CloudHsmCli.Importing;
+namespace Strongroom.KeyFiles;
 
 /// <summary>
 /// Reads JSON Web Keys (RFC 7517, RFC 7518 section 6, RFC 8037): RSA, EC on P-256, P-384 and P-521, Ed25519, and oct. Also reads a JWK set
 /// that contains only one key. Values are read as bytes. Secret values never become strings, because strings can't be cleared.
 /// </summary>
-internal static class Jwk
+public static class Jwk
 {
     /// <summary>Reads a key.</summary>
     /// <param name="path">The path of the file, for error messages.</param>
-    /// <param name="file">The content of the file.</param>
     /// <param name="secretType">The CKK_ number for an "oct" key.</param>
     public static ClearKey Read(string path, byte[] file, ulong secretType)
     {
@@ -28,19 +25,19 @@ internal static class Jwk
             byte[] Need(string name) =>
                 members.TryGetValue(name, out var text)
                     ? Decode(path, name, text)
-                    : throw new CommandRefusedException($"{path}: the JWK has no \"{name}\", so it is not a private or secret key");
+                    : throw new KeyFileException($"{path}: the JWK has no \"{name}\", so it is not a private or secret key");
             return Name(members, "kty") switch
             {
-                "oct" => new ClearKey(KeyClass.Secret, secretType, Need("k")),
+                "oct" => new ClearKey(Cko.SecretKey, secretType, Need("k")),
                 "RSA" => Pkcs8.Clear(path, Rsa(Need)),
                 "EC" => Pkcs8.Clear(path, Ec(path, Name(members, "crv"), Need)),
                 "OKP" when Name(members, "crv") == "Ed25519" => Pkcs8.Clear(path, Ed25519(Need("d"))),
-                _ => throw new CommandRefusedException($"{path}: this kty and crv can't be imported. Supported: RSA, EC, OKP with Ed25519, and oct"),
+                _ => throw new KeyFileException($"{path}: this kty and crv can't be imported. Supported: RSA, EC, OKP with Ed25519, and oct"),
             };
         }
         catch (Exception e) when (e is JsonException or CryptographicException or InvalidOperationException or FormatException)
         {
-            throw new CommandRefusedException($"{path} is not a valid JWK: {e.Message}", e);
+            throw new KeyFileException($"{path} is not a valid JWK: {e.Message}", e);
         }
         finally
         {
@@ -75,13 +72,13 @@ internal static class Jwk
             }
             else if (json.TokenType == JsonTokenType.String && json.CurrentDepth == depth && keys <= 1 && !members.TryAdd(name!, json.ValueSpan.ToArray()))
             {
-                throw new CommandRefusedException($"{path}: the JWK has \"{name}\" twice");
+                throw new KeyFileException($"{path}: the JWK has \"{name}\" twice");
             }
         }
 
         if (depth == 3 && keys != 1)
         {
-            throw new CommandRefusedException(
+            throw new KeyFileException(
                 $"{path} is a JWK set of {keys} keys; one is imported at a time. Save it as a file of its own: jq '.keys[0]' {path} > KEY.jwk"
             );
         }
@@ -95,7 +92,7 @@ internal static class Jwk
         var bytes = GC.AllocateUninitializedArray<byte>(Base64Url.GetMaxDecodedLength(text.Length), pinned: true);
         return Base64Url.TryDecodeFromUtf8(text, bytes, out var length) && length > 0
             ? Resized(bytes, length)
-            : throw new CommandRefusedException($"{path}: \"{name}\" is empty or not base64url");
+            : throw new KeyFileException($"{path}: \"{name}\" is empty or not base64url");
     }
 
     private static byte[] Resized(byte[] bytes, int length)
@@ -146,7 +143,7 @@ internal static class Jwk
                 "P-256" => ECCurve.NamedCurves.nistP256,
                 "P-384" => ECCurve.NamedCurves.nistP384,
                 "P-521" => ECCurve.NamedCurves.nistP521,
-                _ => throw new CommandRefusedException($"{path}: the curve {curve} can't be imported. Supported: P-256, P-384 and P-521"),
+                _ => throw new KeyFileException($"{path}: the curve {curve} can't be imported. Supported: P-256, P-384 and P-521"),
             },
             Q = new ECPoint { X = need("x"), Y = need("y") },
             D = need("d"),
@@ -162,33 +159,10 @@ internal static class Jwk
         }
     }
 
-    // RFC 8410, section 7: the seed is an OCTET STRING in another OCTET STRING.
     private static byte[] Ed25519(byte[] seed)
     {
-        try
-        {
-            var writer = new AsnWriter(AsnEncodingRules.DER);
-            using (writer.PushSequence())
-            {
-                writer.WriteInteger(0);
-                using (writer.PushSequence())
-                {
-                    writer.WriteObjectIdentifier("1.3.101.112");
-                }
-
-                using (writer.PushOctetString())
-                {
-                    writer.WriteOctetString(seed);
-                }
-            }
-
-            var encoded = writer.Encode();
-            writer.Reset();
-            return encoded;
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(seed);
-        }
+        var pkcs8 = Pkcs8.Encode(Pkcs8.Ed25519, [], seed);
+        CryptographicOperations.ZeroMemory(seed);
+        return pkcs8;
     }
 }

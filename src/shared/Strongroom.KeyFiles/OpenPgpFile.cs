@@ -2,9 +2,8 @@ using System.Security.Cryptography;
 using Org.BouncyCastle.Bcpg;
 using Org.BouncyCastle.Bcpg.OpenPgp;
 using Org.BouncyCastle.Math;
-using Strongroom.Crypto;
 
-namespace Strongroom.Migration.KeyFiles;
+namespace Strongroom.KeyFiles;
 
 /// <summary>
 /// Reads the output of `gpg --export-secret-keys`: keys of version 4 (RFC 9580, 5.5.3). Only the packet classes of BouncyCastle are used,

@@ -3,7 +3,7 @@ using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Strongroom.Migration.KeyFiles;
+namespace Strongroom.KeyFiles;
 
 /// <summary>
 /// Reads a keystore of the type JKS, as OpenJDK's classes JavaKeyStore and KeyProtector write it. Bouncy Castle's JksStore returns

@@ -2,11 +2,12 @@ using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Aws.Identities;
+using Strongroom.KeyFiles;
 using Strongroom.Migration.Pkcs11;
-using Strongroom.Migration.Tokens;
+using Strongroom.Pkcs11;
 using static Strongroom.Migration.Pkcs11.Ck.Attribute;
 
-namespace Strongroom.Migration.KeyFiles;
+namespace Strongroom.Migration.Tokens;
 
 /// <summary>Imports keys and certificates. The id of each object is a hash of its public key, so a certificate gets the id of its key.</summary>
 internal sealed class FileMigration(Pkcs11Token token, MigrationReport report)
@@ -14,7 +15,7 @@ internal sealed class FileMigration(Pkcs11Token token, MigrationReport report)
     private const int IdLength = 20;
     private readonly Lazy<ImportKeyPair> _import = new(() => new ImportKeyPair(token));
 
-    public void Run(FileContents contents)
+    public void Run(KeyFileReader contents)
     {
         Dictionary<string, (string Label, bool HasFailed)> keys = [];
         foreach (var key in contents.Keys)
@@ -73,20 +74,20 @@ internal sealed class FileMigration(Pkcs11Token token, MigrationReport report)
 
         return new(
             same is [] ? MoveOutcome.Moved : MoveOutcome.Present,
-            $"verified by {(key.Type is Ck.KeyType.Rsa or Ck.KeyType.Ec ? "a signature" : "its public key")}; id {Convert.ToHexStringLower(id)}"
+            $"verified by {(key.Type is Ckk.Rsa or Ckk.Ec ? "a signature" : "its public key")}; id {Convert.ToHexStringLower(id)}"
         );
     }
 
     private bool IsSame(ulong handle, FileKey key)
     {
-        if (key.Type is not (Ck.KeyType.Rsa or Ck.KeyType.Ec))
+        if (key.Type is not (Ckk.Rsa or Ckk.Ec))
         {
             // The HSM computes the point from the private key.
             return TokenObject.Read(token, handle).Attributes[EcPoint].AsSpan().EndsWith(key.PublicKey.AsSpan(^32));
         }
 
         var challenge = Challenge.Create();
-        using AsymmetricAlgorithm known = key.Type == Ck.KeyType.Rsa ? RSA.Create() : ECDsa.Create();
+        using AsymmetricAlgorithm known = key.Type == Ckk.Rsa ? RSA.Create() : ECDsa.Create();
         known.ImportSubjectPublicKeyInfo(key.PublicKey, out _);
         return known is RSA rsa
             ? rsa.VerifyData(challenge, token.Sign(Ck.Mechanism.Sha256Rsa, handle, challenge), HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
@@ -95,16 +96,16 @@ internal sealed class FileMigration(Pkcs11Token token, MigrationReport report)
 
     private ulong Import(string label, byte[] id, FileKey key)
     {
-        var template = ObjectAttributes.Of(Ck.Class.PrivateKey, key.Type).Set(Label, label).Set(Id, id).Allow(Token);
+        var template = ObjectAttributes.Of(Ck.Class.PrivateKey, (Ck.KeyType)key.Type).Set(Label, label).Set(Id, id).Allow(Token);
         template = key.Type switch
         {
-            Ck.KeyType.Rsa => template.Allow(Sign, Decrypt),
-            Ck.KeyType.Ec => template.Allow(Sign, Derive),
-            Ck.KeyType.Edwards => template.Allow(Sign),
+            Ckk.Rsa => template.Allow(Sign, Decrypt),
+            Ckk.Ec => template.Allow(Sign, Derive),
+            Ckk.EcEdwards => template.Allow(Sign),
             _ => template.Allow(Derive),
         };
         using var recipient = ImportKeyPair.ToRsa(_import.Value.PublicKey);
-        return _import.Value.Import(RsaAesWrapping.Wrap(recipient, key.Pkcs8), template);
+        return _import.Value.Import(RsaAesWrapping.Wrap(recipient, key.PrivateKey), template);
     }
 
     private MoveResult Move(string label, byte[] id, X509Certificate2 certificate)

@@ -1,16 +1,15 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Formats.Asn1;
 using System.Security.Cryptography;
-using Strongroom.CloudHsmCli.Shell;
 
-namespace Strongroom.CloudHsmCli.Importing;
+namespace Strongroom.KeyFiles;
 
 /// <summary>
 /// Reads private keys in the older encrypted PEM format of OpenSSL, which `openssl rsa -aes256 -traditional` and `ssh-keygen -m PEM` write.
 /// The text begins with the headers Proc-Type and DEK-Info (RFC 1421). The key is derived from the passphrase with MD5 (EVP_BytesToKey, one
 /// round). .NET has no function for this.
 /// </summary>
-internal static class EncryptedPem
+public static class EncryptedPem
 {
     private const string Encrypted = "Proc-Type: 4,ENCRYPTED";
     private const string Algorithm = "DEK-Info: ";
@@ -28,7 +27,6 @@ internal static class EncryptedPem
 
     /// <summary>Returns the key in DER, in the format that the PEM label names.</summary>
     /// <param name="path">The path of the file, for error messages.</param>
-    /// <param name="text">The content of the file.</param>
     /// <param name="password">Returns the passphrase in UTF-8. The result is cleared.</param>
     /// <exception cref="FormatException">The headers are incomplete.</exception>
     public static byte[] Decrypt(string path, ReadOnlySpan<char> text, Func<byte[]> password)
@@ -40,7 +38,7 @@ internal static class EncryptedPem
         var name = comma < 0 ? line.ToString() : line[..comma].ToString();
         if (!KeySizes.TryGetValue(name, out var keySize))
         {
-            throw new CommandRefusedException($"{path} is encrypted with {name}, which this program can't decrypt. {Pkcs8.Conversion(path)}");
+            throw new KeyFileException($"{path} is encrypted with {name}, which this program can't decrypt. {Pkcs8.Conversion(path)}");
         }
 
         var iv = Convert.FromHexString(line[(comma + 1)..].Trim());
@@ -66,7 +64,7 @@ internal static class EncryptedPem
         }
         catch (CryptographicException e)
         {
-            throw new CommandRefusedException($"{path}: the password is wrong", e);
+            throw new KeyFileException($"{path}: the password is wrong", e);
         }
         finally
         {
