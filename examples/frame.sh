@@ -134,7 +134,7 @@ new_key() {
 }
 delete_key() { CLOUDHSM_PIN=$1 hsm_commands "key delete --filter attr.label=$2 attr.class="{private,public}-key; }
 
-# with_hsm COMMAND…: runs a program whose OpenSSL signs in the HSM when it gets a file of new_key (docs/use/openssl-provider.md).
+# with_hsm COMMAND…: runs a program whose OpenSSL signs in the HSM when it gets a file of new_key (docs/use/openssl.md).
 with_hsm() {
     OPENSSL_CONF=$repository/examples/openssl-cloudhsm.cnf OPENSSL_MODULES=$(dirname "$STRONGROOM_PKCS11_MODULE")/providers "$@"
 }

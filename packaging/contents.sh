@@ -2,6 +2,7 @@
 lib=/usr/lib/strongroom
 texts=$work/texts
 client_names=(cloudhsm-cli configure-cli configure-pkcs11 configure-dyn configure-openssl-provider configure-jce)
+mapfile -t manual < <(find CONTRIBUTING.md docs bench/*.md -type f)
 
 # begin NAME: starts an empty package
 begin() { tree=$work/$1 && rm -rf "$tree" && mkdir "$tree"; }
@@ -15,7 +16,7 @@ link() { mkdir -p "$tree${2%/*}" && ln -s "$1" "$tree$2"; }
 # The texts are the same for all architectures. This machine's programs print them.
 generate_texts() {
     local name shell
-    mkdir -p "$texts"/{bin,man,docs,bash,zsh,fish}
+    mkdir -p "$texts"/{bin,man,bash,zsh,fish}
     ln -s "$programs/strongroom" "$texts/bin/strongroom"
     for name in "${client_names[@]}"; do ln -s "$programs/cloudhsm-cli" "$texts/bin/$name"; done
     for name in strongroom "${client_names[@]}"; do packaging/manual-page "$texts/bin/$name" "$version" | gzip -9 --no-name >"$texts/man/$name.1.gz"; done
@@ -23,12 +24,20 @@ generate_texts() {
         for shell in bash zsh fish; do "$texts/bin/$name" completion $shell >"$texts/$shell/$name"; done
     done
     packaging/copyright "${assets[@]}" >"$texts/copyright"
-    # The README, SECURITY.md and the manual are installed in one folder.
-    for name in README.md SECURITY.md CONTRIBUTING.md; do sed 's|](docs/|](|g' "$name" >"$texts/$name"; done
-    for name in docs/*.md; do sed -E 's#\]\(\.\./(README|SECURITY|monitoring)#](\1#g' "$name" >"$texts/$name"; done
 }
 
-documents() { put 644 "$texts"/{copyright,README.md,SECURITY.md} "/usr/share/doc/$1"; }
+# pages FOLDER FILE…: copies files of the manual with their paths. Links to files that the package lacks become plain text.
+pages() {
+    local file
+    for file in "${@:2}"; do install -D -m 644 "$file" "$tree$1/$file"; done
+    find "$tree$1" -name '*.md' -exec perl -MFile::Basename -pi -e 's{!?\[([^][]*)\]\(([^)#:]+)(#[^)]*)?\)}{-e dirname($ARGV) . "/$2" ? $& : $1}ge' {} +
+}
+
+# documents PACKAGE [FILE…]
+documents() {
+    put 644 "$texts/copyright" "/usr/share/doc/$1"
+    pages "/usr/share/doc/$1" README.md SECURITY.md "${@:2}"
+}
 
 # completions PROGRAM FOLDER: FOLDER is as for client_files
 completions() {
@@ -88,11 +97,10 @@ server_files() {
     link "$lib/strongroom" /usr/bin/strongroom
     put 644 packaging/strongroom.service packaging/strongroom@.service /usr/lib/systemd/system
     put 644 monitoring/* /usr/share/strongroom/monitoring
-    put 644 "$texts"/docs/*.md "$texts/CONTRIBUTING.md" /usr/share/doc/strongroom
     link ../../strongroom/monitoring /usr/share/doc/strongroom/monitoring
     put 644 "$texts/man/strongroom.1.gz" /usr/share/man/man1
     completions strongroom vendor-completions
-    documents strongroom
+    documents strongroom "${manual[@]}"
 }
 
 # All of it in one folder, which runs from any place.
@@ -106,8 +114,7 @@ portable_files() {
     put 644 "$built/providers/cloudhsm.so" /providers
     java_files ""
     put 644 packaging/strongroom.service packaging/strongroom@.service /systemd
-    put 644 "$texts"/docs/*.md "$texts"/{README,SECURITY,CONTRIBUTING}.md /docs
     put 644 "$texts"/man/* /man/man1
     put 644 monitoring/* /monitoring
-    link ../monitoring /docs/monitoring
+    pages "" README.md SECURITY.md "${manual[@]}"
 }

@@ -1,5 +1,5 @@
 // The IVs that the library has written into the program's buffers. If such an IV comes back for an encryption, the
-// program has not chosen it (docs/reference/aes-gcm.md). There is one set for the process. C_Finalize keeps it, and a forked
+// program has not chosen it (docs/reference/pkcs11.md). There is one set for the process. C_Finalize keeps it, and a forked
 // child inherits it.
 //
 // The set needs at most 16 MiB, so it forgets IVs. It always has:

@@ -33,7 +33,7 @@ removed() {
 
 ended() { none_runs /usr/lib/strongroom/; }
 
-from_repository() { (cd "$1" && bash -euxc "$(commands installing "Install from an apt repository" 1)"); }
+from_repository() { (cd "$1" && bash -euxc "$(commands start/installing "Install from an apt repository" 1)"); }
 
 changed_repository() { # somebody without the key has changed the list of packages
     cp -r "$made/repository" /tmp/repository && sed -i 's/^Origin: .*/Origin: Other/' /tmp/repository/dists/stable/{In,}Release || return
@@ -43,7 +43,7 @@ changed_repository() { # somebody without the key has changed the list of packag
 installed() { from_repository "$made" && rm /etc/apt/sources.list.d/strongroom.list /usr/share/keyrings/strongroom.gpg; }
 
 texts() {
-    ls /usr/share/doc/strongroom{,-client,-pkcs11}/{copyright,README.md} /usr/share/doc/strongroom/{installing.md,monitoring/strongroom.rules.yml} \
+    ls /usr/share/doc/strongroom{,-client,-pkcs11}/{copyright,README.md} /usr/share/doc/strongroom/{docs/{README.md,start/installing.md,images/overview.png},monitoring/strongroom.rules.yml} \
         /usr/share/{zsh/vendor-completions/_,bash-completion/completions/}{strongroom,cloudhsm-cli} /usr/share/fish/vendor_completions.d/{strongroom,cloudhsm-cli}.fish &&
         grep "^OpenSSL: Apache-2.0" /usr/share/doc/strongroom-pkcs11/copyright && grep "^Spectre.Console .*: MIT" /usr/share/doc/strongroom/copyright &&
         zgrep -F 'strongroom iam key disable' /usr/share/man/man1/strongroom.1.gz && zgrep -F 'hsm\-ca\-cert' /usr/share/man/man1/configure-pkcs11.1.gz

@@ -27,7 +27,7 @@ hsms() { inside ls "$dir/hsms"; }
 pids() { inside pgrep -x strongroom-hsm | sort | paste -sd' '; }
 sign() { inside /usr/local/bin/sign; }
 
-activate() { # what clusters.md describes
+activate() { # what docs/start/production.md describes
     local code cluster="--dir $dir" ca=/media/vault
     code=$(sed -n 's/.*Activation code, shown this once: //p' "$scratch/created")
     printf '%s\n' "$secret" >/mnt/secret
@@ -49,7 +49,7 @@ END_OF_FILE
 }
 
 create() {
-    typing "$secret" "$(commands installing "Run it as a service" 1)" | tee "$scratch/created" && activate && sign
+    typing "$secret" "$(commands start/installing "Run it as a service" 1)" | tee "$scratch/created" && activate && sign
 }
 
 second_hsm() { # with a passphrase of its own, which the service's credential does not have
@@ -58,12 +58,12 @@ second_hsm() { # with a passphrase of its own, which the service's credential do
 }
 
 start() {
-    typing "$secret" "$(commands installing "Run it as a service" 2)" && is_active &&
+    typing "$secret" "$(commands start/installing "Run it as a service" 2)" && is_active &&
         until_true says "$first is active" state && sign
 }
 
 credential() {
-    typing "$secret" "$(commands installing "Start without a person" 1)" && until_true sign
+    typing "$secret" "$(commands start/installing "Start without a person" 1)" && until_true sign
 }
 
 one_refuses() { # $first is unsealed although $second refuses the service's passphrase, and systemctl status says so
@@ -96,7 +96,7 @@ upgrade() {
         else
             typing "$secret" "$line"
         fi || { inside touch /tmp/enough; wait $load; return 1; }
-    done < <(commands upgrading "How to upgrade" 1)
+    done < <(commands operate/upgrading "How to upgrade" 1)
     inside touch /tmp/enough
     wait $load
     inside wc -l /tmp/times

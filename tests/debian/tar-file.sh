@@ -9,6 +9,6 @@ cd "$folder"
 for name in configure-{cli,pkcs11,dyn,openssl-provider,jce}; do
     [[ $("./$name" --help) == *"$name"* ]] || { echo "FAIL $name of the tar file does not print its own help"; exit 1; }
 done
-ls completions/{bash,zsh,fish}/{strongroom,cloudhsm-cli} docs/SECURITY.md
+ls completions/{bash,zsh,fish}/{strongroom,cloudhsm-cli} SECURITY.md docs/{README,start/installing}.md
 gunzip man/man1/*.gz
 mandoc -T lint -W error man/man1/*.1

@@ -3,7 +3,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Clusters;
 
-/// <summary>Runs the example of approvals from docs/start/production.md with the page's own lines: shell commands in bash, the others in interactive mode.</summary>
+/// <summary>Runs the example of approvals from docs/operate/approvals.md with the page's own lines: shell commands in bash, the others in interactive mode.</summary>
 public sealed class DocumentedQuorumTests : IDisposable
 {
     private const string Password = "the-password-1";
@@ -38,7 +38,7 @@ public sealed class DocumentedQuorumTests : IDisposable
     [Fact]
     public void Three_admins_are_set_up_and_two_approve_a_new_user()
     {
-        var blocks = ManualPage.Examples("start/production.md", "Require approvals");
+        var blocks = ManualPage.Examples("operate/approvals.md", "Require approvals");
         var admin = new CloudHsmCli.CommandLine(_deployment).AdminPin.Split(':')[1];
         Sh(blocks[0].Text, admin, Password, admin, Password);
         foreach (var name in (string[])["alice", "bob", "admin"])

@@ -2,7 +2,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Databases;
 
-/// <summary>Debian's MariaDB with tables encrypted under a KMS key, set up by docs/use-cases/encryption-at-rest.md.</summary>
+/// <summary>Debian's MariaDB with tables encrypted under a KMS key, set up by docs/use-cases/databases.md.</summary>
 [Collection(typeof(SharedDeployment))]
 public sealed class MariaDbTests(QuickstartDeployment deployment) : IDisposable
 {
@@ -56,7 +56,7 @@ public sealed class MariaDbTests(QuickstartDeployment deployment) : IDisposable
     {
         var manual = string.Concat(
             ManualPage
-                .Examples("use-cases/encryption-at-rest.md", "Encrypt a MariaDB database")
+                .Examples("use-cases/databases.md", "Encrypt a MariaDB database")
                 .Where(example => example.Language == "sh")
                 .Select(example => example.Text)
         );

@@ -59,7 +59,7 @@ public sealed class ZeroIvTests(QuickstartDeployment deployment) : IDisposable
     public void Program_in_the_manual_finds_a_lost_IV()
     {
         var (label, iv) = ($"lost-iv-{Guid.NewGuid():N}", Zeros());
-        _scratch.Write("find_iv.py", ManualPage.Examples("reference/aes-gcm.md", "Find a lost IV")[0].Text);
+        _scratch.Write("find_iv.py", ManualPage.Examples("reference/pkcs11.md", "Find a lost IV")[0].Text);
         using var token = Token.Of(deployment);
         var key = Aes(token, CkAttribute.Of(Cka.Token, true), CkAttribute.Of(Cka.Label, Encoding.UTF8.GetBytes(label)));
         try

@@ -6,7 +6,7 @@ namespace Strongroom.EndToEnd.Tests.Machine;
 internal static partial class ManualPage
 {
     /// <summary>The code blocks below a heading, up to the next heading of the same level.</summary>
-    /// <param name="page">e.g. backups.md</param>
+    /// <param name="page">its path in docs/, such as operate/backups.md</param>
     /// <param name="heading">the beginning of the heading</param>
     /// <returns>for each block, its language (sh: for a shell; text: typed into interactive mode) and its lines</returns>
     public static IReadOnlyList<(string Language, string Text)> Examples(string page, string heading)
@@ -15,7 +15,6 @@ internal static partial class ManualPage
     }
 
     /// <summary>All code blocks of a page.</summary>
-    /// <param name="page">e.g. backups.md</param>
     public static IReadOnlyList<(string Language, string Text)> Examples(string page) => Blocks(Text(page));
 
     private static string Text(string page) => File.ReadAllText(Path.Combine(Programs.Repository, "docs", page));

@@ -2,7 +2,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Storage;
 
-/// <summary>Objects that the AWS CLI stores in Debian's Ceph with server-side encryption under a KMS key, set up by docs/use-cases/encryption-at-rest.md.</summary>
+/// <summary>Objects that the AWS CLI stores in Debian's Ceph with server-side encryption under a KMS key, set up by docs/use-cases/objects.md.</summary>
 [Collection(typeof(SharedDeployment))]
 public sealed class CephTests(QuickstartDeployment deployment) : IDisposable
 {
@@ -62,7 +62,7 @@ public sealed class CephTests(QuickstartDeployment deployment) : IDisposable
     [Fact(Explicit = true)]
     public void Objects_are_ciphertext_on_the_disk_and_are_read_only_while_the_KMS_key_is_enabled()
     {
-        var manual = string.Concat(ManualPage.Examples("use-cases/encryption-at-rest.md", "Objects").Select(example => example.Text));
+        var manual = string.Concat(ManualPage.Examples("use-cases/objects.md", "Ceph").Select(example => example.Text));
         var environment = new Dictionary<string, string>
         {
             ["DIR"] = deployment.Dir,

@@ -2,7 +2,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Storage;
 
-/// <summary>A volume with Debian's PostgreSQL on it, set up by docs/use-cases/encryption-at-rest.md.</summary>
+/// <summary>A volume with Debian's PostgreSQL on it, set up by docs/use-cases/disks.md.</summary>
 [Collection(typeof(SharedDeployment))]
 public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
 {
@@ -99,7 +99,7 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "Only root can mount volumes.");
         var manual = string.Concat(
-                ManualPage.Examples("use-cases/encryption-at-rest.md", "Disks").Where(example => example.Language == "sh").Select(example => example.Text)
+                ManualPage.Examples("use-cases/disks.md", "Disks").Where(example => example.Language == "sh").Select(example => example.Text)
             )
             .Replace("10G", "300M", StringComparison.Ordinal); // it is searched as a whole
         var environment = new Dictionary<string, string>

@@ -21,7 +21,7 @@ using Strongroom.Vault;
 
 namespace Strongroom.AdminCli.Vault;
 
-/// <summary><c>strongroom vault</c> lets storage software use KMS keys if it supports HashiCorp Vault. docs/use-cases/encryption-at-rest.md has instructions.</summary>
+/// <summary><c>strongroom vault</c> lets storage software use KMS keys if it supports HashiCorp Vault. docs/use/vault-api.md has instructions.</summary>
 internal static partial class VaultCommand
 {
     private const int MostTokens = 1000;

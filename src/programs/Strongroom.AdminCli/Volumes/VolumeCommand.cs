@@ -9,7 +9,7 @@ using Strongroom.Volumes;
 
 namespace Strongroom.AdminCli.Volumes;
 
-/// <summary><c>strongroom volume</c> manages file systems that can be mounted only if the KMS allows it. See docs/use-cases/encryption-at-rest.md.</summary>
+/// <summary><c>strongroom volume</c> manages file systems that can be mounted only if the KMS allows it. See docs/use-cases/disks.md.</summary>
 internal static class VolumeCommand
 {
     private static readonly Option<string> Volume = new("--file")
