@@ -1,10 +1,9 @@
 using System.Security.Cryptography;
-using System.Security.Cryptography.Pkcs;
-using System.Text;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Files;
+using Strongroom.KeyFiles;
 
 namespace Strongroom.AdminCli.Approvals;
 
@@ -38,17 +37,19 @@ internal static class KeyFile
             throw new RefusalException(File.Exists(path) ? $"{path} is too large for a private key." : $"There is no file {path}.");
         }
 
-        var pem = SavedText.ReadPemFile(path);
+        using var pem = new PemFile(SavedText.ReadPemFile(path));
+        var hasOlderEncryption = EncryptedPem.IsIn(pem.Text);
         byte[]? pkcs8 = null;
         try
         {
-            pkcs8 = Find(pem) switch
+            // `openssl ecparam -genkey` writes a block with the curve before the key.
+            pkcs8 = pem.Blocks.Find(block => block.Label.EndsWith("PRIVATE KEY", StringComparison.Ordinal)) switch
             {
                 ("PRIVATE KEY", var der) => der,
                 ("ENCRYPTED PRIVATE KEY", var der) => Decrypt(path, der, passphrases),
-                ("RSA PRIVATE KEY", var der) when !IsEncryptedByOpenSsl(pem) => FromRsa(der),
-                ("EC PRIVATE KEY", var der) when !IsEncryptedByOpenSsl(pem) => FromEc(der),
-                (null, _) => throw new RefusalException($"{path} has no private key in PEM (BEGIN PRIVATE KEY)."),
+                ("RSA PRIVATE KEY", var der) when !hasOlderEncryption => FromRsa(der),
+                ("EC PRIVATE KEY", var der) when !hasOlderEncryption => FromEc(der),
+                (null, _) when !hasOlderEncryption => throw new RefusalException($"{path} has no private key in PEM (BEGIN PRIVATE KEY)."),
                 _ => throw new RefusalException($"{path} is in an older format. Convert it:", $"openssl pkcs8 -topk8 -in {path} -out new.key"),
             };
             return ApprovalKey.FromPkcs8(pkcs8);
@@ -62,23 +63,6 @@ internal static class KeyFile
             CryptographicOperations.ZeroMemory(pkcs8);
         }
     }
-
-    // `openssl ecparam -genkey` writes a block with the curve before the key.
-    private static (string? Label, byte[] Der) Find(string pem)
-    {
-        for (var rest = pem.AsSpan(); PemEncoding.TryFind(rest, out var fields); rest = rest[fields.Location.End..])
-        {
-            if (rest[fields.Label].EndsWith("PRIVATE KEY"))
-            {
-                return (rest[fields.Label].ToString(), Convert.FromBase64String(rest[fields.Base64Data].ToString()));
-            }
-        }
-
-        // A key that is encrypted in OpenSSL's own format has additional headers. .NET's PEM reader does not find such a key.
-        return IsEncryptedByOpenSsl(pem) ? ("", []) : (null, []);
-    }
-
-    private static bool IsEncryptedByOpenSsl(string pem) => pem.Contains("Proc-Type: 4,ENCRYPTED", StringComparison.Ordinal);
 
     private static byte[] Decrypt(string path, byte[] encrypted, Func<byte[][]>[] sources)
     {
@@ -97,23 +81,7 @@ internal static class KeyFile
     {
         try
         {
-            foreach (var passphrase in passphrases)
-            {
-                // The passphrase is converted to characters, because the encryption schemes of PKCS #12 need it in UTF-16.
-                Span<char> letters = GC.AllocateUninitializedArray<char>(passphrase.Length, pinned: true);
-                try
-                {
-                    return Pkcs8PrivateKeyInfo.DecryptAndDecode(letters[..Encoding.UTF8.GetChars(passphrase, letters)], encrypted, out _).Encode();
-                }
-                catch (CryptographicException)
-                {
-                    // Another form of the passphrase may be right.
-                }
-                finally
-                {
-                    letters.Clear();
-                }
-            }
+            return passphrases.Select(passphrase => EncryptedPkcs8.TryDecrypt(encrypted, passphrase)).FirstOrDefault(key => key is not null);
         }
         finally
         {
@@ -122,8 +90,6 @@ internal static class KeyFile
                 CryptographicOperations.ZeroMemory(passphrase);
             }
         }
-
-        return null;
     }
 
     private static byte[] FromRsa(byte[] der)

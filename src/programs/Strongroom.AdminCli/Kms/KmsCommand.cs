@@ -112,7 +112,7 @@ internal static class KmsCommand
             Clusters = new DeployedClusters(layout),
             Shared = made.IsShared ? Shared(layout, clusters.Find(made.Cluster)) : null,
             FirstInstanceKey = files.FirstInstanceKey(),
-            Seed = KmsSeedCommand.Plan(layout, made),
+            Seed = KmsSeeding.Plan(layout, made),
             Quotas = made.Quotas ?? [],
             AttestationAuthorities = made.AttestationAuthorities,
             Proxies = ProxiesOf(made),
