@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Strongroom.Deployment;
 
 /// <summary>
-/// The log messages of the supervisor and the servers. Events 1000 to 1099 are their own, and 1400 to 1499 belong to the CloudHSM API. All messages are in one
-/// class, because two builds must be identical and the code that is generated for several classes has no fixed order.
+/// The log messages of the supervisor: events 1000 to 1099. All messages are in one class, because two builds must be identical and the code that is
+/// generated for several classes has no fixed order.
 /// </summary>
 internal static partial class Log
 {
@@ -42,15 +42,6 @@ internal static partial class Log
     [LoggerMessage(1012, LogLevel.Error, "another supervisor runs for {Directory}; strongroom stop --dir {Directory} ends it")]
     public static partial void AnotherSupervisor(this ILogger log, string directory);
 
-    [LoggerMessage(1009, LogLevel.Information, "AWS's APIs are served at {Url}")]
-    public static partial void EndpointServes(this ILogger log, string url);
-
-    [LoggerMessage(1010, LogLevel.Error, "AWS's APIs are not served: {Cause}; trying again in {Seconds} s")]
-    public static partial void EndpointFailed(this ILogger log, string cause, double seconds);
-
-    [LoggerMessage(1013, LogLevel.Error, "no automatic backups are made: {Cause}; trying again in {Seconds} s")]
-    public static partial void NoAutomaticBackups(this ILogger log, string cause, double seconds);
-
     [LoggerMessage(1007, LogLevel.Error, "strongroom.json could not be loaded: {Cause}")]
     public static partial void ReloadFailed(this ILogger log, string cause);
 
@@ -62,35 +53,4 @@ internal static partial class Log
 
     [LoggerMessage(1030, LogLevel.Warning, "the clusters' use was not measured: {Cause}; the next measurement includes it")]
     public static partial void NotMetered(this ILogger log, string cause);
-
-    [LoggerMessage(1400, LogLevel.Warning, "{Subject}: a step failed and is tried again: {Cause}")]
-    public static partial void StepFailed(this ILogger log, string subject, string cause);
-
-    [LoggerMessage(1401, LogLevel.Warning, "the CloudHSM API can't read its pending work: {Cause}")]
-    public static partial void LookFailed(this ILogger log, string cause);
-
-    [LoggerMessage(1402, LogLevel.Information, "{Hsm} of {Cluster} is made")]
-    public static partial void HsmMade(this ILogger log, string hsm, string cluster);
-
-    [LoggerMessage(1403, LogLevel.Information, "{Hsm} of {Cluster} is deleted")]
-    public static partial void HsmDeleted(this ILogger log, string hsm, string cluster);
-
-    [LoggerMessage(1406, LogLevel.Warning, "{Hsm} of {Cluster} does not start, so a replacement is being created: {Cause}")]
-    public static partial void HsmReplaced(this ILogger log, string hsm, string cluster, string cause);
-
-    [LoggerMessage(1404, LogLevel.Information, "{Backup} of {Cluster} is made")]
-    public static partial void BackupMade(this ILogger log, string backup, string cluster);
-
-    [LoggerMessage(1407, LogLevel.Error, "{Backup} of {Cluster} is without its KMS: {Cause}")]
-    public static partial void BackupLacksKms(this ILogger log, string backup, string cluster, string cause);
-
-    [LoggerMessage(
-        1408,
-        LogLevel.Information,
-        "{Backup} of {Cluster} is past the retention period. It will be deleted in 7 days. To keep it, run aws cloudhsmv2 restore-backup"
-    )]
-    public static partial void BackupExpired(this ILogger log, string backup, string cluster);
-
-    [LoggerMessage(1405, LogLevel.Information, "{Backup} is deleted: {Cause}")]
-    public static partial void BackupDeleted(this ILogger log, string backup, string cause);
 }

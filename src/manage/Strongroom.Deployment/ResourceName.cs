@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 namespace Strongroom.Deployment;
 
 /// <summary>The random part of resource ids, in the form that AWS uses.</summary>
-internal static class ResourceName
+public static class ResourceName
 {
     // 11 characters from an alphabet of 32 have 55 bits. Only lower case is used, so that ids also work on case-insensitive file systems.
     private const string Alphabet = "234567abcdefghijklmnopqrstuvwxyz";

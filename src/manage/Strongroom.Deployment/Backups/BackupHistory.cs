@@ -3,7 +3,7 @@ using Strongroom.Deployment.Api.Records;
 namespace Strongroom.Deployment.Backups;
 
 /// <summary>The only place that decides which of a cluster's backups is newer.</summary>
-internal static class BackupHistory
+public static class BackupHistory
 {
     /// <summary>
     /// Sorts backups from the oldest to the newest state of the cluster. An automatic backup is newer than all that were listed before it, because it copied

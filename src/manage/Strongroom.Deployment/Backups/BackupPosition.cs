@@ -6,7 +6,7 @@ namespace Strongroom.Deployment.Backups;
 /// The newest commit in a backup. The backup's file has it only in encrypted form. So DIR/backup-positions records it for each backup that a command makes, in
 /// case somebody copies the file into a region's folder later.
 /// </summary>
-internal sealed record BackupPosition(ulong Epoch, ulong Sequence)
+public sealed record BackupPosition(ulong Epoch, ulong Sequence)
 {
     /// <returns>Null if no command of this deployment has made the backup.</returns>
     public static BackupPosition? Find(Layout layout, string backup) =>

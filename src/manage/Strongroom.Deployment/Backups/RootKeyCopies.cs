@@ -6,7 +6,7 @@ namespace Strongroom.Deployment.Backups;
 /// DIR/backup-keys: copies of the root keys that open the backups of the CloudHSM API. They are kept after the HSMs were deleted. An HSM with a passphrase has
 /// no such key.
 /// </summary>
-internal sealed class RootKeyCopies(Layout layout)
+public sealed class RootKeyCopies(Layout layout)
 {
     /// <summary>The path of the copy for an HSM.</summary>
     public string FileOf(string hsm) => Path.Combine(layout.BackupKeys, $"{hsm}.root.key");

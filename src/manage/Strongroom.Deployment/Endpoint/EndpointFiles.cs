@@ -15,7 +15,7 @@ public sealed class EndpointFiles(Layout layout)
     /// <summary>The endpoint's certificate.</summary>
     public string Certificate => Path.Combine(Folder, "server.crt");
 
-    internal string Key => Path.Combine(Folder, "server.key");
+    public string Key => Path.Combine(Folder, "server.key");
 
     /// <summary>A file that DIR/env sources in addition to its own lines.</summary>
     internal string Environment => Path.Combine(Folder, "env");

@@ -50,5 +50,5 @@ public sealed record EndpointRecord(int Format, string Address, int Port, string
             $"{(PlainHttp ? "http" : "https")}://{(Address.Contains(':', StringComparison.Ordinal) ? $"[{Address}]" : Address)}:{Port}"
         );
 
-    internal IPEndPoint Listens => new(IPAddress.Parse(Address), Port);
+    public IPEndPoint Listens => new(IPAddress.Parse(Address), Port);
 }

@@ -60,7 +60,7 @@ public sealed class PoolHosts(Layout layout)
     /// <param name="hsm">The HSM's id.</param>
     /// <param name="cluster">The HSM's cluster.</param>
     /// <param name="zone">The zone for the HSM.</param>
-    internal PoolHost? Choose(string hsm, string cluster, string zone)
+    public PoolHost? Choose(string hsm, string cluster, string zone)
     {
         var record = Read();
         return HostOf(hsm)
@@ -68,7 +68,7 @@ public sealed class PoolHosts(Layout layout)
     }
 
     /// <summary>The machine that has an HSM. Null if this is the local machine.</summary>
-    internal PoolHost? HostOf(string hsm) =>
+    public PoolHost? HostOf(string hsm) =>
         Read() is var record && record.Hsms.FirstOrDefault(made => made.Hsm == hsm) is { } found
             ? record.Hosts.First(host => host.Address == found.Host)
             : null;
@@ -76,7 +76,7 @@ public sealed class PoolHosts(Layout layout)
     /// <summary>
     /// Creates an HSM on the machine and joins it to the cluster. This works without an admin's approval, so the setting auto-join must be on.
     /// </summary>
-    internal async Task JoinAsync(
+    public async Task JoinAsync(
         PoolHost host,
         DeployedCluster cluster,
         string hsm,
@@ -138,7 +138,7 @@ public sealed class PoolHosts(Layout layout)
 
     /// <summary>Makes an HSM destroy its keys.</summary>
     /// <returns>The HSM's receipt.</returns>
-    internal static async Task<ReadOnlyMemory<byte>> EraseAsync(PoolHost host, string hsm, CancellationToken cancel) =>
+    public static async Task<ReadOnlyMemory<byte>> EraseAsync(PoolHost host, string hsm, CancellationToken cancel) =>
         Convert.FromBase64String(
             await host.RunAsync(
                 $"f=$(mktemp -d) && {Line("strongroom", "host", "leave", "--dir", host.Directory, "--hsm", hsm)} --out \"$f/receipt\" >&2 && base64 -w 0 \"$f/receipt\"; s=$?; rm -rf \"$f\"; exit $s",
@@ -148,7 +148,7 @@ public sealed class PoolHosts(Layout layout)
         );
 
     /// <summary>Deletes the remaining files of an HSM that is no longer in the cluster.</summary>
-    internal async Task DeleteAsync(PoolHost host, string cluster, string hsm, CancellationToken cancel)
+    public async Task DeleteAsync(PoolHost host, string cluster, string hsm, CancellationToken cancel)
     {
         await host.RunAsync(
             $"if grep -qs {Line(hsm)} {Line(host.Directory + "/strongroom.json")}; then {Line("strongroom", "cluster", "delete", "--dir", host.Directory, "--cluster", cluster, "--yes")} >&2; fi",

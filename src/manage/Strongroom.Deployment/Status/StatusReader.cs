@@ -56,9 +56,9 @@ public sealed class StatusReader(Layout layout)
     {
         var (reports, trouble) = servers;
         var others = reports
-            .Values.Where(report => report.Name is not (EndpointService.Name or EndpointService.KmsName))
+            .Values.Where(report => report.Name is not (ChildReport.EndpointName or ChildReport.KmsName))
             .Select(report => new ServerStatus(report.Name, report.State == ChildState.Running, report.Cause));
-        var (endpoint, kms) = (ReadEndpoint(reports, trouble), ReadKms(reports.GetValueOrDefault(EndpointService.KmsName), trouble));
+        var (endpoint, kms) = (ReadEndpoint(reports, trouble), ReadKms(reports.GetValueOrDefault(ChildReport.KmsName), trouble));
 
         // The state of the endpoint and the KMS already shows the cause. Without them, the process runs only other servers or measures use, so it is listed
         // itself.
@@ -156,14 +156,14 @@ public sealed class StatusReader(Layout layout)
         // A supervisor that reports no process for the servers runs them itself.
         return Array.Find(children, child => child.Name == ServersProgram.Name) is { } process
             ? ([], process.Cause)
-            : (children.ToDictionary(child => child.Name).Where(child => child.Key is EndpointService.Name or EndpointService.KmsName).ToDictionary(), null);
+            : (children.ToDictionary(child => child.Name).Where(child => child.Key is ChildReport.EndpointName or ChildReport.KmsName).ToDictionary(), null);
     }
 
     private EndpointStatus? ReadEndpoint(Dictionary<string, ChildReport> reports, string? trouble)
     {
         try
         {
-            var report = reports.GetValueOrDefault(EndpointService.Name);
+            var report = reports.GetValueOrDefault(ChildReport.EndpointName);
             return new EndpointFiles(layout).Read() is { } endpoint
                 ? new EndpointStatus(endpoint.Url, endpoint.Region, report?.State == ChildState.Running, report?.Cause ?? trouble ?? "")
                 : null;

@@ -42,7 +42,7 @@ internal sealed class ServersHealth(KmsServer kms, XksServer xks, VaultServer va
         );
         return
         [
-            Report(EndpointService.KmsName, await ofKms),
+            Report(ChildReport.KmsName, await ofKms),
             .. Report("external key stores", xks.State.Now, await ofXks),
             .. Report("Vault's clients", vault.State.Now, await ofVault),
             .. (await ofStores).Select(one => Report($"custom key store {one.Store}", (false, one.Cause))),

@@ -17,6 +17,7 @@ using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Deployment.Usage;
 using Strongroom.Kms;
+using Strongroom.ServiceHost;
 using Strongroom.Xks;
 
 namespace Strongroom.AdminCli.Supervision;

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Strongroom.CloudHsmApi.Clusters;
 
 namespace Strongroom.AdminCli.Tests.Api;
 

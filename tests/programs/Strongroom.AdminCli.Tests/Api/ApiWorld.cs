@@ -6,8 +6,8 @@ using Strongroom.Aws.Policies;
 using Strongroom.Aws.Services;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.Sts;
+using Strongroom.CloudHsmApi;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Api;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Files;
 using Strongroom.Wire;
@@ -28,7 +28,7 @@ internal sealed class ApiWorld : IDisposable
 
     private readonly TemporaryDirectory _folder = new();
     private readonly PassedTime _passed;
-    private CloudHsmApi _api;
+    private CloudHsmService _api;
 
     public ApiWorld()
     {
@@ -166,7 +166,7 @@ internal sealed class ApiWorld : IDisposable
         _folder.Dispose();
     }
 
-    private CloudHsmApi Open() => new(ApiFile.Open(new Layout(_folder.Path)), Fleet, Account, Region, Clock, _passed, NullLogger.Instance);
+    private CloudHsmService Open() => new(ApiFile.Open(new Layout(_folder.Path)), Fleet, Fleet, Account, Region, Clock, _passed, NullLogger.Instance);
 
     private static void RequireKnown(JsonNode? value, Shape shape)
     {

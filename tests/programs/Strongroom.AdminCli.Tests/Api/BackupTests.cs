@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws;
+using Strongroom.CloudHsmApi;
+using Strongroom.CloudHsmApi.Work;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Api;
 using Strongroom.Deployment.Api.Records;
-using Strongroom.Deployment.Api.Work;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Files;
 using Strongroom.Wire;
@@ -186,8 +186,9 @@ public sealed class BackupTests
         var (fleet, clock) = (new FakeFleet(), new TestClock());
         fleet.MakeByCommand(HsmState.Active, clock.Now);
         using (
-            var unserved = new CloudHsmApi(
+            var unserved = new CloudHsmService(
                 ApiFile.Open(layout),
+                fleet,
                 fleet,
                 Ownership.Nobody,
                 EndpointRecord.UsualRegion,
@@ -279,6 +280,7 @@ public sealed class BackupTests
         var passed = new PassedTime(null, clock, clock.Boot);
         var steps = new BackupSteps(
             records,
+            fleet,
             fleet,
             new RegionSteps(records, fleet, ApiWorld.Account, clock, NullLogger.Instance),
             ApiWorld.Account,

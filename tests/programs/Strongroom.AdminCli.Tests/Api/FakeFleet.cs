@@ -1,13 +1,15 @@
 using System.Net;
+using Strongroom.CloudHsmApi;
+using Strongroom.CloudHsmApi.Hsms;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Hsms;
+using Strongroom.Deployment.Api.Backups;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Tests.Api;
 
 /// <summary>Fake HSMs that have only a name and a state. They outlive the API's process, as real ones do.</summary>
-internal sealed class FakeFleet : IHsmFleet
+internal sealed class FakeFleet : IHsmFleet, IBackupFiles
 {
     private const long Bytes = 1000;
 
@@ -97,15 +99,15 @@ internal sealed class FakeFleet : IHsmFleet
         }
     }
 
-    public Task<ClusterSight> LookAsync(string cluster, CancellationToken cancel)
+    public Task<ClusterSnapshot> DescribeAsync(string cluster, CancellationToken cancel)
     {
         lock (_lock)
         {
             return Task.FromResult(
-                new ClusterSight([
+                new ClusterSnapshot([
                     .. _hsms
                         .Where(hsm => hsm.Record.Cluster == cluster)
-                        .Select(hsm => new HsmSight(
+                        .Select(hsm => new HsmSnapshot(
                             hsm.Record.Hsm,
                             hsm.Record.Zone,
                             hsm.Record.Address,
@@ -117,10 +119,10 @@ internal sealed class FakeFleet : IHsmFleet
         }
     }
 
-    public Task<GetCertificatesReply?> ReadCertificatesAsync(string cluster, ClusterSight sight, CancellationToken cancel) =>
+    public Task<GetCertificatesReply?> ReadCertificatesAsync(string cluster, ClusterSnapshot snapshot, CancellationToken cancel) =>
         Task.FromResult<GetCertificatesReply?>(
-            sight.Hsms.Length == 0 ? null
-            : sight.Stage == ClusterStage.New ? new GetCertificatesReply("csr", "hsm", "owner", "manufacturer", "", "")
+            snapshot.Hsms.Length == 0 ? null
+            : snapshot.Stage == ClusterStage.New ? new GetCertificatesReply("csr", "hsm", "owner", "manufacturer", "", "")
             : new GetCertificatesReply("", "hsm", "owner", "manufacturer", "certificate", "ca")
         );
 
@@ -132,7 +134,7 @@ internal sealed class FakeFleet : IHsmFleet
         : isLast && KeepsLast ? throw new DeploymentException("It is the last one.")
         : Task.CompletedTask;
 
-    public Task<string> BearAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
+    public Task<string> CreateClusterAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
     {
         Do("bear", () =>
         {
@@ -204,7 +206,7 @@ internal sealed class FakeFleet : IHsmFleet
 
     public async Task<WrittenBackup> BackupAsync(ClusterEntry cluster, BackupEntry backup, CancellationToken cancel)
     {
-        var hsm = (await LookAsync(cluster.Cluster, cancel)).Hsms.FirstOrDefault(hsm => hsm.IsServing) ?? throw new DeploymentException("No HSM answers.");
+        var hsm = (await DescribeAsync(cluster.Cluster, cancel)).Hsms.FirstOrDefault(hsm => hsm.IsServing) ?? throw new DeploymentException("No HSM answers.");
         Do("backup", () => Files.Add(backup.Backup));
         return new WrittenBackup(hsm.Hsm, Bytes) { HasKms = IsKmsCreated && KmsFault is null, KmsFault = KmsFault };
     }
@@ -237,7 +239,7 @@ internal sealed class FakeFleet : IHsmFleet
 
     public IReadOnlyList<string> StoredRegions => [];
 
-    public Task<RegionSight> StoreAsync(string region, IReadOnlyList<BackupEntry> known, CancellationToken cancel) => Task.FromResult(RegionSight.Nothing);
+    public Task<RegionSnapshot> StoreAsync(string region, IReadOnlyList<BackupEntry> known, CancellationToken cancel) => Task.FromResult(RegionSnapshot.Nothing);
 
     private void Do(string step, Action action)
     {

@@ -1,5 +1,5 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Hsms;
+using Strongroom.Deployment.Api.Backups;
 
 namespace Strongroom.AdminCli.Tests.Api;
 
@@ -18,6 +18,6 @@ public sealed class FoundBackupTests
             "strongroom-backup 1 cluster-ccccccccccc hsm-ddddddddddd FIPS file 2026-01-01T00:00:00Z\n"
         );
 
-        Assert.Equal("backup-bbbbbbbbbbb", Assert.Single(new LocalFleet(layout).FindBackups(new HashSet<string>())).Backup);
+        Assert.Equal("backup-bbbbbbbbbbb", Assert.Single(new LocalBackupFiles(layout).FindBackups(new HashSet<string>())).Backup);
     }
 }

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.Tests.Serving;
+using Strongroom.CloudHsmApi;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Api;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Files;
 using Strongroom.Wire;
@@ -18,7 +18,7 @@ public sealed class ServedCloudHsm : IAsyncLifetime
     private readonly TemporaryDirectory _folder = new();
     private readonly CancellationTokenSource _stop = new();
     private IdentityStore? _identities;
-    private CloudHsmApi? _api;
+    private CloudHsmService? _api;
     private ApiServer? _server;
     private Task? _working;
 
@@ -47,8 +47,9 @@ public sealed class ServedCloudHsm : IAsyncLifetime
             .Accounts[0];
         var fleet = new FakeFleet();
         fleet.MakeByCommand(HsmState.Active, DateTimeOffset.UtcNow.AddDays(-1));
-        _api = new CloudHsmApi(
+        _api = new CloudHsmService(
             ApiFile.Open(new Layout(_folder.Path)),
+            fleet,
             fleet,
             account,
             Region,

@@ -1,9 +1,10 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.AdminCli.Tests.Api;
+using Strongroom.CloudHsmApi;
+using Strongroom.CloudHsmApi.Hsms;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Api;
-using Strongroom.Deployment.Api.Hsms;
+using Strongroom.Deployment.Api.Backups;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Endpoint;
@@ -19,7 +20,7 @@ internal sealed class BackupWorld : IDisposable
     public const string Region = EndpointRecord.UsualRegion;
 
     private readonly TemporaryDirectory _folder = new();
-    private readonly CloudHsmApi _api;
+    private readonly CloudHsmService _api;
 
     public BackupWorld()
     {
@@ -27,7 +28,7 @@ internal sealed class BackupWorld : IDisposable
         Cluster = new DeployedCluster(ClusterId.New().Value, "FIPS", Clock.Now);
         DeploymentFile.Change(Layout, deployment => deployment with { Clusters = [Cluster] });
         Records = ApiFile.Open(Layout);
-        _api = new CloudHsmApi(Records, new LocalFleet(Layout), ApiWorld.Account, Region, Clock, new PassedTime(null, Clock, Clock.Boot), NullLogger.Instance);
+        _api = new CloudHsmService(Records, new LocalFleet(Layout), new LocalBackupFiles(Layout), ApiWorld.Account, Region, Clock, new PassedTime(null, Clock, Clock.Boot), NullLogger.Instance);
     }
 
     public TestClock Clock { get; } = new();

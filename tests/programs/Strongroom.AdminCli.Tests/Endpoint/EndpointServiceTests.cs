@@ -3,6 +3,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Supervision;
+using Strongroom.ServiceHost;
 
 namespace Strongroom.AdminCli.Tests.Endpoint;
 

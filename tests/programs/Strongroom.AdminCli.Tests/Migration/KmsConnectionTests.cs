@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.Signatures;
-using Strongroom.Deployment.Api;
+using Strongroom.CloudHsmApi;
 
 namespace Strongroom.AdminCli.Tests.Migration;
 

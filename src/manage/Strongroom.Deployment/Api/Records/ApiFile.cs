@@ -7,7 +7,7 @@ namespace Strongroom.Deployment.Api.Records;
 /// cloudhsm-api.json. Each change replaces the whole file, and is durable before the API answers. So after a crash, the next process knows everything that the
 /// API has promised. Only one process at a time can have the file open.
 /// </summary>
-internal sealed class ApiFile : IDisposable
+public sealed class ApiFile : IDisposable
 {
     private const long LargestFile = 64 << 20;
 

@@ -9,7 +9,7 @@ namespace Strongroom.Deployment.Api.Records;
 /// <param name="Format">The format of the file.</param>
 /// <param name="Clusters">The clusters, including those that were deleted recently or still have backups.</param>
 /// <param name="Backups">The backups of all regions, in the order in which they were made or found. Their dates may come from a wrong clock.</param>
-internal sealed record ApiRecord(int Format, ClusterEntry[] Clusters, BackupEntry[] Backups)
+public sealed record ApiRecord(int Format, ClusterEntry[] Clusters, BackupEntry[] Backups)
 {
     /// <summary>The format that this version writes. Newer formats are refused.</summary>
     public const int CurrentFormat = 1;
@@ -20,16 +20,6 @@ internal sealed record ApiRecord(int Format, ClusterEntry[] Clusters, BackupEntr
     public StoreFault[]? StoreFaults { get; init; }
 
     public ClusterEntry? Find(string cluster) => Clusters.FirstOrDefault(entry => entry.Cluster == cluster);
-
-    /// <summary>Finds the caller's cluster in the request's region.</summary>
-    /// <exception cref="AwsException">There is no such cluster. The error is the same if another account has it.</exception>
-    public ClusterEntry OwnCluster(AwsCall call, string id) =>
-        Find(id) is { Deleted: null } entry && entry.BelongsTo(call) ? entry : throw Refusal.NotFound("Cluster", id);
-
-    /// <summary>Finds the caller's backup in the request's region.</summary>
-    /// <exception cref="AwsException">There is no such backup. The error is the same if another account has it.</exception>
-    public BackupEntry OwnBackup(AwsCall call, string id) =>
-        Backups.FirstOrDefault(entry => entry.Backup == id && entry.BelongsTo(call)) ?? throw Refusal.NotFound("Backup", id);
 
     /// <summary>Returns the record with this cluster. It replaces the cluster with the same id, or is added.</summary>
     public ApiRecord With(ClusterEntry changed) =>

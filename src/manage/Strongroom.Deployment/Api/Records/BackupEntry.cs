@@ -12,7 +12,7 @@ namespace Strongroom.Deployment.Api.Records;
 /// <param name="Mode">The mode of that cluster.</param>
 /// <param name="State">Determines what can be done with it.</param>
 /// <param name="Created">When its content was written, UTC.</param>
-internal sealed record BackupEntry(
+public sealed record BackupEntry(
     string Backup,
     string Account,
     string Region,

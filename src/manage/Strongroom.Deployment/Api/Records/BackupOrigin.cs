@@ -4,4 +4,4 @@ namespace Strongroom.Deployment.Api.Records;
 /// <param name="Region">The region of the source.</param>
 /// <param name="Backup">The id of the source.</param>
 /// <param name="Copied">When it was copied, UTC.</param>
-internal sealed record BackupOrigin(string Region, string Backup, DateTimeOffset Copied);
+public sealed record BackupOrigin(string Region, string Backup, DateTimeOffset Copied);

@@ -1,7 +1,7 @@
 namespace Strongroom.Deployment.Api.Records;
 
 /// <summary>The states of a backup. Deleted backups are no longer listed.</summary>
-internal enum BackupState
+public enum BackupState
 {
     /// <summary>The backup is being written or copied.</summary>
     Creating,

@@ -9,7 +9,7 @@ namespace Strongroom.Deployment.Api.Records;
 /// <param name="HsmType">hsm1.medium or hsm2m.medium. This is only a name.</param>
 /// <param name="Mode">FIPS or NON_FIPS.</param>
 /// <param name="Created">When it was created, UTC.</param>
-internal sealed record ClusterEntry(string Cluster, string Account, string Region, string HsmType, string Mode, DateTimeOffset Created)
+public sealed record ClusterEntry(string Cluster, string Account, string Region, string HsmType, string Mode, DateTimeOffset Created)
 {
     public const int UsualRetentionDays = 90;
 
@@ -58,4 +58,7 @@ internal sealed record ClusterEntry(string Cluster, string Account, string Regio
 
     /// <summary>The cluster as an entry of strongroom.json.</summary>
     public DeployedCluster ToDeployed() => new(Cluster, Mode, Created);
+
+    /// <summary>The cluster as strongroom.json lists it, or as it will be listed when it has an HSM.</summary>
+    public DeployedCluster DeployedIn(Layout layout) => DeploymentFile.Read(layout).Clusters.FirstOrDefault(known => known.Cluster == Cluster) ?? ToDeployed();
 }

@@ -1,7 +1,7 @@
 namespace Strongroom.Deployment.Api.Records;
 
 /// <summary>How far the setup of a cluster has come. A cluster returns to an earlier stage only when it loses its last HSM before it has users.</summary>
-internal enum ClusterStage
+public enum ClusterStage
 {
     /// <summary>The cluster has no certificate from the customer's CA.</summary>
     New,

@@ -5,7 +5,7 @@ namespace Strongroom.Deployment.Api.Records;
 /// <param name="Zone">The zone as HSMs name it, for example a for eu-west-1a.</param>
 /// <param name="IsDeletion">True if the HSM is being deleted, false if it is being created.</param>
 /// <param name="Asked">When this was requested, UTC.</param>
-internal sealed record HsmTask(string Hsm, string Zone, bool IsDeletion, DateTimeOffset Asked)
+public sealed record HsmTask(string Hsm, string Zone, bool IsDeletion, DateTimeOffset Asked)
 {
     /// <summary>The requested address.</summary>
     public string? Address { get; init; }

@@ -1,4 +1,3 @@
-using Strongroom.Deployment.Api.Clusters;
 using Strongroom.Deployment.Kms;
 using Strongroom.Files;
 
@@ -8,7 +7,7 @@ namespace Strongroom.Deployment.Api.Records;
 /// A deployment that does not serve AWS's APIs has no accounts, but it has clusters and automatic backups. When the deployment gets an endpoint, these clusters
 /// and backups are assigned to the endpoint's first account and its region.
 /// </summary>
-internal static class Ownership
+public static class Ownership
 {
     /// <summary>The account of clusters and backups that have no account yet.</summary>
     public const string Nobody = "";
@@ -42,7 +41,7 @@ internal static class Ownership
                                     Subnets =
                                     [
                                         .. cluster.Subnets.Select(subnet =>
-                                            ClusterWatch.Subnet(account, cluster.Account == Nobody ? region : cluster.Region, subnet.Zone)
+                                            ZoneSubnet.Of(account, cluster.Account == Nobody ? region : cluster.Region, subnet.Zone)
                                         ),
                                     ],
                                 }

@@ -1,4 +1,4 @@
 namespace Strongroom.Deployment.Api.Records;
 
 /// <summary>A key and a value that an owner attaches to a cluster or backup.</summary>
-internal sealed record ResourceTag(string Key, string Value);
+public sealed record ResourceTag(string Key, string Value);

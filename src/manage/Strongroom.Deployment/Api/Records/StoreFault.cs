@@ -4,4 +4,4 @@ namespace Strongroom.Deployment.Api.Records;
 /// <param name="Region">The region.</param>
 /// <param name="Cause">The error.</param>
 /// <param name="Waiting">The ids of the backups that are still in DIR after this attempt.</param>
-internal sealed record StoreFault(string Region, string Cause, string[] Waiting);
+public sealed record StoreFault(string Region, string Cause, string[] Waiting);

@@ -1,0 +1,42 @@
+using Strongroom.Deployment.Api.Records;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Api.Backups;
+
+/// <summary>The files of the backups that the CloudHSM API lists. Each operation can be repeated after an interruption.</summary>
+public interface IBackupFiles
+{
+    /// <summary>Writes a backup to the file of its record, and keeps a copy of the root key that opens it.</summary>
+    Task<WrittenBackup> BackupAsync(ClusterEntry cluster, BackupEntry backup, CancellationToken cancel);
+
+    /// <summary>Whether the deployment has a KMS that makes its keys in this cluster.</summary>
+    bool HasKms(string cluster);
+
+    /// <summary>Whether a backup's file is in DIR, although its region has a store.</summary>
+    bool IsWaiting(BackupEntry backup);
+
+    /// <summary>When a command last set the store of one of <see cref="StoredRegions"/>.</summary>
+    DateTime StoreSet(string region);
+
+    /// <summary>Finds backups that commands have written to the regions' folders, and keeps copies of the root keys that open them.</summary>
+    /// <param name="known">Ids of backups that are already known.</param>
+    IReadOnlyList<FoundBackup> FindBackups(IReadOnlySet<string> known);
+
+    /// <summary>Copies a backup to the file of another backup record.</summary>
+    Task<WrittenBackup> CopyBackupAsync(BackupEntry source, BackupEntry copy, CancellationToken cancel);
+
+    /// <summary>Deletes the backup's file, in DIR and in the region's store.</summary>
+    Task DeleteBackupAsync(BackupEntry backup, CancellationToken cancel);
+
+    /// <summary>Deletes copies of root keys whose HSMs no longer exist and that open no backup.</summary>
+    /// <param name="kept">All backups that exist.</param>
+    void DeleteUnusedKeys(IEnumerable<BackupEntry> kept);
+
+    /// <summary>The regions whose backups are in a store outside DIR.</summary>
+    IReadOnlyList<string> StoredRegions { get; }
+
+    /// <summary>Moves a region's backups to its store, and finds out what other deployments have changed there.</summary>
+    /// <param name="region">One of <see cref="StoredRegions"/>.</param>
+    /// <param name="known">The region's backups that this deployment already knows.</param>
+    Task<RegionSnapshot> StoreAsync(string region, IReadOnlyList<BackupEntry> known, CancellationToken cancel);
+}

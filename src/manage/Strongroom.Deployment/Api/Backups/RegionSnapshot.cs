@@ -1,0 +1,15 @@
+using Strongroom.Deployment.Api.Records;
+
+namespace Strongroom.Deployment.Api.Backups;
+
+/// <summary>Changes that other deployments have made in a region's store.</summary>
+/// <param name="Found">Backups of other deployments that were not known here. They can be used.</param>
+/// <param name="Gone">Ids of backups that no longer exist.</param>
+/// <param name="Unreadable">Why a backup can't be used; empty if all can be used.</param>
+public sealed record RegionSnapshot(BackupEntry[] Found, string[] Gone, string Unreadable)
+{
+    public static RegionSnapshot Nothing { get; } = new([], [], "");
+
+    /// <summary>Ids of this deployment's backups that should be in the store, but are not.</summary>
+    public string[] Missing { get; init; } = [];
+}

@@ -1,0 +1,31 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Policies;
+using Strongroom.Deployment.Api.Records;
+
+namespace Strongroom.CloudHsmApi;
+
+/// <summary>An activation code makes its holder a cluster's first admin. So only callers who may initialize the cluster see the code.</summary>
+internal static class ActivationCodes
+{
+    private const string Member = "PreCoPassword";
+
+    public static void HideUnlessPermitted(AwsCall call, JsonObject answer, ApiRecord record)
+    {
+        JsonNode?[] clusters = [answer["Cluster"], .. answer["Clusters"]?.AsArray() ?? []];
+        foreach (var cluster in clusters.OfType<JsonObject>().Where(cluster => cluster.ContainsKey(Member)))
+        {
+            var (id, rights) = (cluster.Text("ClusterId"), call.Rights.ForOtherResource());
+            foreach (var tag in record.Find(id)?.Tags ?? [])
+            {
+                rights.AddNamed($"aws:ResourceTag/{tag.Key}", tag.Value);
+            }
+
+            if (rights.Decide("cloudhsm:InitializeCluster", Arns.Of(call.Region, call.Caller.AccountId, $"cluster/{id}")) != Decision.Allowed)
+            {
+                cluster.Remove(Member);
+            }
+        }
+    }
+}

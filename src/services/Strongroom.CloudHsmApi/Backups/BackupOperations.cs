@@ -1,0 +1,108 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.Aws.Identities;
+using Strongroom.CloudHsmApi.Tags;
+using Strongroom.CloudHsmApi.Work;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Api.Records;
+
+namespace Strongroom.CloudHsmApi.Backups;
+
+/// <summary>The operations on backups. No operation creates a backup: as in AWS, backups are made automatically. See <see cref="Work.BackupSteps"/>.</summary>
+internal sealed class BackupOperations(ApiFile records, BackgroundWork work, TimeProvider time)
+{
+    private const int MostListed = 50;
+
+    public Task<JsonObject> DescribeAsync(AwsCall call, CancellationToken cancel)
+    {
+        var filters = Filters.Read(call.Input, "backupIds", "sourceBackupIds", "clusterIds", "states", "neverExpires");
+        var isShared = call.Input.Flag("Shared", otherwise: false);
+        var asked = records.Current.Backups.Where(backup =>
+            (isShared ? backup.Region == call.Region && SharedBackups.IsSharedWith(backup, call, SharedBackups.Describe) : backup.BelongsTo(call))
+            && filters.Admit("backupIds", backup.Backup)
+            && filters.Admit("sourceBackupIds", backup.Origin?.Backup)
+            && filters.Admit("clusterIds", backup.Origin is null ? backup.Content : null)
+            && filters.Admit("states", BackupDocument.State(backup))
+            && filters.Admit("neverExpires", backup.NeverExpires ? "true" : "false")
+        );
+        var page = ListPage.Of(
+            asked,
+            backup => ListPage.ByTime(backup.Created, backup.Backup),
+            call,
+            MostListed,
+            descending: !call.Input.Flag("SortAscending", otherwise: false)
+        );
+        return Task.FromResult(
+            Members.Compact(new JsonObject { ["Backups"] = Members.Array(page.Items.Select(BackupDocument.Write)), ["NextToken"] = page.NextToken })
+        );
+    }
+
+    public Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel) =>
+        ChangeAsync(call, BackupState.Ready, backup =>
+            backup with
+            {
+                State = BackupState.PendingDeletion,
+                Deletion = time.GetUtcNow() + BackupSteps.DeletedAfter,
+            }
+        );
+
+    public Task<JsonObject> RestoreAsync(AwsCall call, CancellationToken cancel) =>
+        ChangeAsync(call, BackupState.PendingDeletion, backup => backup with { State = BackupState.Ready, Deletion = null, Restored = time.GetUtcNow() });
+
+    public Task<JsonObject> ModifyAttributesAsync(AwsCall call, CancellationToken cancel) =>
+        ChangeAsync(call, BackupState.Ready, backup => backup with { NeverExpires = call.Input.Flag("NeverExpires", otherwise: false) });
+
+    /// <summary>Any region can be the destination, because each region is only a directory of the deployment.</summary>
+    public Task<JsonObject> CopyToRegionAsync(AwsCall call, CancellationToken cancel)
+    {
+        var region = call.Input.Text("DestinationRegion");
+        var tags = call.Input["TagList"] is null ? null : TagList.Read(call.Input);
+        TagConditions.Require(call, tags, "backup");
+        var now = time.GetUtcNow();
+        BackupEntry? copy = null;
+        records.Change(record =>
+        {
+            var source = Require(record.OwnBackup(call, call.Input.Text("BackupId")), BackupState.Ready);
+            copy = source with
+            {
+                Backup = "backup-" + ResourceName.Draw(),
+                Region = region,
+                State = BackupState.Creating,
+                Origin = new BackupOrigin(source.Region, source.Backup, now),
+                NeverExpires = false,
+                Tags = tags ?? source.Tags,
+                Policy = null,
+                PolicyIds = null,
+            };
+            return region == source.Region ? throw Refusal.Invalid($"The backup is already in {region}.") : record.With(copy);
+        });
+        work.Wake();
+        return Task.FromResult(
+            new JsonObject
+            {
+                ["DestinationBackup"] = new JsonObject
+                {
+                    ["CreateTimestamp"] = Members.Seconds(copy!.Created),
+                    ["SourceRegion"] = copy.Origin!.Region,
+                    ["SourceBackup"] = copy.Origin.Backup,
+                    ["SourceCluster"] = copy.Content,
+                },
+            }
+        );
+    }
+
+    /// <summary>Returns the backup, or throws if it is in another state.</summary>
+    public static BackupEntry Require(BackupEntry backup, BackupState state) =>
+        backup.State == state && !backup.IsDeleted
+            ? backup
+            : throw Refusal.Invalid(
+                $"Backup {backup.Backup} is in state {BackupDocument.State(backup)}. It must be in state {BackupDocument.State(backup with { State = state, IsDeleted = false })}."
+            );
+
+    private Task<JsonObject> ChangeAsync(AwsCall call, BackupState needed, Func<BackupEntry, BackupEntry> change)
+    {
+        var id = call.Input.Text("BackupId");
+        var changed = records.Change(record => record.With(change(Require(record.OwnBackup(call, id), needed)))).OwnBackup(call, id);
+        return Task.FromResult(new JsonObject { ["Backup"] = BackupDocument.Write(changed) });
+    }
+}

@@ -1,0 +1,59 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Policies;
+using Strongroom.Deployment.Api.Records;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.CloudHsmApi.Backups;
+
+/// <summary>PutResourcePolicy, GetResourcePolicy and DeleteResourcePolicy. Only backups have resource policies.</summary>
+internal sealed class ResourcePolicyOperations(ApiFile records)
+{
+    public Task<JsonObject> PutAsync(AwsCall call, CancellationToken cancel)
+    {
+        var policy = call.Input.OptionalText("Policy") ?? throw Refusal.Invalid("Policy is required.");
+        var ids = call.Rights.IdsOf(Read(policy));
+        var backup = Change(call, found => BackupOperations.Require(found, BackupState.Ready) with { Policy = policy, PolicyIds = ids });
+        return Task.FromResult(new JsonObject { ["ResourceArn"] = backup.Arn, ["Policy"] = policy });
+    }
+
+    public Task<JsonObject> GetAsync(AwsCall call, CancellationToken cancel) =>
+        Task.FromResult(Members.Compact(new JsonObject { ["Policy"] = Show(call, Find(records.Current, call)) }));
+
+    public Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
+    {
+        string? removed = null;
+        var backup = Change(call, found =>
+        {
+            removed = Show(call, found);
+            return found with { Policy = null, PolicyIds = null };
+        });
+        return Task.FromResult(Members.Compact(new JsonObject { ["ResourceArn"] = backup.Arn, ["Policy"] = removed }));
+    }
+
+    private static string? Show(AwsCall call, BackupEntry backup) => backup.Policy is null ? null : call.Rights.Show(backup.Policy, backup.PolicyIds);
+
+    private static ResourcePolicy Read(string policy)
+    {
+        try
+        {
+            return SharedBackups.ReadPolicy(policy).RequireNew();
+        }
+        catch (PolicyException malformed)
+        {
+            throw Refusal.Invalid($"The resource policy can't be used: {malformed.Message}");
+        }
+    }
+
+    private BackupEntry Change(AwsCall call, Func<BackupEntry, BackupEntry> change) =>
+        Find(records.Change(record => record.With(change(Find(record, call)))), call);
+
+    private static BackupEntry Find(ApiRecord record, AwsCall call)
+    {
+        var arn = call.Input.OptionalText("ResourceArn") ?? throw Refusal.Invalid("ResourceArn is required.");
+        return arn.Contains(":backup/", StringComparison.Ordinal)
+            ? record.Backups.FirstOrDefault(backup => backup.Arn == Arns.In(call, arn) && backup.BelongsTo(call)) ?? throw Refusal.NotFound("Resource", arn)
+            : throw Refusal.Invalid($"{arn} is not a backup. Only backups have resource policies.");
+    }
+}

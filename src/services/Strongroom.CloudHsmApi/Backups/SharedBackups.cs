@@ -1,0 +1,70 @@
+using Strongroom.Aws;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Policies;
+using Strongroom.Deployment.Api.Records;
+
+namespace Strongroom.CloudHsmApi.Backups;
+
+/// <summary>The access of accounts to backups of other accounts.</summary>
+internal static class SharedBackups
+{
+    public const string Describe = "cloudhsm:DescribeBackups";
+    public const string Restore = "cloudhsm:CreateCluster";
+
+    // The limit in the API's model.
+    private const int LongestPolicy = 20_000;
+
+    /// <exception cref="PolicyException">The policy is malformed, or has a rule that this server does not support.</exception>
+    public static ResourcePolicy ReadPolicy(string document) => ResourcePolicy.ParseAboutItself(document, LongestPolicy);
+
+    /// <summary>Whether a caller from another account may do this. Both the owner's resource policy and the caller's own policies must allow it.</summary>
+    public static bool IsSharedWith(BackupEntry backup, AwsCall call, string action)
+    {
+        if (
+            backup is not { Policy: { } document, State: BackupState.Ready }
+            || backup.Account == call.Caller.AccountId
+            || FindPolicy(document) is not { } policy
+        )
+        {
+            return false;
+        }
+
+        call.Rights.Context["aws:ResourceAccount"] = [backup.Account];
+        return policy
+            .With(backup.PolicyIds ?? [])
+            .Decide(call.Caller, new PolicyRequest(action, backup.Arn, call.Rights.Context))
+            .Allows(call.Rights.Decide(action, backup.Arn), isSameAccount: false);
+    }
+
+    /// <summary>
+    /// Finds the backup from which a cluster is to be created. The caller's own backup can be named by id, a backup of another account only by ARN.
+    /// </summary>
+    /// <exception cref="AwsException">There is no such backup that the caller may restore.</exception>
+    public static BackupEntry FindForRestore(ApiRecord record, AwsCall call, string idOrArn)
+    {
+        idOrArn = Arns.In(call, idOrArn);
+        var shared = record.Backups.FirstOrDefault(backup => backup.Arn == idOrArn && backup.Region == call.Region && IsSharedWith(backup, call, Restore));
+        return BackupOperations.Require(shared ?? record.OwnBackup(call, OwnId(call, idOrArn)), BackupState.Ready);
+    }
+
+    // An older version accepted a few policies that are refused today, for example one with an action that does not name its service. Such a policy shares the
+    // backup with nobody.
+    private static ResourcePolicy? FindPolicy(string document)
+    {
+        try
+        {
+            return ReadPolicy(document);
+        }
+        catch (PolicyException)
+        {
+            return null;
+        }
+    }
+
+    // An ARN of another region or account is returned unchanged, so no backup is found for it.
+    private static string OwnId(AwsCall call, string idOrArn)
+    {
+        var prefix = Arns.Of(call.Region, call.Caller.AccountId, "backup/");
+        return idOrArn.StartsWith(prefix, StringComparison.Ordinal) ? idOrArn[prefix.Length..] : idOrArn;
+    }
+}

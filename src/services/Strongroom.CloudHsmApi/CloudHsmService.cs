@@ -1,0 +1,179 @@
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws;
+using Strongroom.Aws.Services;
+using Strongroom.Aws.Serving;
+using Strongroom.CloudHsmApi.Backups;
+using Strongroom.CloudHsmApi.Clusters;
+using Strongroom.CloudHsmApi.Hsms;
+using Strongroom.CloudHsmApi.Tags;
+using Strongroom.CloudHsmApi.Work;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Api.Backups;
+using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Files;
+
+namespace Strongroom.CloudHsmApi;
+
+/// <summary>
+/// AWS's CloudHSM v2 API for the HSMs of a deployment. An operation only records what is to be done, and answers. <see cref="RunAsync"/> does it afterwards.
+/// The API also shows clusters that commands created. They belong to the first account.
+/// </summary>
+public sealed class CloudHsmService : IAwsApi, IDisposable
+{
+    private readonly Dictionary<string, Func<AwsCall, CancellationToken, Task<JsonObject>>> _operations;
+    private readonly ApiFile _records;
+    private readonly IBackupFiles _files;
+    private readonly ClusterWatch _watch;
+    private readonly BackgroundWork _work;
+    private readonly ClusterSteps _clusterSteps;
+    private readonly BackupSteps _backupSteps;
+    private readonly RegionSteps _regionSteps;
+    private readonly PassedTime _passed;
+
+    internal CloudHsmService(ApiFile records, IHsmFleet fleet, IBackupFiles files, string account, string region, TimeProvider time, PassedTime passed, ILogger log)
+    {
+        _records = records;
+        _files = files;
+        _passed = passed;
+        var troubles = new Troubles(time);
+        _watch = new ClusterWatch(records, fleet, account, region, time);
+        _work = new BackgroundWork(troubles, time, log);
+        _regionSteps = new RegionSteps(records, files, account, time, log);
+        _backupSteps = new BackupSteps(records, fleet, files, _regionSteps, account, time, passed, log);
+        _clusterSteps = new ClusterSteps(
+            records,
+            fleet,
+            _watch,
+            _backupSteps,
+            account == Ownership.Nobody ? null : new DeadHsms(records, fleet, time, log),
+            log
+        );
+        var clusters = new ClusterOperations(records, fleet, _watch, _work, time);
+        var hsms = new HsmOperations(records, fleet, _watch, _work, time, troubles);
+        var backups = new BackupOperations(records, _work, time);
+        var tags = new ResourceTagOperations(records);
+        var policies = new ResourcePolicyOperations(records);
+        _operations = new(StringComparer.Ordinal)
+        {
+            ["CreateCluster"] = clusters.CreateAsync,
+            ["DescribeClusters"] = new DescribeClusters(records, fleet, _watch, time, troubles).AnswerAsync,
+            ["InitializeCluster"] = new InitializeCluster(records, fleet, _watch).AnswerAsync,
+            ["ModifyCluster"] = clusters.ModifyAsync,
+            ["DeleteCluster"] = clusters.DeleteAsync,
+            ["CreateHsm"] = hsms.CreateAsync,
+            ["DeleteHsm"] = hsms.DeleteAsync,
+            ["DescribeBackups"] = backups.DescribeAsync,
+            ["DeleteBackup"] = backups.DeleteAsync,
+            ["RestoreBackup"] = backups.RestoreAsync,
+            ["ModifyBackupAttributes"] = backups.ModifyAttributesAsync,
+            ["CopyBackupToRegion"] = backups.CopyToRegionAsync,
+            ["PutResourcePolicy"] = policies.PutAsync,
+            ["GetResourcePolicy"] = policies.GetAsync,
+            ["DeleteResourcePolicy"] = policies.DeleteAsync,
+            ["TagResource"] = tags.TagAsync,
+            ["UntagResource"] = tags.UntagAsync,
+            ["ListTags"] = tags.ListAsync,
+        };
+    }
+
+    public ServiceModel Model => ServiceModel.CloudHsm;
+
+    /// <summary>Opens the API of a deployment. Only one process at a time can have it open.</summary>
+    /// <param name="account">The account that owns clusters created by commands, 12 digits.</param>
+    /// <param name="region">The region of these clusters.</param>
+    /// <param name="log">Receives what is done in the background.</param>
+    /// <exception cref="DeploymentException">Another process has the API open, or its records can't be read.</exception>
+    public static CloudHsmService Open(Layout layout, string account, string region, TimeProvider time, ILogger log)
+    {
+        layout.Create();
+        InstalledPrograms.Link(layout); // DIR/env adds them to PATH
+        var records = ApiFile.Open(layout);
+        try
+        {
+            Ownership.Take(records, layout, account, region);
+            return Open(records, layout, account, region, time, log);
+        }
+        catch
+        {
+            records.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Opens the API's records in a deployment that does not serve the API. Use the result only for <see cref="RunAsync"/>. It then makes backups and deletes
+    /// expired ones, but does not replace HSMs.
+    /// </summary>
+    /// <param name="log">Receives what is done in the background.</param>
+    /// <exception cref="DeploymentException">Another process has the API open, or its records can't be read.</exception>
+    public static CloudHsmService OpenUnserved(Layout layout, TimeProvider time, ILogger log) =>
+        Open(ApiFile.Open(layout), layout, Ownership.Nobody, EndpointRecord.UsualRegion, time, log);
+
+    /// <summary>Does what the operations have promised, and makes backups. Starts with the steps that another process left unfinished.</summary>
+    /// <param name="stop">Stops the work. The next process repeats interrupted steps.</param>
+    public Task RunAsync(CancellationToken stop) => _work.RunAsync(Due, stop);
+
+    public IReadOnlyList<string> ResourcesOf(AwsCall call) => NamedResources.Of(call);
+
+    public string NameOfError(string code) =>
+        code switch
+        {
+            "AccessDeniedException" => "CloudHsmAccessDeniedException",
+            "InternalFailure" => "CloudHsmInternalFailureException",
+            _ => code,
+        };
+
+    public void AddConditions(AwsCall call) => TagConditions.Add(call, _records.Current);
+
+    public async Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel)
+    {
+        _watch.FollowDeployment();
+        _backupSteps.FollowFiles();
+        var answer = await _operations[call.Operation](call, cancel);
+        ActivationCodes.HideUnlessPermitted(call, answer, _records.Current);
+        return answer;
+    }
+
+    public Task<Trouble?> FindTroubleAsync(CancellationToken cancel)
+    {
+        try
+        {
+            // Every API call starts with this step. If it fails, all calls fail.
+            _watch.FollowDeployment();
+            return Task.FromResult<Trouble?>(null);
+        }
+        catch (Exception failed) when (failed is DeploymentException or IOException or UnauthorizedAccessException)
+        {
+            return Task.FromResult<Trouble?>(new Trouble("the deployment's files can't be read or written", failed.Message));
+        }
+    }
+
+    public void Dispose()
+    {
+        _work.Dispose();
+        _records.Dispose();
+    }
+
+    private static CloudHsmService Open(ApiFile records, Layout layout, string account, string region, TimeProvider time, ILogger log) =>
+        new(records, new LocalFleet(layout), new LocalBackupFiles(layout), account, region, time, new PassedTime(layout.TimeFile, time, BootClock.System), log);
+
+    /// <summary>Does everything that is due now.</summary>
+    internal Task SettleAsync(CancellationToken cancel) => _work.SettleAsync(Due, cancel);
+
+    private IEnumerable<BackgroundWork.Step> Due()
+    {
+        _passed.Look();
+        _watch.FollowDeployment();
+        _backupSteps.FollowFiles();
+        var record = _records.Current;
+        return record
+            .Clusters.Select(cluster => (Subject: cluster.Cluster, Run: _clusterSteps.Next(cluster)))
+            .Concat(record.Backups.Select(backup => (Subject: backup.Backup, Run: _backupSteps.Next(backup))))
+            .Concat(_files.StoredRegions.Select(region => (Subject: region, Run: _regionSteps.Next(region))))
+            .Where(step => step.Run is not null)
+            .Select(step => new BackgroundWork.Step(step.Subject, step.Run!));
+    }
+}

@@ -1,0 +1,128 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.CloudHsmApi.Hsms;
+using Strongroom.CloudHsmApi.Tags;
+using Strongroom.Deployment.Api.Records;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmApi.Clusters;
+
+/// <summary>Writes clusters and HSMs as the API shows them.</summary>
+internal static class ClusterDocument
+{
+    /// <param name="cluster">The API's record of the cluster.</param>
+    /// <param name="snapshot">The state that the cluster's HSMs report.</param>
+    /// <param name="certificates">The cluster's certificates; null if it has none.</param>
+    /// <param name="trouble">Why a step of the cluster keeps failing; null if none fails.</param>
+    public static JsonObject Write(ClusterEntry cluster, ClusterSnapshot snapshot, GetCertificatesReply? certificates, string? trouble)
+    {
+        var (state, message) = State(cluster, snapshot);
+        return Members.Compact(
+            new JsonObject
+            {
+                ["BackupPolicy"] = "DEFAULT",
+                ["BackupRetentionPolicy"] = new JsonObject { ["Type"] = "DAYS", ["Value"] = cluster.RetentionDays.ToString(CultureInfo.InvariantCulture) },
+                ["ClusterId"] = cluster.Cluster,
+                ["CreateTimestamp"] = Members.Seconds(cluster.Created),
+                ["Hsms"] = Members.Array([
+                    .. snapshot.Hsms.Select(hsm => WriteHsm(cluster, hsm, trouble)),
+                    .. NotMade(cluster, snapshot).Select(task => WriteHsm(cluster, task, trouble)),
+                ]),
+                ["HsmType"] = cluster.HsmType,
+                ["PreCoPassword"] = cluster.ActivationCode,
+                ["SecurityGroup"] = Arns.NetworkId("sg", cluster.Cluster),
+                ["SourceBackupId"] = cluster.SourceBackup,
+                ["State"] = state,
+                ["StateMessage"] = message ?? trouble,
+                ["SubnetMapping"] = new JsonObject(
+                    cluster.Subnets.Select(subnet => KeyValuePair.Create<string, JsonNode?>(ZoneName.InRegion(cluster.Region, subnet.Zone), subnet.Subnet))
+                ),
+                ["VpcId"] = Vpc(cluster),
+                ["NetworkType"] = "IPV4",
+                // Scripts sign the certificate signing request as soon as it is shown. So it is shown only when the cluster can be initialized.
+                ["Certificates"] = Certificates(cluster is { Stage: ClusterStage.New, Tasks.Length: > 0 } ? null : certificates),
+                ["TagList"] = TagList.Write(cluster.Tags),
+                ["Mode"] = cluster.Mode,
+            }
+        );
+    }
+
+    /// <summary>The id of the cluster's VPC. An account has one VPC in each region.</summary>
+    public static string Vpc(ClusterEntry cluster) => Arns.NetworkId("vpc", $"{cluster.Account} {cluster.Region}");
+
+    /// <summary>The cluster's state, and the reason if it is DEGRADED.</summary>
+    public static (string State, string? Message) State(ClusterEntry cluster, ClusterSnapshot snapshot) =>
+        cluster switch
+        {
+            { Deleted: not null } => ("DELETED", null),
+            { IsDeleting: true } => ("DELETE_IN_PROGRESS", null),
+            { Stage: ClusterStage.New } => ("UNINITIALIZED", null),
+            { Stage: ClusterStage.Initialized } => ("INITIALIZED", null),
+            { Tasks.Length: > 0 } => ("UPDATE_IN_PROGRESS", null),
+            _ => snapshot.Hsms.FirstOrDefault(hsm => !hsm.IsServing) is { } down ? ("DEGRADED", $"{down.Hsm}: {Cause(down)}") : ("ACTIVE", null),
+        };
+
+    /// <summary>Writes an HSM that is still to be created.</summary>
+    public static JsonObject WriteHsm(ClusterEntry cluster, HsmTask task, string? trouble) =>
+        WriteHsm(cluster, new HsmSnapshot(task.Hsm, task.Zone, task.Address ?? "", HsmState.Blank, ""), trouble);
+
+    private static JsonObject WriteHsm(ClusterEntry cluster, HsmSnapshot hsm, string? trouble)
+    {
+        var task = cluster.Tasks.FirstOrDefault(task => task.Hsm == hsm.Hsm);
+        var address = IPAddress.TryParse(hsm.Address, out var parsed) ? parsed : null;
+        return Members.Compact(
+            new JsonObject
+            {
+                ["AvailabilityZone"] = ZoneName.InRegion(cluster.Region, hsm.Zone),
+                ["ClusterId"] = cluster.Cluster,
+                ["SubnetId"] = cluster.Subnets.FirstOrDefault(subnet => subnet.Zone == hsm.Zone)?.Subnet,
+                ["EniId"] = hsm.EniId,
+                ["EniIp"] = address?.AddressFamily == AddressFamily.InterNetwork ? hsm.Address : null,
+                ["EniIpV6"] = address?.AddressFamily == AddressFamily.InterNetworkV6 ? hsm.Address : null,
+                ["HsmId"] = hsm.Hsm,
+                ["HsmType"] = cluster.HsmType,
+                ["State"] = task is null
+                    ? hsm.IsServing
+                        ? "ACTIVE"
+                        : "DEGRADED"
+                    : task.IsDeletion
+                        ? "DELETE_IN_PROGRESS"
+                        : "CREATE_IN_PROGRESS",
+                ["StateMessage"] =
+                    task is not null ? trouble
+                    : hsm.IsServing ? null
+                    : cluster.Replaced.Contains(hsm.Hsm) ? $"It has been replaced. An admin must remove it with the command strongroom hsm remove. {Cause(hsm)}"
+                    : Cause(hsm),
+            }
+        );
+    }
+
+    private static IEnumerable<HsmTask> NotMade(ClusterEntry cluster, ClusterSnapshot snapshot) =>
+        cluster.Tasks.Where(task => !task.IsDeletion && snapshot.Hsms.All(hsm => hsm.Hsm != task.Hsm));
+
+    private static string Cause(HsmSnapshot hsm) =>
+        hsm.State switch
+        {
+            HsmState.Unaccepted => $"An admin of the cluster has to accept the restored users and keys, with the command strongroom store accept. {hsm.Cause}",
+            HsmState.Blank => "The HSM has not joined the cluster yet.",
+            _ => hsm.Cause,
+        };
+
+    // After the initialization, only the cluster's own certificate is shown.
+    private static JsonObject Certificates(GetCertificatesReply? shown) =>
+        shown switch
+        {
+            { ClusterCertificate: { Length: > 0 } certificate } => new JsonObject { ["ClusterCertificate"] = certificate },
+            { ClusterCsr.Length: > 0 } young => new JsonObject
+            {
+                ["ClusterCsr"] = young.ClusterCsr,
+                ["HsmCertificate"] = young.HsmCertificate,
+                ["AwsHardwareCertificate"] = young.OwnerHardwareCertificate,
+                ["ManufacturerHardwareCertificate"] = young.ManufacturerHardwareCertificate,
+            },
+            _ => [],
+        };
+}

@@ -1,0 +1,139 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.Aws.Identities;
+using Strongroom.CloudHsmApi.Backups;
+using Strongroom.CloudHsmApi.Hsms;
+using Strongroom.CloudHsmApi.Tags;
+using Strongroom.CloudHsmApi.Work;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Api.Records;
+
+namespace Strongroom.CloudHsmApi.Clusters;
+
+/// <summary>CreateCluster, ModifyCluster and DeleteCluster.</summary>
+internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, ClusterWatch watch, BackgroundWork work, TimeProvider time)
+{
+    private const int ShortestRetention = 7;
+    private const int LongestRetention = 379;
+
+    public Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
+    {
+        if (call.Input.OptionalText("NetworkType") is "DUALSTACK")
+        {
+            throw Refusal.Invalid("NetworkType DUALSTACK is not supported: HSMs have one address each.");
+        }
+
+        var subnets = call.Input.Texts("SubnetIds");
+        if (subnets.CountBy(subnet => subnet).FirstOrDefault(subnet => subnet.Value > 1).Key is { } repeated)
+        {
+            throw Refusal.Invalid($"SubnetIds contains {repeated} more than once. Name one subnet for each Availability Zone.");
+        }
+
+        var type = HsmTypes.Check(call.Input.Text("HsmType"));
+        var retention = Retention(call.Input) ?? ClusterEntry.UsualRetentionDays;
+        var tags = TagList.Read(call.Input);
+        TagConditions.Require(call, tags, "cluster");
+        ClusterEntry? made = null;
+        records.Change(record =>
+        {
+            var source = call.Input.OptionalText("SourceBackupId") is { } backup ? SharedBackups.FindForRestore(record, call, backup) : null;
+            made = new ClusterEntry(
+                source?.Content ?? ClusterId.New().Value,
+                call.Caller.AccountId,
+                call.Region,
+                type,
+                Mode(type, call.Input.OptionalText("Mode"), source),
+                time.GetUtcNow()
+            )
+            {
+                // In AWS, each subnet is in a zone. Here the order of the list decides: the first subnet is in zone a, the second in zone b, and so on.
+                Subnets = [.. subnets.Select((subnet, index) => new ZoneSubnet(((char)('a' + index)).ToString(), subnet))],
+                RetentionDays = retention,
+                SourceBackup = source?.Backup,
+                Stage = source is null ? ClusterStage.New : ClusterStage.Active,
+                Tags = tags,
+            };
+            return record.Find(made.Cluster) is { Deleted: null }
+                ? throw Refusal.Invalid(
+                    $"{made.Cluster} exists. A cluster that is created from a backup has the id of the backup's cluster, so delete that one first, or restore into another deployment with the command strongroom restore."
+                )
+                : record.With(made);
+        });
+        return Task.FromResult(Answer(made!, "CREATE_IN_PROGRESS"));
+    }
+
+    public async Task<JsonObject> ModifyAsync(AwsCall call, CancellationToken cancel)
+    {
+        var id = call.Input.Text("ClusterId");
+        var type = call.Input.OptionalText("HsmType") is { } asked ? HsmTypes.Check(asked) : null;
+        var retention = Retention(call.Input);
+        var changed = records
+            .Change(record =>
+            {
+                var cluster = NotDeleting(record.OwnCluster(call, id));
+                return type is HsmTypes.Oldest && cluster.HsmType != type
+                    ? throw Refusal.Invalid($"A cluster of type {cluster.HsmType} can't become one of type {type}.")
+                    : record.With(cluster with { HsmType = type ?? cluster.HsmType, RetentionDays = retention ?? cluster.RetentionDays });
+            })
+            .OwnCluster(call, id);
+        var (cluster, snapshot) = await watch.LookAsync(changed, cancel);
+        return new JsonObject { ["Cluster"] = ClusterDocument.Write(cluster, snapshot, await fleet.ReadCertificatesAsync(id, snapshot, cancel), null) };
+    }
+
+    public Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
+    {
+        var id = call.Input.Text("ClusterId");
+        var deleting = records
+            .Change(record =>
+            {
+                var cluster = NotDeleting(record.OwnCluster(call, id));
+                return cluster.Tasks.Length > 0 || fleet.Read().Hsms.Any(hsm => hsm.Cluster == id)
+                    ? throw Refusal.Invalid($"Cluster {id} has HSMs. Delete them first.")
+                    : record.With(cluster with { IsDeleting = true });
+            })
+            .Find(id)!;
+        work.Wake();
+        return Task.FromResult(Answer(deleting, "DELETE_IN_PROGRESS"));
+    }
+
+    /// <summary>Returns the cluster, or throws if it is being deleted.</summary>
+    public static ClusterEntry NotDeleting(ClusterEntry cluster) =>
+        cluster.IsDeleting ? throw Refusal.Invalid($"Cluster {cluster.Cluster} is in state DELETE_IN_PROGRESS.") : cluster;
+
+    // The answer shows a cluster without HSMs, in a state that the cluster leaves immediately.
+    private static JsonObject Answer(ClusterEntry cluster, string state)
+    {
+        var document = ClusterDocument.Write(cluster, new ClusterSnapshot([]), null, null);
+        document["State"] = state;
+        return new JsonObject { ["Cluster"] = document };
+    }
+
+    private static string Mode(string type, string? asked, BackupEntry? source)
+    {
+        var mode = asked
+            ?? source?.Mode
+            ?? (type == HsmTypes.Oldest ? "FIPS" : throw Refusal.Invalid($"Mode is required for HsmType {type}: FIPS or NON_FIPS."));
+        return type == HsmTypes.Oldest && mode != "FIPS" ? throw Refusal.Invalid($"HsmType {type} supports the mode FIPS only.")
+            : source is not null && source.Mode != mode
+                ? throw Refusal.Invalid($"The backup is of a cluster in mode {source.Mode}. It can't be restored into a cluster in mode {mode}.")
+            : source is { HsmType: HsmTypes.Newest } && type != source.HsmType
+                ? throw Refusal.Invalid($"The backup is of a cluster of type {source.HsmType}. It can't be restored into a cluster of type {type}.")
+            : mode;
+    }
+
+    private static int? Retention(JsonObject input)
+    {
+        if (input["BackupRetentionPolicy"] is not JsonObject policy)
+        {
+            return null;
+        }
+
+        return
+            policy.OptionalText("Type") is "DAYS"
+            && int.TryParse(policy.OptionalText("Value"), NumberStyles.None, CultureInfo.InvariantCulture, out var days)
+            && days is >= ShortestRetention and <= LongestRetention
+            ? days
+            : throw Refusal.Invalid($"BackupRetentionPolicy must have the type DAYS and a value from {ShortestRetention} to {LongestRetention}.");
+    }
+}

@@ -1,0 +1,23 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+
+namespace Strongroom.CloudHsmApi;
+
+/// <summary>The filters of a Describe operation. For each filter in the request, an item must have one of the filter's values.</summary>
+internal sealed class Filters
+{
+    private readonly Dictionary<string, HashSet<string>> _values;
+
+    private Filters(Dictionary<string, HashSet<string>> values) => _values = values;
+
+    /// <exception cref="AwsException">The request has a filter that the operation does not know.</exception>
+    public static Filters Read(JsonObject input, params string[] known)
+    {
+        var given = input["Filters"]?.AsObject() ?? [];
+        return given.FirstOrDefault(filter => !known.Contains(filter.Key)).Key is { } unknown
+            ? throw Refusal.Invalid($"Invalid filter: {unknown}. The filters are {string.Join(", ", known)}.")
+            : new Filters(given.ToDictionary(filter => filter.Key, filter => given.Texts(filter.Key).ToHashSet(StringComparer.OrdinalIgnoreCase)));
+    }
+
+    public bool Admit(string filter, string? value) => !_values.TryGetValue(filter, out var wanted) || (value is not null && wanted.Contains(value));
+}

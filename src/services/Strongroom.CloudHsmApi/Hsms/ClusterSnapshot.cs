@@ -1,0 +1,22 @@
+using Strongroom.Deployment.Api.Records;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmApi.Hsms;
+
+/// <summary>The state of a cluster's HSMs at one moment.</summary>
+/// <param name="Hsms">All HSMs of the cluster, on this machine and on others.</param>
+internal sealed record ClusterSnapshot(HsmSnapshot[] Hsms)
+{
+    /// <summary>How far the cluster's setup has come, according to its HSMs.</summary>
+    public ClusterStage Stage =>
+        Hsms.Select(hsm =>
+                hsm.State switch
+                {
+                    HsmState.Active => ClusterStage.Active,
+                    HsmState.Initialized => ClusterStage.Initialized,
+                    _ => ClusterStage.New,
+                }
+            )
+            .DefaultIfEmpty()
+            .Max();
+}

@@ -1,0 +1,155 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.Aws.Identities;
+using Strongroom.Client;
+using Strongroom.CloudHsmApi.Clusters;
+using Strongroom.CloudHsmApi.Work;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Api.Records;
+
+namespace Strongroom.CloudHsmApi.Hsms;
+
+/// <summary>CreateHsm and DeleteHsm. They only record what is to be done; the background work does it.</summary>
+internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWatch watch, BackgroundWork work, TimeProvider time, Troubles troubles)
+{
+    private const int Most = 28;
+
+    public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
+    {
+        var id = call.Input.Text("ClusterId");
+        var (cluster, _) = await watch.LookAsync(ClusterOperations.NotDeleting(records.Current.OwnCluster(call, id)), cancel);
+        var zone = ZoneName.OfHsm(call.Region, call.Input.Text("AvailabilityZone"));
+        if (cluster.Subnets.All(subnet => subnet.Zone != zone))
+        {
+            throw Refusal.Invalid($"Cluster {id} has no subnet in Availability Zone {call.Input.Text("AvailabilityZone")}.");
+        }
+
+        var address = call.Input.OptionalText("IpAddress");
+        if (address is not null && !IPAddress.TryParse(address, out _))
+        {
+            throw Refusal.Invalid($"{address} is not an IP address.");
+        }
+
+        Judge(records.Current, cluster);
+        await AskAsync(() => fleet.CheckNewAsync(cluster, zone!, address is null ? null : IPAddress.Parse(address), cancel));
+        var task = new HsmTask(HsmId.New().Value, zone!, IsDeletion: false, time.GetUtcNow()) { Address = address };
+        var changed = records.Change(record =>
+        {
+            var current = ClusterOperations.NotDeleting(record.OwnCluster(call, id));
+            Judge(record, current);
+            return record.With(current with { Tasks = [.. current.Tasks, task] });
+        });
+        Begin(id);
+        return new JsonObject { ["Hsm"] = ClusterDocument.WriteHsm(changed.Find(id)!, task, null) };
+    }
+
+    public async Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
+    {
+        var id = call.Input.Text("ClusterId");
+        var (cluster, snapshot) = await watch.LookAsync(ClusterOperations.NotDeleting(records.Current.OwnCluster(call, id)), cancel);
+        var hsm = Find(call.Input, cluster, snapshot);
+        while (!await TryDeleteAsync(call, id, hsm, snapshot, cancel)) { }
+
+        Begin(id);
+        return new JsonObject { ["HsmId"] = hsm.Hsm };
+    }
+
+    // During the check, another deletion may have been requested, so that this HSM is now the last one. Then this returns false, and the check must be
+    // repeated.
+    private async Task<bool> TryDeleteAsync(AwsCall call, string id, HsmSnapshot hsm, ClusterSnapshot snapshot, CancellationToken cancel)
+    {
+        var cluster = records.Current.OwnCluster(call, id);
+        var isLast = IsLast(cluster);
+        if (cluster.Stage != ClusterStage.New && snapshot.Hsms.Any(known => known.Hsm == hsm.Hsm))
+        {
+            await AskAsync(() => fleet.CheckRemovalAsync(cluster, hsm.Hsm, isLast, cancel));
+        }
+
+        var wasChecked = true;
+        records.Change(record =>
+        {
+            var current = record.OwnCluster(call, id);
+            wasChecked = IsLast(current) == isLast;
+
+            // An HSM that is still being created is deleted instead. If the HSM is already being deleted, nothing changes.
+            return !wasChecked || current.Tasks.Any(task => task.Hsm == hsm.Hsm && task.IsDeletion)
+                ? record
+                : record.With(
+                    current with
+                    {
+                        Tasks =
+                        [
+                            .. current
+                                .Tasks.Where(task => task.Hsm != hsm.Hsm)
+                                .Select(task => task with { IsLast = task.IsLast || (task.IsDeletion && isLast) }),
+                            new HsmTask(hsm.Hsm, hsm.Zone, IsDeletion: true, time.GetUtcNow())
+                            {
+                                IsLast = isLast,
+                                IsUnfinished = current.Tasks.Any(task => task.Hsm == hsm.Hsm),
+                            },
+                        ],
+                    }
+                );
+        });
+        return wasChecked;
+
+        // HSMs that are being deleted don't count.
+        bool IsLast(ClusterEntry entry) => snapshot.Hsms.All(known => known.Hsm == hsm.Hsm || entry.Tasks.Any(task => task.IsDeletion && task.Hsm == known.Hsm));
+    }
+
+    private void Begin(string cluster)
+    {
+        troubles.Forget(cluster);
+        work.Wake();
+    }
+
+    private void Judge(ApiRecord record, ClusterEntry cluster)
+    {
+        var hsms = fleet.Read().Hsms.Where(hsm => hsm.Cluster == cluster.Cluster).Select(hsm => hsm.Hsm).Union(cluster.Tasks.Select(task => task.Hsm)).Count();
+        if (hsms >= Most)
+        {
+            throw Refusal.Invalid($"Cluster {cluster.Cluster} already has the maximum of {Most} HSMs.");
+        }
+
+        if (hsms > 0 && cluster.Stage == ClusterStage.New)
+        {
+            throw Refusal.Invalid($"Cluster {cluster.Cluster} has an HSM and is in state UNINITIALIZED. Initialize it before you add another HSM.");
+        }
+
+        if (hsms == 0 && cluster.Stage == ClusterStage.Active && record.BackupToRestore(cluster) is null)
+        {
+            throw Refusal.Invalid($"Cluster {cluster.Cluster} has no HSM, and no backup from which its users and keys could be restored.");
+        }
+    }
+
+    private static HsmSnapshot Find(JsonObject input, ClusterEntry cluster, ClusterSnapshot snapshot)
+    {
+        var (id, eni, ip) = (input.OptionalText("HsmId"), input.OptionalText("EniId"), input.OptionalText("EniIp"));
+        if ((id ?? eni ?? ip) is not { } named)
+        {
+            throw Refusal.Invalid("One of HsmId, EniId and EniIp is required.");
+        }
+
+        return snapshot
+            .Hsms.Concat(cluster.Tasks.Select(task => new HsmSnapshot(task.Hsm, task.Zone, task.Address ?? "", null, "")))
+            .FirstOrDefault(hsm => (id is null || hsm.Hsm == id) && (eni is null || hsm.EniId == eni) && (ip is null || hsm.Address == ip))
+            ?? throw Refusal.NotFound("HSM", named);
+    }
+
+    private static async Task AskAsync(Func<Task> check)
+    {
+        try
+        {
+            await check();
+        }
+        catch (HsmRefusedException refusal)
+        {
+            throw Refusal.Invalid(refusal.Cause);
+        }
+        catch (Exception refusal) when (refusal is DeploymentException or HsmUnreachableException)
+        {
+            throw Refusal.Invalid(refusal.Message);
+        }
+    }
+}

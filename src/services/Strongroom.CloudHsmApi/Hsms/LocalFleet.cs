@@ -1,0 +1,381 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Net;
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Api.Backups;
+using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Pool;
+using Strongroom.Deployment.Supervision;
+using Strongroom.Files;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmApi.Hsms;
+
+/// <summary>The HSMs of this machine, which DIR's supervisor runs. Their root of trust is a file, because nobody is there to type a passphrase.</summary>
+internal sealed class LocalFleet(Layout layout) : IHsmFleet
+{
+    private const string RootOfTrust = "file";
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
+
+    // An HSM with one million keys is ready within 30 s. A busy machine is given twice that time.
+    private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(60);
+
+    private readonly PoolHosts _pool = new(layout);
+    private readonly RemoteFleet _remote = new(layout);
+    private readonly ClusterControl _clusters = new(layout);
+    private readonly HsmMembership _membership = new(layout);
+
+    // The certificates that were last read. While an HSM writes a backup, it does not answer requests for certificates.
+    private readonly ConcurrentDictionary<string, GetCertificatesReply> _certificates = new(StringComparer.Ordinal);
+
+    public DeploymentRecord Read() => DeploymentFile.Read(layout);
+
+    public async Task<ClusterSnapshot> DescribeAsync(string cluster, CancellationToken cancel) =>
+        new([.. await Task.WhenAll(Hsms(cluster).Select(hsm => DescribeAsync(hsm, cancel))), .. await _remote.DescribeAsync(cluster, cancel)]);
+
+    public async Task<GetCertificatesReply?> ReadCertificatesAsync(string cluster, ClusterSnapshot snapshot, CancellationToken cancel)
+    {
+        if (snapshot.Hsms.FirstOrDefault(hsm => !hsm.IsForeign && hsm.State is HsmState.Uninitialized or HsmState.Initialized or HsmState.Active) is { } telling)
+        {
+            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+            deadline.CancelAfter(AnswerWithin);
+            try
+            {
+                await using var control = Control(telling.Hsm);
+                return _certificates[cluster] = await control.GetCertificatesAsync(deadline.Token);
+            }
+            catch (Exception busy)
+                when (busy is HsmUnreachableException or HsmRefusedException || (busy is OperationCanceledException && !cancel.IsCancellationRequested)) { }
+        }
+
+        return snapshot.Hsms.Length > 0 && _certificates.TryGetValue(cluster, out var last) ? last : null;
+    }
+
+    public async Task CheckNewAsync(ClusterEntry cluster, string zone, IPAddress? address, CancellationToken cancel)
+    {
+        var hsms = Hsms(cluster.Cluster);
+        if (hsms.FirstOrDefault(hsm => hsm.RootOfTrust != RootOfTrust) is { } other)
+        {
+            throw new DeploymentException(
+                $"{other.Hsm} is unsealed by a {other.RootOfTrust}, which the API can't ask for. Add HSMs to this cluster with the command: strongroom hsm add."
+            );
+        }
+
+        var roots = new CeremonyRoots(Ceremony(hsms));
+        if (!roots.Exist && Read().Hsms.Length > 0)
+        {
+            throw new DeploymentException(
+                "The roots that certify HSMs are not on this machine. Create the HSM with the command strongroom, option --ceremony."
+            );
+        }
+
+        if (roots.AreEncrypted)
+        {
+            throw new DeploymentException(
+                "The roots that certify HSMs need a passphrase, which the API can't ask for. Create the HSM with the command strongroom."
+            );
+        }
+
+        if (address is not null && IsInEtcd(cluster) && _pool.Choose("", cluster.Cluster, zone) is { } host)
+        {
+            throw new DeploymentException($"Zone {zone} has its HSM on {host.Address}; leave IpAddress out.");
+        }
+
+        if (address is not null)
+        {
+            HsmAddress.Check(address, Read().Hsms.Select(known => known.Address).ToHashSet());
+        }
+
+        if (hsms.Length > 0)
+        {
+            await RequireAutoJoinAsync(cluster, "strongroom hsm add --as admin", cancel);
+        }
+    }
+
+    public Task CheckRemovalAsync(ClusterEntry cluster, string hsm, bool isLast, CancellationToken cancel)
+    {
+        if (IsInEtcd(cluster) && Hsms(cluster.Cluster).All(known => known.Hsm != hsm) && _pool.HostOf(hsm) is null)
+        {
+            throw new DeploymentException(
+                $"{hsm} was created on another machine, not by this API. Remove it with the command strongroom hsm remove --hsm {hsm}."
+            );
+        }
+
+        if (IsInEtcd(cluster) && Hsms(cluster.Cluster) is [var only] && only.Hsm == hsm)
+        {
+            // Removing the last HSM on this machine would delete the cluster, but HSMs on other machines use it.
+            throw new DeploymentException(
+                $"{hsm} is the only HSM that {cluster.Cluster} has on this machine, and its records are in etcd, where HSMs of other machines can use them. Manage it with the command strongroom hsm.",
+                Problem.LastHsm,
+                cluster.Cluster
+            );
+        }
+
+        if (isLast && new KmsFiles(layout).Read()?.Cluster == cluster.Cluster)
+        {
+            throw new DeploymentException(
+                $"The KMS makes its keys in {cluster.Cluster}: without it, nothing that is encrypted under a KMS key can be read. To delete it anyway, use the command strongroom cluster delete.",
+                Problem.LastHsm,
+                cluster.Cluster
+            );
+        }
+
+        return isLast ? Task.CompletedTask : RequireAutoJoinAsync(cluster, "strongroom hsm remove", cancel);
+    }
+
+    public async Task<string> CreateClusterAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
+    {
+        using var turn = await ChangeTurn.TakeAsync(layout, cancel);
+
+        // Anything that already exists is from an interrupted creation. Nobody has received its activation code, so nobody has used the cluster.
+        await RemoveInTurnAsync(cluster, wanted.Hsm, cancel);
+        var hsm = await MakeAsync(cluster, wanted, cancel);
+        var code = (await _clusters.BearAsync(cluster.DeployedIn(layout), cancel)).ActivationCode;
+        await using var control = Control(hsm.Hsm);
+        await control.LetHsmsJoinAsync(cancel);
+        return code;
+    }
+
+    public async Task RestoreAsync(ClusterEntry cluster, HsmTask wanted, BackupEntry backup, CancellationToken cancel)
+    {
+        using var turn = await ChangeTurn.TakeAsync(layout, cancel);
+        if (Hsms(cluster.Cluster) is not [var hsm] || await StartAsync(hsm, cancel) == HsmState.Blank)
+        {
+            await new LocalBackupFiles(layout).UseAsync(backup, file => RestoreAsync(cluster, wanted, file, cancel), cancel);
+        }
+
+        _clusters.KeepTrust(cluster.DeployedIn(layout), (await _clusters.GetCertificatesAsync(cluster.DeployedIn(layout), cancel)).TrustAnchor);
+    }
+
+    public async Task JoinAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
+    {
+        using var turn = await ChangeTurn.TakeAsync(layout, cancel);
+        if (IsInEtcd(cluster) && _pool.Choose(wanted.Hsm, cluster.Cluster, wanted.Zone) is { } host)
+        {
+            await _pool.JoinAsync(
+                host,
+                cluster.DeployedIn(layout),
+                wanted.Hsm,
+                new ClusterStore(layout, cluster.DeployedIn(layout)).EtcdMembers,
+                Ceremony(Hsms(cluster.Cluster)),
+                cancel
+            );
+            return;
+        }
+
+        var hsm = Hsms(cluster.Cluster).FirstOrDefault(known => known.Hsm == wanted.Hsm) ?? await MakeAsync(cluster, wanted, cancel);
+        if (await StartAsync(hsm, cancel) == HsmState.Blank)
+        {
+            await CertifyAsync(hsm, cancel);
+            await _membership.JoinAsync(cluster.DeployedIn(layout), hsm, hsm.Ceremony ?? layout.Ceremony, [], cancel);
+        }
+    }
+
+    public async Task InitializeAsync(ClusterEntry cluster, string signedCert, string trustAnchor, CancellationToken cancel)
+    {
+        await _clusters.InitializeAsync(cluster.DeployedIn(layout), signedCert, trustAnchor, cancel);
+        await ClientFiles.WriteMissingAsync(layout, cluster.DeployedIn(layout), cancel);
+    }
+
+    public async Task RemoveAsync(ClusterEntry cluster, string hsm, bool mayBeLast, CancellationToken cancel)
+    {
+        using var turn = await ChangeTurn.TakeAsync(layout, cancel);
+        if (cluster.Stage != ClusterStage.New && Hsms(cluster.Cluster) is [var last] && last.Hsm == hsm)
+        {
+            // Since this deletion was requested, another HSM may have been removed, or a KMS may have been set up in this cluster.
+            await CheckRemovalAsync(cluster, hsm, isLast: true, cancel);
+            if (!mayBeLast)
+            {
+                throw new DeploymentException(
+                    $"{hsm} is now the last HSM of {cluster.Cluster}, and was not deleted. To delete it anyway, call DeleteHsm again.",
+                    Problem.LastHsm,
+                    cluster.Cluster
+                );
+            }
+        }
+
+        await RemoveInTurnAsync(cluster, hsm, cancel);
+    }
+
+    public async Task DeleteAsync(ClusterEntry cluster, CancellationToken cancel)
+    {
+        using var turn = await ChangeTurn.TakeAsync(layout, cancel);
+        if (Hsms(cluster.Cluster) is [var hsm, ..])
+        {
+            throw new DeploymentException(
+                $"{cluster.Cluster} was not deleted, because it got the HSM {hsm.Hsm} after its deletion was requested.",
+                Problem.LastHsm,
+                cluster.Cluster
+            );
+        }
+
+        await new ClusterDeletion(layout).RunAsync(cluster.DeployedIn(layout), cancel);
+    }
+
+    private async Task RemoveInTurnAsync(ClusterEntry cluster, string hsm, CancellationToken cancel)
+    {
+        if (_pool.HostOf(hsm) is { } host)
+        {
+            await _remote.RemoveAsync(host, cluster.DeployedIn(layout), hsm, cancel);
+            return;
+        }
+
+        var hsms = Hsms(cluster.Cluster);
+        var leaving = hsms.FirstOrDefault(known => known.Hsm == hsm);
+        if (hsms.All(known => known.Hsm == hsm))
+        {
+            await EraseAsync(hsm, cancel);
+            await _membership.ForgetAsync(cluster.DeployedIn(layout), hsm, cancel);
+            await new ClusterDeletion(layout).RunAsync(cluster.DeployedIn(layout), cancel);
+        }
+        else if (leaving is null)
+        {
+            await _membership.ForgetAsync(cluster.DeployedIn(layout), hsm, cancel); // after an interrupted removal, only its files are left
+        }
+        else
+        {
+            await _membership.RemoveAsync(cluster.DeployedIn(layout), leaving, [], cancel);
+        }
+    }
+
+    private bool IsInEtcd(ClusterEntry cluster) => new ClusterStore(layout, cluster.DeployedIn(layout)).IsEtcd;
+
+    private HsmRecord[] Hsms(string cluster) => [.. Read().Hsms.Where(hsm => hsm.Cluster == cluster)];
+
+    private string Ceremony(HsmRecord[] hsms) => hsms.Select(hsm => hsm.Ceremony).FirstOrDefault(folder => folder is not null) ?? layout.Ceremony;
+
+    private ControlClient Control(string hsm) => new(layout.ControlSocket(HsmId.Parse(hsm)));
+
+    private async Task<HsmSnapshot> DescribeAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(AnswerWithin);
+        try
+        {
+            var described = await _clusters.DescribeHsmAsync(hsm, deadline.Token);
+            return new HsmSnapshot(hsm.Hsm, hsm.Zone, hsm.Address, (HsmState)described.State, described.Cause);
+        }
+        catch (Exception silent) when (silent is HsmUnreachableException || (silent is OperationCanceledException && !cancel.IsCancellationRequested))
+        {
+            return new HsmSnapshot(hsm.Hsm, hsm.Zone, hsm.Address, null, "The HSM does not answer.");
+        }
+    }
+
+    // The API has no admin's password, so it can't prove that an admin approves.
+    private async Task RequireAutoJoinAsync(ClusterEntry cluster, string command, CancellationToken cancel)
+    {
+        await using var client = await _clusters.ConnectAsync(cluster.DeployedIn(layout), cancel);
+        if (!(await client.ListSettingsAsync(cancel)).Any(setting => setting is { Name: "auto-join", Value: "on" }))
+        {
+            throw new DeploymentException(
+                $"The setting auto-join of {cluster.Cluster} is off, so an admin must approve changes of its HSMs. Use the command {command}, or switch the setting on: cloudhsm-cli cluster setting set --auto-join on."
+            );
+        }
+    }
+
+    private async Task EraseAsync(string hsm, CancellationToken cancel)
+    {
+        try
+        {
+            await using var control = Control(hsm);
+            await control.EraseAsync(hsm, cancel);
+        }
+        catch (Exception gone) when (gone is HsmUnreachableException or HsmRefusedException)
+        {
+            // The HSM's files, which contain its keys, are deleted next.
+        }
+    }
+
+    private async Task<HsmRecord> RestoreAsync(ClusterEntry cluster, HsmTask wanted, string file, CancellationToken cancel)
+    {
+        var backup = BackupFile.Read(file);
+        if (backup.RootOfTrust != RootOfTrust)
+        {
+            throw new DeploymentException(
+                $"The API can't ask for the {backup.RootOfTrust} of the backup. Delete this HSM and its cluster, and use the command strongroom restore."
+            );
+        }
+
+        // A blank HSM has no keys. So if an interrupted restore has left a store, nothing can open that store any more.
+        await RemoveInTurnAsync(cluster, wanted.Hsm, cancel);
+        var hsm = await MakeAsync(cluster, wanted, cancel);
+
+        // The backup's KMS has its own accounts, which would replace those of the API's callers. So it waits until an administrator decides that.
+        var kms = new KmsInBackups(layout);
+        var rootKey = new RootKeyCopies(layout).FileOf(backup.Hsm);
+        await using var control = Control(hsm.Hsm);
+        await (
+            backup.HasKms && kms.TryReserve(cluster.DeployedIn(layout))
+                ? control.RestoreAsync(file, default, rootKey, kms.StoreFor(cluster.DeployedIn(layout)), kms.Arrival, cancel)
+                : control.RestoreAsync(file, default, rootKey, cancel)
+        );
+        return hsm;
+    }
+
+    // Creates an HSM and returns it when it is running, blank and certified.
+    private async Task<HsmRecord> MakeAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
+    {
+        var id = HsmId.Parse(wanted.Hsm);
+        if (Directory.Exists(layout.Hsm(id)))
+        {
+            Directory.Delete(layout.Hsm(id), recursive: true); // from an interrupted creation: strongroom.json does not list it
+        }
+
+        var ceremony = Ceremony(Hsms(cluster.Cluster));
+        var roots = new CeremonyRoots(ceremony);
+        if (!roots.Exist && Read().Hsms.Length == 0)
+        {
+            roots.Create("Strongroom development", [], TimeProvider.System.GetUtcNow());
+        }
+
+        var choice = new NewHsm(RootOfTrust, wanted.Zone, ceremony, wanted.Address is null ? null : IPAddress.Parse(wanted.Address)) { Id = id };
+        var hsm = await new HsmCreation(layout, RunAsync).RunAsync(cluster.DeployedIn(layout), choice, cancel);
+        await StartAsync(hsm, cancel);
+        await CertifyAsync(hsm, cancel);
+        return hsm;
+    }
+
+    private Task<bool> CertifyAsync(HsmRecord hsm, CancellationToken cancel) =>
+        HsmCertification.RunAsync(_clusters.ControlSocket(hsm), new CeremonyRoots(hsm.Ceremony ?? layout.Ceremony), default, cancel);
+
+    // Waits only for this HSM. Another HSM that does not start must not delay it.
+    private async Task<HsmState> StartAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        await new SupervisorControl(layout).ReloadAsync(cancel);
+        for (var poll = new PollTimer(StartWithin); ; await poll.PauseAsync(cancel))
+        {
+            var seen = await DescribeAsync(hsm, cancel);
+            if (seen.State is { } state and not (HsmState.Sealed or HsmState.Failed))
+            {
+                return state;
+            }
+
+            if (seen.State == HsmState.Failed || poll.IsOver)
+            {
+                throw new DeploymentException($"{hsm.Hsm} does not start: {seen.Cause}");
+            }
+        }
+    }
+
+    private static async Task RunAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel)
+    {
+        var start = HsmProgram.StartInfo(arguments);
+        (start.RedirectStandardInput, start.RedirectStandardOutput, start.RedirectStandardError) = (true, true, true);
+        using var process = Process.Start(start) ?? throw new DeploymentException($"{start.FileName} could not be started.");
+        process.StandardInput.Close();
+        var output = process.StandardOutput.ReadToEndAsync(cancel);
+        var errors = await process.StandardError.ReadToEndAsync(cancel);
+        await output;
+        await process.WaitForExitAsync(cancel);
+        if (process.ExitCode != 0)
+        {
+            throw new DeploymentException($"No HSM was made: {errors.Trim()}");
+        }
+    }
+}

@@ -1,0 +1,42 @@
+using Strongroom.Aws;
+using Strongroom.Aws.Requests;
+
+namespace Strongroom.CloudHsmApi;
+
+/// <summary>
+/// One page of a list. NextToken contains the sort key of the last item on this page. The next page begins after that key, so it is correct even if items were
+/// added or removed meanwhile.
+/// </summary>
+/// <param name="Items">The items, at most MaxResults.</param>
+/// <param name="NextToken">Null on the last page.</param>
+internal sealed record ListPage<T>(T[] Items, string? NextToken);
+
+/// <summary>Divides lists into pages.</summary>
+internal static class ListPage
+{
+    /// <summary>Returns the page that a request asks for.</summary>
+    /// <param name="all">The list.</param>
+    /// <param name="order">Returns the sort key of an item. It must be unique in the list.</param>
+    /// <param name="call">The request, with MaxResults and NextToken.</param>
+    /// <param name="most">The number of items on a page if the request has no MaxResults.</param>
+    /// <param name="descending">Whether the item with the greatest sort key is first.</param>
+    /// <exception cref="AwsException">NextToken is not valid.</exception>
+    public static ListPage<T> Of<T>(IEnumerable<T> all, Func<T, string> order, AwsCall call, int most, bool descending = false)
+    {
+        var direction = descending ? -1 : 1;
+        var after = call.Input.OptionalText("NextToken") is { Length: > 0 } token
+            ? PageToken.Read(call, token) ?? throw Refusal.Invalid("Invalid NextToken.")
+            : null;
+        var count = call.Input.Number("MaxResults") ?? most;
+        T[] rest =
+        [
+            .. all.Where(item => after is null || string.CompareOrdinal(order(item), after) * direction > 0)
+                .Order(Comparer<T>.Create((one, other) => string.CompareOrdinal(order(one), order(other)) * direction))
+                .Take(count + 1),
+        ];
+        return rest.Length > count ? new ListPage<T>(rest[..count], PageToken.Write(call, order(rest[count - 1]))) : new ListPage<T>(rest, null);
+    }
+
+    /// <summary>A sort key that orders by time, then by id.</summary>
+    public static string ByTime(DateTimeOffset time, string id) => $"{time.UtcTicks:D19} {id}";
+}

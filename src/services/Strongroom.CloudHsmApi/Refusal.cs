@@ -1,0 +1,19 @@
+using Strongroom.Aws;
+
+namespace Strongroom.CloudHsmApi;
+
+/// <summary>The errors of the CloudHSM API.</summary>
+internal static class Refusal
+{
+    /// <summary>The request is invalid, or is not allowed in the current state.</summary>
+    public static AwsException Invalid(string message) => new("CloudHsmInvalidRequestException", message);
+
+    /// <summary>The resource does not exist, or belongs to another account.</summary>
+    /// <param name="kind">Cluster, HSM or Backup.</param>
+    /// <param name="id">The id from the request.</param>
+    public static AwsException NotFound(string kind, string id) => new("CloudHsmResourceNotFoundException", $"{kind} {id} not found.");
+
+    public static AwsException Tag(string message) => new("CloudHsmTagException", message);
+
+    public static AwsException Limit(string message) => new("CloudHsmResourceLimitExceededException", message);
+}

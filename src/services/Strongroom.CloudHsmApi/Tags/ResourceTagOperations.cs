@@ -1,0 +1,51 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Api.Records;
+
+namespace Strongroom.CloudHsmApi.Tags;
+
+/// <summary>TagResource, UntagResource and ListTags, for clusters and backups.</summary>
+internal sealed class ResourceTagOperations(ApiFile records)
+{
+    private const int MostListed = 100;
+
+    public Task<JsonObject> TagAsync(AwsCall call, CancellationToken cancel)
+    {
+        var added = TagList.Read(call.Input);
+        return ChangeAsync(call, tags => TagList.Merge(tags, added));
+    }
+
+    public Task<JsonObject> UntagAsync(AwsCall call, CancellationToken cancel)
+    {
+        var removed = call.Input.Texts("TagKeyList").ToHashSet();
+        return ChangeAsync(call, tags => [.. tags.Where(tag => !removed.Contains(tag.Key))]);
+    }
+
+    public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
+    {
+        var id = call.Input.Text("ResourceId");
+        var tags = IsBackup(id) ? records.Current.OwnBackup(call, id).Tags : records.Current.OwnCluster(call, id).Tags;
+        var page = ListPage.Of(tags.Index(), item => $"{item.Index:D3}", call, MostListed);
+        return Task.FromResult(
+            Members.Compact(new JsonObject { ["TagList"] = TagList.Write(page.Items.Select(item => item.Item)), ["NextToken"] = page.NextToken })
+        );
+    }
+
+    private Task<JsonObject> ChangeAsync(AwsCall call, Func<ResourceTag[], ResourceTag[]> change)
+    {
+        var id = call.Input.Text("ResourceId");
+        records.Change(record =>
+            IsBackup(id)
+                ? record.OwnBackup(call, id) is var backup
+                    ? record.With(backup with { Tags = change(backup.Tags) })
+                    : record
+                : record.OwnCluster(call, id) is var cluster
+                    ? record.With(cluster with { Tags = change(cluster.Tags) })
+                    : record
+        );
+        return Task.FromResult(new JsonObject());
+    }
+
+    private static bool IsBackup(string id) => id.StartsWith("backup-", StringComparison.Ordinal);
+}

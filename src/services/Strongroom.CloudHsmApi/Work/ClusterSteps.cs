@@ -1,0 +1,157 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Identities;
+using Strongroom.CloudHsmApi.Clusters;
+using Strongroom.CloudHsmApi.Hsms;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Api.Records;
+using Strongroom.Store.Commits;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmApi.Work;
+
+/// <summary>Creates and deletes HSMs, and deletes clusters, as the API's record requires.</summary>
+/// <param name="records">The API's records.</param>
+/// <param name="fleet">The HSMs.</param>
+/// <param name="watch">Follows the state of the clusters.</param>
+/// <param name="backups">Makes the backups.</param>
+/// <param name="dead">Replaces HSMs that no longer start; null if people do that.</param>
+/// <param name="log">Receives what is done.</param>
+internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatch watch, BackupSteps backups, DeadHsms? dead, ILogger log)
+{
+    /// <summary>The next step of a cluster; null if there is none.</summary>
+    public Func<CancellationToken, Task>? Next(ClusterEntry cluster) =>
+        cluster switch
+        {
+            { Deleted: { } at } => IsHistory(cluster, at) ? _ => ForgetAsync(cluster) : null,
+            { IsDeleting: true } => cancel => DeleteAsync(cluster, cancel),
+            { Tasks: [var task, ..] } => cancel => DoAsync(cluster, task, cancel),
+            { IsDeployed: true, Stage: not ClusterStage.Active } when watch.IsDue(cluster) => cancel => watch.LookAsync(cluster, cancel),
+            _ when backups.IsDue(cluster) => cancel => backups.MakeAsync(cluster, cancel),
+            _ => dead?.Next(cluster),
+        };
+
+    // The retention policy of a deleted cluster still applies to its backups, so the cluster stays in the record as long as it has backups.
+    private bool IsHistory(ClusterEntry cluster, DateTimeOffset deleted) =>
+        backups.Now - deleted >= ClusterEntry.ListedAfterDeletion && records.Current.Backups.All(backup => backup.Content != cluster.Cluster);
+
+    private Task ForgetAsync(ClusterEntry cluster)
+    {
+        records.Change(record => record with { Clusters = [.. record.Clusters.Where(entry => entry != cluster)] });
+        return Task.CompletedTask;
+    }
+
+    private async Task DoAsync(ClusterEntry cluster, HsmTask task, CancellationToken cancel)
+    {
+        try
+        {
+            await (task.IsDeletion ? RemoveAsync(cluster, task, cancel) : MakeAsync(cluster, task, cancel));
+        }
+        catch when (!cancel.IsCancellationRequested)
+        {
+            // Try the other tasks before this one is tried again.
+            Change(cluster, entry =>
+                entry.Tasks.Length > 1 && entry.Tasks[0] is var first && first.Hsm == task.Hsm ? entry with { Tasks = [.. entry.Tasks[1..], first] } : entry
+            );
+            throw;
+        }
+    }
+
+    private async Task DeleteAsync(ClusterEntry cluster, CancellationToken cancel)
+    {
+        try
+        {
+            await fleet.DeleteAsync(cluster, cancel);
+        }
+        catch (DeploymentException refusal) when (refusal.Problem == Problem.LastHsm)
+        {
+            Change(cluster, entry => entry with { IsDeleting = false });
+            throw;
+        }
+
+        Change(cluster, entry => entry with { IsDeleting = false, IsDeployed = false, Deleted = backups.Now });
+    }
+
+    private async Task MakeAsync(ClusterEntry cluster, HsmTask task, CancellationToken cancel)
+    {
+        var snapshot = await fleet.DescribeAsync(cluster.Cluster, cancel);
+        var code = cluster.ActivationCode;
+        if (snapshot.Hsms.Any(hsm => hsm.Hsm != task.Hsm))
+        {
+            await fleet.JoinAsync(cluster, task, cancel);
+        }
+        else if (snapshot.Stage != ClusterStage.New)
+        {
+            // An earlier run created the HSM and was interrupted. Since then, the cluster's owner has continued the setup.
+        }
+        else if (cluster.Stage == ClusterStage.Active)
+        {
+            var backup = records.Current.BackupToRestore(cluster)
+                ?? throw new DeploymentException($"{cluster.Cluster} has no backup from which its users and keys could be restored.");
+            await fleet.RestoreAsync(cluster, task, backup, cancel);
+        }
+        else
+        {
+            code = await fleet.CreateClusterAsync(cluster, task, cancel);
+        }
+
+        log.HsmMade(task.Hsm, cluster.Cluster);
+        Change(cluster, entry => Without(task, entry) with { IsDeployed = true, ActivationCode = code });
+    }
+
+    private async Task RemoveAsync(ClusterEntry cluster, HsmTask task, CancellationToken cancel)
+    {
+        var snapshot = await fleet.DescribeAsync(cluster.Cluster, cancel);
+        var leaving = snapshot.Hsms.FirstOrDefault(hsm => hsm.Hsm == task.Hsm);
+        if (
+            leaving is not null
+            && cluster.Stage == ClusterStage.Active
+            && !records.Current.Backups.Any(backup => backup.Backup == task.Backup && backup.State == BackupState.Ready)
+            && !HasNothingToKeep(leaving, task)
+        )
+        {
+            // This backup is enough for all deletions that were requested before it was started.
+            var made = await backups.MakeAsync(cluster, cancel);
+            Change(cluster, entry =>
+                entry with
+                {
+                    Tasks = [.. entry.Tasks.Select(one => one.IsDeletion && cluster.Tasks.Contains(one) ? one with { Backup = made } : one)],
+                }
+            );
+            task = task with { Backup = made };
+        }
+
+        var isLast = snapshot.Hsms.All(hsm => hsm.Hsm == task.Hsm);
+        try
+        {
+            await fleet.RemoveAsync(cluster, task.Hsm, task.IsLast, cancel);
+        }
+        catch (DeploymentException refusal) when (refusal.Problem == Problem.LastHsm)
+        {
+            // Cancel the deletion. If it were done later, when the cluster has another HSM, nobody would expect it any more.
+            Change(cluster, entry => Without(task, entry));
+            throw;
+        }
+
+        log.HsmDeleted(task.Hsm, cluster.Cluster);
+        Change(cluster, entry =>
+            isLast
+                ? Without(task, entry) with
+                {
+                    IsDeployed = false,
+                    ActivationCode = null,
+                    Stage = entry.Stage == ClusterStage.Active ? ClusterStage.Active : ClusterStage.New,
+                }
+                : Without(task, entry)
+        );
+    }
+
+    // A blank HSM never had the cluster's keys. An unaccepted HSM has only what its backup contains. An HSM whose creation failed was never used.
+    private static bool HasNothingToKeep(HsmSnapshot hsm, HsmTask task) =>
+        hsm.State is HsmState.Blank or HsmState.Unaccepted || (task.IsUnfinished && hsm.State is null or HsmState.Failed);
+
+    // An HSM that was deleted while it was being created has a new task now. That task must stay.
+    private static ClusterEntry Without(HsmTask done, ClusterEntry cluster) => cluster with { Tasks = [.. cluster.Tasks.Where(task => task != done)] };
+
+    private void Change(ClusterEntry cluster, Func<ClusterEntry, ClusterEntry> change) =>
+        records.Change(record => record.Find(cluster.Cluster) is { } entry ? record.With(change(entry)) : record);
+}

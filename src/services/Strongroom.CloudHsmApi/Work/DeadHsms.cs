@@ -1,0 +1,82 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Identities;
+using Strongroom.CloudHsmApi.Hsms;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Api.Records;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmApi.Work;
+
+/// <summary>
+/// Creates a replacement for an HSM that has not started for ten minutes, if another HSM of the cluster serves. During this time, the supervisor has restarted
+/// the HSM repeatedly. The dead HSM stays in the cluster until an admin removes it. Nobody can prove that its keys are destroyed, so the cluster then begins a
+/// new epoch.
+/// </summary>
+internal sealed class DeadHsms(ApiFile records, IHsmFleet fleet, TimeProvider time, ILogger log)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ReplaceAfter = TimeSpan.FromMinutes(10);
+
+    private readonly ConcurrentDictionary<string, long> _looked = new(StringComparer.Ordinal);
+
+    // Since when each HSM has been found dead at every check.
+    private readonly ConcurrentDictionary<string, long> _dead = new(StringComparer.Ordinal);
+
+    /// <summary>The next step of a cluster that has nothing else to do; null if there is none.</summary>
+    public Func<CancellationToken, Task>? Next(ClusterEntry cluster) =>
+        cluster is { IsDeployed: true, Stage: ClusterStage.Active, Tasks: [] }
+        && (!_looked.TryGetValue(cluster.Cluster, out var last) || time.GetElapsedTime(last) >= Interval)
+        && fleet.Read().Hsms.Count(hsm => hsm.Cluster == cluster.Cluster) > 1
+            ? cancel => LookAsync(cluster, cancel)
+            : null;
+
+    private async Task LookAsync(ClusterEntry cluster, CancellationToken cancel)
+    {
+        _looked[cluster.Cluster] = time.GetTimestamp();
+        var snapshot = await fleet.DescribeAsync(cluster.Cluster, cancel);
+        foreach (var hsm in snapshot.Hsms.Where(hsm => hsm.State is not (null or HsmState.Failed)))
+        {
+            _dead.TryRemove(hsm.Hsm, out _);
+        }
+
+        var dead = snapshot.Hsms.FirstOrDefault(hsm =>
+            !hsm.IsForeign
+            && hsm.State is null or HsmState.Failed
+            && !cluster.Replaced.Contains(hsm.Hsm)
+            && time.GetElapsedTime(_dead.GetOrAdd(hsm.Hsm, _ => time.GetTimestamp())) >= ReplaceAfter
+        );
+        if (dead is null || !snapshot.Hsms.Any(hsm => hsm.IsServing) || !await MayReplaceAsync(cluster, dead, cancel))
+        {
+            return;
+        }
+
+        var now = time.GetUtcNow();
+        records.Change(record =>
+            record.Find(cluster.Cluster) is { IsDeleting: false, Tasks: [] } entry
+                ? record.With(
+                    entry with
+                    {
+                        Tasks = [new HsmTask(HsmId.New().Value, dead.Zone, IsDeletion: false, now)],
+                        Replaced = [.. entry.Replaced.Where(old => snapshot.Hsms.Any(hsm => hsm.Hsm == old)), dead.Hsm],
+                    }
+                )
+                : record
+        );
+        log.HsmReplaced(dead.Hsm, cluster.Cluster, dead.Cause);
+        _dead.TryRemove(dead.Hsm, out _);
+    }
+
+    private async Task<bool> MayReplaceAsync(ClusterEntry cluster, HsmSnapshot dead, CancellationToken cancel)
+    {
+        try
+        {
+            await fleet.CheckNewAsync(cluster, dead.Zone, address: null, cancel);
+            return true;
+        }
+        catch (DeploymentException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,105 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Api.Backups;
+using Strongroom.Deployment.Api.Records;
+
+namespace Strongroom.CloudHsmApi.Work;
+
+/// <summary>Moves backups to their region's store, and adds the backups that other deployments have put there to the API's records.</summary>
+/// <param name="records">The API's records.</param>
+/// <param name="files">Moves and finds the backups.</param>
+/// <param name="account">The account that owns backups of other deployments.</param>
+/// <param name="time">The clock.</param>
+/// <param name="log">Receives why a backup can't be used.</param>
+internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string account, TimeProvider time, ILogger log)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
+
+    // When each region's store was last used, and when a command had last set it then.
+    private readonly ConcurrentDictionary<string, (long When, DateTime Set)> _looked = new(StringComparer.Ordinal);
+
+    // Separate from the troubles of other steps, because a new backup or a new store ends the pause after a failure.
+    private readonly Troubles _troubles = new(time);
+
+    /// <summary>The next step of a region; null if there is none.</summary>
+    public Func<CancellationToken, Task>? Next(string region) =>
+        !_looked.TryGetValue(region, out var last)
+        || last.Set != files.StoreSet(region)
+        || (_troubles.Of(region) is null ? time.GetElapsedTime(last.When) >= Interval : _troubles.MayTry(region))
+            ? cancel => StoreAsync(region, cancel)
+            : null;
+
+    /// <summary>Makes the region's next step due now, for example because the region has a new backup.</summary>
+    public void Hurry(string region) => _looked.TryRemove(region, out _);
+
+    private async Task StoreAsync(string region, CancellationToken cancel)
+    {
+        _looked[region] = (time.GetTimestamp(), files.StoreSet(region));
+        BackupEntry[] known = [.. records.Current.Backups.Where(backup => backup.Region == region)];
+        RegionSnapshot snapshot;
+        try
+        {
+            snapshot = await files.StoreAsync(region, known, cancel);
+        }
+        catch (Exception error) when (!cancel.IsCancellationRequested)
+        {
+            log.StepFailed(region, error.Message);
+            _troubles.Add(region, error.Message);
+            Record(region, new StoreFault(region, error.Message, [.. known.Where(files.IsWaiting).Select(backup => backup.Backup)]));
+            return;
+        }
+
+        _troubles.Forget(region);
+        RecordMissing(region, snapshot.Missing);
+        Record(region, null);
+        if (snapshot.Found.Length > 0 || snapshot.Gone.Length > 0)
+        {
+            var found = snapshot.Found.Select(backup =>
+                backup with
+                {
+                    Account = account,
+                    Region = region,
+                    State = BackupState.Ready,
+                    Deletion = null,
+                    IsForeign = true,
+                    IsMissing = false,
+                    Policy = null,
+                    PolicyIds = null,
+                }
+            );
+            records.Change(record =>
+                record with
+                {
+                    Backups =
+                    [
+                        .. record.Backups.Where(backup => !snapshot.Gone.Contains(backup.Backup)),
+                        .. found.Where(backup => record.Backups.All(known => known.Backup != backup.Backup)),
+                    ],
+                }
+            );
+        }
+
+        if (snapshot.Unreadable.Length > 0)
+        {
+            log.StepFailed(region, snapshot.Unreadable);
+        }
+    }
+
+    // Commands read the result of the last attempt from the API's record.
+    private void Record(string region, StoreFault? fault) =>
+        records.Change(record =>
+        {
+            var others = (record.StoreFaults ?? []).Where(known => known.Region != region).ToArray();
+            return fault is not null ? record with { StoreFaults = [.. others, fault] }
+                : others.Length < record.StoreFaults?.Length ? record with { StoreFaults = others }
+                : record;
+        });
+
+    private void RecordMissing(string region, string[] missing) =>
+        records.Change(record =>
+            record
+                .Backups.Where(backup => backup.Region == region && backup.IsMissing != missing.Contains(backup.Backup))
+                .Aggregate(record, (changed, backup) => changed.With(backup with { IsMissing = !backup.IsMissing }))
+        );
+}

@@ -1,0 +1,31 @@
+using System.Collections.Concurrent;
+
+namespace Strongroom.CloudHsmApi.Work;
+
+/// <summary>
+/// Why the last attempt of a step failed, and when the next one is due: after 5 s, then after twice as long each time, up to 5 minutes. A new process tries
+/// everything immediately.
+/// </summary>
+internal sealed class Troubles(TimeProvider time)
+{
+    private static readonly TimeSpan First = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(5);
+
+    private readonly ConcurrentDictionary<string, (string Cause, TimeSpan Wait, long Since)> _all = new(StringComparer.Ordinal);
+
+    /// <summary>Why the last attempt failed; null if it succeeded or if there was none.</summary>
+    /// <param name="subject">The id of a cluster or backup.</param>
+    public string? Of(string subject) => _all.TryGetValue(subject, out var trouble) ? trouble.Cause : null;
+
+    public bool MayTry(string subject) => !_all.TryGetValue(subject, out var trouble) || time.GetElapsedTime(trouble.Since) >= trouble.Wait;
+
+    public void Add(string subject, string cause) =>
+        _all.AddOrUpdate(
+            subject,
+            _ => (cause, First, time.GetTimestamp()),
+            (_, last) => (cause, last.Wait * 2 < Longest ? last.Wait * 2 : Longest, time.GetTimestamp())
+        );
+
+    /// <summary>Forgets the failures, after a success or when the owner requests something new.</summary>
+    public void Forget(string subject) => _all.TryRemove(subject, out _);
+}

@@ -1,0 +1,189 @@
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Serving;
+using Strongroom.CloudHsmApi;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Supervision;
+
+namespace Strongroom.ServiceHost;
+
+/// <summary>Serves the endpoint as soon as the deployment has one. Makes automatic backups of the clusters with and without an endpoint.</summary>
+/// <param name="apis">The APIs that are served in addition to STS and the CloudHSM API.</param>
+/// <param name="others">Reports the state of the KMS and the other servers that the deployment has.</param>
+/// <param name="work">The background work of the KMS and the other servers. It runs until it is stopped.</param>
+/// <param name="wake">Tells the KMS that the deployment's files may have changed.</param>
+/// <param name="time">The clock for signatures and for the pause between two attempts.</param>
+/// <param name="calls">Counts the calls; null if they are not counted.</param>
+public sealed class EndpointService(
+    Layout layout,
+    IReadOnlyList<IAwsApi> apis,
+    Func<CancellationToken, Task<IEnumerable<ChildReport>>> others,
+    Func<CancellationToken, Task> work,
+    Action wake,
+    ILoggerFactory loggers,
+    TimeProvider time,
+    CallCounters? calls = null
+) : ISupervisedService, IDisposable
+{
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
+
+    // The endpoint's certificate and first account change when the KMS joins other servers.
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+    private readonly EndpointFiles _files = new(layout);
+    private readonly ILogger _log = loggers.CreateLogger(ChildReport.EndpointName);
+
+    // Released when the deployment's files may have changed.
+    private readonly SemaphoreSlim _reloaded = new(0);
+
+    // Written by the loop, and read by all callers that ask for reports.
+    private volatile ChildReport? _report;
+
+    // Written by the loop, and read by the console's calls.
+    private volatile IAwsApi? _clusters;
+
+    /// <summary>The APIs that are served now, without STS.</summary>
+    public IEnumerable<IAwsApi> Apis => _clusters is { } clusters ? [clusters, .. apis] : apis;
+
+    public async Task<IReadOnlyList<ChildReport>> ReportAsync(CancellationToken cancel)
+    {
+        var reports = await others(cancel);
+        return _report is { } own ? [own, .. reports] : [.. reports];
+    }
+
+    public void Reload()
+    {
+        _reloaded.Release();
+        wake();
+    }
+
+    public Task RunAsync(CancellationToken stop) => Task.WhenAll(ServeAsync(stop), work(stop));
+
+    private async Task ServeAsync(CancellationToken stop)
+    {
+        for (var starts = 1; !stop.IsCancellationRequested; )
+        {
+            try
+            {
+                _clusters = null;
+                if (_files.Read() is { } endpoint)
+                {
+                    await ServeAsync(endpoint, starts, stop);
+                    starts++;
+                }
+                else
+                {
+                    using var clusters = CloudHsmService.OpenUnserved(layout, time, loggers.CreateLogger("cloudhsm"));
+                    await WorkAsync(clusters, () => WaitForChangeAsync(() => _files.Exist, stop), stop);
+                }
+            }
+            catch (OperationCanceledException) when (stop.IsCancellationRequested)
+            {
+                return;
+            }
+#pragma warning disable CA1031 // Whatever prevents the endpoint from serving, the other servers continue, and `strongroom status` shows the cause.
+            catch (Exception error)
+#pragma warning restore CA1031
+            {
+                if (_files.Exist)
+                {
+                    _report = new ChildReport(ChildReport.EndpointName, ChildState.Waiting, 0, starts++, error.Message);
+                    _log.EndpointFailed(error.Message, RetryAfter.TotalSeconds);
+                }
+                else
+                {
+                    _log.NoAutomaticBackups(error.Message, RetryAfter.TotalSeconds);
+                }
+
+                await ((Task)_reloaded.WaitAsync(RetryAfter, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+    }
+
+    public void Dispose() => _reloaded.Dispose();
+
+    // Returns when the endpoint, its certificate or its first account has changed.
+    private async Task ServeAsync(EndpointRecord endpoint, int starts, CancellationToken stop)
+    {
+        using var identities = new IdentityStore(_files.Folder);
+        var owner = identities.Read().Record.Accounts[0];
+        var served = ReadCertificate();
+        using var certificate = endpoint.PlainHttp ? null : X509Certificate2.CreateFromPemFile(_files.Certificate, _files.Key);
+        using var clusters = CloudHsmService.Open(layout, owner, endpoint.Region, time, loggers.CreateLogger("cloudhsm"));
+        await WorkAsync(
+            clusters,
+            async () =>
+            {
+                await using var server = ApiServer.Start(endpoint.Listens, certificate, identities, [clusters, .. apis], loggers, time, calls, ReadOrigins);
+                _report = new ChildReport(ChildReport.EndpointName, ChildState.Running, 0, starts, "");
+                _log.EndpointServes(endpoint.Url);
+                _clusters = clusters;
+                await WaitForChangeAsync(
+                    () =>
+                        HasChanged(() =>
+                            _files.Read() is not { } now
+                            || now with { Origins = endpoint.Origins } != endpoint
+                            || ReadCertificate() != served
+                            || identities.Read().Record.Accounts[0] != owner
+                        ),
+                    stop
+                );
+            },
+            stop
+        );
+    }
+
+    private async Task WaitForChangeAsync(Func<bool> hasChanged, CancellationToken stop)
+    {
+        while (!hasChanged())
+        {
+            await _reloaded.WaitAsync(Interval, stop);
+        }
+    }
+
+    // If a file can't be read now, for example because of a typing error, the endpoint continues to serve. `strongroom status` names the file.
+    private static bool HasChanged(Func<bool> look)
+    {
+        try
+        {
+            return look();
+        }
+        catch (Exception unreadable) when (unreadable is DeploymentException or IdentityException or IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    // Read for each request of a page, so that a change is in effect when its command returns. The file is small.
+    private IReadOnlyList<string> ReadOrigins()
+    {
+        try
+        {
+            return _files.Read()?.AllOrigins ?? [];
+        }
+        catch (Exception unreadable) when (unreadable is DeploymentException or IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
+
+    private string ReadCertificate() => File.Exists(_files.Certificate) ? File.ReadAllText(_files.Certificate) : "";
+
+    // Does the clusters' background work as long as the action runs.
+    private static async Task WorkAsync(CloudHsmService clusters, Func<Task> action, CancellationToken stop)
+    {
+        using var leaving = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var working = clusters.RunAsync(leaving.Token);
+        try
+        {
+            await action();
+        }
+        finally
+        {
+            await leaving.CancelAsync();
+            await working;
+        }
+    }
+}

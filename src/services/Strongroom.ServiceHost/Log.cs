@@ -1,0 +1,16 @@
+using Microsoft.Extensions.Logging;
+
+namespace Strongroom.ServiceHost;
+
+/// <summary>The log messages of the process that runs the servers.</summary>
+internal static partial class Log
+{
+    [LoggerMessage(1009, LogLevel.Information, "AWS's APIs are served at {Url}")]
+    public static partial void EndpointServes(this ILogger log, string url);
+
+    [LoggerMessage(1010, LogLevel.Error, "AWS's APIs are not served: {Cause}; trying again in {Seconds} s")]
+    public static partial void EndpointFailed(this ILogger log, string cause, double seconds);
+
+    [LoggerMessage(1013, LogLevel.Error, "no automatic backups are made: {Cause}; trying again in {Seconds} s")]
+    public static partial void NoAutomaticBackups(this ILogger log, string cause, double seconds);
+}
