@@ -35,25 +35,25 @@ public sealed partial class Module
     /// <param name="openStore">See <see cref="OpenAsync"/>.</param>
     /// <param name="keys">See <see cref="OpenAsync"/>.</param>
     /// <exception cref="InvalidOperationException">The store already contains a cluster.</exception>
-    public static async Task<ClusterBirth> CreateAsync(ModuleOptions options, ClusterMode mode, OpenStore openStore, ClusterKeys keys, CancellationToken cancel)
+    public static async Task<CreatedCluster> CreateAsync(ModuleOptions options, ClusterMode mode, OpenStore openStore, ClusterKeys keys, CancellationToken cancel)
     {
         var live = new LiveKeys(options.LiveKeys);
         var clock = new Clock(options.Clock, options.BootClock);
         var state = new ClusterView(clock) { Membership = { TakeKey = options.TakeEpochKey } };
         SealedStore store = await openStore(new RecordFollower(state, live, clock), cancel);
-        (IReadOnlyList<Change> changes, string code) = await ClusterBirth.DrawAsync(mode, options.Clock.GetUtcNow(), cancel);
-        CommitResult<bool> born = await store.Committer.CommitAsync(
+        (IReadOnlyList<Change> changes, string code) = await CreatedCluster.DrawAsync(mode, options.Clock.GetUtcNow(), cancel);
+        CommitResult<bool> created = await store.Committer.CommitAsync(
             _ => state.Cluster is null ? Proposal.Write(true, changes) : Proposal.Refuse(false),
             cancel
         );
-        if (born is not { Status: ChangeStatus.Committed, Value: true })
+        if (created is not { Status: ChangeStatus.Committed, Value: true })
         {
             throw new InvalidOperationException("The store already contains a cluster, or did not confirm that the new one was created.");
         }
 
         Module module = await ServeAsync(options, store, keys, state, live);
         await module.Audit.RecordAsync(AuditOperation.CreateCluster, null);
-        return new ClusterBirth(module, code);
+        return new CreatedCluster(module, code);
     }
 
     /// <summary>Opens the module for an existing cluster.</summary>

@@ -34,7 +34,7 @@ public sealed partial class Module : IAsyncDisposable
         _parts = parts;
         _freshness = new Freshness(store, parts.State, parts.Options.BootClock);
         Logins = new LoginRequests(parts.Options, parts.State, parts.Journal, parts.Instances, parts.Logins, parts.LoginService, parts.Sessions);
-        Users = new UserRequests(parts.State, parts.Journal, parts.Sessions, parts.Logins, parts.LoginService, parts.Accounts, parts.Gate);
+        Users = new UserRequests(parts.State, parts.Journal, parts.Sessions, parts.Logins, parts.LoginService, parts.Accounts, parts.Handover, parts.Gate);
         Sessions = new SessionRequests(parts.Options, parts.State, parts.Journal, parts.Sessions);
         Objects = new ObjectRequests(parts.Journal, parts.Creations, parts.Sessions, parts.Keeper, parts.Maker, parts.Finder, parts.Reader, parts.Search);
         Keys = new KeyRequests(

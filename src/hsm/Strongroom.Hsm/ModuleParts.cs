@@ -44,9 +44,11 @@ internal sealed class ModuleParts : IDisposable
         Quorum = new QuorumKeeper(state, committer);
         Mtls = new MtlsKeeper(state, committer);
         Accounts = new Accounts(state, committer, Mode, options.Passwords, clock);
-        AdminWords = new AdminWords(Accounts, state);
+        Handover = new KeyHandover(state, committer, Accounts);
+        var passwords = new PasswordCheck(state, committer, Mode, options.Passwords, clock);
+        AdminWords = new AdminWords(passwords, state);
         Attempts = new LoginAttempts(keys);
-        LoginService = new LoginService(Logins, Accounts, new LoginThrottle(options.BootClock, wall), Attempts, state.Users, Gate, Tickets, clock);
+        LoginService = new LoginService(Logins, Accounts, passwords, new LoginThrottle(options.BootClock, wall), Attempts, state.Users, Gate, Tickets, clock);
         Keeper = new ObjectKeeper(state.Objects, state.Recent, Handles, Ring, Logins, committer, live, clock);
         Sharing = new KeySharing(Ring, state.Users, committer);
         Maker = new KeyMaker(Ring, Keeper, Sharing, SealedKeys, Logins, Mode);
@@ -111,6 +113,8 @@ internal sealed class ModuleParts : IDisposable
     public Instances Instances { get; }
 
     public Accounts Accounts { get; }
+
+    public KeyHandover Handover { get; }
 
     public AdminWords AdminWords { get; }
 

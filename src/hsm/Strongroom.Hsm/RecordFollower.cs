@@ -30,7 +30,7 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
         : path.StartsWith(TrustAnchorRecord.Prefix, StringComparison.Ordinal) ? TrustAnchorRecord.Read(path, content)
         : path == EnforcementRecord.Path ? EnforcementRecord.Read(content)
         : path == QuorumRecord.Path ? QuorumRecord.Read(content)
-        : path == BirthRecord.Path ? BirthRecord.Read(content)
+        : path == CreationRecord.Path ? CreationRecord.Read(content)
         : path == ClusterSettings.Path ? ClusterSettings.Read(content)
         : path.StartsWith(KmsRecords.Prefix, StringComparison.Ordinal) ? KmsRecords.Read(path, content)
         : MembershipView.Prepare(path, content) ?? throw new FormatException($"{path} is a record that this version does not know.");
@@ -102,7 +102,7 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
             case QuorumSettings quorum:
                 view.Quorum = quorum;
                 break;
-            case BirthRecord cluster:
+            case CreationRecord cluster:
                 view.Cluster = cluster;
                 break;
             case ClusterSettings settings:

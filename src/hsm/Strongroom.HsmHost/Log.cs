@@ -42,7 +42,7 @@ internal static partial class Log
     public static partial void WrongPassphrase(ILogger logger, int times);
 
     [LoggerMessage(1005, LogLevel.Information, "cluster {Cluster} was created in {Mode} mode")]
-    public static partial void Born(ILogger logger, string cluster, string mode);
+    public static partial void ClusterCreated(ILogger logger, string cluster, string mode);
 
     [LoggerMessage(1006, LogLevel.Information, "cluster {Cluster} was opened at epoch {Epoch}, sequence {Sequence}, in {Milliseconds} ms")]
     public static partial void Opened(ILogger logger, string cluster, ulong epoch, ulong sequence, long milliseconds);

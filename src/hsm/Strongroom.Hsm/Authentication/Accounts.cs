@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
@@ -16,10 +15,8 @@ namespace Strongroom.Hsm.Authentication;
 /// <summary>
 /// Changes users. Each change is a compare-and-swap of the user's record. A password is hashed first. The result is compared with the
 /// record that is current when the change is committed.
-/// Wrong passwords are counted before they are answered. After the fifth wrong one, a correct password gets the answer that the user is
-/// locked. So even if an attacker sends many guesses at the same time to several HSMs, only five of them are answered.
 /// </summary>
-internal sealed partial class Accounts(ClusterView state, Committer committer, ClusterMode mode, PasswordCost cost, Clock clock)
+internal sealed class Accounts(ClusterView state, Committer committer, ClusterMode mode, PasswordCost cost, Clock clock)
 {
     /// <summary>Maximum number of users of a cluster, of all roles together.</summary>
     public const int MaxUsers = 1024;
@@ -27,78 +24,6 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
     private readonly UserTable _users = state.Users;
     private readonly TokenObjects _objects = state.Objects;
     private readonly Lockout _lockout = new(state.Users, clock);
-
-    // Users with an attempt that could not be counted. Until counting works again, a correct password gets the same answer as a wrong one.
-    // Otherwise attackers could guess without limit while the disk is full.
-    private readonly ConcurrentDictionary<UserId, bool> _uncounted = new();
-
-    // Compared if the user does not exist, so that the response time does not reveal this.
-    private readonly Lazy<Task<byte[]>> _nobody = new(() =>
-        PasswordHash.CreateAsync("nobody has this password"u8.ToArray(), cost, mode == ClusterMode.Fips).AsTask()
-    );
-
-    /// <summary>
-    /// Checks a password, and a signature if the user has a second factor. Counts failures. The answer does not reveal which of the two was
-    /// wrong.
-    /// </summary>
-    /// <param name="role">Role of the user.</param>
-    /// <param name="name">Name of the user.</param>
-    /// <param name="password">The given password.</param>
-    /// <param name="factor">The given second factor, if any.</param>
-    /// <param name="attempt">The tag of the attempt (<see cref="LoginAttempts"/>); 0 if it has none.</param>
-    public async ValueTask<Outcome<UserRecord>> AuthenticateAsync(
-        Role role,
-        string name,
-        ReadOnlyMemory<byte> password,
-        SecondFactor factor,
-        ulong attempt,
-        CancellationToken cancel
-    )
-    {
-        if (_users.Find(role, name) is not { } user)
-        {
-            await PasswordHash.VerifyAsync(password, await _nobody.Value, cancel);
-            return Refusals.PinWrong;
-        }
-
-        if (_lockout.Bars(user) is { } barred)
-        {
-            return barred;
-        }
-
-        // The list of users shows who has a second factor. So this may be checked before the password.
-        if (factor.Refusal(user) is { } otherWay)
-        {
-            return otherWay;
-        }
-
-        bool right = factor.Holds(user) & await PasswordHash.VerifyAsync(password, user.PasswordHash, cancel);
-        // Wrong passwords that other HSMs have counted meanwhile must be included.
-        if (right && !state.Membership.IsAlone && await committer.TryLookAsync(cancel) is { IsOk: false } away)
-        {
-            return away.Cause;
-        }
-
-        if (right && NeedsNoCommit(user) is { } unchanged)
-        {
-            return unchanged;
-        }
-
-        Outcome<UserRecord> counted = await CommitAsync(
-            view => Unchanged(user) is { } current ? _lockout.Count(view, current, right, attempt) : Refuse(Refusals.PinWrong),
-            cancel
-        );
-        if (counted.Cause == Refusals.StoreFull || counted.Cause == Refusals.StoreBusy || counted.Cause == Refusals.CommitUnknown)
-        {
-            _uncounted[user.Id] = true;
-        }
-        else
-        {
-            _uncounted.TryRemove(user.Id, out _);
-        }
-
-        return counted;
-    }
 
     /// <summary>Creates a user.</summary>
     public async ValueTask<Outcome> CreateAsync(Mandate mandate, string name, Role role, ReadOnlyMemory<byte> password, CancellationToken cancel)
@@ -149,7 +74,7 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
         Outcome<UserRecord> closed = await committer.TryAsync(
             mandate,
             view =>
-                Current(user) is not { } current ? Refuse(Refusals.UserUnknown)
+                _users.Current(user) is not { } current ? Refuse(Refusals.UserUnknown)
                 : _lockout.IsLastAdmin(view, current) ? Refuse(Refusals.LastAdmin)
                 : _objects.OwnedBy(current.Id) > 0 ? Refuse(Refusals.UserOwnsKeys)
                 : NeededForQuorum(view, current) is { } needed ? Refuse(needed)
@@ -164,7 +89,7 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
         // The permission was needed for the first commit. That commit may have ended the caller's own login.
         Outcome<UserRecord> deleted = await CommitAsync(
             view =>
-                Current(user) is not { } current ? Refuse(Refusals.UserUnknown)
+                _users.Current(user) is not { } current ? Refuse(Refusals.UserUnknown)
                 : _objects.OwnedBy(current.Id) > 0 ? Refuse(Refusals.UserOwnsKeys)
                 : _lockout.IsLastAdmin(view, current) ? Refuse(Refusals.LastAdmin)
                 : NeededForQuorum(view, current) is { } needed ? Refuse(needed)
@@ -175,10 +100,6 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
     }
 
     /// <summary>Sets a password, unlocks the user, and ends all logins of the user.</summary>
-    /// <param name="mandate">Permission for this change.</param>
-    /// <param name="name">Name of the user.</param>
-    /// <param name="role">Role of the user.</param>
-    /// <param name="password">The new password.</param>
     /// <param name="withdrawn">The functions for which the user's public key can no longer be used.</param>
     /// <param name="keeps">A login of this user that must not end; null: all end.</param>
     /// <returns>The user with the new credentials.</returns>
@@ -209,7 +130,7 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
         return await committer.TryAsync(
             mandate,
             view =>
-                Current(user) is not { } current ? Refuse(Refusals.UserUnknown)
+                _users.Current(user) is not { } current ? Refuse(Refusals.UserUnknown)
                 : withdrawn.HasFlag(KeyServices.Approvals) && !Approvers.AreEnoughWithout(current, state, view) ? Refuse(Refusals.ApproverNeeded)
                 : Write(
                     Without(current, withdrawn) with
@@ -259,25 +180,92 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
         return activated.WithoutValue();
     }
 
-    // Returns the user if its record has no failures that a correct password would clear.
-    private UserRecord? NeedsNoCommit(UserRecord tried) =>
-        !_uncounted.ContainsKey(tried.Id)
-        && Unchanged(tried) is { Failures: 0, Locked: false, NotBefore: null } user
-        && clock.Wall - user.LastLogin is { Ticks: >= 0 } since
-        && since < LoginLimits.LastLoginWithin
-            ? user
-            : null;
+    /// <summary>Registers the key with which a user approves operations. The caller must have verified that the user has the private key.</summary>
+    public async ValueTask<Outcome> RegisterQuorumKeyAsync(Login login, ReadOnlyMemory<byte> key, CancellationToken cancel)
+    {
+        Outcome<UserRecord> registered = await CommitAsync(
+            _ =>
+                _users.Find(login.User) is not { } user || !login.IsOf(user) ? Refuse(Refusals.LoginEnded)
+                : user.MultiFactor && !user.TokenKey.Span.SequenceEqual(key.Span) ? Refuse(Refusals.TokenKeyDiffers)
+                : Write(user with { TokenKey = key, Approves = true }),
+            cancel
+        );
+        return registered.WithoutValue();
+    }
 
-    // Returns the user's present record, or null if the credentials that were checked have changed.
-    private UserRecord? Unchanged(UserRecord tried) =>
-        Current(tried) is { } user
-        && user.PasswordHash.Span.SequenceEqual(tried.PasswordHash.Span)
-        && user.MultiFactor == tried.MultiFactor
-        && user.TokenKey.Span.SequenceEqual(tried.TokenKey.Span)
-            ? user
-            : null;
+    /// <summary>Turns a user's second factor on with this key, or off. Ends all logins of the user.</summary>
+    /// <param name="key">The public key; null turns the second factor off.</param>
+    /// <param name="changeQuorum">Whether the key is also used for approvals.</param>
+    /// <param name="password">A new password, if it is to change too; else null.</param>
+    /// <param name="keeps">A login of this user that must not end; null: all end.</param>
+    /// <returns>The user with the new credentials.</returns>
+    public async ValueTask<Outcome<UserRecord>> ChangeMfaAsync(
+        Mandate mandate,
+        string name,
+        Role role,
+        ReadOnlyMemory<byte>? key,
+        bool changeQuorum,
+        ReadOnlyMemory<byte>? password,
+        Login? keeps,
+        CancellationToken cancel
+    )
+    {
+        if (Named(name, role) is not { } user)
+        {
+            return Refusals.UserUnknown;
+        }
 
-    private UserRecord? Current(UserRecord known) => _users.Find(known.Role, known.Name) is { } current && current.Id == known.Id ? current : null;
+        if (password is { } given && UserNames.CheckPassword(given.Span) is { IsOk: false } bad)
+        {
+            return bad.Cause;
+        }
+
+        byte[]? hash = password is { } fresh ? await HashAsync(fresh, cancel) : null;
+        ulong generation = Draw();
+        keeps?.GoOnWith(generation);
+        return await committer.TryAsync(
+            mandate,
+            _ =>
+                _users.Current(user) is not { } current ? Refuse(Refusals.UserUnknown)
+                : key is { } other && current.Approves && !changeQuorum && !current.TokenKey.Span.SequenceEqual(other.Span) ? Refuse(Refusals.TokenKeyDiffers)
+                : Write(
+                    (
+                        key is { } one
+                            ? current with
+                            {
+                                TokenKey = one,
+                                MultiFactor = true,
+                                Approves = current.Approves || changeQuorum,
+                            }
+                            : Without(current, KeyServices.MultiFactor)
+                    ) with
+                    {
+                        Generation = generation,
+                        PasswordHash = hash ?? current.PasswordHash,
+                    }
+                ),
+            cancel
+        );
+    }
+
+    /// <summary>Returns the admin or crypto-user with this name, or null.</summary>
+    public UserRecord? Named(string name, Role role) =>
+        UserNames.Normalize(name) is { IsOk: true, Value: var normal } && (role is Role.Admin or Role.CryptoUser) ? _users.Find(role, normal) : null;
+
+    public Cause? NeededForQuorum(ISealedView view, UserRecord user) =>
+        !Approvers.AreEnoughWithout(user, state, view) ? Refusals.ApproverNeeded
+        : user.Role == Role.CryptoUser && Approvers.SomeKeyNeeds(user, state) ? Refusals.QuorumNeedsUser
+        : null;
+
+    private static UserRecord Without(UserRecord user, KeyServices withdrawn)
+    {
+        UserRecord changed = user with
+        {
+            Approves = user.Approves && !withdrawn.HasFlag(KeyServices.Approvals),
+            MultiFactor = user.MultiFactor && !withdrawn.HasFlag(KeyServices.MultiFactor),
+        };
+        return changed.Approves || changed.MultiFactor ? changed : changed with { TokenKey = ReadOnlyMemory<byte>.Empty };
+    }
 
     private ValueTask<byte[]> HashAsync(ReadOnlyMemory<byte> password, CancellationToken cancel) =>
         PasswordHash.CreateAsync(password, cost, mode == ClusterMode.Fips, cancel);
@@ -285,9 +273,9 @@ internal sealed partial class Accounts(ClusterView state, Committer committer, C
     private ValueTask<Outcome<UserRecord>> CommitAsync(Func<ISealedView, Proposal<Outcome<UserRecord>>> change, CancellationToken cancel) =>
         committer.TryAsync(change, cancel);
 
-    private static Proposal<Outcome<UserRecord>> Refuse(Cause cause) => Proposal.Refuse<Outcome<UserRecord>>(cause);
+    public static Proposal<Outcome<UserRecord>> Refuse(Cause cause) => Proposal.Refuse<Outcome<UserRecord>>(cause);
 
-    private static Proposal<Outcome<UserRecord>> Write(UserRecord user) => Proposal.Write<Outcome<UserRecord>>(user, Change.Put(user.Path, user.Write()));
+    public static Proposal<Outcome<UserRecord>> Write(UserRecord user) => Proposal.Write<Outcome<UserRecord>>(user, Change.Put(user.Path, user.Write()));
 
     /// <summary>Generates a random number for new credentials of a user.</summary>
     public static ulong Draw()

@@ -14,7 +14,7 @@ namespace Strongroom.Hsm.Authentication;
 /// Checks approvals of several admins in one request. Each admin gives a password and, if one is registered, a second factor. A wrong
 /// password counts like a wrong password of a login.
 /// </summary>
-internal sealed class AdminWords(Accounts accounts, ClusterView state)
+internal sealed class AdminWords(PasswordCheck passwords, ClusterView state)
 {
     /// <summary>Returns a permission if enough different admins approve a statement: as many as changes of the cluster need.</summary>
     /// <param name="words">The admins' credentials.</param>
@@ -33,7 +33,7 @@ internal sealed class AdminWords(Accounts accounts, ClusterView state)
             }
 
             SecondFactor factor = word.Signature.IsEmpty ? SecondFactor.NotShown : SecondFactor.Of(said, word.Signature);
-            Outcome<UserRecord> proven = await accounts.AuthenticateAsync(Role.Admin, name.Value, word.Password, factor, attempt: 0, cancel);
+            Outcome<UserRecord> proven = await passwords.AuthenticateAsync(Role.Admin, name.Value, word.Password, factor, attempt: 0, cancel);
             if (!proven.IsOk)
             {
                 return proven.Cause == Refusals.MfaNeeded

@@ -12,6 +12,7 @@ namespace Strongroom.Hsm.Authentication;
 internal sealed partial class LoginService(
     Logins logins,
     Accounts accounts,
+    PasswordCheck passwords,
     LoginThrottle sources,
     LoginAttempts attempts,
     UserTable users,
@@ -193,7 +194,7 @@ internal sealed partial class LoginService(
     {
         string path = UserRecord.PathOf(role, name);
         ulong attempt = attempts.TagOf(caller.Instance, request, path, password.Span);
-        return sources.TryAsync(caller.Address, path, () => accounts.AuthenticateAsync(role, name, password, factor, attempt, cancel), cancel);
+        return sources.TryAsync(caller.Address, path, () => passwords.AuthenticateAsync(role, name, password, factor, attempt, cancel), cancel);
     }
 
     private async ValueTask<Outcome<Ticket>> FreshAsync(

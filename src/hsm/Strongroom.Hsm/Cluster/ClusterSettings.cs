@@ -4,9 +4,9 @@ namespace Strongroom.Hsm.Cluster;
 
 /// <summary>
 /// The settings of a cluster that admins can change, under <c>settings</c>: <c>[2, {name: value}]</c>. It contains only settings whose
-/// value differs from <see cref="AtBirth"/>, with the names of <see cref="ClusterSetting"/>.
+/// value differs from <see cref="Default"/>, with the names of <see cref="ClusterSetting"/>.
 /// The older format <c>[1, pkcs1 decryption]</c> is written if it is sufficient, so that an older release can open the store. If there is
-/// no record, all values are as in <see cref="AtBirth"/>.
+/// no record, all values are as in <see cref="Default"/>.
 /// </summary>
 /// <param name="Pkcs1Decryption">Whether C_Decrypt allows CKM_RSA_PKCS.</param>
 public sealed record ClusterSettings(bool Pkcs1Decryption)
@@ -16,7 +16,7 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
     private const int Format = 2;
     private const int FormatOfPkcs1Alone = 1;
 
-    public static ClusterSettings AtBirth { get; } = new(Pkcs1Decryption: true);
+    public static ClusterSettings Default { get; } = new(Pkcs1Decryption: true);
 
     /// <summary>How long a login is valid after the password was given; null: without limit.</summary>
     public TimeSpan? LoginAge { get; init; }
@@ -47,7 +47,7 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
         }
         else
         {
-            ClusterSetting[] changed = [.. ClusterSetting.All.Where(setting => setting.Show(this) != setting.Show(AtBirth))];
+            ClusterSetting[] changed = [.. ClusterSetting.All.Where(setting => setting.Show(this) != setting.Show(Default))];
             writer.WriteInt32(Format);
             writer.WriteStartMap(changed.Length);
             foreach (ClusterSetting setting in changed)
@@ -85,7 +85,7 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
     // A setting that this version does not know may protect keys, so it must not be ignored.
     private static ClusterSettings ReadNamed(CborReader reader)
     {
-        ClusterSettings settings = AtBirth;
+        ClusterSettings settings = Default;
         for (int left = reader.ReadStartMap() ?? 0; left > 0; left--)
         {
             string name = reader.ReadTextString();

@@ -30,7 +30,7 @@ internal sealed class ClusterView(Clock clock)
     public ConcurrentDictionary<string, AuditHead> AuditHeads { get; } = new();
 
     /// <summary>The settings that admins can change.</summary>
-    public ClusterSettings Settings { get; set; } = ClusterSettings.AtBirth;
+    public ClusterSettings Settings { get; set; } = ClusterSettings.Default;
 
     /// <summary>How many approvals the admins' services need.</summary>
     public QuorumSettings Quorum { get; set; } = QuorumSettings.Initial;
@@ -57,7 +57,7 @@ internal sealed class ClusterView(Clock clock)
     public bool IsOpen { get; set; }
 
     /// <summary>Null until the record has been read.</summary>
-    public BirthRecord? Cluster { get; set; }
+    public CreationRecord? Cluster { get; set; }
 
     /// <summary>Returns records of completed requests that are old enough to be deleted.</summary>
     public IReadOnlyList<string> ExpiredRequests(int limit)

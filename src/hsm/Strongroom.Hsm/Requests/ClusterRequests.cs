@@ -65,7 +65,7 @@ public sealed class ClusterRequests
     public async ValueTask<Outcome> ChangeSettingsAsync(CallingInstance caller, IReadOnlyList<(string Name, string Value)> changes, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        Outcome<ClusterSettings> wanted = Changed(ClusterSettings.AtBirth, changes);
+        Outcome<ClusterSettings> wanted = Changed(ClusterSettings.Default, changes);
         Outcome done = await _gate.RunAsync(caller, Permission.ChangeSettings, async mandate =>
             !wanted.IsOk
                 ? wanted.WithoutValue()

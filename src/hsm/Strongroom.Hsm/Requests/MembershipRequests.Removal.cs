@@ -126,7 +126,7 @@ public sealed partial class MembershipRequests
     // Writes the cluster's record without changes. The commit creates a head that is encrypted under the key of the new epoch.
     private async ValueTask SealUnderNewEpochAsync()
     {
-        CommitResult<bool> begun = await _committer.CommitAsync(_ => Proposal.Write(true, Change.Put(BirthRecord.Path, _state.Cluster!.Write())));
+        CommitResult<bool> begun = await _committer.CommitAsync(_ => Proposal.Write(true, Change.Put(CreationRecord.Path, _state.Cluster!.Write())));
         Require(begun);
         await _journal.RecordAsync(AuditOperation.AdvanceEpoch, $"epoch {begun.Position.Epoch}");
     }

@@ -23,6 +23,7 @@ public sealed class UserRequests
     private readonly Logins _logins;
     private readonly LoginService _loginService;
     private readonly Accounts _accounts;
+    private readonly KeyHandover _handover;
     private readonly QuorumGate _gate;
 
     internal UserRequests(
@@ -32,6 +33,7 @@ public sealed class UserRequests
         Logins logins,
         LoginService loginService,
         Accounts accounts,
+        KeyHandover handover,
         QuorumGate gate
     )
     {
@@ -41,6 +43,7 @@ public sealed class UserRequests
         _logins = logins;
         _loginService = loginService;
         _accounts = accounts;
+        _handover = handover;
         _gate = gate;
     }
 
@@ -85,7 +88,7 @@ public sealed class UserRequests
         Outcome<int> done = await _gate.RunAsync(
             caller,
             Permission.DeleteUsers,
-            mandate => _accounts.DeleteAsync(mandate, name, newOwner, cancel),
+            mandate => _handover.DeleteUserAsync(mandate, name, newOwner, cancel),
             NamedOperation.OnKeyOwner(name, newOwner)
         );
         string detail = string.Create(CultureInfo.InvariantCulture, $"{(done.IsOk ? done.Value : 0)} objects to {heir}");

@@ -18,6 +18,9 @@ internal sealed class UserTable
 
     public UserRecord? Find(UserId id) => _byId.GetValueOrDefault(id);
 
+    /// <summary>Returns the present record of a user, or null if the user was deleted.</summary>
+    public UserRecord? Current(UserRecord known) => Find(known.Role, known.Name) is { } current && current.Id == known.Id ? current : null;
+
     /// <summary>Returns the user's name for the audit log. Null if there is no such user, because the typed text may be a password.</summary>
     public string? NameForAudit(string name, Role role)
     {

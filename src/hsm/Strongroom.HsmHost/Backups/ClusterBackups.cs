@@ -1,5 +1,6 @@
 using Strongroom.Audit;
 using Strongroom.Hsm.Cluster;
+using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.Identity;
 using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.State;
@@ -100,7 +101,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         }
 
         var whole = await StoreCopy.VerifyAsync(reader.ReadAsync(seal, BackupSeal.Page, cancel), taken.Keys, cancel);
-        await OpenCluster.FillAsync(state, root, cluster, reader.ReadAsync(seal, BackupSeal.Page, cancel), whole.Position.Epoch, cancel);
+        await AnchoredStore.FillAsync(state, root, cluster, reader.ReadAsync(seal, BackupSeal.Page, cancel), whole.Position.Epoch, cancel);
         if (kms is not null)
         {
             await kms.TakeAsync(reader, seal, cancel);

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Strongroom.Hsm;
+using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.State;
 using Strongroom.Store;

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Strongroom.Crypto;
 using Strongroom.HsmHost.Backups;
+using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.Identity;
 using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.Start;

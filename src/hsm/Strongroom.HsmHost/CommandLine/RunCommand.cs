@@ -43,29 +43,29 @@ internal static class RunCommand
             _ = Task.Run(() => WatchParent(Stop));
         }
 
-        var life = new HsmLife(state, loggers, TimeProvider.System);
-        await using (life)
+        var hsm = new HsmLifecycle(state, loggers, TimeProvider.System);
+        await using (hsm)
         {
-            await using var control = ControlListener.Start(state.ControlSocket, life, loggers.CreateLogger("Strongroom.Control"));
+            await using var control = ControlListener.Start(state.ControlSocket, hsm, loggers.CreateLogger("Strongroom.Control"));
             try
             {
-                await life.StartAsync(starting.Token);
+                await hsm.StartAsync(starting.Token);
             }
             catch (NotNowException)
             {
-                // The HSM has failed. HsmLife has logged the cause and can still report it.
+                // The HSM has failed. HsmLifecycle has logged the cause and can still report it.
             }
             catch (OperationCanceledException) when (starting.IsCancellationRequested)
             {
                 // The process was told to stop while it waited for the store.
             }
 
-            if (await Task.WhenAny(stopCause.Task, life.Failed) == life.Failed)
+            if (await Task.WhenAny(stopCause.Task, hsm.Failed) == hsm.Failed)
             {
-                await Task.WhenAny(stopCause.Task, Task.Delay(FailedLingers), life.Zeroized);
-                if (life.IsZeroizing)
+                await Task.WhenAny(stopCause.Task, Task.Delay(FailedLingers), hsm.Zeroizing.Zeroized);
+                if (hsm.Zeroizing.IsZeroizing)
                 {
-                    await life.Zeroized;
+                    await hsm.Zeroizing.Zeroized;
                     await Task.Delay(AnswerLeavesWithin);
                     _ = ExitAfterAsync(CleanStopWithin);
                 }

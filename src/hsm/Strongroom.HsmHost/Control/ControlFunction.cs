@@ -14,21 +14,21 @@ internal abstract class ControlFunction
     public abstract Function Function { get; }
 
     /// <summary>Serves the request that the reader contains.</summary>
-    public abstract Task ServeAsync(HsmLife life, FrameReader reader, FrameWriter writer, ulong id, IBufferWriter<byte> output, CancellationToken cancel);
+    public abstract Task ServeAsync(HsmLifecycle hsm, FrameReader reader, FrameWriter writer, ulong id, IBufferWriter<byte> output, CancellationToken cancel);
 
     /// <summary>Creates a function from its handler.</summary>
-    public static ControlFunction Of<TRequest, TReply>(Func<HsmLife, TRequest, CancellationToken, Task<Outcome<TReply>>> handler)
+    public static ControlFunction Of<TRequest, TReply>(Func<HsmLifecycle, TRequest, CancellationToken, Task<Outcome<TReply>>> handler)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply> => new Typed<TRequest, TReply>(handler);
 
-    private sealed class Typed<TRequest, TReply>(Func<HsmLife, TRequest, CancellationToken, Task<Outcome<TReply>>> handler) : ControlFunction
+    private sealed class Typed<TRequest, TReply>(Func<HsmLifecycle, TRequest, CancellationToken, Task<Outcome<TReply>>> handler) : ControlFunction
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
         public override Function Function => TRequest.Function;
 
         public override async Task ServeAsync(
-            HsmLife life,
+            HsmLifecycle hsm,
             FrameReader reader,
             FrameWriter writer,
             ulong id,
@@ -36,7 +36,7 @@ internal abstract class ControlFunction
             CancellationToken cancel
         )
         {
-            var outcome = await handler(life, reader.Fields<TRequest>(), cancel);
+            var outcome = await handler(hsm, reader.Fields<TRequest>(), cancel);
             if (outcome.IsOk)
             {
                 writer.Reply(output, id, 0, 0, outcome.Value);

@@ -21,80 +21,80 @@ internal static class ControlFunctions
 
     private static readonly Dictionary<Function, ControlFunction> All = new ControlFunction[]
     {
-        Of<DescribeHsmRequest, DescribeHsmReply>(async (life, _, cancel) => await life.DescribeAsync(cancel)),
+        Of<DescribeHsmRequest, DescribeHsmReply>(async (hsm, _, cancel) => await hsm.DescribeAsync(cancel)),
         Of<GetIdentityRequestsRequest, GetIdentityRequestsReply>(
-            async (life, _, cancel) => new GetIdentityRequestsReply(await life.GetIdentityRequestAsync(cancel))
+            async (hsm, _, cancel) => new GetIdentityRequestsReply(await hsm.Creation.GetIdentityRequestAsync(cancel))
         ),
         Of<InstallIdentityRequest, InstallIdentityReply>(
-            async (life, request, cancel) =>
+            async (hsm, request, cancel) =>
             {
-                await life.InstallIdentityAsync(request.Owner, request.Manufacturer, cancel);
+                await hsm.Creation.InstallIdentityAsync(request.Owner, request.Manufacturer, cancel);
                 return new InstallIdentityReply();
             }
         ),
         Of<CreateClusterRequest, CreateClusterReply>(
-            async (life, request, cancel) => new CreateClusterReply(await life.CreateClusterAsync(request.Cluster, request.Mode, cancel))
+            async (hsm, request, cancel) => new CreateClusterReply(await hsm.Creation.CreateClusterAsync(request.Cluster, request.Mode, cancel))
         ),
-        Of<GetCertificatesRequest, GetCertificatesReply>(async (life, _, cancel) => await life.GetCertificatesAsync(cancel)),
+        Of<GetCertificatesRequest, GetCertificatesReply>(async (hsm, _, cancel) => await hsm.Creation.GetCertificatesAsync(cancel)),
         Of<InitializeRequest, InitializeReply>(
-            async (life, request, cancel) =>
+            async (hsm, request, cancel) =>
             {
-                await life.InitializeAsync(request.SignedCert, request.TrustAnchor, cancel);
+                await hsm.Creation.InitializeAsync(request.SignedCert, request.TrustAnchor, cancel);
                 return new InitializeReply();
             }
         ),
         Of<UnsealRequest, UnsealReply>(
-            async (life, request, cancel) => await life.UnsealAsync(request.Passphrase, cancel) ? new UnsealReply() : WrongPassphrase
+            async (hsm, request, cancel) => await hsm.Unsealing.UnsealAsync(request.Passphrase, cancel) ? new UnsealReply() : WrongPassphrase
         ),
-        Of<GiveShareRequest, GiveShareReply>(async (life, request, cancel) => await life.GiveShareAsync(request.Share, cancel)),
+        Of<GiveShareRequest, GiveShareReply>(async (hsm, request, cancel) => await hsm.Unsealing.GiveShareAsync(request.Share, cancel)),
         Of<SetRootOfTrustRequest, SetRootOfTrustReply>(
-            async (life, request, cancel) => await life.SetRootOfTrustAsync(request, cancel) is { } changed ? changed : NotProven
+            async (hsm, request, cancel) => await hsm.RootOfTrust.SetAsync(request, cancel) is { } changed ? changed : NotProven
         ),
         Of<ZeroizeRequest, ZeroizeReply>(
-            async (life, request, _) =>
+            async (hsm, request, _) =>
             {
-                await life.ZeroizeAsync(request.Hsm, request.Reason.ReplaceLineEndings(" "));
+                await hsm.Zeroizing.ZeroizeAsync(request.Hsm, request.Reason.ReplaceLineEndings(" "));
                 return new ZeroizeReply();
             }
         ),
         Of<BackupRequest, BackupReply>(
-            async (life, request, cancel) =>
+            async (hsm, request, cancel) =>
             {
-                var made = await life.BackupAsync(request.Path, kms: null, cancel);
+                var made = await hsm.Backups.BackupAsync(request.Path, kms: null, cancel);
                 return new BackupReply(made.Records, made.Epoch, made.Sequence, made.Bytes);
             }
         ),
         Of<BackupWithKmsRequest, BackupWithKmsReply>(
-            async (life, request, cancel) => await life.BackupAsync(request.Path, new KmsSource(request.KmsStore, request.Files), cancel)
+            async (hsm, request, cancel) => await hsm.Backups.BackupAsync(request.Path, new KmsSource(request.KmsStore, request.Files), cancel)
         ),
         Of<RestoreRequest, RestoreReply>(
-            async (life, request, cancel) =>
-                await life.RestoreAsync(request.Path, request.Passphrase, request.RootKeyFile, kms: null, cancel) ? new RestoreReply() : NotItsRoot
+            async (hsm, request, cancel) =>
+                await hsm.Backups.RestoreAsync(request.Path, request.Passphrase, request.RootKeyFile, kms: null, cancel) ? new RestoreReply() : NotItsRoot
         ),
         Of<RestoreWithKmsRequest, RestoreWithKmsReply>(
-            async (life, request, cancel) =>
-                await life.RestoreAsync(request.Path, request.Passphrase, request.RootKeyFile, new KmsTarget(request.KmsStore, request.Folder), cancel)
+            async (hsm, request, cancel) =>
+                await hsm.Backups.RestoreAsync(request.Path, request.Passphrase, request.RootKeyFile, new KmsTarget(request.KmsStore, request.Folder), cancel)
                     ? new RestoreWithKmsReply()
                     : NotItsRoot
         ),
         Of<AcceptStoreRequest, AcceptStoreReply>(
-            async (life, request, cancel) => await life.AcceptStoreAsync(Words(request.Words), cancel) is { } accepted ? accepted : Refusals.NoSuchAdmin
+            async (hsm, request, cancel) => await hsm.Acceptance.AcceptStoreAsync(Words(request.Words), cancel) is { } accepted ? accepted : Refusals.NoSuchAdmin
         ),
         Of<RequestMembershipRequest, RequestMembershipReply>(
-            async (life, request, cancel) => new RequestMembershipReply(await life.ApplyAsync(request.Cluster, cancel))
+            async (hsm, request, cancel) => new RequestMembershipReply(await hsm.Membership.ApplyAsync(request.Cluster, cancel))
         ),
         Of<AdmitHsmRequest, AdmitHsmReply>(
-            async (life, request, cancel) =>
-                await life.AdmitAsync(request.Application, issued: null, (request.OwnerRoot, request.ManufacturerRoot), Words(request.Words), cancel)
+            async (hsm, request, cancel) =>
+                await hsm.Membership.AdmitAsync(request.Application, issued: null, (request.OwnerRoot, request.ManufacturerRoot), Words(request.Words), cancel)
                     is var admitted
                 && admitted.IsOk
                     ? new AdmitHsmReply(admitted.Value)
                     : admitted.Cause
         ),
         Of<AdmitRemoteHsmRequest, AdmitRemoteHsmReply>(
-            async (life, request, cancel) =>
+            async (hsm, request, cancel) =>
             {
-                var admitted = await life.AdmitAsync(
+                var admitted = await hsm.Membership.AdmitAsync(
                     request.Application,
                     (request.OwnerCertificate, request.ManufacturerCertificate),
                     (request.OwnerRoot, request.ManufacturerRoot),
@@ -105,39 +105,39 @@ internal static class ControlFunctions
             }
         ),
         Of<JoinRequest, JoinReply>(
-            async (life, request, cancel) =>
+            async (hsm, request, cancel) =>
             {
-                await life.JoinAsync(request.Admission, cancel);
+                await hsm.Membership.JoinAsync(request.Admission, cancel);
                 return new JoinReply();
             }
         ),
         Of<EraseRequest, EraseReply>(
-            async (life, request, cancel) =>
-                await life.EraseAsync(request.Hsm, cancel) is var erased && erased.IsOk ? new EraseReply(erased.Value) : erased.Cause
+            async (hsm, request, cancel) =>
+                await hsm.Erasure.EraseAsync(request.Hsm, cancel) is var erased && erased.IsOk ? new EraseReply(erased.Value) : erased.Cause
         ),
         Of<ReleaseHsmRequest, ReleaseHsmReply>(
-            async (life, request, cancel) => (await life.ReleaseAsync(request.Hsm, Words(request.Words), cancel)).With(new ReleaseHsmReply())
+            async (hsm, request, cancel) => (await hsm.Membership.ReleaseAsync(request.Hsm, Words(request.Words), cancel)).With(new ReleaseHsmReply())
         ),
         Of<WithdrawHsmRequest, WithdrawHsmReply>(
-            async (life, request, cancel) =>
-                await life.WithdrawAsync(request.Hsm, request.Receipt, Words(request.Words), cancel) is var withdrawn && withdrawn.IsOk
+            async (hsm, request, cancel) =>
+                await hsm.Membership.WithdrawAsync(request.Hsm, request.Receipt, Words(request.Words), cancel) is var withdrawn && withdrawn.IsOk
                     ? new WithdrawHsmReply(withdrawn.Value)
                     : withdrawn.Cause
         ),
         Of<ApproveRepairRequest, ApproveRepairReply>(
-            async (life, request, cancel) =>
-                await life.ApproveRepairAsync(request.Statement, Words(request.Words), cancel) is var approved && approved.IsOk
+            async (hsm, request, cancel) =>
+                await hsm.Membership.ApproveRepairAsync(request.Statement, Words(request.Words), cancel) is var approved && approved.IsOk
                     ? new ApproveRepairReply(approved.Value)
                     : approved.Cause
         ),
         Of<RenewCertificateRequest, RenewCertificateReply>(
-            (life, request, cancel) => life.RenewAsync(renewals => renewals.OfClusterAsync(request, Words(request.Words), cancel), cancel)
+            (hsm, request, cancel) => hsm.Creation.RenewAsync(renewals => renewals.OfClusterAsync(request, Words(request.Words), cancel), cancel)
         ),
         Of<RenewTrustAnchorRequest, RenewTrustAnchorReply>(
-            (life, request, cancel) => life.RenewAsync(renewals => renewals.OfTrustAnchorAsync(request, Words(request.Words), cancel), cancel)
+            (hsm, request, cancel) => hsm.Creation.RenewAsync(renewals => renewals.OfTrustAnchorAsync(request, Words(request.Words), cancel), cancel)
         ),
-        Of<RenewIdentityRequest, RenewIdentityReply>((life, request, cancel) => life.RenewAsync(renewals => renewals.OfIdentityAsync(request), cancel)),
-        Of<LetHsmsJoinRequest, LetHsmsJoinReply>(async (life, _, cancel) => (await life.LetHsmsJoinAsync(cancel)).With(new LetHsmsJoinReply())),
+        Of<RenewIdentityRequest, RenewIdentityReply>((hsm, request, cancel) => hsm.Creation.RenewAsync(renewals => renewals.OfIdentityAsync(request), cancel)),
+        Of<LetHsmsJoinRequest, LetHsmsJoinReply>(async (hsm, _, cancel) => (await hsm.Membership.LetHsmsJoinAsync(cancel)).With(new LetHsmsJoinReply())),
     }.ToDictionary(f => f.Function);
 
     /// <summary>Returns the function with this number, or null.</summary>

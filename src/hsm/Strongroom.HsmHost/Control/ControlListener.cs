@@ -27,15 +27,15 @@ internal sealed class ControlListener : IAsyncDisposable
 
     private readonly Socket _socket;
     private readonly string _path;
-    private readonly HsmLife _life;
+    private readonly HsmLifecycle _hsm;
     private readonly ILogger _logger;
     private readonly AcceptLoop _connections;
 
-    private ControlListener(Socket socket, string path, HsmLife life, ILogger logger)
+    private ControlListener(Socket socket, string path, HsmLifecycle hsm, ILogger logger)
     {
         _socket = socket;
         _path = path;
-        _life = life;
+        _hsm = hsm;
         _logger = logger;
         _connections = new AcceptLoop(socket.AcceptAsync, ServeAsync, MostConnections, logger);
     }
@@ -45,7 +45,7 @@ internal sealed class ControlListener : IAsyncDisposable
     /// and is removed.
     /// </summary>
     /// <exception cref="StateException">The socket can't be created.</exception>
-    public static ControlListener Start(string path, HsmLife life, ILogger logger)
+    public static ControlListener Start(string path, HsmLifecycle hsm, ILogger logger)
     {
         if (Encoding.UTF8.GetByteCount(path) > LongestPath)
         {
@@ -68,7 +68,7 @@ internal sealed class ControlListener : IAsyncDisposable
             throw new StateException($"{path}: {e.Message}", e);
         }
 
-        return new ControlListener(socket, path, life, logger);
+        return new ControlListener(socket, path, hsm, logger);
     }
 
     public async ValueTask DisposeAsync()
@@ -118,7 +118,7 @@ internal sealed class ControlListener : IAsyncDisposable
 
         try
         {
-            await function.ServeAsync(_life, reader, writer, head.Id, output, stopping);
+            await function.ServeAsync(_hsm, reader, writer, head.Id, output, stopping);
             if (head.Function != Function.DescribeHsm)
             {
                 Log.ControlDone(_logger, head.Function);
@@ -128,7 +128,7 @@ internal sealed class ControlListener : IAsyncDisposable
         {
             Refuse(new Cause(Rv.ActionProhibited, e.Message));
         }
-        catch (Exception e) when (e is BirthException or ShareException)
+        catch (Exception e) when (e is IdentityException or ShareException)
         {
             Refuse(new Cause(Rv.ArgumentsBad, e.Message));
         }

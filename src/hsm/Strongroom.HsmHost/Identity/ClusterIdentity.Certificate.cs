@@ -31,7 +31,7 @@ internal sealed partial class ClusterIdentity
     /// <param name="identity">The identity of this HSM.</param>
     /// <param name="now">The current time, to check whether the certificates are valid.</param>
     /// <param name="publish">Writes the record: the certificate, the customer's CA, and the next key if the certificate is for it.</param>
-    /// <exception cref="BirthException">A certificate breaks a rule. Nothing is changed.</exception>
+    /// <exception cref="IdentityException">A certificate breaks a rule. Nothing is changed.</exception>
     public async ValueTask<Outcome> InstallAsync(
         string certificatePem,
         string trustAnchorPem,
@@ -45,7 +45,7 @@ internal sealed partial class ClusterIdentity
         var isForNextKey = !_tlsKey.IsKeyOf(certificate);
         if (isForNextKey && (nextKey is not { } next || !IsFor(certificate, next)))
         {
-            throw new BirthException("the signed certificate's public key is not the one of this cluster's CSR");
+            throw new IdentityException("the signed certificate's public key is not the one of this cluster's CSR");
         }
 
         var anchors = CustomerCa.Read(trustAnchorPem);

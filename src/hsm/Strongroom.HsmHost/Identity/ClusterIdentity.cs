@@ -78,12 +78,12 @@ internal sealed partial class ClusterIdentity : IDisposable
     /// <summary>Whether this state directory belongs to a cluster that was completely created.</summary>
     /// <exception cref="StateException">The cluster was created, but its encrypted item is missing.</exception>
     public static bool Exists(StateDirectory state) =>
-        state.Has(BirthItem.Name)
+        state.Has(CreationItem.Name)
         || (
             !state.Has(CertificateItem) || state.Has(RestoredItem) || state.Has(JoiningItem)
                 ? false
                 : throw new StateException(
-                    $"{state.File(BirthItem.Name)} is missing, although there is a cluster's certificate beside it; put it back from a copy of the directory"
+                    $"{state.File(CreationItem.Name)} is missing, although there is a cluster's certificate beside it; put it back from a copy of the directory"
                 )
         );
 
@@ -91,17 +91,17 @@ internal sealed partial class ClusterIdentity : IDisposable
     /// Creates the keys and requests of a new cluster. They take effect when <see cref="Complete"/> is called. Until then,
     /// <see cref="Discard"/> can remove them.
     /// </summary>
-    /// <exception cref="BirthException">The cluster's id is not valid, or the HSM has no hardware certificates yet.</exception>
+    /// <exception cref="IdentityException">The cluster's id is not valid, or the HSM has no hardware certificates yet.</exception>
     public static ClusterIdentity Draw(StateDirectory state, RootKey root, HardwareIdentity identity, string cluster, string mode, DateTimeOffset now)
     {
         if (!ClusterName().IsMatch(cluster))
         {
-            throw new BirthException($"{cluster} is not a cluster id (cluster- and 11 to 16 of 2-7 and a-z)");
+            throw new IdentityException($"{cluster} is not a cluster id (cluster- and 11 to 16 of 2-7 and a-z)");
         }
 
         if (!identity.IsCertified)
         {
-            throw new BirthException("this HSM has no hardware certificates yet; hold the ceremony first");
+            throw new IdentityException("this HSM has no hardware certificates yet; hold the ceremony first");
         }
 
         var tlsKey = ClusterTlsKey.Draw(state, root);
@@ -117,7 +117,7 @@ internal sealed partial class ClusterIdentity : IDisposable
     }
 
     /// <summary>Completes the creation. From now on, the HSM opens the cluster when it starts.</summary>
-    public void Complete() => BirthItem.Write(_state, _root, Cluster);
+    public void Complete() => CreationItem.Write(_state, _root, Cluster);
 
     /// <summary>Removes the files of an interrupted creation.</summary>
     public static void Discard(StateDirectory state) =>
@@ -127,11 +127,11 @@ internal sealed partial class ClusterIdentity : IDisposable
     /// <exception cref="StateException">An item is missing or was changed.</exception>
     public static ClusterIdentity Open(StateDirectory state, RootKey root)
     {
-        var birth = BirthItem.Read(state, root);
+        var creation = CreationItem.Read(state, root);
         string[] renewed = [.. WriteRenewal(state, root), .. IdentityRenewal.Finish(state, root)];
-        birth.RequireSameFiles(state, renewed);
-        var opened = new ClusterIdentity(state, root, birth.Cluster, ClusterTlsKey.Read(state, root), EpochKeyItem.Read(state, root, birth.Cluster));
-        if (renewed.Length > 0 || !birth.IsWhole || (!birth.IsClaimed && opened.IsInitialized))
+        creation.RequireSameFiles(state, renewed);
+        var opened = new ClusterIdentity(state, root, creation.Cluster, ClusterTlsKey.Read(state, root), EpochKeyItem.Read(state, root, creation.Cluster));
+        if (renewed.Length > 0 || !creation.IsWhole || (!creation.IsClaimed && opened.IsInitialized))
         {
             opened.Complete(); // The item was written by an earlier version, or a change was interrupted before its end.
             state.Remove(RenewalItem, IdentityRenewal.Item);

@@ -32,12 +32,12 @@ internal static class CustomerCa
     private static readonly HashSet<string> Curves = ["1.2.840.10045.3.1.7", "1.3.132.0.34", "1.3.132.0.35"];
 
     /// <summary>Reads and checks the customer's CA.</summary>
-    /// <exception cref="BirthException">It breaks a rule, which the message names.</exception>
+    /// <exception cref="IdentityException">It breaks a rule, which the message names.</exception>
     public static X509Certificate2Collection Read(string pem)
     {
         if (Encoding.UTF8.GetByteCount(pem) > MostBytes)
         {
-            throw new BirthException($"the trust anchor has more than {MostBytes} bytes");
+            throw new IdentityException($"the trust anchor has more than {MostBytes} bytes");
         }
 
         var anchors = Pem.Certificates(pem, "the trust anchor", MostCertificates);
@@ -50,7 +50,7 @@ internal static class CustomerCa
     }
 
     /// <summary>Checks that a certificate is valid now under the customer's CA.</summary>
-    /// <exception cref="BirthException">The certificate is not valid. The message says why.</exception>
+    /// <exception cref="IdentityException">The certificate is not valid. The message says why.</exception>
     public static void RequireHolds(X509Certificate2 certificate, X509Certificate2Collection anchors, DateTimeOffset now)
     {
         using var chain = new X509Chain();
@@ -62,7 +62,7 @@ internal static class CustomerCa
         chain.ChainPolicy.VerificationTime = now.UtcDateTime;
         if (!chain.Build(certificate))
         {
-            throw new BirthException(
+            throw new IdentityException(
                 $"the signed certificate is not valid under the trust anchor: {string.Join("; ", chain.ChainStatus.Select(s => s.StatusInformation.Trim()).Distinct())}"
             );
         }
@@ -72,7 +72,7 @@ internal static class CustomerCa
             || !chain.ChainElements.Skip(1).Select(e => e.Certificate.Thumbprint).SequenceEqual(anchors.Select(a => a.Thumbprint))
         )
         {
-            throw new BirthException("the trust anchor is not the signed certificate's chain in order: issuing CA first, root last");
+            throw new IdentityException("the trust anchor is not the signed certificate's chain in order: issuing CA first, root last");
         }
     }
 
@@ -81,7 +81,7 @@ internal static class CustomerCa
         var isSelfSigned = anchor.SubjectName.RawData.AsSpan().SequenceEqual(anchor.IssuerName.RawData);
         if (isSelfSigned != isLast)
         {
-            throw new BirthException(
+            throw new IdentityException(
                 isLast
                     ? $"the last certificate of the trust anchor ({anchor.Subject}) is not self-signed"
                     : $"only the root of the trust anchor may be self-signed, not {anchor.Subject}"
@@ -90,12 +90,12 @@ internal static class CustomerCa
 
         if (anchor.Version >= 3 && anchor.Extensions.OfType<X509BasicConstraintsExtension>().FirstOrDefault() is not { CertificateAuthority: true })
         {
-            throw new BirthException($"{anchor.Subject} has no basicConstraints with CA:TRUE");
+            throw new IdentityException($"{anchor.Subject} has no basicConstraints with CA:TRUE");
         }
 
         if (!SignatureAlgorithms.Contains(anchor.SignatureAlgorithm.Value ?? ""))
         {
-            throw new BirthException(
+            throw new IdentityException(
                 $"{anchor.Subject} is signed with {anchor.SignatureAlgorithm.FriendlyName}. Accepted: RSA or ECDSA with SHA-224 to SHA-512"
             );
         }
@@ -115,7 +115,7 @@ internal static class CustomerCa
         };
         if (!isTaken)
         {
-            throw new BirthException($"{anchor.Subject} has a key that is not RSA 2048, 3072, 4096 or ECDSA P-256, P-384, P-521");
+            throw new IdentityException($"{anchor.Subject} has a key that is not RSA 2048, 3072, 4096 or ECDSA P-256, P-384, P-521");
         }
     }
 }

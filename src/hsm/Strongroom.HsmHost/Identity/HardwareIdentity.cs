@@ -104,12 +104,12 @@ internal sealed class HardwareIdentity : IDisposable
     }
 
     /// <summary>Installs the two certificates from the ceremony.</summary>
-    /// <exception cref="BirthException">The certificates do not fit this HSM or each other, or the HSM already has certificates.</exception>
+    /// <exception cref="IdentityException">The certificates do not fit this HSM or each other, or the HSM already has certificates.</exception>
     public void Install(string ownerPem, string manufacturerPem, DateTimeOffset now)
     {
         if (IsCertified)
         {
-            throw new BirthException("this HSM already has its hardware certificates");
+            throw new IdentityException("this HSM already has its hardware certificates");
         }
 
         var (owner, manufacturer) = Check(ownerPem, manufacturerPem, now);
@@ -118,7 +118,7 @@ internal sealed class HardwareIdentity : IDisposable
     }
 
     /// <summary>Checks two certificates from the ceremony, and returns them in the form in which they are stored.</summary>
-    /// <exception cref="BirthException">The certificates do not fit this HSM or each other.</exception>
+    /// <exception cref="IdentityException">The certificates do not fit this HSM or each other.</exception>
     public (string Owner, string Manufacturer) Check(string ownerPem, string manufacturerPem, DateTimeOffset now)
     {
         using var owner = Pem.OneCertificate(ownerPem, "the owner's hardware certificate");
@@ -127,14 +127,14 @@ internal sealed class HardwareIdentity : IDisposable
         Check(manufacturer, "the manufacturer's hardware certificate", now);
         if (!owner.SubjectName.RawData.AsSpan().SequenceEqual(manufacturer.SubjectName.RawData) || KeyIdentifier(owner) != KeyIdentifier(manufacturer))
         {
-            throw new BirthException(
+            throw new IdentityException(
                 "the two hardware certificates differ in subject or subject key identifier, so one HSM certificate can't be valid under both"
             );
         }
 
         if (owner.IssuerName.RawData.AsSpan().SequenceEqual(manufacturer.IssuerName.RawData))
         {
-            throw new BirthException("both hardware certificates are by the same root");
+            throw new IdentityException("both hardware certificates are by the same root");
         }
 
         return (Pem.Certificate(owner), Pem.Certificate(manufacturer));
@@ -191,17 +191,17 @@ internal sealed class HardwareIdentity : IDisposable
     {
         if (!certificate.PublicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(_key.SubjectPublicKeyInfo()))
         {
-            throw new BirthException($"{what} is for another key than this HSM's");
+            throw new IdentityException($"{what} is for another key than this HSM's");
         }
 
         if (certificate.Extensions.OfType<X509BasicConstraintsExtension>().FirstOrDefault() is not { CertificateAuthority: true })
         {
-            throw new BirthException($"{what} lacks CA:TRUE, so nothing that it signs would be valid");
+            throw new IdentityException($"{what} lacks CA:TRUE, so nothing that it signs would be valid");
         }
 
         if (now < certificate.NotBefore || now > certificate.NotAfter)
         {
-            throw new BirthException($"{what} is not valid now");
+            throw new IdentityException($"{what} is not valid now");
         }
     }
 

@@ -10,7 +10,7 @@ namespace Strongroom.HsmHost.Identity;
 /// </summary>
 internal static class IdentityRenewal
 {
-    /// <summary>The caller removes this item after it has updated the digests of the public files (<see cref="BirthItem"/>).</summary>
+    /// <summary>The caller removes this item after it has updated the digests of the public files (<see cref="CreationItem"/>).</summary>
     public const string Item = "identity-renewal.sealed";
 
     private static readonly string[] Files = [HardwareIdentity.OwnerItem, HardwareIdentity.ManufacturerItem, ClusterIdentity.HsmCertificateItem];

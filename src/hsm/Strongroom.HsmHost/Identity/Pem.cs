@@ -11,7 +11,7 @@ internal static class Pem
     public static string Certificate(X509Certificate2 certificate) => certificate.ExportCertificatePem() + "\n";
 
     /// <summary>Reads exactly one certificate.</summary>
-    /// <exception cref="BirthException">The text contains no certificate, or more than one.</exception>
+    /// <exception cref="IdentityException">The text contains no certificate, or more than one.</exception>
     public static X509Certificate2 OneCertificate(string pem, string what)
     {
         var all = Certificates(pem, what, 1);
@@ -19,7 +19,7 @@ internal static class Pem
     }
 
     /// <summary>Reads 1 to <paramref name="most"/> certificates.</summary>
-    /// <exception cref="BirthException">The text contains no certificate, too many, or something else.</exception>
+    /// <exception cref="IdentityException">The text contains no certificate, too many, or something else.</exception>
     public static X509Certificate2Collection Certificates(string pem, string what, int most)
     {
         var all = new X509Certificate2Collection();
@@ -28,12 +28,12 @@ internal static class Pem
         {
             if (!rest[fields.Label].SequenceEqual("CERTIFICATE"))
             {
-                throw new BirthException($"{what} contains a PEM block that is not a certificate");
+                throw new IdentityException($"{what} contains a PEM block that is not a certificate");
             }
 
             if (all.Count == most)
             {
-                throw new BirthException($"{what} contains more than {most} certificate(s)");
+                throw new IdentityException($"{what} contains more than {most} certificate(s)");
             }
 
             try
@@ -42,12 +42,12 @@ internal static class Pem
             }
             catch (CryptographicException e)
             {
-                throw new BirthException($"{what} can't be read: {e.Message}");
+                throw new IdentityException($"{what} can't be read: {e.Message}");
             }
 
             rest = rest[fields.Location.End..];
         }
 
-        return all.Count > 0 ? all : throw new BirthException($"{what} contains no PEM certificate");
+        return all.Count > 0 ? all : throw new IdentityException($"{what} contains no PEM certificate");
     }
 }

@@ -42,7 +42,7 @@ internal sealed class Vouching(HardwareIdentity identity, ClusterIdentity cluste
     }
 
     /// <summary>Installs a new certificate for the cluster's present or next key, and presents it to new connections.</summary>
-    /// <exception cref="BirthException">The certificate breaks a rule. Nothing is changed.</exception>
+    /// <exception cref="IdentityException">The certificate breaks a rule. Nothing is changed.</exception>
     public async ValueTask<Outcome> RenewAsync(Mandate mandate, string certificatePem, string trustAnchorPem, CancellationToken cancel)
     {
         var renewed = await cluster.InstallAsync(
@@ -62,19 +62,19 @@ internal sealed class Vouching(HardwareIdentity identity, ClusterIdentity cluste
     }
 
     /// <summary>Returns every certificate with its expiry and warning level.</summary>
-    public IReadOnlyList<(CertificateLife Life, int Warning)> Lives()
+    public IReadOnlyList<(CertificateExpiry Expiry, int Warning)> Expiries()
     {
         var now = clock.GetUtcNow();
-        return [.. LivesOf(cluster, identity, module).Select(life => (life, life.Warning(now)))];
+        return [.. ExpiriesOf(cluster, identity, module).Select(expiry => (expiry, expiry.Warning(now)))];
     }
 
     /// <summary>Returns every certificate that already exists, with its expiry.</summary>
-    public static IEnumerable<CertificateLife> LivesOf(ClusterIdentity? cluster, HardwareIdentity? identity, Module? module) =>
+    public static IEnumerable<CertificateExpiry> ExpiriesOf(ClusterIdentity? cluster, HardwareIdentity? identity, Module? module) =>
         [
-            .. CertificateLife.Of("cluster", cluster?.Certificate ?? ""),
-            .. CertificateLife.Of("customer-ca", cluster?.Anchor ?? ""),
-            .. CertificateLife.Of("hardware-owner", identity?.OwnerCertificate ?? ""),
-            .. CertificateLife.Of("hardware-manufacturer", identity?.ManufacturerCertificate ?? ""),
-            .. (module?.Mtls.Anchors ?? []).SelectMany(anchor => CertificateLife.Of($"client-ca-{anchor.Reference}", anchor.Certificates)),
+            .. CertificateExpiry.Of("cluster", cluster?.Certificate ?? ""),
+            .. CertificateExpiry.Of("customer-ca", cluster?.Anchor ?? ""),
+            .. CertificateExpiry.Of("hardware-owner", identity?.OwnerCertificate ?? ""),
+            .. CertificateExpiry.Of("hardware-manufacturer", identity?.ManufacturerCertificate ?? ""),
+            .. (module?.Mtls.Anchors ?? []).SelectMany(anchor => CertificateExpiry.Of($"client-ca-{anchor.Reference}", anchor.Certificates)),
         ];
 }

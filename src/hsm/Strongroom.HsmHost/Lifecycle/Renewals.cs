@@ -1,6 +1,7 @@
 using Strongroom.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.Identity;
 using Strongroom.HsmHost.Membership;
 using Strongroom.HsmHost.Protocol;
@@ -41,7 +42,7 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
     }
 
     /// <summary>Installs new hardware certificates for the HSM's identity key.</summary>
-    /// <exception cref="BirthException">They are for another key or name, or other roots have signed them. Nothing is changed.</exception>
+    /// <exception cref="IdentityException">They are for another key or name, or other roots have signed them. Nothing is changed.</exception>
     public async Task<Outcome<RenewIdentityReply>> OfIdentityAsync(RenewIdentityRequest request)
     {
         var now = clock.GetUtcNow();

@@ -19,7 +19,7 @@ internal static class HardwareProof
     /// <param name="manufacturerRoot">The manufacturer's root in PEM.</param>
     /// <param name="now">The current time, to check whether the certificates are valid.</param>
     /// <returns>The SubjectPublicKeyInfo of the key.</returns>
-    /// <exception cref="BirthException">The certificates do not prove this. The message says why.</exception>
+    /// <exception cref="IdentityException">The certificates do not prove this. The message says why.</exception>
     public static byte[] Check(
         HardwareIdentity own,
         string? hsm,
@@ -33,14 +33,14 @@ internal static class HardwareProof
         var key = Check(own.OwnerCertificate, hsm, owner, ownerRoot, "owner's", now);
         return Check(own.ManufacturerCertificate, hsm, manufacturer, manufacturerRoot, "manufacturer's", now).AsSpan().SequenceEqual(key)
             ? key
-            : throw new BirthException("the other HSM's two hardware certificates are for different keys");
+            : throw new IdentityException("the other HSM's two hardware certificates are for different keys");
     }
 
     /// <summary>
     /// Checks that a new hardware certificate has the name and the root of the present one, which may have expired. An HSM admits the HSMs
     /// of its own roots. So with other roots, the administrator of its host could have it admit any HSM.
     /// </summary>
-    /// <exception cref="BirthException">The name or the root differs, or the new certificate is not valid.</exception>
+    /// <exception cref="IdentityException">The name or the root differs, or the new certificate is not valid.</exception>
     public static void RequireRenewal(string presentPem, string renewedPem, string rootPem, string whose, DateTimeOffset now)
     {
         using var root = Pem.OneCertificate(rootPem, $"the {whose} root");
@@ -49,7 +49,7 @@ internal static class HardwareProof
         RequireOwnRoot(present, root, whose);
         if (!Holds(renewed, root, now) || !renewed.SubjectName.RawData.AsSpan().SequenceEqual(present.SubjectName.RawData))
         {
-            throw new BirthException($"the new certificate is not valid under the {whose} root, or has another name than the present one");
+            throw new IdentityException($"the new certificate is not valid under the {whose} root, or has another name than the present one");
         }
     }
 
@@ -76,12 +76,12 @@ internal static class HardwareProof
         RequireOwnRoot(own, root, whose);
         if (new[] { root, own, other }.FirstOrDefault(certificate => certificate.NotAfter < now) is { } expired)
         {
-            throw new BirthException($"the certificate of {expired.Subject} has expired. `strongroom certificate list` shows how to renew it");
+            throw new IdentityException($"the certificate of {expired.Subject} has expired. `strongroom certificate list` shows how to renew it");
         }
 
         if (!Holds(other, root, now))
         {
-            throw new BirthException(
+            throw new IdentityException(
                 $"the other HSM was not certified by the {whose} root of this cluster's ceremony ({root.Subject}); certify it under the same roots"
             );
         }
@@ -89,14 +89,14 @@ internal static class HardwareProof
         // Admins approve an HSM by its id, so another certified HSM must not be able to use this id.
         return hsm is null || other.GetNameInfo(X509NameType.SimpleName, forIssuer: false) == HardwareIdentity.NameOf(hsm)
             ? other.PublicKey.ExportSubjectPublicKeyInfo()
-            : throw new BirthException($"the other HSM says that it is {hsm}, but its hardware certificate is for {other.Subject}");
+            : throw new IdentityException($"the other HSM says that it is {hsm}, but its hardware certificate is for {other.Subject}");
     }
 
     private static void RequireOwnRoot(X509Certificate2 own, X509Certificate2 root, string whose)
     {
         if (!Holds(own, root, now: null))
         {
-            throw new BirthException($"the {whose} root that was shown is not the one that certified this HSM; give the roots of its ceremony");
+            throw new IdentityException($"the {whose} root that was shown is not the one that certified this HSM; give the roots of its ceremony");
         }
     }
 

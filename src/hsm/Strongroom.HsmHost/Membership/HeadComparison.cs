@@ -52,7 +52,7 @@ internal sealed class HeadComparison : IAsyncDisposable
     }
 
     /// <summary>Answers the question of another HSM.</summary>
-    /// <exception cref="BirthException">The question does not come from an HSM of the cluster, or the store can't be read now.</exception>
+    /// <exception cref="IdentityException">The question does not come from an HSM of the cluster, or the store can't be read now.</exception>
     public async ValueTask<byte[]> AnswerAsync(ReadOnlyMemory<byte> question, CancellationToken cancel)
     {
         var asked = SeenHead.Read(question, _cluster.Cluster.Value, _hsm, KeyOf);
@@ -60,7 +60,7 @@ internal sealed class HeadComparison : IAsyncDisposable
         // Read the store first. If this HSM does not know the other HSM's head afterwards, the head is not in its store.
         if (await _module.FindStoreTroubleAsync(cancel) is not null)
         {
-            throw new BirthException("the store can't be read now");
+            throw new IdentityException("the store can't be read now");
         }
 
         var fork = FindFork(asked);

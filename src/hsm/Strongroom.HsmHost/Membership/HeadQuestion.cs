@@ -49,7 +49,7 @@ internal sealed class HeadQuestion(string hsm, HardwareIdentity identity, Cluste
             var answer = SeenHead.Read(reply.Head, cluster.Cluster.Value, hsm, from => from == peer.Hsm ? peer.IdentityKey : (ReadOnlyMemory<byte>?)null);
             return answer.Nonce.Span.SequenceEqual(nonce) ? answer : null;
         }
-        catch (Exception e) when (e is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException or BirthException or CryptographicException)
+        catch (Exception e) when (e is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException or IdentityException or CryptographicException)
         {
             return null;
         }

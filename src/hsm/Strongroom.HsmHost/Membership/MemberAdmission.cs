@@ -64,7 +64,7 @@ internal sealed record MemberAdmission(
     }
 
     /// <summary>Reads an admission, and checks that it comes from an HSM of the same hardware ceremony.</summary>
-    /// <exception cref="BirthException">It does not. The message says why.</exception>
+    /// <exception cref="IdentityException">It does not. The message says why.</exception>
     public static MemberAdmission Read(ReadOnlyMemory<byte> bytes, HardwareIdentity own, DateTimeOffset now)
     {
         var (content, signature) = SignedStatement.Read(bytes);
@@ -73,7 +73,7 @@ internal sealed record MemberAdmission(
             var reader = new CborReader(content, CborConformanceMode.Canonical);
             if (reader.ReadStartArray() != Fields || reader.ReadInt32() != Format)
             {
-                throw new BirthException("the admission has the format of another version");
+                throw new IdentityException("the admission has the format of another version");
             }
 
             var admission = new MemberAdmission(
@@ -101,10 +101,10 @@ internal sealed record MemberAdmission(
         }
         catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException)
         {
-            throw new BirthException($"the admission can't be read: {broken.Message}");
+            throw new IdentityException($"the admission can't be read: {broken.Message}");
         }
     }
 
     private static HeadHash ReadHash(byte[] bytes) =>
-        bytes.Length == HeadHash.Length ? HeadHash.Read(bytes) : throw new BirthException("the admission's head has the wrong length");
+        bytes.Length == HeadHash.Length ? HeadHash.Read(bytes) : throw new IdentityException("the admission's head has the wrong length");
 }

@@ -54,7 +54,7 @@ internal sealed record MemberApplication(
     /// <param name="roots">The two roots of the hardware ceremony in PEM.</param>
     /// <param name="now">The current time, to check whether the certificates are valid.</param>
     /// <returns>The application, and the public key of the applying HSM's identity.</returns>
-    /// <exception cref="BirthException">The application proves nothing. The message says why.</exception>
+    /// <exception cref="IdentityException">The application proves nothing. The message says why.</exception>
     public static (MemberApplication Application, byte[] IdentityKey) Read(
         ReadOnlyMemory<byte> bytes,
         (string Owner, string Manufacturer)? issued,
@@ -69,7 +69,7 @@ internal sealed record MemberApplication(
             var reader = new CborReader(content, CborConformanceMode.Canonical);
             if (reader.ReadStartArray() != Fields || reader.ReadInt32() != Format)
             {
-                throw new BirthException("the application has the format of another version");
+                throw new IdentityException("the application has the format of another version");
             }
 
             var application = new MemberApplication(
@@ -88,14 +88,14 @@ internal sealed record MemberApplication(
             SignedStatement.Require(key, "application", content, signature);
             if (!EvpKey.TryOpenEcPublic(EcCurve.P384, application.WrappingKey, out var wrapping))
             {
-                throw new BirthException("the application's wrapping key is not a point on P-384");
+                throw new IdentityException("the application's wrapping key is not a point on P-384");
             }
             wrapping.Dispose();
             return (application, key);
         }
         catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException)
         {
-            throw new BirthException($"the application can't be read: {broken.Message}");
+            throw new IdentityException($"the application can't be read: {broken.Message}");
         }
     }
 

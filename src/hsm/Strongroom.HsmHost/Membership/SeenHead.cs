@@ -47,7 +47,7 @@ internal sealed record SeenHead(string Cluster, string From, string To, ReadOnly
     /// <param name="cluster">The id of this HSM's cluster.</param>
     /// <param name="to">The id of this HSM.</param>
     /// <param name="keyOf">Returns the identity key of a member, or null if there is no such member.</param>
-    /// <exception cref="BirthException">The message does not come from a member of the cluster, or is not for this HSM.</exception>
+    /// <exception cref="IdentityException">The message does not come from a member of the cluster, or is not for this HSM.</exception>
     public static SeenHead Read(ReadOnlyMemory<byte> bytes, string cluster, string to, Func<string, ReadOnlyMemory<byte>?> keyOf)
     {
         var (content, signature) = SignedStatement.Read(bytes);
@@ -56,7 +56,7 @@ internal sealed record SeenHead(string Cluster, string From, string To, ReadOnly
             var reader = new CborReader(content, CborConformanceMode.Canonical);
             if (reader.ReadStartArray() != Fields || reader.ReadInt32() != Format)
             {
-                throw new BirthException("the head has the format of another version");
+                throw new IdentityException("the head has the format of another version");
             }
 
             var head = new SeenHead(
@@ -68,15 +68,15 @@ internal sealed record SeenHead(string Cluster, string From, string To, ReadOnly
                 ReadHash(reader.ReadByteString()),
                 reader.ReadBoolean()
             );
-            SignedStatement.Require((keyOf(head.From) ?? throw new BirthException($"{head.From} is not an HSM of {cluster}")).Span, Kind, content, signature);
-            return head.Cluster == cluster && head.To == to ? head : throw new BirthException($"the head is meant for {head.To} in {head.Cluster}");
+            SignedStatement.Require((keyOf(head.From) ?? throw new IdentityException($"{head.From} is not an HSM of {cluster}")).Span, Kind, content, signature);
+            return head.Cluster == cluster && head.To == to ? head : throw new IdentityException($"the head is meant for {head.To} in {head.Cluster}");
         }
         catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException)
         {
-            throw new BirthException($"the head can't be read: {broken.Message}");
+            throw new IdentityException($"the head can't be read: {broken.Message}");
         }
     }
 
     private static HeadHash ReadHash(byte[] bytes) =>
-        bytes.Length == HeadHash.Length ? HeadHash.Read(bytes) : throw new BirthException("the head's hash has the wrong length");
+        bytes.Length == HeadHash.Length ? HeadHash.Read(bytes) : throw new IdentityException("the head's hash has the wrong length");
 }

@@ -20,7 +20,7 @@ internal static class SignedStatement
         return writer.Encode();
     }
 
-    /// <exception cref="BirthException">The bytes have another format.</exception>
+    /// <exception cref="IdentityException">The bytes have another format.</exception>
     public static (byte[] Content, byte[] Signature) Read(ReadOnlyMemory<byte> bytes)
     {
         try
@@ -28,20 +28,20 @@ internal static class SignedStatement
             var reader = new CborReader(bytes, CborConformanceMode.Canonical);
             return reader.ReadStartArray() == 2
                 ? (reader.ReadByteString(), reader.ReadByteString())
-                : throw new BirthException("that is not a statement of an HSM");
+                : throw new IdentityException("that is not a statement of an HSM");
         }
         catch (Exception broken) when (broken is CborContentException or InvalidOperationException)
         {
-            throw new BirthException($"that is not a statement of an HSM: {broken.Message}");
+            throw new IdentityException($"that is not a statement of an HSM: {broken.Message}");
         }
     }
 
-    /// <exception cref="BirthException">The signature was not made with this key.</exception>
+    /// <exception cref="IdentityException">The signature was not made with this key.</exception>
     public static void Require(ReadOnlySpan<byte> identityKey, string kind, byte[] content, byte[] signature)
     {
         if (!HardwareProof.IsSignedBy(identityKey, Signed(kind, content), signature))
         {
-            throw new BirthException($"the {kind}'s signature is not by the HSM that it names");
+            throw new IdentityException($"the {kind}'s signature is not by the HSM that it names");
         }
     }
 

@@ -11,9 +11,9 @@ internal static class HostReadings
     /// Returns when each certificate expires, and how soon that is. If several certificates have the same name (a chain), the one that
     /// expires first is used.
     /// </summary>
-    public static IEnumerable<Counter> Expiries(IEnumerable<CertificateLife> certificates, DateTimeOffset now)
+    public static IEnumerable<Counter> Expiries(IEnumerable<CertificateExpiry> certificates, DateTimeOffset now)
     {
-        foreach (var first in certificates.GroupBy(life => life.Name).Select(lives => lives.MinBy(life => life.NotAfter)!))
+        foreach (var first in certificates.GroupBy(expiry => expiry.Name).Select(expiries => expiries.MinBy(expiry => expiry.NotAfter)!))
         {
             yield return new Counter(
                 $"strongroom_certificate_expiry_timestamp_seconds{{certificate=\"{first.Name}\"}}",

@@ -1,4 +1,5 @@
 using Strongroom.HsmHost.Backups;
+using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.Forwarding;
 using Strongroom.HsmHost.Identity;
 using Strongroom.HsmHost.Lifecycle;
@@ -31,7 +32,7 @@ internal sealed class MetricsCollector(StateDirectory directory, ListenerCounter
         [
             IsUp(state),
             LastBackup(),
-            .. HostReadings.Expiries(Vouching.LivesOf(cluster?.Identity, null, cluster?.Module), clock.GetUtcNow()),
+            .. HostReadings.Expiries(Vouching.ExpiriesOf(cluster?.Identity, null, cluster?.Module), clock.GetUtcNow()),
             .. HostReadings.Fullness(disks),
             .. cluster?.Module.ReadCounters() ?? [],
             .. listener.Read(),
@@ -50,7 +51,7 @@ internal sealed class MetricsCollector(StateDirectory directory, ListenerCounter
                 new("strongroom_failed", state == HsmState.Failed ? 1UL : 0UL, IsGauge: true),
                 .. store,
                 LastBackup(),
-                .. HostReadings.Expiries(Vouching.LivesOf(cluster?.Identity, identity, cluster?.Module), clock.GetUtcNow()),
+                .. HostReadings.Expiries(Vouching.ExpiriesOf(cluster?.Identity, identity, cluster?.Module), clock.GetUtcNow()),
                 .. HostReadings.Room(disks),
                 .. HostReadings.Fullness(disks),
                 .. cluster?.Module.ReadMetrics() ?? [],

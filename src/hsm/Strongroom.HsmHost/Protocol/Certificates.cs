@@ -67,7 +67,7 @@ internal static class Certificates
         {
             return await vouching.RenewAsync(mandate, certificate, trustAnchor, cancel);
         }
-        catch (BirthException e)
+        catch (IdentityException e)
         {
             return new Cause(Rv.ArgumentsBad, e.Message.Length <= LongestCause ? e.Message : e.Message[..LongestCause]);
         }

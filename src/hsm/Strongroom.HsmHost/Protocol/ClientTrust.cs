@@ -114,7 +114,7 @@ internal sealed class ClientTrust : IDisposable
         {
             authorities = Identity.CustomerCa.Read(anchor.Certificates);
         }
-        catch (BirthException)
+        catch (IdentityException)
         {
             // The trust anchor was checked when it was registered. If a later version can't read it, it accepts no clients.
             return false;

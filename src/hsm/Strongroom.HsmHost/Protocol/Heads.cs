@@ -14,7 +14,7 @@ internal static class Heads
         {
             return new CompareHeadsReply(await exchange.Peer.Hsm.Heads.AnswerAsync(request.Head, cancel));
         }
-        catch (BirthException e)
+        catch (IdentityException e)
         {
             return new Cause(Rv.ArgumentsBad, e.Message);
         }

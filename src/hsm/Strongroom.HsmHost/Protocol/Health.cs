@@ -28,11 +28,11 @@ internal static class Health
             audit.IsFailing,
             [
                 .. hsm
-                    .Vouching.Lives()
+                    .Vouching.Expiries()
                     .Select(one => new WireCertificateLife(
-                        one.Life.Name,
-                        one.Life.Subject,
-                        (ulong)Math.Max(0, one.Life.NotAfter.ToUnixTimeSeconds()),
+                        one.Expiry.Name,
+                        one.Expiry.Subject,
+                        (ulong)Math.Max(0, one.Expiry.NotAfter.ToUnixTimeSeconds()),
                         (ulong)one.Warning
                     )),
             ]

@@ -33,7 +33,7 @@ internal static class Mtls
         {
             return string.Concat(Identity.CustomerCa.Read(certificates).Select(Pem.Certificate));
         }
-        catch (BirthException e)
+        catch (IdentityException e)
         {
             // Certificates are public, so the caller can see what is wrong with them.
             return new Cause(Rv.ArgumentsBad, e.Message.Length <= 200 ? e.Message : e.Message[..200]);

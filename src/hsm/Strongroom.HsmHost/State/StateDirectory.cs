@@ -77,7 +77,7 @@ internal sealed partial class StateDirectory : IDisposable
     }
 
     /// <summary>Reads the settings again that a new HSM gets from its cluster just before it joins, or from a backup.</summary>
-    /// <exception cref="BirthException">They are not valid.</exception>
+    /// <exception cref="IdentityException">They are not valid.</exception>
     public void ReadInheritedSettings()
     {
         try
@@ -87,7 +87,7 @@ internal sealed partial class StateDirectory : IDisposable
         }
         catch (StateException invalid)
         {
-            throw new BirthException(invalid.Message);
+            throw new IdentityException(invalid.Message);
         }
     }
 

@@ -45,13 +45,13 @@ internal sealed class SessionTokens(ServerRoot root)
     public (Session Session, string Token) Issue(
         string parentKeyId,
         DateTimeOffset now,
-        TimeSpan life,
+        TimeSpan lifetime,
         string? roleId = null,
         string? name = null,
         string? takenOnBy = null
     )
     {
-        var session = new Session(UniqueId.Of(KeyPrefix), UniqueId.Secret(), parentKeyId, now + life, roleId, name, takenOnBy, now);
+        var session = new Session(UniqueId.Of(KeyPrefix), UniqueId.Secret(), parentKeyId, now + lifetime, roleId, name, takenOnBy, now);
         return (session, Convert.ToBase64String(root.Seal(Purpose, JsonSerializer.SerializeToUtf8Bytes(session, IdentityJson.Default.Session))));
     }
 

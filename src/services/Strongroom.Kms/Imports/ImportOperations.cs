@@ -14,7 +14,7 @@ namespace Strongroom.Kms.Imports;
 internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyFleet fleet, PassedTime passed, TimeProvider time)
 {
     /// <summary>The maximum time until imported key material expires. Material can also be imported without an expiry date.</summary>
-    public static readonly TimeSpan LongestLife = TimeSpan.FromDays(365);
+    public static readonly TimeSpan MaxValidity = TimeSpan.FromDays(365);
 
     public async Task<JsonObject> BeginAsync(AwsCall call, CancellationToken cancel)
     {
@@ -132,7 +132,7 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
         passed.Look();
         var now = time.GetUtcNow();
         return !expires ? throw KmsErrors.Invalid("A validTo date must not be set if the ExpirationModel is KEY_MATERIAL_DOES_NOT_EXPIRE")
-            : seconds > now.ToUnixTimeSeconds() && seconds <= (now + LongestLife).ToUnixTimeSeconds()
+            : seconds > now.ToUnixTimeSeconds() && seconds <= (now + MaxValidity).ToUnixTimeSeconds()
                 ? DateTimeOffset.FromUnixTimeMilliseconds((long)(seconds * 1000))
             : throw KmsErrors.Invalid("ValidTo must be in the future, and within 365 days.");
     }

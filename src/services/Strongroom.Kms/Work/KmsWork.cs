@@ -91,7 +91,7 @@ internal sealed class KmsWork(
             {
                 await TryAsync(key.Arn, () => EndAsync(key, cancel));
             }
-            else if (key.Materials.FirstOrDefault(material => material.ValidTo is { } end && passed.IsOver(end, ImportOperations.LongestLife)) is { } expired)
+            else if (key.Materials.FirstOrDefault(material => material.ValidTo is { } end && passed.IsOver(end, ImportOperations.MaxValidity)) is { } expired)
             {
                 await TryAsync(key.Arn, () => events.RunAsync("DeleteExpiredKeyMaterial", key, () => ExpireAsync(key, expired, cancel)));
             }

@@ -79,6 +79,6 @@ public sealed class ClusterSettingsTests
     public void Age_is_given_in_minutes_hours_or_days(string given, string? shown)
     {
         ClusterSetting age = ClusterSetting.Find("login-age")!;
-        Assert.Equal(shown, age.Change(ClusterSettings.AtBirth, given) is { } changed ? age.Show(changed) : null);
+        Assert.Equal(shown, age.Change(ClusterSettings.Default, given) is { } changed ? age.Show(changed) : null);
     }
 }

@@ -83,7 +83,7 @@ internal sealed class TestHsm : IAsyncDisposable
             await SealedStore.CreateAsync(store, hsm.Keys, Cancel);
         }
 
-        ClusterBirth birth = await Module.CreateAsync(hsm.Options, mode, hsm.OpenStoreAsync, hsm.Keys, Cancel);
+        CreatedCluster birth = await Module.CreateAsync(hsm.Options, mode, hsm.OpenStoreAsync, hsm.Keys, Cancel);
         (hsm.Module, hsm.Code) = (birth.Module, birth.Code);
         return hsm;
     }

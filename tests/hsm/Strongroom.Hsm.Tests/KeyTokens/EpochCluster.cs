@@ -46,7 +46,7 @@ internal sealed class EpochCluster : IAsyncDisposable
         }
 
         Node first = cluster.Members[0];
-        ClusterBirth birth = await Module.CreateAsync(cluster.Options(first), ClusterMode.NonFips, cluster.Opener(first), cluster._keys, Cancel);
+        CreatedCluster birth = await Module.CreateAsync(cluster.Options(first), ClusterMode.NonFips, cluster.Opener(first), cluster._keys, Cancel);
         first.Module = birth.Module;
         var nobody = new TestInstance();
         nobody.Attach(first.Module);

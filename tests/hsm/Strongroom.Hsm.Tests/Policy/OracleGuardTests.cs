@@ -73,7 +73,7 @@ public sealed class OracleGuardTests
     [Fact]
     public void Harmless_failures_are_not_counted()
     {
-        var guard = new OracleGuard(new TestClock(), () => ClusterSettings.AtBirth);
+        var guard = new OracleGuard(new TestClock(), () => ClusterSettings.Default);
         Mechanism pkcs1 = MechanismCatalog.Find(Pkcs1.Number, Use.Decrypt)!,
             cbcPad = MechanismCatalog.Find(TestCalls.AesCbcPad.Number, Use.Decrypt)!;
         for (int failure = 0; failure <= OracleGuard.Burst; failure++)
@@ -103,7 +103,7 @@ public sealed class OracleGuardTests
         KeyPairHandles pair = await RsaPairAsync(hsm, alice, token: true);
         byte[] good = hsm.Perform(alice, Use.Encrypt, Pkcs1, pair.Public, [1]).Value;
         const string Setting = "pkcs1-decryption";
-        Assert.Equal(ClusterSettings.AtBirth, hsm.Module.Cluster.GetSettings(alice.Caller).Value);
+        Assert.Equal(ClusterSettings.Default, hsm.Module.Cluster.GetSettings(alice.Caller).Value);
         Assert.Equal(Rv.UserNotLoggedIn, hsm.Module.Cluster.GetSettings(hsm.Nobody().Caller).Rv);
         Assert.Equal(Rv.UserNotLoggedIn, (await hsm.Module.Cluster.ChangeSettingsAsync(alice.Caller, [(Setting, "off")], TestHsm.Cancel)).Rv);
         Assert.Equal(Rv.Ok, hsm.Perform(alice, Use.Decrypt, Pkcs1, pair.Private, good).Rv);

@@ -51,7 +51,7 @@ internal sealed class PolicyWorld : IDisposable
     public TestBootClock BootClock { get; } = new TestClock().Boot;
 
     /// <summary>The cluster's settings, which an admin can change.</summary>
-    public ClusterSettings Settings { get; set; } = ClusterSettings.AtBirth;
+    public ClusterSettings Settings { get; set; } = ClusterSettings.Default;
 
     public KeyRing Ring { get; }
 

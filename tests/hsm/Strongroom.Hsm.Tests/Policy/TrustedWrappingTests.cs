@@ -156,9 +156,9 @@ public sealed class TrustedWrappingTests
 
     private static Cause?[] OffAndOn(PolicyWorld world, Func<Cause?> ask)
     {
-        world.Settings = ClusterSettings.AtBirth;
+        world.Settings = ClusterSettings.Default;
         Cause? off = ask();
-        world.Settings = ClusterSettings.AtBirth with { WrapWithTrusted = true };
+        world.Settings = ClusterSettings.Default with { WrapWithTrusted = true };
         return [off, ask()];
     }
 

@@ -103,5 +103,5 @@ public sealed class TrustAnchorTests : IDisposable
     public void Dispose() => _root.Dispose();
 
     private static void Refused(string cause, string pem) =>
-        Assert.Contains(cause, Assert.Throws<BirthException>(() => CustomerCa.Read(pem)).Message, StringComparison.Ordinal);
+        Assert.Contains(cause, Assert.Throws<IdentityException>(() => CustomerCa.Read(pem)).Message, StringComparison.Ordinal);
 }

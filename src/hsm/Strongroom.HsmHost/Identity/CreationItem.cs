@@ -14,7 +14,7 @@ namespace Strongroom.HsmHost.Identity;
 /// </summary>
 /// <param name="Cluster">The id of the cluster.</param>
 /// <param name="Digests">The digests of the public files. Earlier versions wrote fewer of them.</param>
-internal sealed record BirthItem(StoreClusterId Cluster, IReadOnlyList<byte[]> Digests)
+internal sealed record CreationItem(StoreClusterId Cluster, IReadOnlyList<byte[]> Digests)
 {
     public const string Name = "cluster.sealed";
 
@@ -46,7 +46,7 @@ internal sealed record BirthItem(StoreClusterId Cluster, IReadOnlyList<byte[]> D
         state.WriteSealed(root, Name, [FormatVersion, .. PublicFiles.SelectMany(file => DigestOf(state, file)), .. Encoding.ASCII.GetBytes(cluster.Value)]);
 
     /// <exception cref="StateException">The item is missing or was changed.</exception>
-    public static BirthItem Read(StateDirectory state, RootKey root)
+    public static CreationItem Read(StateDirectory state, RootKey root)
     {
         using var item = state.ReadSealed(root, Name);
         var count = item.Span[0] switch
@@ -62,7 +62,7 @@ internal sealed record BirthItem(StoreClusterId Cluster, IReadOnlyList<byte[]> D
             digests[i] = item.Span.Slice(1 + (i * DigestSize), DigestSize).ToArray();
         }
 
-        return new BirthItem(new StoreClusterId(Encoding.ASCII.GetString(item.Span[(1 + (count * DigestSize))..])), digests);
+        return new CreationItem(new StoreClusterId(Encoding.ASCII.GetString(item.Span[(1 + (count * DigestSize))..])), digests);
     }
 
     /// <summary>Checks that the public files are those that this HSM wrote.</summary>

@@ -4,7 +4,7 @@ using Strongroom.HsmHost.Membership;
 using Strongroom.HsmHost.Protocol;
 using Strongroom.HsmHost.State;
 
-namespace Strongroom.HsmHost.Lifecycle;
+namespace Strongroom.HsmHost.Clusters;
 
 /// <summary>
 /// The services of an HSM for its open cluster: it serves applications, forwards audit events, and follows changes of the cluster's members

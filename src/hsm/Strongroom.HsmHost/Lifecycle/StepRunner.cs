@@ -13,11 +13,10 @@ namespace Strongroom.HsmHost.Lifecycle;
 /// step is refused if the caller made an error, or if the store or a disk is temporarily unavailable. Any other exception in a step means
 /// that this HSM must stop.
 /// </summary>
-/// <param name="logger">The log for the failure.</param>
 /// <param name="watchesStore">Whether <see cref="ClusterService"/> watches the store and the audit log, and stops the HSM if one of them is
 /// permanently broken.</param>
 /// <param name="stopServing">Called when the HSM has failed.</param>
-internal sealed class LifeSteps(ILogger logger, Func<bool> watchesStore, Action stopServing) : IAsyncDisposable
+internal sealed class StepRunner(ILogger logger, TimeProvider clock, Func<bool> watchesStore, Action stopServing) : IAsyncDisposable
 {
     private readonly TaskCompletionSource<string> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly SemaphoreSlim _step = new(1, 1);
@@ -31,7 +30,7 @@ internal sealed class LifeSteps(ILogger logger, Func<bool> watchesStore, Action 
 
     /// <summary>Runs a step.</summary>
     /// <exception cref="NotNowException">The step was refused, or the HSM has failed.</exception>
-    /// <exception cref="BirthException">The step was refused.</exception>
+    /// <exception cref="IdentityException">The step was refused.</exception>
     public async Task<T> RunAsync<T>(Func<Task<T>> step, CancellationToken cancel)
     {
         await _step.WaitAsync(cancel);
@@ -44,7 +43,7 @@ internal sealed class LifeSteps(ILogger logger, Func<bool> watchesStore, Action 
         {
             throw new NotNowException($"{PassingFault.Describe(e)}. Try again later");
         }
-        catch (Exception e) when (e is not (BirthException or ShareException or NotNowException or OperationCanceledException))
+        catch (Exception e) when (e is not (IdentityException or ShareException or NotNowException or OperationCanceledException))
         {
             Fail(e);
             throw new NotNowException($"this HSM has failed: {e.Message}");
@@ -52,6 +51,30 @@ internal sealed class LifeSteps(ILogger logger, Func<bool> watchesStore, Action 
         finally
         {
             _step.Release();
+        }
+    }
+
+    public Task RunAsync(Func<Task> step, CancellationToken cancel) =>
+        RunAsync(
+            async () =>
+            {
+                await step();
+                return true;
+            },
+            cancel
+        );
+
+    /// <summary>Runs a step after a delay, unless the HSM has stopped or failed by then.</summary>
+    public async Task RunLaterAsync(TimeSpan delay, Func<Task> step, CancellationToken cancel)
+    {
+        try
+        {
+            await Task.Delay(delay, clock, cancel);
+            await RunAsync(step, cancel);
+        }
+        catch (Exception ended) when (ended is NotNowException or OperationCanceledException)
+        {
+            // This HSM is stopping, or has failed and logged the reason.
         }
     }
 

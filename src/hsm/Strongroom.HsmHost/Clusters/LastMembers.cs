@@ -4,7 +4,7 @@ using Strongroom.HsmHost.State;
 using Strongroom.HsmHost.Trust;
 using Strongroom.Store.Heads;
 
-namespace Strongroom.HsmHost.Lifecycle;
+namespace Strongroom.HsmHost.Clusters;
 
 /// <summary>
 /// The member records that this HSM has seen last. When admins accept an older store, these records replace the ones in that store.

@@ -1,3 +1,4 @@
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
@@ -8,19 +9,22 @@ using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Authentication;
 
-// Deleting a user whose keys get another owner.
-internal sealed partial class Accounts
+/// <summary>Deletes a user whose keys get another owner.</summary>
+internal sealed class KeyHandover(ClusterView state, Committer committer, Accounts accounts)
 {
     // One change of the transaction is left for the user's own record, and some bytes for the overhead of encrypting the records.
     private const int MostObjectsAtOnce = Committer.ChangesPerProposal - 1;
     private const int MostBytesAtOnce = StoreLimits.TransactionBytes / 2;
+
+    private readonly UserTable _users = state.Users;
+    private readonly TokenObjects _objects = state.Objects;
 
     /// <summary>
     /// Deletes a crypto-user and gives its objects to another one, in one transaction. If there are too many objects for one transaction, the others change
     /// owner in earlier transactions. The user's logins end first, so that the user can't create more.
     /// </summary>
     /// <returns>How many objects the new owner got.</returns>
-    public async ValueTask<Outcome<int>> DeleteAsync(Mandate mandate, string name, string newOwner, CancellationToken cancel)
+    public async ValueTask<Outcome<int>> DeleteUserAsync(Mandate mandate, string name, string newOwner, CancellationToken cancel)
     {
         (Outcome<string> from, Outcome<string> to) = (UserNames.Normalize(name), UserNames.Normalize(newOwner));
         if (!from.IsOk || _users.Find(Role.CryptoUser, from.Value) is not { } user)
@@ -45,9 +49,9 @@ internal sealed partial class Accounts
         Outcome<UserRecord> closed = await committer.TryAsync(
             mandate,
             view =>
-                Current(user) is not { } current ? Refuse(Refusals.UserUnknown)
-                : NeededForQuorum(view, current) is { } needed ? Refuse(needed)
-                : Write(current with { Generation = Draw() }),
+                _users.Current(user) is not { } current ? Accounts.Refuse(Refusals.UserUnknown)
+                : accounts.NeededForQuorum(view, current) is { } needed ? Accounts.Refuse(needed)
+                : Accounts.Write(current with { Generation = Accounts.Draw() }),
             cancel
         );
         if (!closed.IsOk)
@@ -76,17 +80,17 @@ internal sealed partial class Accounts
     {
         // The new owner must not be deleted at the same time.
         view.Version(heir.Path);
-        if (Current(user) is not { } current)
+        if (_users.Current(user) is not { } current)
         {
             return Proposal.Refuse<Outcome<(int, bool)>>(Refusals.UserUnknown);
         }
 
-        if (Current(heir) is null)
+        if (_users.Current(heir) is null)
         {
             return Proposal.Refuse<Outcome<(int, bool)>>(Refusals.NewOwnerUnknown);
         }
 
-        if (NeededForQuorum(view, current) is { } needed)
+        if (accounts.NeededForQuorum(view, current) is { } needed)
         {
             return Proposal.Refuse<Outcome<(int, bool)>>(needed);
         }

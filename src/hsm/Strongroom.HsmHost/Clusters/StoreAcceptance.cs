@@ -11,7 +11,7 @@ using Strongroom.Store;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Sealing;
 
-namespace Strongroom.HsmHost.Lifecycle;
+namespace Strongroom.HsmHost.Clusters;
 
 /// <summary>
 /// The admins' decision to use a store that is not what this HSM remembers. This class checks the admins, stores the decision until it is
@@ -30,7 +30,7 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
     {
         using var identity = ClusterIdentity.Open(state, root);
         return await Module.ProveAdminsAsync(
-            (consumer, token) => OpenCluster.OpenStoreAsync(state, root, identity, consumer, asked, (_, _) => Task.CompletedTask, token),
+            (consumer, token) => AnchoredStore.OpenAsync(state, root, identity, consumer, asked, (_, _) => Task.CompletedTask, token),
             words,
             asked.Statement(identity.Cluster),
             clock,

@@ -1,22 +1,25 @@
+using Microsoft.Extensions.Logging;
 using Strongroom.Audit;
 using Strongroom.Hsm.Cluster;
+using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.State;
 using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Lifecycle;
 
-// The steps from a blank HSM to an initialized cluster.
-internal sealed partial class HsmLife
+/// <summary>The steps from a blank HSM to an initialized cluster, and the renewal of their certificates.</summary>
+internal sealed class CreationSteps(StateDirectory state, RunningHsm running, StepRunner steps, TimeProvider clock, ILogger logger)
 {
     /// <summary>Returns the certificate request of the hardware identity in PEM.</summary>
-    public Task<string> GetIdentityRequestAsync(CancellationToken cancel) => StepAsync(() => Task.FromResult(Unsealed().Request), cancel);
+    public Task<string> GetIdentityRequestAsync(CancellationToken cancel) => steps.RunAsync(() => Task.FromResult(running.Unsealed().Request), cancel);
 
     /// <summary>Installs the certificates from the hardware ceremony.</summary>
     public Task InstallIdentityAsync(string owner, string manufacturer, CancellationToken cancel) =>
-        StepAsync(
+        steps.RunAsync(
             () =>
             {
-                Unsealed().Install(owner, manufacturer, _clock.GetUtcNow());
+                running.Unsealed().Install(owner, manufacturer, clock.GetUtcNow());
                 return Task.CompletedTask;
             },
             cancel
@@ -25,33 +28,28 @@ internal sealed partial class HsmLife
     /// <summary>Creates a cluster.</summary>
     /// <returns>The one-time activation code.</returns>
     public Task<string> CreateClusterAsync(string cluster, string mode, CancellationToken cancel) =>
-        StepAsync(
+        steps.RunAsync(
             async () =>
             {
-                var identity = Unsealed();
-                var root = _root!;
-                if (_cluster is not null || _unaccepted is not null)
-                {
-                    throw new NotNowException($"this HSM is a member of {_cluster?.Identity.Cluster.ToString() ?? "a cluster"} already");
-                }
-
+                var identity = running.Unjoined();
+                var root = running.Root!;
                 var clusterMode = mode switch
                 {
                     "FIPS" => ClusterMode.Fips,
-                    "NON_FIPS" when _state.Hsm.Fips is not null => throw new BirthException(
-                        $"{OpenCluster.OnlyForFipsMode}. Delete this cluster, and create one with --mode FIPS"
+                    "NON_FIPS" when state.Hsm.Fips is not null => throw new IdentityException(
+                        $"{ClusterOpener.OnlyForFipsMode}. Delete this cluster, and create one with --mode FIPS"
                     ),
                     "NON_FIPS" => ClusterMode.NonFips,
-                    _ => throw new BirthException($"{mode} is not a mode: FIPS or NON_FIPS"),
+                    _ => throw new IdentityException($"{mode} is not a mode: FIPS or NON_FIPS"),
                 };
-                await RequireNoStoreAsync("the cluster's creation was interrupted before it showed the activation code", cancel);
+                await new StoreLocation(state).RequireAbsentAsync("the cluster's creation was interrupted before it showed the activation code", cancel);
 
-                ClusterIdentity.Discard(_state);
-                var drawn = ClusterIdentity.Draw(_state, root, identity, cluster, mode, _clock.GetUtcNow());
-                var (born, code) = await OpenCluster.CreateAsync(_state, root, identity, drawn, clusterMode, _clock, NoticeAudit, cancel);
-                drawn.Complete();
-                Keep(born);
-                Log.Born(_logger, cluster, mode);
+                ClusterIdentity.Discard(state);
+                var generated = ClusterIdentity.Draw(state, root, identity, cluster, mode, clock.GetUtcNow());
+                var (created, code) = await new ClusterOpener(state, root, identity, clock, logger).CreateAsync(generated, clusterMode, cancel);
+                generated.Complete();
+                running.Keep(created);
+                Log.ClusterCreated(logger, cluster, mode);
                 return code;
             },
             cancel
@@ -59,12 +57,12 @@ internal sealed partial class HsmLife
 
     /// <summary>Returns all certificates that already exist.</summary>
     public Task<GetCertificatesReply> GetCertificatesAsync(CancellationToken cancel) =>
-        StepAsync(
+        steps.RunAsync(
             () =>
             {
-                var identity = Unsealed();
+                var identity = running.Unsealed();
                 return Task.FromResult(
-                    _cluster is { Identity: var cluster }
+                    running.Cluster is { Identity: var cluster }
                         ? new GetCertificatesReply(
                             cluster.Csr,
                             cluster.HsmCertificate,
@@ -79,7 +77,7 @@ internal sealed partial class HsmLife
                             identity.OwnerCertificate,
                             identity.ManufacturerCertificate,
                             "",
-                            _state.ReadText(ClusterIdentity.AnchorItem)
+                            state.ReadText(ClusterIdentity.AnchorItem)
                         )
                 );
             },
@@ -88,16 +86,16 @@ internal sealed partial class HsmLife
 
     /// <summary>Renews a certificate of this HSM or of its cluster.</summary>
     public Task<T> RenewAsync<T>(Func<Renewals, Task<T>> renew, CancellationToken cancel) =>
-        StepAsync(
+        steps.RunAsync(
             () =>
             {
-                var identity = Unsealed();
-                return _cluster is { Identity.IsInitialized: true } cluster
+                var identity = running.Unsealed();
+                return running.Cluster is { Identity.IsInitialized: true } cluster
                     ? renew(
-                        new Renewals(identity, cluster, new Vouching(identity, cluster.Identity, cluster.Module, _clock, _service!.PresentCertificate), _clock)
+                        new Renewals(identity, cluster, new Vouching(identity, cluster.Identity, cluster.Module, clock, running.Service!.PresentCertificate), clock)
                     )
                     : throw new NotNowException(
-                        _unaccepted is null ? "this HSM has no initialized cluster" : "admins must first accept this HSM's store: strongroom store accept"
+                        running.Unaccepted is null ? "this HSM has no initialized cluster" : "admins must first accept this HSM's store: strongroom store accept"
                     );
             },
             cancel
@@ -105,17 +103,17 @@ internal sealed partial class HsmLife
 
     /// <summary>Installs the cluster's certificate and the customer's CA. From then on, the HSM serves applications.</summary>
     public Task InitializeAsync(string signedCert, string trustAnchor, CancellationToken cancel) =>
-        StepAsync(
+        steps.RunAsync(
             async () =>
             {
-                _ = Unsealed();
-                var cluster = _cluster ?? throw new NotNowException("this HSM has no cluster yet");
+                _ = running.Unsealed();
+                var cluster = running.Cluster ?? throw new NotNowException("this HSM has no cluster yet");
                 if (cluster.Identity.IsInitialized)
                 {
-                    throw new BirthException("this cluster is already initialized. To renew its certificate, run `strongroom certificate renew-cluster`");
+                    throw new IdentityException("this cluster is already initialized. To renew its certificate, run `strongroom certificate renew-cluster`");
                 }
 
-                var installed = await cluster.Identity.InstallAsync(signedCert, trustAnchor, null, _identity!, _clock.GetUtcNow(), (certificate, anchor, _) =>
+                var installed = await cluster.Identity.InstallAsync(signedCert, trustAnchor, null, running.Identity!, clock.GetUtcNow(), (certificate, anchor, _) =>
                     cluster.Module.Membership.ReplaceCertificateAsync(null, certificate, anchor, null, cancel)
                 );
                 if (!installed.IsOk)
@@ -124,7 +122,7 @@ internal sealed partial class HsmLife
                 }
 
                 await cluster.Module.Audit.RecordAsync(AuditOperation.InitializeCluster, null);
-                await ServeAsync(cluster);
+                await running.ServeAsync(cluster);
             },
             cancel
         );

@@ -1,13 +1,14 @@
-using System.Formats.Cbor;
-using System.Text;
+using Microsoft.Extensions.Logging;
 using Strongroom.Audit;
 using Strongroom.Crypto;
 using Strongroom.Hsm;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Membership;
 using Strongroom.HsmHost.Forwarding;
 using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.Membership;
 using Strongroom.HsmHost.State;
 using Strongroom.HsmHost.Trust;
@@ -18,66 +19,42 @@ using Strongroom.Store.Backups;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Heads;
 using Strongroom.Store.Sealing;
-using HsmPlace = Strongroom.Files.HsmPlace;
 
-namespace Strongroom.HsmHost.Lifecycle;
+namespace Strongroom.HsmHost.Clusters;
 
-// Creates a cluster, and opens the store of an existing one.
-internal sealed partial class OpenCluster
+/// <summary>Creates a cluster, or opens an existing one.</summary>
+internal sealed class ClusterOpener(StateDirectory state, RootKey root, HardwareIdentity hardware, TimeProvider clock, ILogger logger)
 {
+    /// <summary>The refusal's text. A FIPS module needs FIPS mode, because the other mode offers algorithms that the module does not have.</summary>
+    public const string OnlyForFipsMode = "this HSM has a FIPS module, which is only for clusters in FIPS mode";
+
+    private const string TimeItem = "time.json";
+    private const int Attempts = 3;
+
+    /// <summary>
+    /// Whether this program writes no audit log. This is true only in builds that measure the cost of the log. It is a switch in their
+    /// runtime configuration, which no setting and no environment variable can change.
+    /// </summary>
+    public static bool KeepsNoLog => AppContext.TryGetSwitch("Strongroom.NoAuditLog", out var off) && off;
+
     /// <summary>Creates a new cluster with its first records, head and anchor.</summary>
     /// <returns>The cluster, and the one-time code that activates it.</returns>
-    public static async Task<(OpenCluster Cluster, string Code)> CreateAsync(
-        StateDirectory state,
-        RootKey root,
-        HardwareIdentity hardware,
-        ClusterIdentity identity,
-        ClusterMode mode,
-        TimeProvider clock,
-        Action<string> notice,
-        CancellationToken cancel
-    )
+    public async Task<(OpenCluster Cluster, string Code)> CreateAsync(ClusterIdentity identity, ClusterMode mode, CancellationToken cancel)
     {
-        state.Remove(AnchorItem); // This may exist if an earlier creation was interrupted.
+        AnchoredStore.RemoveAnchor(state); // It may exist if an earlier creation was interrupted.
         SealedStore? opened = null;
-        using var anchorKey = root.Derive(AnchorItem);
-        var birth = await Module.CreateAsync(Options(state, root, hardware, identity, clock, notice), mode, OpenNewAsync, identity.Keys, cancel);
-        var born = new OpenCluster(state, root, hardware, identity, opened!, birth.Module, clock);
-        await born.FindOwnPlaceAsync(clock);
-        return (born, birth.Code);
+        var created = await Module.CreateAsync(Options(identity), mode, OpenNewAsync, identity.Keys, cancel);
+        var cluster = new OpenCluster(state, root, hardware, identity, opened!, created.Module, clock);
+        await cluster.FindOwnPlaceAsync();
+        return (cluster, created.Code);
 
-        async Task<SealedStore> OpenNewAsync(IRecordConsumer consumer, CancellationToken token)
-        {
-            var store = await CreateStoreAsync(new StoreLocation(state), token);
-            await SealedStore.CreateAsync(store, identity.Keys, token);
-            var anchor = Anchor.Create(state.File(AnchorItem), anchorKey, identity.Cluster, new StoreHsmId(state.Hsm.Hsm));
-            return opened = await SealedStore.OpenAsync(store, identity.Keys, anchor, consumer, token);
-        }
-    }
-
-    // Nothing was written yet, so the HSM only refuses the request, which can be repeated.
-    private static async Task<IStore> CreateStoreAsync(StoreLocation store, CancellationToken cancel)
-    {
-        try
-        {
-            return await store.CreateAsync(cancel);
-        }
-        catch (StoreFullException full)
-        {
-            throw new NotNowException(full.Message);
-        }
+        async Task<SealedStore> OpenNewAsync(IRecordConsumer consumer, CancellationToken token) =>
+            opened = await AnchoredStore.CreateAsync(state, root, identity, consumer, token);
     }
 
     /// <summary>Opens an existing cluster. All records are read and verified against the head and the anchor.</summary>
     /// <exception cref="StoreException">The store is not what this HSM remembers, or it can't be read.</exception>
-    public static async Task<OpenCluster> OpenAsync(
-        StateDirectory state,
-        RootKey root,
-        HardwareIdentity hardware,
-        TimeProvider clock,
-        Action<string> notice,
-        CancellationToken cancel
-    )
+    public async Task<OpenCluster> OpenAsync(CancellationToken cancel)
     {
         var acceptance = new StoreAcceptance(state, root);
         for (var attempt = 1; ; attempt++)
@@ -86,7 +63,7 @@ internal sealed partial class OpenCluster
             var identity = ClusterIdentity.Open(state, root);
             try
             {
-                return await TryOpenAsync(state, root, hardware, identity, decision, clock, notice, cancel);
+                return await TryOpenAsync(identity, decision, cancel);
             }
             catch (UnacceptedStoreException) when (decision is not null)
             {
@@ -112,31 +89,22 @@ internal sealed partial class OpenCluster
         }
     }
 
-    private static async Task<OpenCluster> TryOpenAsync(
-        StateDirectory state,
-        RootKey root,
-        HardwareIdentity hardware,
-        ClusterIdentity identity,
-        (Acceptance Accepted, string Admins)? decision,
-        TimeProvider clock,
-        Action<string> notice,
-        CancellationToken cancel
-    )
+    private async Task<OpenCluster> TryOpenAsync(ClusterIdentity identity, (Acceptance Accepted, string Admins)? decision, CancellationToken cancel)
     {
         SealedStore? opened = null;
         Module? module = null;
-        SecretBuffer? drawn = null;
+        SecretBuffer? epochKey = null;
         try
         {
-            module = await Module.OpenAsync(Options(state, root, hardware, identity, clock, notice), OpenKnownAsync, identity.Keys, cancel, BeginEpoch);
+            module = await Module.OpenAsync(Options(identity), OpenKnownAsync, identity.Keys, cancel, BeginEpoch);
             if (module.Mode != ClusterMode.Fips && state.Hsm.Fips is not null)
             {
                 throw new StateException($"{OnlyForFipsMode}. Remove \"fips\" from {state.File(StateDirectory.HsmFileName)}");
             }
 
-            if (drawn is not null)
+            if (epochKey is not null)
             {
-                identity.KeepEpoch(module.Position.Epoch, drawn.Span);
+                identity.KeepEpoch(module.Position.Epoch, epochKey.Span);
             }
 
             var cluster = new OpenCluster(state, root, hardware, identity, opened!, module, clock);
@@ -145,7 +113,7 @@ internal sealed partial class OpenCluster
                 await new StoreAcceptance(state, root).RecordAsync(module, made.Accepted, made.Admins);
             }
 
-            await cluster.FindOwnPlaceAsync(clock);
+            await cluster.FindOwnPlaceAsync();
             return cluster;
         }
         catch
@@ -164,7 +132,7 @@ internal sealed partial class OpenCluster
         }
         finally
         {
-            drawn?.Dispose();
+            epochKey?.Dispose();
         }
 
         // If admins accept the store on several HSMs at the same time, each HSM generates a key. The commit decides which key the epoch
@@ -176,24 +144,24 @@ internal sealed partial class OpenCluster
                 return null; // The epoch has already begun, or somebody has restored another store, which needs no acceptance.
             }
 
-            drawn = SecretBuffer.Random(ClusterKeys.KeyLength);
+            epochKey = SecretBuffer.Random(ClusterKeys.KeyLength);
             var epoch = Math.Max(identity.Keys.CurrentEpoch, StoreAcceptance.LastEpochBefore(accepted)) + 1;
-            identity.Keys.Add(epoch, SecretBuffer.CopyOf(drawn.Span));
+            identity.Keys.Add(epoch, SecretBuffer.CopyOf(epochKey.Span));
 
             // A backup contains the HSMs that were members at that time, but none of them has the restored store. So this HSM is the only
             // member. An older store lacks the HSMs that were added since, and would give the new key to those that were removed.
             var members = accepted.IsOfBackup ? [] : new LastMembers(state, root).ReadIfNewer(accepted.Head) ?? stored;
             if (!members.Any(member => member.Hsm == state.Hsm.Hsm))
             {
-                members = [.. members, Self(state, root, hardware, identity.Cluster, clock.GetUtcNow())];
+                members = [.. members, OpenCluster.Self(state, root, hardware, identity.Cluster, clock.GetUtcNow())];
             }
 
             var removesHsms = !accepted.IsOfBackup && stored.ExceptBy(members.Select(member => member.Hsm), member => member.Hsm).Any();
-            return (new EpochKeys(state, root, hardware, identity).Write(epoch, drawn.Span, members, endsTickets: removesHsms), members);
+            return (new EpochKeys(state, root, hardware, identity).Write(epoch, epochKey.Span, members, endsTickets: removesHsms), members);
         }
 
         async Task<SealedStore> OpenKnownAsync(IRecordConsumer consumer, CancellationToken token) =>
-            opened = await OpenStoreAsync(
+            opened = await AnchoredStore.OpenAsync(
                 state,
                 root,
                 identity,
@@ -206,7 +174,7 @@ internal sealed partial class OpenCluster
                     // If admins have accepted the store, their decision applies, even if other HSMs have seen newer records.
                     if (decision is null)
                     {
-                        await LearnFromOthersAsync(state, root, hardware, identity, store, anchor, token);
+                        await LearnFromOthersAsync(identity, store, anchor, token);
                     }
                 },
                 token
@@ -215,15 +183,7 @@ internal sealed partial class OpenCluster
 
     // Asks the other HSMs for the newest head that they have seen, because they may have served while this HSM was down. If the store does
     // not contain this head, it is an older copy or another store.
-    private static async Task LearnFromOthersAsync(
-        StateDirectory state,
-        RootKey root,
-        HardwareIdentity hardware,
-        ClusterIdentity identity,
-        IStore store,
-        Anchor anchor,
-        CancellationToken cancel
-    )
+    private async Task LearnFromOthersAsync(ClusterIdentity identity, IStore store, Anchor anchor, CancellationToken cancel)
     {
         var stored = await StoredMembership.ReadAsync(store, identity.Keys, cancel);
         if (stored.Certificate is not { Certificate.Length: > 0 } certificate)
@@ -241,68 +201,44 @@ internal sealed partial class OpenCluster
         }
     }
 
-    /// <summary>Creates the store and the anchor of a cluster from a backup.</summary>
-    public static async Task FillAsync(
-        StateDirectory state,
-        RootKey root,
-        StoreClusterId cluster,
-        IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages,
-        ulong epoch,
-        CancellationToken cancel
-    )
+    private void Notice(string text) => Log.Audit(logger, text);
+
+    private ModuleOptions Options(ClusterIdentity identity)
     {
-        state.Remove(AnchorItem, StoreAcceptance.Item); // These may exist if a restore was interrupted.
-        var store = await new StoreLocation(state).CreateAsync(cancel);
-        await using (store)
-        {
-            await StoreCopy.WriteAsync(store, pages, cancel);
-        }
+        var folder = state.File(OpenCluster.AuditItem);
+        Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        hardware.CopyCertificatesTo(folder);
 
-        using var anchorKey = root.Derive(AnchorItem);
-        Anchor.CreateForBackup(state.File(AnchorItem), anchorKey, cluster, new StoreHsmId(state.Hsm.Hsm), epoch).Dispose();
-    }
-
-    /// <summary>Opens and verifies the cluster's store.</summary>
-    /// <param name="prepare">Called with the store and this HSM's anchor before the store is read.</param>
-    internal static async Task<SealedStore> OpenStoreAsync(
-        StateDirectory state,
-        RootKey root,
-        ClusterIdentity identity,
-        IRecordConsumer consumer,
-        Acceptance? accepted,
-        Func<IStore, Anchor, Task> prepare,
-        CancellationToken cancel
-    )
-    {
-        using var anchorKey = root.Derive(AnchorItem);
-        var anchor = Anchor.Open(state.File(AnchorItem), anchorKey, identity.Cluster, new StoreHsmId(state.Hsm.Hsm));
-        IStore store;
-        try
+        var passed = new Files.PassedTime(state.File(TimeItem), clock, Files.BootClock.System);
+        var options = state.Hsm.Audit.ToOptions(
+            folder,
+            identity.Cluster.Value,
+            state.Hsm.Hsm,
+            clock,
+            receiver => ForwardPosition.Read(ForwardPosition.FileOf(state, receiver)).Sequence,
+            Notice
+        );
+        return new(identity.Cluster.Value, state.Hsm.Hsm)
         {
-            store = await new StoreLocation(state).OpenAsync(cancel);
-        }
-        catch
-        {
-            anchor.Dispose();
-            throw;
-        }
-
-        try
-        {
-            if (RootFile.Find(state.Path)?.Tpm is { } tpm && new RollbackCounter(state.Path, tpm, root).ReadHead() is var (position, hash))
-            {
-                anchor.Remember(position, hash);
-            }
-
-            await prepare(store, anchor);
-        }
-        catch
-        {
-            anchor.Dispose();
-            await store.DisposeAsync();
-            throw;
-        }
-
-        return await SealedStore.OpenAsync(store, identity.Keys, anchor, consumer, cancel, accepted);
+            Clock = clock,
+            Passwords = state.Hsm.RootOfTrust == RootOfTrustKind.File && !state.Has(RootFile.Item) ? PasswordCost.DevelopmentLogin : PasswordCost.Login,
+            FipsProvider = SelfTests.FipsProvider,
+            Notice = Notice,
+            Passed = passed,
+            Audit = KeepsNoLog
+                ? null
+                : new AuditSetup(
+                    options with
+                    {
+                        Passed = passed,
+                        Version = RootOfTrust
+                            .Of(state.Hsm.RootOfTrust, state.Path, state.Hsm.Hsm)
+                            .AddTo(state.Hsm.Fips is { } fips ? $"{options.Version} with {fips.Describe()}" : options.Version),
+                    },
+                    hardware.AuditSigner
+                ),
+            TokenKeys = new TokenKeyItem(state, root),
+            TakeEpochKey = (key, members) => new EpochKeys(state, root, hardware, identity).Take(key, members),
+        };
     }
 }

@@ -4,7 +4,7 @@ using Strongroom.Hsm;
 using Strongroom.HsmHost.State;
 using Strongroom.HsmHost.Trust;
 
-namespace Strongroom.HsmHost.Lifecycle;
+namespace Strongroom.HsmHost.Clusters;
 
 /// <summary>
 /// Stores audit events that happen before the cluster, and with it the audit log, can be opened. After a crash an event can be logged twice,

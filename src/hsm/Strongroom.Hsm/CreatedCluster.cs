@@ -9,7 +9,7 @@ namespace Strongroom.Hsm;
 /// <summary>A new cluster.</summary>
 /// <param name="Module">The open module of its first HSM.</param>
 /// <param name="Code">The one-time code that activates the first admin. It is shown only once and not stored.</param>
-public sealed record ClusterBirth(Module Module, string Code)
+public sealed record CreatedCluster(Module Module, string Code)
 {
     // 32 characters with 5 bits each, without characters that people confuse (l, o, 0, 1).
     private const string Alphabet = "abcdefghijkmnpqrstuvwxyz23456789";
@@ -29,7 +29,7 @@ public sealed record ClusterBirth(Module Module, string Code)
             hash,
             BitConverter.ToUInt64(numbers[sizeof(ulong)..])
         );
-        return ([Change.Put(BirthRecord.Path, new BirthRecord(mode, now).Write()), Change.Put(admin.Path, admin.Write())], code);
+        return ([Change.Put(CreationRecord.Path, new CreationRecord(mode, now).Write()), Change.Put(admin.Path, admin.Write())], code);
     }
 
     private static string DrawCode()

@@ -4,7 +4,7 @@ using Strongroom.HsmHost.State;
 using Strongroom.HsmHost.Trust;
 using Strongroom.Store.Anchors;
 
-namespace Strongroom.HsmHost.Lifecycle;
+namespace Strongroom.HsmHost.Clusters;
 
 /// <summary>
 /// Recovery shares open an HSM without its TPM, but they don't approve an older disk. On such a disk the anchor is as old as the store, so

@@ -8,7 +8,7 @@ namespace Strongroom.HsmHost.Lifecycle;
 
 /// <summary>Each step of an HSM's life, by the real process.</summary>
 [SystemTest(Needs.Processes)]
-public sealed class HsmLifeTests : IDisposable
+public sealed class HsmLifecycleTests : IDisposable
 {
     private const string Passphrase = "correct horse battery";
     private readonly TestFolder _folder = new();

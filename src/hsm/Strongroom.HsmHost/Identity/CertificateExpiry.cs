@@ -6,7 +6,7 @@ namespace Strongroom.HsmHost.Identity;
 /// <param name="Name">The type of the certificate: cluster, customer-ca, hardware-owner, hardware-manufacturer or client-ca-….</param>
 /// <param name="Subject">The subject in the format of RFC 4514.</param>
 /// <param name="NotAfter">The last moment at which the certificate is valid.</param>
-internal sealed record CertificateLife(string Name, string Subject, DateTimeOffset NotAfter)
+internal sealed record CertificateExpiry(string Name, string Subject, DateTimeOffset NotAfter)
 {
     private static readonly int[] WarningDays = [7, 30, 60, 90];
 
@@ -16,7 +16,7 @@ internal sealed record CertificateLife(string Name, string Subject, DateTimeOffs
     public int Warning(DateTimeOffset now) => WarningDays.FirstOrDefault(days => NotAfter - now < TimeSpan.FromDays(days));
 
     /// <summary>Returns the certificates in a PEM text, which may be empty.</summary>
-    public static IEnumerable<CertificateLife> Of(string name, string pem)
+    public static IEnumerable<CertificateExpiry> Of(string name, string pem)
     {
         if (pem.Length == 0)
         {
@@ -27,7 +27,7 @@ internal sealed record CertificateLife(string Name, string Subject, DateTimeOffs
         {
             using (certificate)
             {
-                yield return new CertificateLife(name, certificate.Subject, new DateTimeOffset(certificate.NotAfter.ToUniversalTime()));
+                yield return new CertificateExpiry(name, certificate.Subject, new DateTimeOffset(certificate.NotAfter.ToUniversalTime()));
             }
         }
     }

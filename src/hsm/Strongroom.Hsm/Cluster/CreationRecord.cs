@@ -3,7 +3,7 @@ using System.Formats.Cbor;
 namespace Strongroom.Hsm.Cluster;
 
 /// <summary>The properties of a cluster that are fixed when it is created: <c>[1, mode, created (Unix ms)]</c> under <c>cluster</c>.</summary>
-internal sealed record BirthRecord(ClusterMode Mode, DateTimeOffset Born)
+internal sealed record CreationRecord(ClusterMode Mode, DateTimeOffset Created)
 {
     public const string Path = "cluster";
 
@@ -15,13 +15,13 @@ internal sealed record BirthRecord(ClusterMode Mode, DateTimeOffset Born)
         writer.WriteStartArray(3);
         writer.WriteInt32(Format);
         writer.WriteInt32((int)Mode);
-        writer.WriteInt64(Born.ToUnixTimeMilliseconds());
+        writer.WriteInt64(Created.ToUnixTimeMilliseconds());
         writer.WriteEndArray();
         return writer.Encode();
     }
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static BirthRecord Read(ReadOnlyMemory<byte> content)
+    public static CreationRecord Read(ReadOnlyMemory<byte> content)
     {
         try
         {
@@ -31,7 +31,7 @@ internal sealed record BirthRecord(ClusterMode Mode, DateTimeOffset Born)
                 throw new FormatException("The cluster's record has a format that this version does not know.");
             }
 
-            return new BirthRecord((ClusterMode)reader.ReadInt32(), DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64()));
+            return new CreationRecord((ClusterMode)reader.ReadInt32(), DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64()));
         }
         catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
         {

@@ -1,10 +1,12 @@
 using Strongroom.Files;
+using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.State;
 using Strongroom.Store;
 using Strongroom.Store.Etcd;
 using Strongroom.Store.Sqlite;
 
-namespace Strongroom.HsmHost.Lifecycle;
+namespace Strongroom.HsmHost.Clusters;
 
 /// <summary>The store that <c>hsm.json</c> names. Only this class knows which types of stores exist.</summary>
 /// <param name="location">The value of the field <c>store</c>.</param>
@@ -41,4 +43,30 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
 
     /// <summary>Opens the store.</summary>
     public async Task<IStore> OpenAsync(CancellationToken cancel) => await _kind.OpenAsync(location, cancel);
+
+    /// <summary>
+    /// Used before a new cluster is created. Nothing has changed yet, so if the store does not answer, the step is refused and the HSM does
+    /// not fail.
+    /// </summary>
+    public async Task RequireAbsentAsync(string leftBehind, CancellationToken cancel)
+    {
+        if (await RefuseIfAwayAsync(ExistsAsync(cancel)))
+        {
+            throw new IdentityException(
+                $"a store already exists at {Name}. If {leftBehind}, remove it ({Removal}) and try again. If not, it belongs to another cluster"
+            );
+        }
+    }
+
+    public static async Task<T> RefuseIfAwayAsync<T>(Task<T> reading)
+    {
+        try
+        {
+            return await reading;
+        }
+        catch (StoreAwayException away)
+        {
+            throw new NotNowException(away.Message);
+        }
+    }
 }

@@ -1,0 +1,111 @@
+using System.Collections.Concurrent;
+using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Time;
+using Strongroom.Hsm.Users;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.Authentication;
+
+/// <summary>
+/// Checks the credentials of users.
+/// Wrong passwords are counted before they are answered. After the fifth wrong one, a correct password gets the answer that the user is
+/// locked. So even if an attacker sends many guesses at the same time to several HSMs, only five of them are answered.
+/// </summary>
+internal sealed class PasswordCheck(ClusterView state, Committer committer, ClusterMode mode, PasswordCost cost, Clock clock)
+{
+    private readonly UserTable _users = state.Users;
+    private readonly Lockout _lockout = new(state.Users, clock);
+
+    // Users with an attempt that could not be counted. Until counting works again, a correct password gets the same answer as a wrong one.
+    // Otherwise attackers could guess without limit while the disk is full.
+    private readonly ConcurrentDictionary<UserId, bool> _uncounted = new();
+
+    // Compared if the user does not exist, so that the response time does not reveal this.
+    private readonly Lazy<Task<byte[]>> _nobody = new(() =>
+        PasswordHash.CreateAsync("nobody has this password"u8.ToArray(), cost, mode == ClusterMode.Fips).AsTask()
+    );
+
+    /// <summary>
+    /// Checks a password, and a signature if the user has a second factor. Counts failures. The answer does not reveal which of the two was
+    /// wrong.
+    /// </summary>
+    /// <param name="attempt">The tag of the attempt (<see cref="LoginAttempts"/>); 0 if it has none.</param>
+    public async ValueTask<Outcome<UserRecord>> AuthenticateAsync(
+        Role role,
+        string name,
+        ReadOnlyMemory<byte> password,
+        SecondFactor factor,
+        ulong attempt,
+        CancellationToken cancel
+    )
+    {
+        if (_users.Find(role, name) is not { } user)
+        {
+            await PasswordHash.VerifyAsync(password, await _nobody.Value, cancel);
+            return Refusals.PinWrong;
+        }
+
+        if (_lockout.Bars(user) is { } barred)
+        {
+            return barred;
+        }
+
+        // The list of users shows who has a second factor. So this may be checked before the password.
+        if (factor.Refusal(user) is { } otherWay)
+        {
+            return otherWay;
+        }
+
+        bool right = factor.Holds(user) & await PasswordHash.VerifyAsync(password, user.PasswordHash, cancel);
+        // Wrong passwords that other HSMs have counted meanwhile must be included.
+        if (right && !state.Membership.IsAlone && await committer.TryLookAsync(cancel) is { IsOk: false } away)
+        {
+            return away.Cause;
+        }
+
+        if (right && NeedsNoCommit(user) is { } unchanged)
+        {
+            return unchanged;
+        }
+
+        Outcome<UserRecord> counted = await committer.TryAsync(
+            view => Unchanged(user) is { } current ? _lockout.Count(view, current, right, attempt) : Accounts.Refuse(Refusals.PinWrong),
+            cancel
+        );
+        if (counted.Cause == Refusals.StoreFull || counted.Cause == Refusals.StoreBusy || counted.Cause == Refusals.CommitUnknown)
+        {
+            _uncounted[user.Id] = true;
+        }
+        else
+        {
+            _uncounted.TryRemove(user.Id, out _);
+        }
+
+        return counted;
+    }
+
+    // Returns the user if its record has no failures that a correct password would clear.
+    private UserRecord? NeedsNoCommit(UserRecord tried) =>
+        !_uncounted.ContainsKey(tried.Id)
+        && Unchanged(tried) is { Failures: 0, Locked: false, NotBefore: null } user
+        && clock.Wall - user.LastLogin is { Ticks: >= 0 } since
+        && since < LoginLimits.LastLoginWithin
+            ? user
+            : null;
+
+    // Returns the user's present record, or null if the credentials that were checked have changed.
+    private UserRecord? Unchanged(UserRecord tried) =>
+        _users.Current(tried) is { } user
+        && user.PasswordHash.Span.SequenceEqual(tried.PasswordHash.Span)
+        && user.MultiFactor == tried.MultiFactor
+        && user.TokenKey.Span.SequenceEqual(tried.TokenKey.Span)
+            ? user
+            : null;
+}

@@ -1,0 +1,128 @@
+using Strongroom.Audit;
+using Strongroom.Crypto;
+using Strongroom.Hsm;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Membership;
+using Strongroom.HsmHost.Forwarding;
+using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.Lifecycle;
+using Strongroom.HsmHost.Membership;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.HsmHost.Trust.Tpm;
+using Strongroom.Store;
+using Strongroom.Store.Anchors;
+using Strongroom.Store.Backups;
+using Strongroom.Store.Commits;
+using Strongroom.Store.Heads;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.HsmHost.Clusters;
+
+/// <summary>Creates and opens the cluster's store together with the anchor, in which this HSM remembers the newest head.</summary>
+internal static class AnchoredStore
+{
+    private const string AnchorItem = "anchor";
+
+    /// <summary>Creates the store and the anchor of a new cluster.</summary>
+    public static async Task<SealedStore> CreateAsync(StateDirectory state, RootKey root, ClusterIdentity identity, IRecordConsumer consumer, CancellationToken cancel)
+    {
+        using var anchorKey = root.Derive(AnchorItem);
+        var store = await CreateStoreAsync(new StoreLocation(state), cancel);
+        await SealedStore.CreateAsync(store, identity.Keys, cancel);
+        var anchor = Anchor.Create(state.File(AnchorItem), anchorKey, identity.Cluster, new StoreHsmId(state.Hsm.Hsm));
+        return await SealedStore.OpenAsync(store, identity.Keys, anchor, consumer, cancel);
+    }
+
+    public static void RemoveAnchor(StateDirectory state) => state.Remove(AnchorItem);
+
+    /// <summary>Creates the anchor of an HSM that joins a cluster.</summary>
+    public static void RememberHead(StateDirectory state, RootKey root, StoreClusterId cluster, HeadPosition position, HeadHash hash)
+    {
+        state.Remove(AnchorItem, StoreAcceptance.Item); // These may exist if joining was interrupted.
+        using var anchorKey = root.Derive(AnchorItem);
+        Anchor.CreateAt(state.File(AnchorItem), anchorKey, cluster, new StoreHsmId(state.Hsm.Hsm), position, hash).Dispose();
+    }
+
+    /// <summary>Removes the anchor and any acceptance, so that this HSM can no longer open its cluster.</summary>
+    public static void Forget(StateDirectory state) => state.Remove(AnchorItem, StoreAcceptance.Item);
+
+    /// <summary>Creates the store and the anchor of a cluster from a backup.</summary>
+    public static async Task FillAsync(
+        StateDirectory state,
+        RootKey root,
+        StoreClusterId cluster,
+        IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages,
+        ulong epoch,
+        CancellationToken cancel
+    )
+    {
+        state.Remove(AnchorItem, StoreAcceptance.Item); // These may exist if a restore was interrupted.
+        var store = await new StoreLocation(state).CreateAsync(cancel);
+        await using (store)
+        {
+            await StoreCopy.WriteAsync(store, pages, cancel);
+        }
+
+        using var anchorKey = root.Derive(AnchorItem);
+        Anchor.CreateForBackup(state.File(AnchorItem), anchorKey, cluster, new StoreHsmId(state.Hsm.Hsm), epoch).Dispose();
+    }
+
+    /// <summary>Opens and verifies the cluster's store.</summary>
+    /// <param name="prepare">Called with the store and this HSM's anchor before the store is read.</param>
+    public static async Task<SealedStore> OpenAsync(
+        StateDirectory state,
+        RootKey root,
+        ClusterIdentity identity,
+        IRecordConsumer consumer,
+        Acceptance? accepted,
+        Func<IStore, Anchor, Task> prepare,
+        CancellationToken cancel
+    )
+    {
+        using var anchorKey = root.Derive(AnchorItem);
+        var anchor = Anchor.Open(state.File(AnchorItem), anchorKey, identity.Cluster, new StoreHsmId(state.Hsm.Hsm));
+        IStore store;
+        try
+        {
+            store = await new StoreLocation(state).OpenAsync(cancel);
+        }
+        catch
+        {
+            anchor.Dispose();
+            throw;
+        }
+
+        try
+        {
+            if (RootFile.Find(state.Path)?.Tpm is { } tpm && new RollbackCounter(state.Path, tpm, root).ReadHead() is var (position, hash))
+            {
+                anchor.Remember(position, hash);
+            }
+
+            await prepare(store, anchor);
+        }
+        catch
+        {
+            anchor.Dispose();
+            await store.DisposeAsync();
+            throw;
+        }
+
+        return await SealedStore.OpenAsync(store, identity.Keys, anchor, consumer, cancel, accepted);
+    }
+
+    // Nothing was written yet, so the HSM only refuses the request, which can be repeated.
+    private static async Task<IStore> CreateStoreAsync(StoreLocation store, CancellationToken cancel)
+    {
+        try
+        {
+            return await store.CreateAsync(cancel);
+        }
+        catch (StoreFullException full)
+        {
+            throw new NotNowException(full.Message);
+        }
+    }
+}

@@ -1,0 +1,112 @@
+using Strongroom.Audit;
+using Strongroom.Crypto;
+using Strongroom.Hsm;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Membership;
+using Strongroom.HsmHost.Forwarding;
+using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.Membership;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.HsmHost.Trust.Tpm;
+using Strongroom.Store;
+using Strongroom.Store.Anchors;
+using Strongroom.Store.Backups;
+using Strongroom.Store.Commits;
+using Strongroom.Store.Heads;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.HsmHost.Clusters;
+
+/// <summary>The module of a cluster and its store, which is open and verified. The HSM's life cycle owns this object.</summary>
+internal sealed class OpenCluster(StateDirectory state, RootKey root, HardwareIdentity hardware, ClusterIdentity identity, SealedStore store, Module module, TimeProvider clock) : IAsyncDisposable
+{
+    public const string AuditItem = "audit";
+
+    public Module Module => module;
+
+    public string AuditFolder => state.File(AuditItem);
+
+    /// <summary>The cluster's keys and certificates.</summary>
+    public ClusterIdentity Identity => identity;
+
+    /// <summary>Sends the keys of new epochs to the members.</summary>
+    public EpochKeys EpochKeys => new(state, root, hardware, identity);
+
+    /// <summary>Completes with the reason when the HSM must stop serving.</summary>
+    public Task<Exception> Broken => Module.Fault;
+
+    /// <summary>Returns the member record of this HSM.</summary>
+    public static Member Self(StateDirectory state, RootKey root, HardwareIdentity hardware, StoreClusterId cluster, DateTimeOffset now)
+    {
+        using var wrapping = MemberKey.Open(state, root);
+        var self = new Member(state.Hsm.Hsm, hardware.PublicKey, wrapping.ReadPoint(), state.Hsm.Address, state.Hsm.DataEndPoint.Port, state.Hsm.Zone, now);
+        return self with { Endorsement = hardware.AuditSigner.Sign(self.Statement(cluster.Value)) };
+    }
+
+    /// <summary>Takes over the current members and certificate from the store.</summary>
+    /// <returns>Whether the certificate has changed.</returns>
+    /// <exception cref="StoreException">This HSM was removed from the cluster.</exception>
+    public bool FollowMembership()
+    {
+        var members = Module.Membership.Members;
+        if (members.Count > 0 && !members.Any(member => member.Hsm == state.Hsm.Hsm))
+        {
+            throw new StoreException($"{state.Hsm.Hsm} was taken out of {identity.Cluster}: delete it");
+        }
+
+        new KnownMembers(state, root).Keep(members);
+        new LastMembers(state, root).Keep(members, store.Shown);
+        KeepPlaces(members);
+        return Module.Membership.Certificate is { } certificate && identity.Take(certificate, hardware, clock.GetUtcNow());
+    }
+
+    // Writes the addresses of the HSMs for other programs on this machine. If the disk is full, the HSM continues without this. The next
+    // change of members writes them again.
+    private void KeepPlaces(IEnumerable<Member> members)
+    {
+        try
+        {
+            Files.HsmPlace.Keep(state.Path, [.. members.Select(member => new Files.HsmPlace(member.Hsm, member.Address, member.Port, member.Zone))]);
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException) { }
+    }
+
+    /// <summary>Copies all records as they are stored, encrypted and from the same moment.</summary>
+    public Task CopyAsync(Func<IReadOnlyList<StoredRecord>, Task> take, CancellationToken cancel) => store.CopyAsync(take, cancel);
+
+    public async ValueTask DisposeAsync()
+    {
+        await Module.DisposeAsync();
+        await store.DisposeAsync();
+        identity.Dispose();
+    }
+
+    /// <summary>
+    /// The first HSM writes its own member record and the data that all HSMs of the cluster share. A start with a store that lacks these
+    /// records does the same. Later starts write only a changed address.
+    /// </summary>
+    public async Task FindOwnPlaceAsync()
+    {
+        try
+        {
+            if (Module.Membership.Certificate is null)
+            {
+                await Module.Membership.FoundAsync(
+                    Self(state, root, hardware, identity.Cluster, clock.GetUtcNow()),
+                    new ClusterCertificate(identity.SealTlsKey(), identity.Certificate, identity.Anchor)
+                );
+            }
+
+            await Module.Membership.MoveAsync(state.Hsm.Hsm, state.Hsm.Address, state.Hsm.DataEndPoint.Port);
+        }
+        catch (StoreException passing) when (!passing.Fatal)
+        {
+            // The HSM can serve even if the disk is full. The next start tries again.
+        }
+
+        FollowMembership();
+    }
+}

@@ -1,0 +1,88 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.Audit;
+using Strongroom.Crypto;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.HsmHost.Backups;
+using Strongroom.HsmHost.Clusters;
+using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.Store;
+using Strongroom.Store.Anchors;
+using Strongroom.Store.Backups;
+using Strongroom.Store.Sealing;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>Lets admins accept a store that is not what this HSM remembers.</summary>
+internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, SlowedGuesses guesses, StepRunner steps, TimeProvider clock, ILogger logger)
+{
+    /// <summary>
+    /// Accepts a store that is older than the anchor, and begins a new epoch. This needs as many admins as the quorum requires. If admins
+    /// have already accepted the store on another HSM, this HSM uses their decision.
+    /// </summary>
+    /// <param name="words">The names, passwords and signatures of the admins.</param>
+    /// <returns>Null if a name, a password or a second factor is wrong.</returns>
+    public Task<AcceptStoreReply?> AcceptStoreAsync(IReadOnlyList<AdminWord> words, CancellationToken cancel) =>
+        steps.RunAsync<AcceptStoreReply?>(
+            async () =>
+            {
+                _ = running.Unsealed();
+                if (running.Unaccepted is not { } asked)
+                {
+                    throw new NotNowException("there is nothing to accept: the store matches what this HSM remembers");
+                }
+
+                if (asked.IsOfBackup)
+                {
+                    state.ReadInheritedSettings();
+                }
+
+                if (!await running.TryFollowAsync(running.Root!, cancel) && !await TryAcceptAsync(asked, running.Root!, words, cancel))
+                {
+                    await guesses.PunishAsync(cancel);
+                    Log.WrongAdmin(logger, guesses.Wrong);
+                    return null;
+                }
+
+                var position = running.Cluster?.Module.Position ?? throw new NotNowException($"the store changed while it was being accepted: {running.WaitsFor}");
+                return new AcceptStoreReply(asked.Head.Epoch, asked.Head.Sequence, position.Epoch);
+            },
+            cancel
+        );
+
+    // Returns false if a name, a password or a second factor is wrong.
+    private async Task<bool> TryAcceptAsync(Acceptance asked, RootKey root, IReadOnlyList<AdminWord> words, CancellationToken cancel)
+    {
+        var acceptance = new StoreAcceptance(state, root);
+        try
+        {
+            var proven = await acceptance.ProveAdminsAsync(asked, words, clock, cancel);
+            if (!proven.IsOk)
+            {
+                return proven.Cause == Refusals.NoSuchAdmin ? false : throw new NotNowException(proven.Cause.ToString());
+            }
+        }
+        catch (DamagedRecordsException more) when (more.Acceptable!.Damaged != asked.Damaged)
+        {
+            // The admins knew that the store is older, but not yet that some of its records are damaged.
+            running.WaitForAcceptance(more.Acceptable!, more.Message, root);
+            throw new NotNowException($"nothing was accepted yet: {more.Message.TrimEnd('.')}. Accept that, too");
+        }
+        catch (StoreException changed) when (changed.Fatal)
+        {
+            // Admins have already accepted the store on another HSM, or somebody has replaced the store since this HSM read it.
+            await running.OpenClusterAsync(root, cancel);
+            return true;
+        }
+
+        var admins = string.Join(", ", words.Select(word => word.Name).Distinct());
+        guesses.Forgive();
+        acceptance.Keep(asked, admins);
+        await running.WhenPossibleAsync(() => running.OpenClusterAsync(root, cancel), cancel);
+        Log.Accepted(logger, admins, asked.Head.Epoch, asked.Head.Sequence, running.Cluster?.Module.Position.Epoch ?? 0);
+        return true;
+    }
+}

@@ -1,0 +1,108 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.Audit;
+using Strongroom.Crypto;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.HsmHost.Backups;
+using Strongroom.HsmHost.Clusters;
+using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.Store;
+using Strongroom.Store.Anchors;
+using Strongroom.Store.Backups;
+using Strongroom.Store.Sealing;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>Writes and restores backups.</summary>
+internal sealed class BackupSteps(StateDirectory state, RunningHsm running, ClusterBackups backups, SlowedGuesses guesses, StepRunner steps, ILogger logger)
+{
+    /// <summary>Writes a backup of the cluster, encrypted under this HSM's root of trust, and verifies it by reading it again.</summary>
+    /// <param name="path">The absolute path of the backup. An existing file is not overwritten.</param>
+    /// <param name="kms">The KMS to include in the backup. Null: none.</param>
+    /// <param name="cancel">Cancels the backup and leaves no files behind.</param>
+    public Task<BackupWithKmsReply> BackupAsync(string path, KmsSource? kms, CancellationToken cancel) =>
+        steps.RunAsync(
+            async () =>
+            {
+                _ = running.Unsealed();
+                var cluster = running.Cluster is { Identity.IsInitialized: true } open
+                    ? open
+                    : throw new NotNowException("there is nothing to back up before the cluster is initialized");
+                if (!Path.IsPathFullyQualified(path) || path.EndsWith('/'))
+                {
+                    throw new NotNowException($"{path} is not the absolute path of a file");
+                }
+
+                if (File.Exists(path))
+                {
+                    throw new NotNowException($"{path} already exists; a backup never overwrites a file");
+                }
+
+                await cluster.Module.Audit.RecordAsync(AuditOperation.BackupBegin, path);
+                try
+                {
+                    var (made, kmsRecords) = await backups.WriteAsync(running.Root!, cluster, path, kms, cancel);
+                    await cluster.Module.Audit.RecordAsync(AuditOperation.BackupEnd, $"{path}: {made.Records} records at {made.Position}");
+                    var bytes = (ulong)new FileInfo(path).Length;
+                    Log.BackedUp(logger, path, made.Records, made.Position.Epoch, made.Position.Sequence);
+                    return new BackupWithKmsReply(made.Records, made.Position.Epoch, made.Position.Sequence, kmsRecords, bytes);
+                }
+                catch (Exception e) when (e is IOException or UnauthorizedAccessException or StateException or StoreException)
+                {
+                    // Possible causes are a full disk, a missing folder, or a store that does not answer. The HSM itself is not affected.
+                    await cluster.Module.Audit.RecordFailureAsync(AuditOperation.BackupEnd, $"{path}: failed");
+                    throw new NotNowException($"no backup was made: {e.Message}");
+                }
+            },
+            cancel
+        );
+
+    /// <summary>Restores a backup to this blank HSM. The HSM serves when admins have accepted the store.</summary>
+    /// <param name="path">The absolute path of the backup.</param>
+    /// <param name="passphrase">The passphrase of the HSM that made the backup. Empty if its root of trust was a file.</param>
+    /// <param name="rootKeyFile">A copy of that HSM's root.key. Empty if its root of trust was a passphrase.</param>
+    /// <param name="kms">Where to restore the KMS in the backup. Null: do not restore it.</param>
+    /// <returns>False if the passphrase or key file is wrong.</returns>
+    public Task<bool> RestoreAsync(string path, ReadOnlyMemory<byte> passphrase, string rootKeyFile, KmsTarget? kms, CancellationToken cancel) =>
+        steps.RunAsync(
+            async () =>
+            {
+                var identity = running.Unsealed();
+                if (running.Cluster is not null || running.Unaccepted is not null)
+                {
+                    throw new NotNowException("this HSM already has a cluster; a backup is restored into a new one");
+                }
+
+                if (!identity.IsCertified)
+                {
+                    throw new IdentityException("this HSM has no hardware certificates yet; hold the ceremony first");
+                }
+
+                await new StoreLocation(state).RequireAbsentAsync("a restore was interrupted", cancel);
+
+                try
+                {
+                    if (await backups.RestoreAsync(path, passphrase, rootKeyFile, kms, running.Root!, identity, cancel) is not { } restored)
+                    {
+                        await guesses.PunishAsync(cancel);
+                        return false;
+                    }
+
+                    Log.Restored(logger, path, restored.Records, restored.Position.Epoch, restored.Position.Sequence);
+                }
+                catch (Exception e) when (e is StateException or StoreException)
+                {
+                    ClusterIdentity.Discard(state);
+                    throw new IdentityException($"nothing was restored: {e.Message}");
+                }
+
+                await running.WhenPossibleAsync(() => running.OpenClusterAsync(running.Root!, cancel), cancel);
+                running.LogState();
+                return true;
+            },
+            cancel
+        );
+}

@@ -1,0 +1,150 @@
+using System.Formats.Cbor;
+using Microsoft.Extensions.Logging;
+using Strongroom.Audit;
+using Strongroom.Crypto;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.HsmHost.Backups;
+using Strongroom.HsmHost.Clusters;
+using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.Membership;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.Store;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>Destroys the keys of an HSM that leaves its cluster, and signs a receipt for the other members.</summary>
+internal sealed class ErasureSteps(StateDirectory state, RunningHsm running, StepRunner steps, ILogger logger)
+{
+    private const int ReceiptFormat = 1;
+    private const string WasErased = "this HSM was erased: delete it";
+    private const string ReceiptItem = "erased.receipt";
+    private const string ErasingItem = "erasing.receipt";
+
+    /// <summary>Destroys the keys of this HSM.</summary>
+    /// <param name="hsm">The id of this HSM, to confirm the erasure.</param>
+    /// <param name="cancel">Cancels the call before anything is destroyed.</param>
+    /// <returns>The proof for <see cref="MembershipSteps.WithdrawAsync"/>.</returns>
+    public Task<Outcome<byte[]>> EraseAsync(string hsm, CancellationToken cancel) =>
+        steps.RunAsync(
+            async () =>
+            {
+                var identity = running.Unsealed();
+                if (hsm != state.Hsm.Hsm)
+                {
+                    throw new NotNowException($"this is {state.Hsm.Hsm}, not {hsm}; nothing was erased");
+                }
+
+                if (running.Unaccepted is not null)
+                {
+                    throw new NotNowException(
+                        "this HSM's store waits for an admin to accept it, so nobody can tell whether another HSM has the cluster's keys; nothing was erased"
+                    );
+                }
+
+                if (
+                    running.Cluster is { } leaving
+                    && await new Leaving(state.Hsm.Hsm, identity, leaving.Identity, leaving.Module).BeginAsync(cancel) is { IsOk: false } refusal
+                )
+                {
+                    return refusal.Cause;
+                }
+
+                var receipt = await BeginErasureAsync(identity, hsm, cancel);
+                steps.TryFail(WasErased);
+                if (running.Service is { } service)
+                {
+                    await service.StopListeningAsync();
+                }
+
+                FinishErasure();
+                Log.Erased(logger);
+                return (Outcome<byte[]>)receipt;
+            },
+            cancel
+        );
+
+    /// <summary>Part of the start. It completes an interrupted erasure.</summary>
+    public void RefuseIfErased()
+    {
+        if (state.Has(ErasingItem))
+        {
+            FinishErasure();
+        }
+
+        if (state.Has(ReceiptItem))
+        {
+            throw new StateException(WasErased);
+        }
+    }
+
+    public static void RequireReceipt(ReadOnlyMemory<byte> receipt, Member leaving, string cluster)
+    {
+        var (content, signature) = SignedStatement.Read(receipt);
+        SignedStatement.Require(leaving.IdentityKey.Span, "receipt", content, signature);
+        if (!content.AsSpan().SequenceEqual(Receipt(cluster, leaving.Hsm)))
+        {
+            throw new IdentityException($"that is not a receipt of {leaving.Hsm} in {cluster}");
+        }
+    }
+
+    // Writes the receipt before anything is destroyed, because the answer may be lost and no other receipt can be signed afterwards. If it
+    // can't be written, other HSMs can rely on this one again.
+    private async Task<byte[]> BeginErasureAsync(HardwareIdentity identity, string hsm, CancellationToken cancel)
+    {
+        var receipt = SignedStatement.Write(identity, "receipt", Receipt(running.Cluster?.Identity.Cluster.Value ?? "", hsm));
+        var path = state.File(ErasingItem);
+        try
+        {
+            if (running.Cluster is { } open)
+            {
+                await open.Module.Audit.RecordAsync(AuditOperation.EraseHsm, hsm);
+            }
+
+            StateFile.Write(path, receipt);
+            return receipt;
+        }
+        catch (Exception failed) when (failed is StateException or AuditFailedException)
+        {
+            if (File.Exists(path))
+            {
+                File.Delete(path); // If this file remained, the next start would erase this HSM.
+                Files.DiskSync.DirectoryOf(path);
+            }
+
+            var isBack = running.Cluster is null || (await running.Cluster.Module.Membership.StayAsync(cancel)).IsOk;
+            var consequence = isBack ? "and this HSM serves as before" : "but the other HSMs do not rely on this one until it is erased";
+            throw new NotNowException($"{PassingFault.Describe(failed)}. Nothing was erased, {consequence}. When the cause is removed, erase it again");
+        }
+    }
+
+    // Also runs at the next start if the process ended before it was complete. The receipt gets its final name only when everything is
+    // destroyed, so that it never confirms an incomplete erasure.
+    private void FinishErasure()
+    {
+        if (Zeroization.DestroyRootKey(state.Path) is { } trouble)
+        {
+            Log.Banner(logger, trouble);
+        }
+
+        ClusterIdentity.Discard(state);
+        AnchoredStore.Forget(state);
+        File.Move(state.File(ErasingItem), state.File(ReceiptItem), overwrite: true);
+        Files.DiskSync.DirectoryOf(state.File(ReceiptItem));
+    }
+
+    private static byte[] Receipt(string cluster, string hsm)
+    {
+        var writer = new CborWriter(CborConformanceMode.Canonical);
+        writer.WriteStartArray(3);
+        writer.WriteInt32(ReceiptFormat);
+        writer.WriteTextString(cluster);
+        writer.WriteTextString(hsm);
+        writer.WriteEndArray();
+        return writer.Encode();
+    }
+}

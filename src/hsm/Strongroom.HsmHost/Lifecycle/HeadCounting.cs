@@ -1,0 +1,69 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.Audit;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
+using Strongroom.HsmHost.Membership;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.HsmHost.Trust.Shares;
+using Strongroom.HsmHost.Trust.Tpm;
+using Strongroom.Store.Heads;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>Advances the TPM's counter when the store has a new head, so that the next start notices a rollback of the disk.</summary>
+internal sealed class HeadCounting(RunningHsm running, TrustInUse trust, StepRunner steps, ILogger logger)
+{
+    // A TPM's flash memory lasts for about 500,000 writes. At this rate, that is more than nine years if only one HSM uses the TPM.
+    private static readonly TimeSpan CountAtMostEvery = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan LookForNewHead = TimeSpan.FromSeconds(1);
+
+    // Only life cycle steps (StepRunner) use these fields.
+    private HeadPosition? _counted;
+    private bool _isCounting;
+
+    public void Begin()
+    {
+        _counted = trust.Current.CounterOf(running.Root!)?.ReadHead()?.Position;
+        if (trust.Current.Kind.HasTpm() && !_isCounting)
+        {
+            _isCounting = true;
+            CountLater(LookForNewHead);
+        }
+    }
+
+    /// <summary>Returns whether it has used the TPM. A TPM that fails does not stop a running HSM, but the next start will need recovery shares.</summary>
+    public bool CountNewHead()
+    {
+        if (trust.IsRecovered || running.Cluster?.Module.Newest is not { } head || head.Position == _counted || trust.Current.CounterOf(running.Root!) is not { } counter)
+        {
+            return false;
+        }
+
+        try
+        {
+            counter.Advance(head);
+            (_counted, trust.TpmTrouble) = (head.Position, null);
+        }
+        catch (Exception failed) when (failed is TpmException or StateException)
+        {
+            trust.TpmTrouble = failed.Message;
+            Log.NotCounted(logger, failed.Message);
+        }
+
+        return true;
+    }
+
+    private void CountLater(TimeSpan delay) =>
+        _ = steps.RunLaterAsync(
+            delay,
+            () =>
+            {
+                CountLater(CountNewHead() ? CountAtMostEvery : LookForNewHead);
+                return Task.CompletedTask;
+            },
+            CancellationToken.None
+        );
+}

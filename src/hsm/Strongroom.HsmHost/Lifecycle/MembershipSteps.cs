@@ -1,0 +1,194 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.Audit;
+using Strongroom.Crypto;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.HsmHost.Backups;
+using Strongroom.HsmHost.Clusters;
+using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.Membership;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.Store;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>Adds HSMs to a cluster and removes them.</summary>
+internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, StepRunner steps, TimeProvider clock, ILogger logger)
+{
+    private const string LeavesByAnother = "an HSM must be removed from its cluster by another member";
+
+    /// <summary>Returns the application with which this blank HSM can join a cluster.</summary>
+    public Task<byte[]> ApplyAsync(string cluster, CancellationToken cancel) =>
+        steps.RunAsync(
+            () =>
+            {
+                var identity = running.Unjoined();
+                return Task.FromResult(MemberApplication.Write(state, running.Root!, identity, cluster, state.Hsm.Zone));
+            },
+            cancel
+        );
+
+    /// <summary>Lets HSMs join without an admin's approval, as long as the cluster has no admin.</summary>
+    public Task<Outcome> LetHsmsJoinAsync(CancellationToken cancel) =>
+        steps.RunAsync(async () => await (running.Cluster ?? throw new NotNowException("this HSM has no cluster yet")).Module.Cluster.LetHsmsJoinAsync(cancel), cancel);
+
+    /// <summary>Admits another HSM to this HSM's cluster, and gives it the cluster's keys.</summary>
+    /// <param name="bytes">The application of the other HSM.</param>
+    /// <param name="issued">The hardware certificates of the other HSM in PEM, if they were issued after it applied. Null: they are in the
+    /// application.</param>
+    /// <param name="roots">The two roots of the hardware ceremony in PEM.</param>
+    /// <param name="words">The names, passwords and signatures of admins. Empty if the setting auto-join is on.</param>
+    public Task<Outcome<byte[]>> AdmitAsync(
+        ReadOnlyMemory<byte> bytes,
+        (string Owner, string Manufacturer)? issued,
+        (string Owner, string Manufacturer) roots,
+        IReadOnlyList<AdminWord> words,
+        CancellationToken cancel
+    ) =>
+        steps.RunAsync(
+            async () =>
+            {
+                var (identity, cluster) = running.Serving();
+                var (application, key) = MemberApplication.Read(bytes, issued, identity, roots, clock.GetUtcNow());
+                if (application.Cluster != cluster.Identity.Cluster.Value)
+                {
+                    throw new IdentityException($"{application.Hsm} wants to join {application.Cluster}; this is {cluster.Identity.Cluster}");
+                }
+
+                var member = application.ToMember(key, state.Hsm.Hsm, clock.GetUtcNow());
+                member = member with { Endorsement = identity.AuditSigner.Sign(member.Statement(application.Cluster)) };
+                var admitted = await cluster.Module.Membership.AdmitAsync(member, words, cancel);
+                if (!admitted.IsOk)
+                {
+                    return admitted.Cause;
+                }
+
+                Log.Admitted(logger, member.Hsm);
+                return (Outcome<byte[]>)MemberAdmission.Write(identity, cluster.Identity, member, cluster.Module.Newest, roots);
+            },
+            cancel
+        );
+
+    /// <summary>Takes the keys from a member's admission, opens the cluster's store, and starts to serve.</summary>
+    public Task JoinAsync(ReadOnlyMemory<byte> admission, CancellationToken cancel) =>
+        steps.RunAsync(
+            async () =>
+            {
+                var identity = Blank();
+                state.ReadInheritedSettings();
+                var given = MemberAdmission.Read(admission, identity, clock.GetUtcNow());
+                if (given.Hsm != state.Hsm.Hsm)
+                {
+                    throw new IdentityException($"that admission is for {given.Hsm}");
+                }
+
+                using var wrapping = MemberKey.Open(state, running.Root!);
+                using var keys = KeyEnvelope.TryOpen(wrapping, MemberAdmission.Purpose(given.Cluster, given.Hsm), given.Envelope)
+                    ?? throw new IdentityException("the keys in the admission are not for this HSM");
+                var cluster = new StoreClusterId(given.Cluster);
+                var certificate = await StoreLocation.RefuseIfAwayAsync(ReadCertificateAsync(cluster, keys, cancel));
+
+                ClusterIdentity.Discard(state);
+
+                // Write this first. Otherwise an interrupted join would look like a damaged cluster.
+                state.WriteText(ClusterIdentity.JoiningItem, given.Cluster);
+                using (var joined = ClusterIdentity.Import(state, running.Root!, identity, cluster, Item, clock.GetUtcNow()))
+                {
+                    AnchoredStore.RememberHead(state, running.Root!, cluster, given.Position, given.Head);
+                    new KnownMembers(state, running.Root!).Keep(certificate.Members); // one of them may begin an epoch before the store is open
+                    joined.Complete();
+                }
+
+                state.Remove(ClusterIdentity.JoiningItem);
+                await running.WhenPossibleAsync(() => running.OpenClusterAsync(running.Root!, cancel), cancel);
+                running.LogState();
+
+                SecretBuffer Item(string item) =>
+                    item switch
+                    {
+                        BackupReader.TlsKey => SecretBuffer.CopyOf(certificate.TlsKey.Span),
+                        BackupReader.ClusterKey => SecretBuffer.CopyOf(keys.Span),
+                        BackupReader.Certificate => SecretBuffer.CopyOf(System.Text.Encoding.UTF8.GetBytes(certificate.Certificate.Certificate)),
+                        _ => SecretBuffer.CopyOf(System.Text.Encoding.UTF8.GetBytes(certificate.Certificate.CustomerCa)),
+                    };
+            },
+            cancel
+        );
+
+    /// <summary>Lets another HSM leave the cluster. It can then destroy its keys.</summary>
+    public Task<Outcome> ReleaseAsync(string hsm, IReadOnlyList<AdminWord> words, CancellationToken cancel) =>
+        steps.RunAsync(
+            async () =>
+                hsm == state.Hsm.Hsm ? throw new NotNowException(LeavesByAnother) : await running.Serving().Cluster.Module.Membership.ReleaseAsync(hsm, words, cancel),
+            cancel
+        );
+
+    /// <summary>Lets admins approve a repair of the KMS.</summary>
+    /// <returns>The proof of the approval for the KMS.</returns>
+    public Task<Outcome<ReadOnlyMemory<byte>>> ApproveRepairAsync(string statement, IReadOnlyList<AdminWord> words, CancellationToken cancel) =>
+        steps.RunAsync(async () => await running.Serving().Cluster.Module.KmsServers.ApproveRepairAsync(statement, words, cancel), cancel);
+
+    /// <summary>Removes another HSM from the cluster.</summary>
+    /// <param name="receipt">The HSM's proof that it was erased. Null: it may still have its keys, so earlier login tickets end.</param>
+    /// <returns>The cluster's epoch after the removal.</returns>
+    public Task<Outcome<ulong>> WithdrawAsync(string hsm, ReadOnlyMemory<byte>? receipt, IReadOnlyList<AdminWord> words, CancellationToken cancel) =>
+        steps.RunAsync(
+            async () =>
+            {
+                var (_, cluster) = running.Serving();
+                var membership = cluster.Module.Membership;
+                if (hsm == state.Hsm.Hsm)
+                {
+                    throw new NotNowException(LeavesByAnother);
+                }
+
+                if (receipt is { } proof && membership.Members.FirstOrDefault(member => member.Hsm == hsm) is { } leaving)
+                {
+                    ErasureSteps.RequireReceipt(proof, leaving, cluster.Identity.Cluster.Value);
+                }
+
+                EpochKey NextEpoch(IEnumerable<Member> staying)
+                {
+                    using var key = SecretBuffer.Random(ClusterKeys.KeyLength);
+                    return cluster.EpochKeys.Write(cluster.Identity.Keys.CurrentEpoch + 1, key.Span, staying, endsTickets: receipt is null);
+                }
+
+                var withdrawn = await membership.WithdrawAsync(hsm, isErased: receipt is not null, words, NextEpoch, cancel);
+                if (!withdrawn.IsOk)
+                {
+                    return withdrawn.Cause;
+                }
+
+                var epoch = cluster.Module.Position.Epoch;
+                Log.Withdrawn(logger, hsm, epoch);
+                return (Outcome<ulong>)epoch;
+            },
+            cancel
+        );
+
+    private async Task<JoinedCertificate> ReadCertificateAsync(StoreClusterId cluster, SecretBuffer keys, CancellationToken cancel)
+    {
+        using var opened = EpochKeyItem.Read(SecretBuffer.CopyOf(keys.Span), cluster, "the admission");
+        await using var store = await new StoreLocation(state).OpenAsync(cancel);
+        var stored = await StoredMembership.ReadAsync(store, opened, cancel);
+        if (stored.Epochs.Any(epoch => !opened.Has(epoch.Epoch)))
+        {
+            throw new IdentityException($"{cluster} has begun a new epoch since this HSM was admitted. Admit it again, and join with the new admission");
+        }
+
+        return stored.Certificate is { Certificate.Length: > 0 } certificate
+            ? new JoinedCertificate(certificate, ClusterTlsKey.Open(opened, certificate.SealedKey), stored.Members)
+            : throw new IdentityException($"the store at {state.Hsm.Store} is not the one of {cluster}, or the cluster is not initialized yet");
+    }
+
+    private HardwareIdentity Blank() =>
+        running.Unjoined() is { IsCertified: true } identity
+            ? identity
+            : throw new IdentityException("this HSM has no hardware certificates yet; hold the ceremony first");
+
+    private sealed record JoinedCertificate(ClusterCertificate Certificate, SecretBuffer TlsKey, IReadOnlyList<Member> Members);
+}

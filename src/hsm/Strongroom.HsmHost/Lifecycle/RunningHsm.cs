@@ -1,0 +1,242 @@
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+using Strongroom.Audit;
+using Strongroom.Crypto;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
+using Strongroom.HsmHost.Backups;
+using Strongroom.HsmHost.Clusters;
+using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.Membership;
+using Strongroom.HsmHost.Metrics;
+using Strongroom.HsmHost.Protocol;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.HsmHost.Trust.Shares;
+using Strongroom.HsmHost.Trust.Tpm;
+using Strongroom.Metrics;
+using Strongroom.Store;
+using Strongroom.Store.Anchors;
+using Strongroom.Store.Backups;
+using Strongroom.Store.Heads;
+using Strongroom.Store.Sealing;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>
+/// The parts that an HSM has opened so far: its root key, its hardware identity, its cluster and the cluster's services. Only steps
+/// (<see cref="StepRunner"/>) change them, one at a time. Status requests and zeroization also read them outside of steps.
+/// <see cref="HsmLifecycle"/> disposes them.
+/// </summary>
+internal sealed class RunningHsm(StateDirectory state, StepRunner steps, Func<OpenCluster, ServingHsm> createServingHsm, TimeProvider clock, ILoggerFactory loggers, ILogger logger)
+{
+    public const string WaitsForPassphrase = "waits for its passphrase";
+
+    private static readonly TimeSpan AgainAfter = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LookForAcceptance = TimeSpan.FromSeconds(1);
+
+    private volatile bool _isWaiting; // Whether the HSM waits for its store or a disk before it can open the cluster.
+    private volatile RootKey? _root;
+    private volatile HardwareIdentity? _identity;
+    private volatile OpenCluster? _cluster;
+    private volatile Acceptance? _unaccepted;
+    private volatile ClusterService? _service;
+
+    public RootKey? Root => _root;
+    public HardwareIdentity? Identity => _identity;
+    public OpenCluster? Cluster => _cluster;
+    public ClusterService? Service => _service;
+
+    /// <summary>The state of the store that admins must accept before the cluster can be opened.</summary>
+    public Acceptance? Unaccepted => _unaccepted;
+
+    /// <summary>Why the HSM is sealed or unaccepted.</summary>
+    public string WaitsFor
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = "starts";
+
+    public HsmState State =>
+        this switch
+        {
+            _ when steps.Failed.IsCompleted => HsmState.Failed,
+            { _root: null } or { _isWaiting: true } => HsmState.Sealed,
+            { _unaccepted: not null } => HsmState.Unaccepted,
+            { _cluster: null } => HsmState.Blank,
+            { _service.IsListening: false } => HsmState.Uninitialized,
+            { _cluster.Module: var module } => module.Cluster.GetInfo().Active ? HsmState.Active : HsmState.Initialized,
+        };
+
+    public void LogState() => Log.Reached(logger, state.Hsm.Hsm, State.ToString());
+
+    /// <exception cref="NotNowException">The HSM is sealed or has failed.</exception>
+    public HardwareIdentity Unsealed()
+    {
+        steps.RequireNoFailure();
+        return _identity ?? throw new NotNowException($"this HSM is sealed: {(WaitsFor == WaitsForPassphrase ? "it " : "")}{WaitsFor}");
+    }
+
+    /// <exception cref="NotNowException">The HSM is not unsealed, or already has a cluster.</exception>
+    public HardwareIdentity Unjoined()
+    {
+        var identity = Unsealed();
+        return _cluster is null && _unaccepted is null
+            ? identity
+            : throw new NotNowException($"this HSM is a member of {_cluster?.Identity.Cluster.ToString() ?? "a cluster"} already");
+    }
+
+    /// <exception cref="NotNowException">The HSM has no initialized cluster.</exception>
+    public (HardwareIdentity Identity, OpenCluster Cluster) Serving() =>
+        (
+            Unsealed(),
+            _cluster is { Identity.IsInitialized: true } cluster
+                ? cluster
+                : throw new NotNowException("this HSM has no initialized cluster, which others could join or leave")
+        );
+
+    /// <summary>Writes an audit event if the cluster is open.</summary>
+    public async Task RecordAsync(AuditOperation operation, string text)
+    {
+        if (_cluster is { } cluster)
+        {
+            await cluster.Module.Audit.RecordAsync(operation, text);
+        }
+    }
+
+    /// <summary>Can be repeated after a problem with the store or a disk.</summary>
+    public async Task OpenAsync(RootKey root, CancellationToken cancel)
+    {
+        var identity = HardwareIdentity.Open(state, root);
+        _identity = identity;
+        try
+        {
+            if (ClusterIdentity.Exists(state))
+            {
+                await OpenClusterAsync(root, cancel);
+            }
+        }
+        catch when (_cluster is null)
+        {
+            _identity = null;
+            identity.Dispose();
+            throw;
+        }
+
+        _root = root;
+    }
+
+    /// <summary>If the store is consistent but is not what this HSM remembers, an admin must decide about it. Any other damage makes this HSM fail.</summary>
+    public async Task OpenClusterAsync(RootKey root, CancellationToken cancel)
+    {
+        var watch = Stopwatch.StartNew();
+        OpenCluster cluster;
+        try
+        {
+            cluster = await new ClusterOpener(state, root, _identity!, clock, logger).OpenAsync(cancel);
+        }
+        catch (UnacceptedStoreException e) when (e.Acceptable is { } acceptable)
+        {
+            WaitForAcceptance(acceptable, e.Message, root);
+            return;
+        }
+
+        _unaccepted = null;
+        var position = cluster.Module.Position;
+        Log.Opened(logger, cluster.Identity.Cluster.Value, position.Epoch, position.Sequence, watch.ElapsedMilliseconds);
+        Keep(cluster);
+        await new PendingEvents(state, root).LogAsync(cluster.Module);
+        if (cluster.Identity.IsInitialized)
+        {
+            await ServeAsync(cluster);
+        }
+    }
+
+    public void Keep(OpenCluster cluster)
+    {
+        _service = new ClusterService(cluster, state, loggers, logger, steps.Fail);
+        _cluster = cluster;
+    }
+
+    public Task ServeAsync(OpenCluster cluster) => _service!.ListenAsync(createServingHsm(cluster), state.Hsm.DataEndPoint, clock);
+
+    /// <summary>
+    /// Repeats an action until the store and the disk are available. It is for actions that have begun and can't be undone. An etcd that is
+    /// starting together with this HSM, or is temporarily unreachable, becomes available without help. A full disk needs somebody to free
+    /// space.
+    /// </summary>
+    public async Task WhenPossibleAsync(Func<Task> open, CancellationToken cancel)
+    {
+        while (true)
+        {
+            try
+            {
+                await FindStoreAsync(cancel);
+                await open();
+                _isWaiting = false;
+                return;
+            }
+            catch (Exception passing) when (PassingFault.Is(passing))
+            {
+                var cause = PassingFault.Describe(passing);
+                if (!_isWaiting || cause != WaitsFor)
+                {
+                    Log.Waits(logger, cause);
+                }
+
+                (WaitsFor, _isWaiting) = (cause, true);
+
+                await Task.Delay(AgainAfter, clock, cancel);
+            }
+        }
+    }
+
+    /// <summary>Waits longer than other reads do, because a store that has just started needs more time for the first read.</summary>
+    public async Task FindStoreAsync(CancellationToken cancel) => _ = ClusterIdentity.Exists(state) && await new StoreLocation(state).ExistsAsync(cancel);
+
+    public void WaitForAcceptance(Acceptance acceptable, string cause, RootKey root)
+    {
+        WaitsFor = StepRunner.Shorten(cause);
+        _unaccepted = acceptable;
+        Log.Unaccepted(logger, cause);
+        _ = FollowAcceptanceAsync(acceptable, root);
+    }
+
+    /// <summary>Opens the cluster if admins have accepted the store on another HSM.</summary>
+    public async Task<bool> TryFollowAsync(RootKey root, CancellationToken cancel)
+    {
+        if (!await new StoreAcceptance(state, root).HasNewEpochAsync(cancel))
+        {
+            return false;
+        }
+
+        await OpenClusterAsync(root, cancel);
+        LogState();
+        return true;
+    }
+
+    // The admins decide only once, on any HSM of the cluster. This begins a new epoch. The other HSMs detect it in the store and continue.
+    private async Task FollowAcceptanceAsync(Acceptance asked, RootKey root)
+    {
+        while (ReferenceEquals(_unaccepted, asked) && !steps.AreOver && !steps.Failed.IsCompleted)
+        {
+            await Task.Delay(LookForAcceptance, clock);
+            try
+            {
+                await steps.RunAsync(
+                    async () => _ = ReferenceEquals(_unaccepted, asked) && !steps.AreOver && await TryFollowAsync(root, CancellationToken.None),
+                    CancellationToken.None
+                );
+            }
+            catch (NotNowException)
+            {
+                // This HSM has failed and has logged the reason, or the store does not answer at the moment.
+            }
+        }
+    }
+}

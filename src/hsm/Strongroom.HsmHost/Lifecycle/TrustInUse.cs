@@ -1,0 +1,60 @@
+using Strongroom.Audit;
+using Strongroom.Crypto;
+using Strongroom.HsmHost.Backups;
+using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.Membership;
+using Strongroom.HsmHost.Metrics;
+using Strongroom.HsmHost.Protocol;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.HsmHost.Trust.Shares;
+using Strongroom.HsmHost.Trust.Tpm;
+using Strongroom.Metrics;
+using Strongroom.Store.Anchors;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>The root of trust of a running HSM, and whether its TPM works. Only steps change it. Status requests read it at any time.</summary>
+internal sealed class TrustInUse
+{
+    private readonly StateDirectory _state;
+    private readonly StateException? _trustDamage; // Why there is no root of trust. The start reports it.
+    private volatile RootOfTrust? _trust;
+
+    public TrustInUse(StateDirectory state)
+    {
+        _state = state;
+        try
+        {
+            _trust = RootOfTrust.Of(state.Hsm.RootOfTrust, state.Path, state.Hsm.Hsm);
+        }
+        catch (StateException damaged)
+        {
+            _trustDamage = damaged;
+        }
+    }
+
+    /// <exception cref="StateException">The files of the root of trust are damaged.</exception>
+    public RootOfTrust Current => _trust ?? throw _trustDamage!;
+
+    public RootOfTrust? CurrentOrNull => _trust;
+
+    public string Name => _trust?.Name ?? _state.Hsm.RootOfTrust.Name();
+
+    /// <summary>Why the last use of the TPM failed, or null.</summary>
+    public string? TpmTrouble
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>Whether recovery shares opened this HSM. It then does not use its TPM until the root of trust is set again.</summary>
+    public bool IsRecovered
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    public void Replace(RootOfTrust next) => (_trust, IsRecovered, TpmTrouble) = (next, false, null);
+}

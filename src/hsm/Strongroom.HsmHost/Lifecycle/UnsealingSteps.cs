@@ -1,0 +1,246 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.Audit;
+using Strongroom.Crypto;
+using Strongroom.HsmHost.Backups;
+using Strongroom.HsmHost.Clusters;
+using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.Membership;
+using Strongroom.HsmHost.Metrics;
+using Strongroom.HsmHost.Protocol;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.HsmHost.Trust.Shares;
+using Strongroom.HsmHost.Trust.Tpm;
+using Strongroom.Metrics;
+using Strongroom.Store;
+using Strongroom.Store.Anchors;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>Gets the HSM's root key from a file or the TPM, from a passphrase, or from shares, and opens the HSM with it.</summary>
+internal sealed class UnsealingSteps(StateDirectory state, RunningHsm running, TrustInUse trust, HeadCounting counting, ZeroizingSteps zeroizing, SlowedGuesses guesses, StepRunner steps, ILogger logger)
+{
+    private const string NotSealed = "this HSM is not sealed";
+    private static readonly TimeSpan AskTpmEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SharesLast = TimeSpan.FromHours(1);
+
+    private readonly FailedUnseals _failedUnseals = new(state);
+    private GivenShares? _given; // Only steps use it.
+
+    /// <summary>Unseals the HSM with its passphrase.</summary>
+    /// <returns>False if the passphrase is wrong. This answer is delayed longer after each wrong passphrase.</returns>
+    public Task<bool> UnsealAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel) =>
+        steps.RunAsync(
+            async () =>
+            {
+                if (running.Root is not null || !trust.Current.Kind.HasPassphrase())
+                {
+                    throw new NotNowException(running.Root is null ? $"this HSM has no passphrase: {running.WaitsFor}" : NotSealed);
+                }
+
+                if (await TryPassphraseAsync(passphrase, cancel) is not { } root)
+                {
+                    if (_failedUnseals.Add())
+                    {
+                        _ = await zeroizing.DestroyAsync($"after {state.Hsm.ZeroizeAfterFailedUnseals} wrong passphrases", ZeroizingSteps.ZeroizeAloneWithin);
+                        throw new NotNowException(Zeroization.Describe(state.Path));
+                    }
+
+                    await guesses.PunishAsync(cancel);
+                    Log.WrongPassphrase(logger, guesses.Wrong);
+                    return false;
+                }
+
+                trust.IsRecovered = false;
+                await OpenForPeopleAsync(root, [trust.Current.Name], cancel);
+                return true;
+            },
+            cancel
+        );
+
+    /// <summary>Takes one holder's share. The share that reaches the threshold unseals the HSM.</summary>
+    /// <exception cref="ShareException">The share is refused. The shares that were given before still count.</exception>
+    public Task<GiveShareReply> GiveShareAsync(ReadOnlyMemory<byte> text, CancellationToken cancel) =>
+        steps.RunAsync(
+            async () =>
+            {
+                if (running.Root is not null || trust.Current.Described?.Shares?.Set is not { } set)
+                {
+                    throw new NotNowException(running.Root is null ? $"this HSM has no shares: {running.WaitsFor}" : NotSealed);
+                }
+
+                var given = _given ?? new GivenShares(set);
+                var holder = given.Add(text.Span).Name;
+                if (_given is null)
+                {
+                    _given = given;
+                    _ = ExpireAsync(given);
+                }
+
+                Log.ShareGiven(logger, holder, given.Count, set.Threshold);
+                var reply = new GiveShareReply(holder, (ulong)given.Count, (ulong)set.Threshold);
+                running.WaitsFor = SealedCause();
+                if (given.AreEnough)
+                {
+                    await OpenWithSharesAsync(given, set, cancel);
+                }
+
+                return reply;
+            },
+            cancel
+        );
+
+    /// <summary>Part of the start. If the TPM does not release the key, the HSM stays sealed and does not fail, so that recovery shares can open it.</summary>
+    public async Task OpenUnattendedAsync(CancellationToken cancel)
+    {
+        RootKey? root = null;
+        var earlierTrouble = trust.TpmTrouble;
+        try
+        {
+            root = trust.Current.OpenUnattended();
+            trust.TpmTrouble = null;
+        }
+        catch (TpmException refused)
+        {
+            trust.TpmTrouble = refused.Message;
+            _ = refused.IsTemporary ? AskTpmLaterAsync(cancel) : null;
+        }
+
+        if ((earlierTrouble is null || root is not null) && TpmLeftovers.RemoveUnused(state.Path) is { } left)
+        {
+            Log.Banner(logger, left);
+        }
+
+        if (root is not null)
+        {
+            ForgetShares();
+            trust.IsRecovered = false;
+            await running.WhenPossibleAsync(() => OpenAsync(root, cancel), cancel);
+            running.LogState();
+            return;
+        }
+
+        running.WaitsFor = SealedCause();
+        if (earlierTrouble is null || earlierTrouble != trust.TpmTrouble)
+        {
+            Log.Sealed(logger, running.WaitsFor, state.Path);
+        }
+    }
+
+    public void ForgetShares()
+    {
+        _given?.Dispose();
+        _given = null;
+    }
+
+    private Task AskTpmLaterAsync(CancellationToken cancel) =>
+        steps.RunLaterAsync(AskTpmEvery, () => running.Root is null ? OpenUnattendedAsync(cancel) : Task.CompletedTask, cancel);
+
+    private Task ExpireAsync(GivenShares given) =>
+        steps.RunLaterAsync(
+            SharesLast,
+            () =>
+            {
+                if (ReferenceEquals(_given, given))
+                {
+                    ForgetShares();
+                    running.WaitsFor = SealedCause();
+                }
+
+                return Task.CompletedTask;
+            },
+            CancellationToken.None
+        );
+
+    private async Task<RootKey?> TryPassphraseAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
+    {
+        try
+        {
+            return await trust.Current.UnsealAsync(passphrase, cancel);
+        }
+        catch (TpmException refused)
+        {
+            trust.TpmTrouble = refused.Message;
+            running.WaitsFor = SealedCause();
+            throw new NotNowException(running.WaitsFor);
+        }
+    }
+
+    private async Task OpenWithSharesAsync(GivenShares given, ShareSet set, CancellationToken cancel)
+    {
+        var holders = given.Holders;
+        RootKey root;
+        using (var combined = given.Combine())
+        {
+            ForgetShares();
+            root = trust.Current.OpenWithShares(combined.Span)
+                ?? throw new StateException($"the shares are right, but {state.File(RootFile.Item)} was changed. Put back a copy of it, or restore a backup");
+        }
+
+        DiskRollback.RequireAcceptanceIfFound(state, trust.Current, root);
+        trust.IsRecovered = trust.Current.Kind.HasTpm();
+        var kind = trust.IsRecovered ? "recovery shares" : "shares";
+        await OpenForPeopleAsync(root, holders.Select(holder => $"{kind} of set {set.Id}: {holder}"), cancel);
+    }
+
+    // Writes one event for each holder, because the text of an event has a maximum length.
+    private async Task OpenForPeopleAsync(RootKey root, IEnumerable<string> events, CancellationToken cancel)
+    {
+        guesses.Forgive();
+        _failedUnseals.Reset();
+        ForgetShares();
+        await OpenOnceAsync(root, cancel);
+        trust.TpmTrouble = null;
+        running.LogState();
+        if (running.Unaccepted is not null)
+        {
+            new PendingEvents(state, root).Add(AuditOperation.Unseal, events);
+        }
+
+        foreach (var text in events)
+        {
+            await running.RecordAsync(AuditOperation.Unseal, text);
+        }
+    }
+
+    // Opens the HSM after a passphrase or shares were entered. It does not wait for the store, because a person is waiting for the answer.
+    private async Task OpenOnceAsync(RootKey root, CancellationToken cancel)
+    {
+        running.WaitsFor = "is being opened";
+        try
+        {
+            await running.FindStoreAsync(cancel);
+            await OpenAsync(root, cancel);
+        }
+        catch (Exception passing) when (PassingFault.Is(passing) && running.Cluster is null)
+        {
+            root.Dispose();
+            running.WaitsFor = SealedCause();
+            throw new NotNowException($"{PassingFault.Describe(passing)}. Unseal this HSM again then");
+        }
+    }
+
+    private async Task OpenAsync(RootKey root, CancellationToken cancel)
+    {
+        await running.OpenAsync(root, cancel);
+        trust.Current.RemoveEarlierFiles();
+        counting.Begin();
+    }
+
+    // `strongroom status` distinguishes a sealed HSM from a starting one by the words "recovery shares".
+    private string SealedCause()
+    {
+        if (trust.Current.Described?.Shares?.Set is not { } set || (trust.Current.Kind.HasPassphrase() && trust.TpmTrouble is null && _given is null))
+        {
+            return RunningHsm.WaitsForPassphrase;
+        }
+
+        var shares = _given is null ? set.Summary : $"{set.Summary}; given so far by {string.Join(", ", _given.Holders)}";
+        return StepRunner.Shorten(
+            !trust.Current.Kind.HasTpm() ? $"waits for shares of {shares}"
+            : trust.TpmTrouble is null ? $"waits for recovery shares of {shares}"
+            : $"{trust.TpmTrouble}. To start without the TPM, enter recovery shares of {shares}: strongroom unseal --shares"
+        );
+    }
+}

@@ -1,0 +1,96 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.Audit;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
+using Strongroom.HsmHost.Membership;
+using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
+using Strongroom.HsmHost.Trust.Shares;
+using Strongroom.HsmHost.Trust.Tpm;
+using Strongroom.Store.Heads;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>Destroys the HSM's root key in an emergency.</summary>
+internal sealed class ZeroizingSteps(StateDirectory state, RunningHsm running, StepRunner steps, TimeProvider clock, ILogger logger)
+{
+    /// <summary>If no other process destroys the files, this one must wait for a slow disk. Otherwise the root key could survive.</summary>
+    public static readonly TimeSpan ZeroizeAloneWithin = TimeSpan.FromSeconds(45);
+
+    private static readonly TimeSpan ZeroizeWithin = TimeSpan.FromSeconds(1);
+
+    private readonly TaskCompletionSource _zeroized = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>True from the beginning of a zeroization. The process must not end before <see cref="Zeroized"/> completes.</summary>
+    public bool IsZeroizing
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>Completes when this process has zeroized the HSM. The process must then end at once, because its memory contains keys.</summary>
+    public Task Zeroized => _zeroized.Task;
+
+    /// <summary>Stops serving and destroys the root key. This is not a step, because it must not wait for a backup or for the store.</summary>
+    /// <param name="hsm">The id of this HSM, to confirm it.</param>
+    /// <param name="reason">Completes the sentence "This HSM was zeroized".</param>
+    public async Task ZeroizeAsync(string hsm, string reason)
+    {
+        if (hsm != state.Hsm.Hsm)
+        {
+            throw new NotNowException($"this is {state.Hsm.Hsm}, not {hsm}; nothing was zeroized");
+        }
+
+        // The command `strongroom-hsm zeroize` destroys the files too, so this process can remove its keys from memory without waiting for the disk.
+        _ = await DestroyAsync(reason, ZeroizeWithin);
+    }
+
+    /// <summary>This is a step, because a concurrent removal of an HSM could otherwise make the other HSMs rely on this one again.</summary>
+    public async Task<Outcome<ZeroizeAsAdminReply>> ZeroizeAsAdminAsync(CallingInstance admin, Mandate mandate, CancellationToken cancel)
+    {
+        try
+        {
+            return await steps.RunAsync(DecideAndZeroizeAsync, cancel);
+        }
+        catch (NotNowException)
+        {
+            return new Cause(Rv.FunctionFailed, "this HSM has failed, or can't use its store or its audit log. Run strongroom status on its machine");
+        }
+
+        async Task<Outcome<ZeroizeAsAdminReply>> DecideAndZeroizeAsync()
+        {
+            var (identity, cluster) = running.Serving();
+            var left = await new Leaving(state.Hsm.Hsm, identity, cluster.Identity, cluster.Module).BeginAsync(cancel);
+            var decision = await cluster.Module.Zeroization.ConfirmAsync(admin, mandate, left);
+            return decision.IsOk ? new ZeroizeAsAdminReply(await DestroyAsync("by an admin", ZeroizeAloneWithin)) : decision.Cause;
+        }
+    }
+
+    /// <summary>Returns whether everything was destroyed in time.</summary>
+    public async Task<bool> DestroyAsync(string reason, TimeSpan within)
+    {
+        IsZeroizing = true;
+        var destruction = Task.Run(() => Zeroization.Run(state.Path, reason, clock.GetUtcNow()));
+        _ = running.Service?.StopListeningAsync(extraTime: within);
+        steps.TryFail($"this HSM was zeroized {reason}");
+        Log.Zeroized(logger, reason);
+
+        // The next start completes the slower parts, and reports any failure. Only the files justify a long wait with keys in memory.
+        var all = Task.WhenAll(destruction, Task.Run(() => running.RecordAsync(AuditOperation.EraseHsm, $"{state.Hsm.Hsm} zeroized {reason}")));
+        await Task.WhenAny(destruction, Task.Delay(within - ZeroizeWithin, clock));
+        await Task.WhenAny(all, Task.Delay(ZeroizeWithin, clock));
+        _zeroized.TrySetResult();
+        return destruction.IsCompletedSuccessfully && await destruction is null;
+    }
+
+    public void RefuseIfZeroized()
+    {
+        if (Zeroization.HasBegun(state.Path))
+        {
+            var trouble = Zeroization.Run(state.Path, "", clock.GetUtcNow());
+            throw new StateException(Zeroization.Describe(state.Path) + (trouble is null ? "" : $". Also, {trouble}"));
+        }
+    }
+}
