@@ -14,7 +14,7 @@ in_root() { rpm --root "$work/root" --dbpath /var/lib/rpm "$@"; }
 
 # system GLIBC LIBSSL: an empty root whose database says that it has these versions
 system() {
-    printf '%s\n' "Name: system" "Version: 1" "Release: 1" "Summary: -" "License: -" "BuildArch: noarch" "Provides: glibc = $1, libssl.so.$2()(64bit)" %description %files >spec
+    printf '%s\n' "Name: system" "Version: 1" "Release: 1" "Summary: -" "License: -" "BuildArch: noarch" "Provides: glibc = $1, libssl.so.$2()(64bit), libunistring" %description %files >spec
     rm -rf root && mkdir root && rpmbuild -bb --quiet --dbpath "$work/db" --define "_topdir $work" spec && in_root --install RPMS/noarch/system-1-1.noarch.rpm
 }
 

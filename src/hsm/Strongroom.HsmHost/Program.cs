@@ -32,7 +32,7 @@ catch (UsageException e)
     return 2;
 }
 catch (Exception e)
-    when (e is PassphraseException or ShareException or TpmException or StartRefusedException or StateException or StoreException or CryptoException)
+    when (e is PassphraseException or ShareException or TpmException or StartRefusedException or StateException or StoreException or CryptoException or DllNotFoundException)
 {
     await Console.Error.WriteLineAsync($"strongroom-hsm: {e.Message}");
     return 2;

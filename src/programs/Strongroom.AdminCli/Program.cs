@@ -116,7 +116,7 @@ catch (HsmRefusedException refused)
 {
     Screen.Error($"The HSM refused: {refused.Message}", AdminWordsInput.NextStepAfter(refused, parsed));
 }
-catch (Exception error) when (error is HsmUnreachableException or HsmNotTrustedException or IOException or UnauthorizedAccessException or SocketException)
+catch (Exception error) when (error is HsmUnreachableException or HsmNotTrustedException or IOException or UnauthorizedAccessException or SocketException or DllNotFoundException)
 {
     Screen.Error(error.Message, DeploymentOwner.NextStepAfter(error));
 }

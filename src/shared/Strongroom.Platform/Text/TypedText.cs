@@ -1,6 +1,6 @@
-using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using System.Text;
-using ADRaffy.ENSNormalize;
+using System.Text.Unicode;
 
 namespace Strongroom.Files;
 
@@ -13,42 +13,51 @@ public static class TypedText
     private const char Replacement = '\uFFFD';
 
     /// <summary>Converts a text to Unicode's composed form.</summary>
+    /// <exception cref="DllNotFoundException">The text is not ASCII, and libunistring is not installed.</exception>
     public static string Normalize(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        return Ascii.IsValid(text) ? text : ENSNormalize.NF.NFC(text);
+        if (Ascii.IsValid(text))
+        {
+            return text;
+        }
+
+        var bytes = new byte[Encoding.UTF8.GetByteCount(text)];
+        var composed = new byte[checked(bytes.Length * Unistring.MaxExpansion)];
+        var result = new StringBuilder(text.Length);
+        for (var rest = text.AsSpan(); !rest.IsEmpty; )
+        {
+            // The conversion stops at an unpaired surrogate. Keep it, because replacing it would make different texts equal.
+            Utf8.FromUtf16(rest, bytes, out var read, out var written, replaceInvalidSequences: false);
+            var next = Math.Min(read + 1, rest.Length);
+            result.Append(Encoding.UTF8.GetString(composed, 0, Unistring.Compose(bytes.AsSpan(0, written), composed))).Append(rest[read..next]);
+            rest = rest[next..];
+        }
+
+        return result.ToString();
     }
 
     /// <summary>Converts a secret to Unicode's composed form.</summary>
+    /// <exception cref="DllNotFoundException">The text is not ASCII, and libunistring is not installed.</exception>
     /// <param name="secret">UTF-8</param>
     /// <returns>a new pinned array, which the caller clears; the bytes as they were if they are not UTF-8</returns>
     public static byte[] Normalize(ReadOnlySpan<byte> secret)
     {
-        if (Ascii.IsValid(secret) || !System.Text.Unicode.Utf8.IsValid(secret))
+        if (Ascii.IsValid(secret) || !Utf8.IsValid(secret))
         {
             return Pinned(secret);
         }
 
         // Use arrays instead of strings, because strings can't be cleared.
-        var letters = new List<int>(secret.Length);
-        for (var rest = secret; !rest.IsEmpty; )
+        var composed = GC.AllocateUninitializedArray<byte>(checked(secret.Length * Unistring.MaxExpansion), pinned: true);
+        try
         {
-            Rune.DecodeFromUtf8(rest, out var letter, out var length);
-            letters.Add(letter.Value);
-            rest = rest[length..];
+            return Pinned(composed.AsSpan(0, Unistring.Compose(secret, composed)));
         }
-
-        var composed = ENSNormalize.NF.NFC(letters);
-        var bytes = GC.AllocateUninitializedArray<byte>(composed.Sum(letter => new Rune(letter).Utf8SequenceLength), pinned: true);
-        var at = 0;
-        foreach (var letter in composed)
+        finally
         {
-            at += new Rune(letter).EncodeToUtf8(bytes.AsSpan(at));
+            CryptographicOperations.ZeroMemory(composed);
         }
-
-        CollectionsMarshal.AsSpan(letters).Clear();
-        CollectionsMarshal.AsSpan(composed).Clear();
-        return bytes;
     }
 
     /// <summary>
