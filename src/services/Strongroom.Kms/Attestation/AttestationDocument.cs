@@ -1,5 +1,6 @@
 using System.Formats.Cbor;
 using System.Security.Cryptography;
+using System.Security.Cryptography.Cose;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Strongroom.Kms.Attestation;
@@ -13,7 +14,6 @@ namespace Strongroom.Kms.Attestation;
 internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Measurements, PublicKey PublicKey)
 {
     private const int Es384 = -35,
-        AlgorithmHeader = 1,
         SignatureSize = 96,
         MostMeasurements = 32,
         MostCertificates = 16,
@@ -25,7 +25,7 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
     {
         try
         {
-            return Content.Read(Signature.Read(document).Payload).Measurements;
+            return Content.Read(CoseMessage.DecodeSign1(document.Span)).Measurements;
         }
         catch (Exception malformed) when (malformed is AttestationException || IsMalformed(malformed))
         {
@@ -41,14 +41,15 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
     {
         try
         {
-            var (header, payload, signature) = Signature.Read(document);
-            var content = Content.Read(payload);
+            var message = CoseMessage.DecodeSign1(document.Span);
+            var content = Content.Read(message);
             using var signer = Trust(content, roots, now);
             using var key = signer.GetECDsaPublicKey() ?? throw new AttestationException("its certificate does not have an elliptic curve key");
             if (
-                AlgorithmOf(header) != Es384
-                || signature.Length != SignatureSize
-                || !key.VerifyData(Signed(header, payload), signature, HashAlgorithmName.SHA384)
+                !message.ProtectedHeaders.TryGetValue(CoseHeaderLabel.Algorithm, out var algorithm)
+                || algorithm.GetValueAsInt32() != Es384
+                || message.Signature.Length != SignatureSize
+                || !message.VerifyEmbedded(key)
             )
             {
                 throw new AttestationException("its signature is wrong");
@@ -87,26 +88,6 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
         return chain.Build(signer) ? signer : throw new AttestationException("its certificate is not valid under the root that this server trusts");
     }
 
-    private static int AlgorithmOf(byte[] header)
-    {
-        var reader = new CborReader(header, CborConformanceMode.Lax);
-        reader.ReadStartMap();
-        return reader.ReadInt32() == AlgorithmHeader ? reader.ReadInt32() : 0;
-    }
-
-    // Sig_structure of RFC 9052, section 4.4.
-    private static byte[] Signed(byte[] header, byte[] payload)
-    {
-        var writer = new CborWriter();
-        writer.WriteStartArray(4);
-        writer.WriteTextString("Signature1");
-        writer.WriteByteString(header);
-        writer.WriteByteString([]);
-        writer.WriteByteString(payload);
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
-
     private static PublicKey RsaKey(byte[]? key)
     {
         if (key is null)
@@ -119,32 +100,11 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
         return rsa?.KeySize >= SmallestKey ? read : throw new AttestationException($"its public key is not an RSA key of {SmallestKey} bits or more");
     }
 
-    private sealed record Signature(byte[] Header, byte[] Payload, byte[] Value)
-    {
-        public static Signature Read(ReadOnlyMemory<byte> document)
-        {
-            var cose = new CborReader(document, CborConformanceMode.Lax);
-            if (cose.PeekState() == CborReaderState.Tag)
-            {
-                cose.ReadTag();
-            }
-
-            if (cose.ReadStartArray() != 4)
-            {
-                throw new AttestationException("it is not a COSE_Sign1 structure");
-            }
-
-            var header = cose.ReadByteString();
-            cose.SkipValue();
-            return new Signature(header, cose.ReadByteString(), cose.ReadByteString());
-        }
-    }
-
     private sealed record Content(DateTimeOffset Time, Dictionary<int, byte[]> Measurements, byte[] Certificate, List<byte[]> Bundle, byte[]? PublicKey)
     {
-        public static Content Read(byte[] payload)
+        public static Content Read(CoseSign1Message message)
         {
-            var reader = new CborReader(payload, CborConformanceMode.Lax);
+            var reader = new CborReader(message.Content.GetValueOrDefault(), CborConformanceMode.Lax);
             var (time, measurements, certificate, bundle, publicKey) = (
                 DateTimeOffset.MinValue,
                 new Dictionary<int, byte[]>(),
