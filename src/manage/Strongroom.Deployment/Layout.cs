@@ -1,22 +1,20 @@
 using Strongroom.Deployment.Hsms;
+using Strongroom.Files;
 
 namespace Strongroom.Deployment;
 
 /// <summary>The paths of all files of a deployment. DIR stands for the deployment's directory. All paths are absolute.</summary>
 public sealed class Layout
 {
-    // sockaddr_un has 108 bytes for the path. One of them is the terminating zero.
-    private const int LongestSocketPath = 107;
-
     /// <summary>Resolves <paramref name="directory"/>, but creates nothing. Throws if the path is too long for the Unix sockets in this directory.</summary>
     public Layout(string directory)
     {
         Root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory));
         var longest = System.Text.Encoding.UTF8.GetByteCount(Path.Combine(Hsms, "hsm-12345678901", "control.sock"));
-        if (longest > LongestSocketPath)
+        if (longest > UnixSocketServer.MaxPathLength)
         {
             throw new DeploymentException(
-                $"The path of {Root} is too long: a Unix socket's path is at most {LongestSocketPath} bytes, the HSM's would have {longest}.",
+                $"The path of {Root} is too long: a Unix socket's path is at most {UnixSocketServer.MaxPathLength} bytes, the HSM's would have {longest}.",
                 Problem.PathTooLong
             );
         }

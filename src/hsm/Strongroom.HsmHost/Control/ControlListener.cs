@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Logging;
+using Strongroom.Files;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.HsmHost.Identity;
 using Strongroom.HsmHost.Lifecycle;
@@ -20,24 +21,22 @@ namespace Strongroom.HsmHost.Control;
 /// </summary>
 internal sealed class ControlListener : IAsyncDisposable
 {
-    private const int LongestPath = 107; // The size of sun_path without the final zero byte, unix(7).
     private const int MostConnections = 16;
     private const int LargestRequest = 65536;
     private static readonly Cause Unknown = new(Rv.FunctionNotSupported, "the control socket does not serve the function");
 
-    private readonly Socket _socket;
-    private readonly string _path;
+    private readonly UnixSocketServer _socket;
     private readonly HsmLifecycle _hsm;
     private readonly ILogger _logger;
-    private readonly AcceptLoop _connections;
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly Task _serving;
 
-    private ControlListener(Socket socket, string path, HsmLifecycle hsm, ILogger logger)
+    private ControlListener(UnixSocketServer socket, HsmLifecycle hsm, ILogger logger)
     {
         _socket = socket;
-        _path = path;
         _hsm = hsm;
         _logger = logger;
-        _connections = new AcceptLoop(socket.AcceptAsync, ServeAsync, MostConnections, logger);
+        _serving = Task.Run(() => socket.ServeAsync(ServeAsync, MostConnections, LogFailure, _stopping.Token));
     }
 
     /// <summary>
@@ -47,35 +46,38 @@ internal sealed class ControlListener : IAsyncDisposable
     /// <exception cref="StateException">The socket can't be created.</exception>
     public static ControlListener Start(string path, HsmLifecycle hsm, ILogger logger)
     {
-        if (Encoding.UTF8.GetByteCount(path) > LongestPath)
+        if (Encoding.UTF8.GetByteCount(path) > UnixSocketServer.MaxPathLength)
         {
             throw new StateException(
-                $"{path} is too long for a Unix socket: {Encoding.UTF8.GetByteCount(path)} bytes, at most {LongestPath}. Choose a shorter --dir"
+                $"{path} is too long for a Unix socket: {Encoding.UTF8.GetByteCount(path)} bytes, at most {UnixSocketServer.MaxPathLength}. Choose a shorter --dir"
             );
         }
 
-        File.Delete(path);
-        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            socket.Bind(new UnixDomainSocketEndPoint(path));
-            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-            socket.Listen(MostConnections);
+            return new ControlListener(new UnixSocketServer(path, MostConnections), hsm, logger);
         }
         catch (Exception e) when (e is SocketException or IOException or UnauthorizedAccessException)
         {
-            socket.Dispose();
             throw new StateException($"{path}: {e.Message}", e);
         }
-
-        return new ControlListener(socket, path, hsm, logger);
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _connections.DisposeAsync();
+        await _stopping.CancelAsync();
+        await _serving;
+        _stopping.Dispose();
         _socket.Dispose();
-        File.Delete(_path);
+    }
+
+    // A client that disconnects causes an IOException, which is not worth a line in the log.
+    private void LogFailure(Exception failure)
+    {
+        if (failure is not (IOException or OperationCanceledException))
+        {
+            Log.ControlClosed(_logger, failure.Message);
+        }
     }
 
     private async Task ServeAsync(Socket connection, CancellationToken stopping)

@@ -1,6 +1,8 @@
 using System.Net.Sockets;
+using System.Runtime.ExceptionServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Strongroom.Files;
 
 namespace Strongroom.Aws.Delegation;
 
@@ -14,38 +16,22 @@ public static class DelegationSocket
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromMinutes(10);
 
     /// <summary>Answers a call. Must not throw.</summary>
-    /// <param name="call">The call.</param>
     /// <param name="letAct">Lets the console do an act. Returns null if the console does not report the outcome.</param>
     /// <param name="cancel">Cancelled when the console no longer waits.</param>
     public delegate Task<DelegatedAnswer> Answerer(DelegatedCall call, Func<Task<ActOutcome?>> letAct, CancellationToken cancel);
 
     /// <summary>Serves until it is stopped.</summary>
-    /// <param name="path">The socket's path.</param>
-    /// <param name="answer">Answers each call.</param>
-    /// <param name="stop">Stops the server.</param>
     public static async Task ServeAsync(string path, Answerer answer, CancellationToken stop)
     {
-        using var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        File.Delete(path);
-        listener.Bind(new UnixDomainSocketEndPoint(path));
-        File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite); // before Listen, so nobody else can connect in between
-        listener.Listen();
-        try
-        {
-            while (true)
-            {
-                var connection = await listener.AcceptAsync(stop);
-                _ = Task.Run(() => AnswerAsync(connection, answer, stop), CancellationToken.None);
-            }
-        }
-        finally
-        {
-            File.Delete(path);
-        }
+        using var server = new UnixSocketServer(path, backlog: int.MaxValue);
+        await server.ServeAsync(AnswerUntilStoppedAsync, maxConnections: int.MaxValue, ExceptionDispatchInfo.Throw, stop);
+        stop.ThrowIfCancellationRequested();
+
+        // An answer may block, and must not delay the server's stop.
+        Task AnswerUntilStoppedAsync(Socket connection, CancellationToken stopping) =>
+            Task.Run(() => AnswerAsync(connection, answer, stopping), stopping).WaitAsync(stopping);
     }
 
-    /// <param name="path">The socket's path.</param>
-    /// <param name="call">The call.</param>
     /// <param name="act">Runs if the server permits the act. Must not throw. Null if the call is not an act.</param>
     public static async Task<DelegatedAnswer> AskAsync(string path, DelegatedCall call, Func<Task<ActOutcome>>? act, CancellationToken cancel)
     {
@@ -80,7 +66,7 @@ public static class DelegationSocket
 
     private static async Task AnswerAsync(Socket connection, Answerer answer, CancellationToken stop)
     {
-        using var stream = new NetworkStream(connection, ownsSocket: true);
+        using var stream = new NetworkStream(connection);
         using var reader = new StreamReader(stream);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
         deadline.CancelAfter(AnswerWithin);

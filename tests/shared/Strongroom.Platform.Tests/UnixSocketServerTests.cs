@@ -1,11 +1,9 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
-using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Strongroom.HsmHost.Control;
+namespace Strongroom.Platform.Tests;
 
-/// <summary>The loop behind the control socket, with connections that fail.</summary>
-public sealed class AcceptLoopTests
+public sealed class UnixSocketServerTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -21,11 +19,13 @@ public sealed class AcceptLoopTests
             NewSocket,
         ]);
         var connections = 0;
-        var loop = new AcceptLoop(AcceptAsync, ServeAsync, most: 1, NullLogger.Instance);
-        await using (loop)
-        {
-            await served.Task.WaitAsync(Waiting.Limit, Cancel);
-        }
+        var failures = 0;
+        using var stop = new CancellationTokenSource();
+        var serving = UnixSocketServer.ServeAsync(AcceptAsync, ServeAsync, maxConnections: 1, _ => failures++, stop.Token);
+        await served.Task.WaitAsync(Waiting.Limit, Cancel);
+        await stop.CancelAsync();
+        await serving;
+        Assert.Equal(4, failures);
 
         async ValueTask<Socket> AcceptAsync(CancellationToken stopping)
         {

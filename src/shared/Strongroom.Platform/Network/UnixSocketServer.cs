@@ -1,0 +1,98 @@
+using System.Net.Sockets;
+using System.Runtime.Versioning;
+
+namespace Strongroom.Files;
+
+/// <summary>A Unix socket to which only its owner can connect. If one connection fails, the others continue.</summary>
+public sealed class UnixSocketServer : IDisposable
+{
+    /// <summary>The longest path in bytes: the size of sun_path without the final zero byte, unix(7).</summary>
+    public const int MaxPathLength = 107;
+
+    private static readonly TimeSpan AgainAfter = TimeSpan.FromMilliseconds(100);
+
+    private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+    private readonly string _path;
+
+    /// <summary>Starts to listen. It replaces an existing socket, so the caller must ensure that no other process serves this path.</summary>
+    [UnsupportedOSPlatform("windows")]
+    public UnixSocketServer(string path, int backlog)
+    {
+        _path = path;
+        try
+        {
+            File.Delete(path);
+            _listener.Bind(new UnixDomainSocketEndPoint(path));
+            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite); // before Listen, so nobody else can connect in between
+            _listener.Listen(backlog);
+        }
+        catch
+        {
+            _listener.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Accepts connections until it is stopped, and then waits until the open ones have ended.</summary>
+    /// <param name="serve">Serves one connection. The server closes the connection afterwards.</param>
+    /// <param name="failed">Called when accepting or serving a connection fails. It can end the server by throwing after a failed accept.</param>
+    public Task ServeAsync(Func<Socket, CancellationToken, Task> serve, int maxConnections, Action<Exception> failed, CancellationToken stop) =>
+        ServeAsync(_listener.AcceptAsync, serve, maxConnections, failed, stop);
+
+    /// <summary>Stops listening and deletes the socket.</summary>
+    public void Dispose()
+    {
+        _listener.Dispose();
+        File.Delete(_path);
+    }
+
+    internal static async Task ServeAsync(
+        Func<CancellationToken, ValueTask<Socket>> accept,
+        Func<Socket, CancellationToken, Task> serve,
+        int maxConnections,
+        Action<Exception> failed,
+        CancellationToken stop
+    )
+    {
+        var open = new List<Task>();
+        while (!stop.IsCancellationRequested)
+        {
+            open.RemoveAll(task => task.IsCompleted);
+            if (open.Count == maxConnections)
+            {
+                await Task.WhenAny(open).ConfigureAwait(false);
+                continue;
+            }
+
+            try
+            {
+                open.Add(ServeOneAsync(await accept(stop).ConfigureAwait(false)));
+            }
+            catch (OperationCanceledException) when (stop.IsCancellationRequested) { }
+            catch (Exception e)
+            {
+                // The client has already disconnected, or the system temporarily lacks resources for another connection.
+                failed(e);
+                await Task.Delay(AgainAfter, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+
+        await Task.WhenAll(open).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        async Task ServeOneAsync(Socket connection)
+        {
+            try
+            {
+                using (connection)
+                {
+                    await serve(connection, stop).ConfigureAwait(false);
+                }
+            }
+            catch (OperationCanceledException) when (stop.IsCancellationRequested) { }
+            catch (Exception e)
+            {
+                failed(e);
+            }
+        }
+    }
+}
