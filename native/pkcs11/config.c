@@ -57,6 +57,9 @@ static long long port_of(const sr_json *hsm) {
   return *end == '\0' ? port : 0;
 }
 
+#define QUOTED(value) #value
+#define VALUE_TEXT(macro) QUOTED(macro)
+
 static bool read_hsms(const sr_json *cluster, const struct form *form, struct sr_hsm_address *hsms, unsigned *count,
                       const char **problem) {
   const sr_json *list = sr_json_member(cluster, form->hsms);
@@ -66,7 +69,7 @@ static bool read_hsms(const sr_json *cluster, const struct form *form, struct sr
     long long port = port_of(h);
     if (*count == SR_MAX_HSMS || port < 1 || port > 65535 ||
         !copy_text(hsms[*count].host, sizeof hsms[0].host, sr_json_text(h, form->host))) {
-      *problem = *count == SR_MAX_HSMS ? "a cluster has at most 28 HSMs"
+      *problem = *count == SR_MAX_HSMS ? "a cluster has at most " VALUE_TEXT(SR_MAX_HSMS) " HSMs"
                                        : "an HSM needs an address and a port from 1 to 65535";
       return false;
     }

@@ -33,7 +33,8 @@
 
 #include "log.h"
 
-enum { SR_MAX_CLUSTERS = 16, SR_MAX_HSMS = 28, SR_MAX_CA_SIZE = 128 << 10, SR_MAX_KEY_TYPES = 32 };
+#define SR_MAX_HSMS 28  // a test compares it with ClusterLimits.MaxHsms
+enum { SR_MAX_CLUSTERS = 16, SR_MAX_CA_SIZE = 128 << 10, SR_MAX_KEY_TYPES = 32 };
 
 struct sr_hsm_address {
   char host[254];  // IP address or host name

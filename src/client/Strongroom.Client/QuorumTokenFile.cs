@@ -19,7 +19,6 @@ public static class QuorumTokenFile
     public const string Version = "2.0";
 
     private const int MaxSize = 65536;
-    private const int MaxSignatures = 16;
 
     // For people and shell scripts: a + in base64 is not escaped.
     private static readonly JsonWriterOptions Pretty = new() { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -130,7 +129,7 @@ public static class QuorumTokenFile
         try
         {
             var signatures = file["signatures"]?.AsArray() ?? [];
-            return signatures.Count <= MaxSignatures
+            return signatures.Count <= ClusterLimits.MaxQuorumSignatures
                 ? (
                     Bytes(file, "approval_data", path),
                     [
@@ -141,7 +140,7 @@ public static class QuorumTokenFile
                         )),
                     ]
                 )
-                : throw new InvalidDataException($"{path} has more than {MaxSignatures} signatures");
+                : throw new InvalidDataException($"{path} has more than {ClusterLimits.MaxQuorumSignatures} signatures");
         }
         catch (InvalidOperationException e)
         {

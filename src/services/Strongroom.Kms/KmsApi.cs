@@ -11,9 +11,6 @@ namespace Strongroom.Kms;
 /// <summary>Runs the operations in <see cref="KmsOperations"/>, and logs every call.</summary>
 internal sealed class KmsApi
 {
-    // The maximum length of a call's outcome in its event, in bytes. The outcome is a response or a refusal.
-    private const int LongestOutcome = 8192;
-
     private readonly Dictionary<string, Func<AwsCall, CancellationToken, Task<JsonObject>>> _operations;
     private readonly CallQuotas _quotas;
     private readonly Recipients _recipients;
@@ -95,7 +92,7 @@ internal sealed class KmsApi
     {
         try
         {
-            return _log.Promise(TrailEvent.Write(call, _time.GetUtcNow(), null, null).Length + LongestOutcome);
+            return _log.Promise(TrailEvent.Write(call, _time.GetUtcNow(), null, null).Length + TrailEvent.MaxOutcomeLength);
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {

@@ -14,9 +14,6 @@ namespace Strongroom.Hsm.Lifecycle;
 /// </summary>
 internal sealed class KeySharing(KeyRing ring, UserTable users, Committer committer)
 {
-    /// <summary>Maximum number of users with whom a key can be shared.</summary>
-    public const int MaxShares = 1024;
-
     /// <summary>Lets a crypto-user use a key.</summary>
     public ValueTask<Outcome> ShareAsync(CallingInstance caller, ObjectHandle handle, string name, CancellationToken cancel) =>
         ChangeAsync(caller, handle, name, Share, cancel);
@@ -65,7 +62,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
             }
         }
 
-        return found.Count <= MaxShares ? found.ToArray() : Refusals.TooManyShares;
+        return found.Count <= ObjectRecord.MaxShares ? found.ToArray() : Refusals.TooManyShares;
     }
 
     private async ValueTask<Outcome> ChangeAsync(
@@ -127,7 +124,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
     private static Outcome<HsmObject> Share(HsmObject item, UserRecord user) =>
         user.Id == item.Owner ? Refusals.SharedWithOwner
         : item.SharedWith.Contains(user.Id) ? Refusals.AlreadyShared
-        : item.SharedWith.Length >= MaxShares ? Refusals.TooManyShares
+        : item.SharedWith.Length >= ObjectRecord.MaxShares ? Refusals.TooManyShares
         : item with { SharedWith = [.. item.SharedWith, user.Id] };
 
     private static Outcome<HsmObject> Unshare(HsmObject item, UserRecord user) =>

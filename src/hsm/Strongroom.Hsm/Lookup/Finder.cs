@@ -1,3 +1,4 @@
+using Strongroom.Files;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Sessions;
@@ -7,8 +8,6 @@ namespace Strongroom.Hsm.Lookup;
 /// <summary>C_FindObjects. Returns pages of the objects that match a query and that the caller may see, ordered by handle.</summary>
 internal sealed class Finder(TokenObjects objects, Logins logins)
 {
-    private const int MaxPage = 4096;
-
     /// <summary>Returns one page.</summary>
     /// <param name="caller">The caller of the request.</param>
     /// <param name="query">Attributes with the values that the objects must have. Empty: all objects.</param>
@@ -17,7 +16,7 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
     /// <param name="keyTypes">Only keys of these types are returned; null: all types.</param>
     public FindPage Find(CallingInstance caller, Template query, ObjectHandle after, int limit, KeyType[]? keyTypes = null)
     {
-        limit = Math.Clamp(limit, 1, MaxPage);
+        limit = Math.Clamp(limit, 1, ClusterLimits.MaxSearchPage);
         List<ObjectHandle> found = Find(caller, query, item => IsShown(item, keyTypes) && OpenAttributes.Match(item, query), after, limit + 1);
         bool more = found.Count > limit;
         return new FindPage(more ? found.GetRange(0, limit) : found, more);

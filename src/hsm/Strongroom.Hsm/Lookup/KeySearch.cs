@@ -1,3 +1,4 @@
+using Strongroom.Files;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
@@ -8,8 +9,6 @@ namespace Strongroom.Hsm.Lookup;
 /// <summary>Searches a caller's keys by any combination of attributes, and reads attributes of the found keys in the same request.</summary>
 internal sealed class KeySearch(Finder finder, AttributeReader reader)
 {
-    private const int MaxPage = 4096;
-
     // Keeps the attributes of a page much smaller than the largest frame.
     private const int MaxBytes = 512 * 1024;
 
@@ -23,7 +22,7 @@ internal sealed class KeySearch(Finder finder, AttributeReader reader)
     /// <param name="types">Attributes to read of each found key.</param>
     public KeySearchPage Search(CallingInstance caller, KeyQuery query, ObjectHandle after, int skip, int limit, bool count, ReadOnlySpan<AttributeType> types)
     {
-        limit = Math.Clamp(limit, 0, MaxPage);
+        limit = Math.Clamp(limit, 0, ClusterLimits.MaxSearchPage);
         List<ObjectHandle> found = finder.Find(
             caller,
             query.Necessary,

@@ -14,9 +14,6 @@ internal sealed class MtlsKeeper(ClusterView state, Committer committer)
     /// <summary>Maximum number of trust anchors of a cluster. This is CloudHSM's limit.</summary>
     public const int MaxAnchors = 2;
 
-    /// <summary>Maximum number of bytes of a trust anchor's certificates. This is CloudHSM's limit.</summary>
-    public const int MaxLength = 6980;
-
     /// <summary>Registers a trust anchor, whose certificates must be checked already.</summary>
     public ValueTask<Outcome<ClientTrustAnchor>> RegisterAsync(Mandate mandate, string certificates, CancellationToken cancel) =>
         committer.TryAsync(

@@ -18,7 +18,7 @@ internal static class ObjectRecord
     private const int Fields = 14;
     private const int FormatWithoutQuorum = 1;
     private const int FieldsWithoutQuorum = 12;
-    private const int MaxShares = 1024;
+    public const int MaxShares = 1024;
 
     public static string PathOf(ObjectHandle handle) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{handle.Value:x16}");
 

@@ -1,3 +1,5 @@
+using Strongroom.Files;
+
 namespace Strongroom.Hsm.Outcomes;
 
 /// <summary>
@@ -258,7 +260,7 @@ public static class Refusals
         "the cluster is active, so an admin must allow HSMs to join without approval (cloudhsm-cli cluster setting set --auto-join on)"
     );
     public static readonly Cause HsmUnknown = new(Rv.ArgumentsBad, "the cluster has no HSM with this id");
-    public static readonly Cause TooManyHsms = new(Rv.DeviceMemory, "the cluster has 28 HSMs, which is the maximum");
+    public static readonly Cause TooManyHsms = new(Rv.DeviceMemory, $"the cluster has {ClusterLimits.MaxHsms} HSMs, which is the maximum");
     public static readonly Cause HsmTooOld = new(
         Rv.ActionProhibited,
         "the new HSM's program is too old for the cluster's records: install the version of the other HSMs"

@@ -1,4 +1,5 @@
 using Strongroom.Crypto;
+using Strongroom.Files;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
@@ -16,8 +17,6 @@ namespace Strongroom.Hsm.Policy;
 /// </summary>
 internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens tokens)
 {
-    private const int MaxSignatures = 16;
-
     /// <summary>Checks the caller's role and, if the operation needs approvals, takes an approved token.</summary>
     /// <param name="caller">The caller of the request.</param>
     /// <param name="permission">The requested operation.</param>
@@ -170,7 +169,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             return Refusals.KeyUnknown;
         }
 
-        if (signatures.Count > MaxSignatures)
+        if (signatures.Count > ClusterLimits.MaxQuorumSignatures)
         {
             return Refusals.ApprovalWrong;
         }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Strongroom.Audit;
+using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Cluster;
@@ -16,9 +17,6 @@ namespace Strongroom.Hsm.Requests;
 /// </summary>
 public sealed partial class MembershipRequests
 {
-    /// <summary>Maximum number of HSMs of a cluster. This is CloudHSM's limit.</summary>
-    public const int MaxMembers = 28;
-
     // For changes that an HSM makes to its own record, which need no permission.
     private static readonly Mandate Nobody = new(_ => null);
 
@@ -131,7 +129,7 @@ public sealed partial class MembershipRequests
         }
 
         return _membership.Members.Values.Any(other => other.IdentityKey.Span.SequenceEqual(wanted.IdentityKey.Span)) ? Refusals.HsmIdTaken
-            : _membership.Members.Count >= MaxMembers ? Refusals.TooManyHsms
+            : _membership.Members.Count >= ClusterLimits.MaxHsms ? Refusals.TooManyHsms
             : wanted.RecordForm < _membership.WrittenForm ? Refusals.HsmTooOld
             : null;
     }

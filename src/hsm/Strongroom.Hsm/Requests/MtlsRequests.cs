@@ -16,9 +16,6 @@ namespace Strongroom.Hsm.Requests;
 /// </summary>
 public sealed class MtlsRequests
 {
-    /// <summary>Maximum number of bytes of a trust anchor's certificates.</summary>
-    public const int MaxAnchorLength = MtlsKeeper.MaxLength;
-
     private readonly ClusterView _state;
     private readonly Journal _journal;
     private readonly Logins _logins;

@@ -1,4 +1,5 @@
 using System.Text;
+using Strongroom.Files;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Requests;
 using Strongroom.HsmHost.Identity;
@@ -9,7 +10,7 @@ namespace Strongroom.HsmHost.Protocol;
 /// <summary>Functions for the trust anchors for clients, and for whether clients must present a certificate.</summary>
 internal static class Mtls
 {
-    private static readonly Cause TooLong = new(Rv.ArgumentsBad, $"a trust anchor has at most {MtlsRequests.MaxAnchorLength} bytes");
+    private static readonly Cause TooLong = new(Rv.ArgumentsBad, $"a trust anchor has at most {ClusterLimits.MaxTrustAnchorLength} bytes");
 
     public static async ValueTask<Outcome<RegisterTrustAnchorReply>> RegisterAsync(
         Exchange exchange,
@@ -24,7 +25,7 @@ internal static class Mtls
     /// <summary>Checks the certificates of a trust anchor, and returns them in the form in which they are stored.</summary>
     public static Outcome<string> Read(string certificates)
     {
-        if (Encoding.UTF8.GetByteCount(certificates) > MtlsRequests.MaxAnchorLength)
+        if (Encoding.UTF8.GetByteCount(certificates) > ClusterLimits.MaxTrustAnchorLength)
         {
             return TooLong;
         }

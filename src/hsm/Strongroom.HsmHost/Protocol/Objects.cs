@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Strongroom.Files;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
@@ -9,8 +10,6 @@ namespace Strongroom.HsmHost.Protocol;
 /// <summary>Functions for objects and their attributes.</summary>
 internal static class Objects
 {
-    private const int LargestPage = 4096;
-
     public static async ValueTask<Outcome<CreateObjectReply>> CreateAsync(Exchange exchange, CreateObjectRequest request, CancellationToken cancel)
     {
         var made = await exchange.Module.Objects.CreateAsync(
@@ -81,7 +80,7 @@ internal static class Objects
             new SessionId(request.Session),
             Templates.From(request.Template),
             new ObjectHandle(request.After),
-            (int)Math.Clamp(request.Limit, 1, LargestPage),
+            (int)Math.Clamp(request.Limit, 1, ClusterLimits.MaxSearchPage),
             request.KeyTypes.Length > 0 ? Array.ConvertAll(request.KeyTypes, type => (KeyType)type) : null
         );
         if (!found.IsOk)

@@ -15,7 +15,6 @@ internal static class MtlsCommands
 {
     private const string None = "none";
     private const string Cluster = "cluster";
-    private const int MaxSize = 6980;
 
     private static readonly Option<string> Path = CommonOptions.Path("PEM file of the CA: issuing CA first, root last");
     private static readonly Option<string> Reference = new("--certificate-reference")
@@ -49,9 +48,9 @@ internal static class MtlsCommands
     private static async Task<JsonNode> RegisterAsync(Call call)
     {
         var path = call.Need(Path);
-        if (new FileInfo(path) is { Exists: true, Length: > MaxSize })
+        if (new FileInfo(path) is { Exists: true, Length: > ClusterLimits.MaxTrustAnchorLength })
         {
-            throw new CommandRefusedException($"Oversized Certificate: Certificate is too long. {path} has more than {MaxSize} bytes");
+            throw new CommandRefusedException($"Oversized Certificate: Certificate is too long. {path} has more than {ClusterLimits.MaxTrustAnchorLength} bytes");
         }
 
         var certificates = await SavedText.ReadPemFileAsync(path, call.Cancel);

@@ -2,6 +2,7 @@ using System.Globalization;
 using Strongroom.Client;
 using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Shell;
+using Strongroom.Files;
 using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Keys;
@@ -14,7 +15,6 @@ internal sealed class KeyFilter
 {
     private const string ReferencePrefix = "key-reference=";
     private const string AttributePrefix = "attr.";
-    private const int LargestPage = 4096;
 
     private readonly ulong? _reference;
     private readonly WireQueryTerm[] _query;
@@ -111,7 +111,7 @@ internal sealed class KeyFilter
         return (found.Length, [.. found.Skip(skip).Take(count)]);
     }
 
-    private static ulong Page(int count) => (ulong)Math.Min(count, LargestPage);
+    private static ulong Page(int count) => (ulong)Math.Min(count, ClusterLimits.MaxSearchPage);
 
     private static string AttributeTerm(string term) =>
         term.StartsWith(AttributePrefix, StringComparison.Ordinal)

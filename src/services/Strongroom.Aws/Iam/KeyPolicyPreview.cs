@@ -12,8 +12,6 @@ namespace Strongroom.Aws.Iam;
 /// </summary>
 internal static class KeyPolicyPreview
 {
-    private const int LongestPolicy = 32768;
-
     // These operations are not about one key, or have no permission with their own name.
     private static readonly string[] Others =
     [
@@ -109,8 +107,8 @@ internal static class KeyPolicyPreview
         try
         {
             return (
-                ResourcePolicy.Parse(call.Input.Text("Current"), LongestPolicy),
-                ResourcePolicy.Parse(call.Input.Text("Proposed"), LongestPolicy).RequireNew()
+                ResourcePolicy.Parse(call.Input.Text("Current"), ResourcePolicy.MaxKeyPolicyLength),
+                ResourcePolicy.Parse(call.Input.Text("Proposed"), ResourcePolicy.MaxKeyPolicyLength).RequireNew()
             );
         }
         catch (PolicyException malformed)

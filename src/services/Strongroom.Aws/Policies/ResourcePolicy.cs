@@ -3,6 +3,9 @@ namespace Strongroom.Aws.Policies;
 /// <summary>A policy that belongs to a resource, such as a KMS key.</summary>
 public sealed class ResourcePolicy
 {
+    /// <summary>The maximum number of characters in a key policy, without white space.</summary>
+    public const int MaxKeyPolicyLength = 32768;
+
     // AWS's limit for a role's trust policy.
     private const int LongestTrust = 4096;
     private readonly Statement[] _statements;

@@ -34,7 +34,7 @@ internal static class KeyPolicies
     public static KeyRecord Apply(AwsCall call, KeyRecord key)
     {
         var document = Read(call, key);
-        return key with { Policy = document, PrincipalIds = call.Rights.IdsOf(ResourcePolicy.Parse(document, KnownKey.LongestPolicy)) };
+        return key with { Policy = document, PrincipalIds = call.Rights.IdsOf(ResourcePolicy.Parse(document, ResourcePolicy.MaxKeyPolicyLength)) };
     }
 
     /// <summary>Returns the policy as clients see it. It names principals that no longer exist by their unique ids.</summary>
@@ -49,15 +49,15 @@ internal static class KeyPolicies
             return Default(key.Account, key.Region);
         }
 
-        if (ResourcePolicy.LengthOf(document) > KnownKey.LongestPolicy)
+        if (ResourcePolicy.LengthOf(document) > ResourcePolicy.MaxKeyPolicyLength)
         {
-            throw KmsErrors.Limit($"The key policy has more than {KnownKey.LongestPolicy} characters, white space not counted.");
+            throw KmsErrors.Limit($"The key policy has more than {ResourcePolicy.MaxKeyPolicyLength} characters, white space not counted.");
         }
 
         ResourcePolicy policy;
         try
         {
-            policy = ResourcePolicy.Parse(document, KnownKey.LongestPolicy).RequireNew();
+            policy = ResourcePolicy.Parse(document, ResourcePolicy.MaxKeyPolicyLength).RequireNew();
         }
         catch (PolicyException malformed)
         {

@@ -6,9 +6,6 @@ namespace Strongroom.Kms.Records;
 /// <summary>A key with its parsed policy.</summary>
 internal sealed class KnownKey(KeyRecord record)
 {
-    /// <summary>The maximum length of a key policy in characters.</summary>
-    public const int LongestPolicy = 32768;
-
     // Most keys have the same policy, as the same string object (see RepeatedText). So it is parsed only once.
     private static readonly ConditionalWeakTable<string, ResourcePolicy> Policies = [];
 
@@ -34,7 +31,7 @@ internal sealed class KnownKey(KeyRecord record)
 
     private ResourcePolicy ReadPolicy()
     {
-        var common = Policies.GetValue(record.Policy, static policy => ResourcePolicy.Parse(policy, LongestPolicy));
+        var common = Policies.GetValue(record.Policy, static policy => ResourcePolicy.Parse(policy, ResourcePolicy.MaxKeyPolicyLength));
         return record.PrincipalIds is { } ids ? common.With(ids) : common;
     }
 }

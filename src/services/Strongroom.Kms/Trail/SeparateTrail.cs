@@ -6,9 +6,6 @@ namespace Strongroom.Kms.Trail;
 /// <summary>A log in the format of the KMS's log of calls, for calls that must be logged even while the KMS does not serve.</summary>
 public sealed class SeparateTrail(string folder, TimeProvider time) : IDisposable
 {
-    // In bytes: the members that are added to an event when its call has ended.
-    private const int LongestOutcome = 8192;
-
     private readonly Lock _lock = new();
 
     // Guarded by the lock. It is opened by the first call, and by the next one if that fails.
@@ -20,7 +17,7 @@ public sealed class SeparateTrail(string folder, TimeProvider time) : IDisposabl
     /// <exception cref="IOException">The log can't be written.</exception>
     public async Task<T> RunAsync<T>(JsonObject logged, Func<Task<T>> call)
     {
-        using var place = Open().Promise(JsonText.Bytes(logged).Length + LongestOutcome);
+        using var place = Open().Promise(JsonText.Bytes(logged).Length + TrailEvent.MaxOutcomeLength);
         var result = await call();
         place.Append(JsonText.Bytes(logged));
         return result;

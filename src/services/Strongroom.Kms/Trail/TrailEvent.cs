@@ -14,6 +14,9 @@ namespace Strongroom.Kms.Trail;
 /// </summary>
 internal static class TrailEvent
 {
+    /// <summary>The bytes that are reserved for an event's answer or error before the call runs.</summary>
+    public const int MaxOutcomeLength = 8192;
+
     public const string Version = "1.11";
 
     // CloudTrail's limit.
