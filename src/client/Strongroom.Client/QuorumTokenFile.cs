@@ -25,7 +25,7 @@ public static class QuorumTokenFile
 
     /// <summary>Returns a token without signatures.</summary>
     /// <param name="service">The service that the token is for, such as user-management.</param>
-    /// <param name="approvalData">From <see cref="HsmClient.GenerateQuorumTokenAsync"/>.</param>
+    /// <param name="approvalData">From <c>HsmClient.GenerateQuorumTokenAsync</c>.</param>
     /// <param name="keyReference">The key that the operation concerns, or null.</param>
     public static JsonObject New(string service, ReadOnlyMemory<byte> approvalData, string? keyReference = null)
     {

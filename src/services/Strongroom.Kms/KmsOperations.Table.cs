@@ -2,16 +2,13 @@ using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Files;
 using Strongroom.Kms.Access;
-using Strongroom.Kms.Aliases;
 using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Grants;
-using Strongroom.Kms.Imports;
 using Strongroom.Kms.Keys;
+using Strongroom.Kms.Materials;
 using Strongroom.Kms.Records;
 using Strongroom.Kms.Regions;
-using Strongroom.Kms.Rotation;
 using Strongroom.Kms.Stores;
-using Strongroom.Kms.Tags;
 using Strongroom.Kms.Use;
 using Strongroom.Kms.Work;
 

@@ -169,8 +169,8 @@ public sealed class SealedStore : IAsyncDisposable
         return vault.Open(path, sealedRecord).Opened.Content;
     }
 
-    /// <summary>Reads all records at one revision, without unsealing them. See <see cref="Backups.StoreCopy.ReadAsync"/>.</summary>
-    public Task CopyAsync(Func<IReadOnlyList<StoredRecord>, Task> take, CancellationToken cancel) => Backups.StoreCopy.ReadAsync(_store, take, cancel);
+    /// <summary>Reads all records at one revision, without unsealing them. See <see cref="StoreCopy.ReadAsync"/>.</summary>
+    public Task CopyAsync(Func<IReadOnlyList<StoredRecord>, Task> take, CancellationToken cancel) => StoreCopy.ReadAsync(_store, take, cancel);
 
     public async ValueTask DisposeAsync()
     {

@@ -6,7 +6,6 @@ using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.State;
 using Strongroom.HsmHost.Trust;
 using Strongroom.Store;
-using Strongroom.Store.Backups;
 
 namespace Strongroom.HsmHost.Backups;
 

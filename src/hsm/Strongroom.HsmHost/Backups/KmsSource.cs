@@ -4,7 +4,6 @@ using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.State;
 using Strongroom.Store;
-using Strongroom.Store.Backups;
 using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Backups;

@@ -3,7 +3,6 @@ using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.State;
 using Strongroom.Store;
-using Strongroom.Store.Backups;
 
 namespace Strongroom.HsmHost.Backups;
 

@@ -13,7 +13,6 @@ using Strongroom.HsmHost.Trust;
 using Strongroom.HsmHost.Trust.Tpm;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
-using Strongroom.Store.Backups;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Heads;
 using Strongroom.Store.Sealing;

@@ -10,7 +10,6 @@ using Strongroom.HsmHost.State;
 using Strongroom.HsmHost.Trust;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
-using Strongroom.Store.Backups;
 using Strongroom.Store.Sealing;
 using Strongroom.Wire;
 

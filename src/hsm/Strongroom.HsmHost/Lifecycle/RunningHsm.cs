@@ -21,7 +21,6 @@ using Strongroom.HsmHost.Trust.Tpm;
 using Strongroom.Metrics;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
-using Strongroom.Store.Backups;
 using Strongroom.Store.Heads;
 using Strongroom.Store.Sealing;
 using Strongroom.Wire;

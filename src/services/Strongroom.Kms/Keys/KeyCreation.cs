@@ -4,7 +4,6 @@ using Strongroom.Kms.Access;
 using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Records;
 using Strongroom.Kms.Stores;
-using Strongroom.Kms.Tags;
 
 namespace Strongroom.Kms.Keys;
 

@@ -5,7 +5,6 @@ using Strongroom.Kms.Access;
 using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
-using Strongroom.Kms.Tags;
 using Strongroom.Wire;
 
 namespace Strongroom.Kms.Regions;

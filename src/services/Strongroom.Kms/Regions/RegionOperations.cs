@@ -4,7 +4,6 @@ using Strongroom.Aws.Signatures;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
-using Strongroom.Kms.Tags;
 
 namespace Strongroom.Kms.Regions;
 

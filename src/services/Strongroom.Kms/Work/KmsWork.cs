@@ -2,10 +2,9 @@ using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
 using Strongroom.Files;
-using Strongroom.Kms.Imports;
 using Strongroom.Kms.Keys;
+using Strongroom.Kms.Materials;
 using Strongroom.Kms.Records;
-using Strongroom.Kms.Rotation;
 using Strongroom.Kms.Stores;
 using Strongroom.Kms.Trail;
 

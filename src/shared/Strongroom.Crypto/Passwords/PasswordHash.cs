@@ -37,7 +37,7 @@ public static class PasswordHash
 
     /// <summary>Checks a password against a record. The comparison takes constant time.</summary>
     /// <param name="password">UTF-8. The caller must clear it.</param>
-    /// <param name="record">From <see cref="CreateAsync"/>.</param>
+    /// <param name="record">From <c>CreateAsync</c>.</param>
     /// <exception cref="CryptoException">The record is malformed.</exception>
     public static async ValueTask<bool> VerifyAsync(ReadOnlyMemory<byte> password, ReadOnlyMemory<byte> record, CancellationToken cancel = default)
     {

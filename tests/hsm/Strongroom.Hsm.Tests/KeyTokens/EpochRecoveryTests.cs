@@ -2,6 +2,7 @@ using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Tests.Cluster;
+using Strongroom.Store;
 using Strongroom.Store.Sealing;
 
 namespace Strongroom.Hsm.Tests.KeyTokens;

@@ -29,7 +29,7 @@ public sealed class PassingFaultTests
     [MemberData(nameof(Faults), DisableDiscoveryEnumeration = true)]
     public async Task Step_is_refused_during_a_temporary_fault_and_the_next_step_runs(Exception fault, bool isServing)
     {
-        await using var steps = new StepRunner(NullLogger.Instance, () => isServing, () => Assert.Fail("the HSM stopped serving"));
+        await using var steps = new StepRunner(NullLogger.Instance, TimeProvider.System, () => isServing, () => Assert.Fail("the HSM stopped serving"));
         var refused = await Assert.ThrowsAsync<NotNowException>(() => steps.RunAsync<bool>(() => throw fault, Cancel));
         Assert.Contains(fault.Message.TrimEnd('.'), refused.Message, StringComparison.Ordinal);
         Assert.True(await steps.RunAsync(() => Task.FromResult(true), Cancel));

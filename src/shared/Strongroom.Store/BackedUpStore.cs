@@ -1,6 +1,6 @@
 using Strongroom.Store.Heads;
 
-namespace Strongroom.Store.Backups;
+namespace Strongroom.Store;
 
 /// <summary>Describes a copy of a whole store.</summary>
 /// <param name="Position">Position of its head.</param>

@@ -2,7 +2,7 @@ using Strongroom.Aws;
 using Strongroom.Kms.Records;
 using Strongroom.Kms.Use;
 
-namespace Strongroom.Kms.Rotation;
+namespace Strongroom.Kms.Materials;
 
 /// <summary>A version is the position of a material in its key's record. Rotation only appends materials, so the numbers never change.</summary>
 public sealed class KeyVersions : IKeyVersions

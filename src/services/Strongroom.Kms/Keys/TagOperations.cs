@@ -1,9 +1,8 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Kms.Access;
-using Strongroom.Kms.Keys;
 
-namespace Strongroom.Kms.Tags;
+namespace Strongroom.Kms.Keys;
 
 /// <summary>TagResource, UntagResource and ListResourceTags.</summary>
 internal sealed class TagOperations(KeyAccess access, KeyChange changes)

@@ -2,7 +2,7 @@ using Strongroom.Store.Commits;
 using Strongroom.Store.Heads;
 using Strongroom.Store.Sealing;
 
-namespace Strongroom.Store.Backups;
+namespace Strongroom.Store;
 
 /// <summary>Copies a store without decrypting it: reads a running store at one revision, and fills an empty store.</summary>
 public static class StoreCopy

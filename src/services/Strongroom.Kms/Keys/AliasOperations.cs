@@ -1,10 +1,9 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Kms.Access;
-using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
 
-namespace Strongroom.Kms.Aliases;
+namespace Strongroom.Kms.Keys;
 
 /// <summary>
 /// CreateAlias, UpdateAlias, DeleteAlias and ListAliases. To change an alias, a caller needs two permissions: for the alias, from its

@@ -1,12 +1,13 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
+using Strongroom.Aws.Identities;
 using Strongroom.Files;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
 
-namespace Strongroom.Kms.Imports;
+namespace Strongroom.Kms.Materials;
 
 /// <summary>
 /// Key material that customers import: GetParametersForImport, ImportKeyMaterial and DeleteImportedKeyMaterial. The HSM unwraps the material.

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Kms.Records;
 
-namespace Strongroom.Kms.Tags;
+namespace Strongroom.Kms.Keys;
 
 /// <summary>The rules for tags. A key has at most 50 tags, all with different names. No name begins with aws:.</summary>
 internal static class TagRules

@@ -1,10 +1,11 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
+using Strongroom.Aws.Identities;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
 
-namespace Strongroom.Kms.Rotation;
+namespace Strongroom.Kms.Materials;
 
 /// <summary>
 /// Key rotation. The new material encrypts, and all old material can still decrypt. Only symmetric keys rotate. Multi-Region keys rotate at their primary.

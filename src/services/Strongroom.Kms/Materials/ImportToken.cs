@@ -1,6 +1,6 @@
 using Strongroom.Aws;
 
-namespace Strongroom.Kms.Imports;
+namespace Strongroom.Kms.Materials;
 
 /// <summary>The token that a client returns with its key material: the algorithm that wraps the material (1 byte), and the HSMs' own token.</summary>
 internal static class ImportToken

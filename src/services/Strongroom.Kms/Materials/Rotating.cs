@@ -1,10 +1,11 @@
 using System.Text.Json.Nodes;
+using Strongroom.Aws.Identities;
 using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Keys;
 using Strongroom.Kms.Records;
 using Strongroom.Kms.Trail;
 
-namespace Strongroom.Kms.Rotation;
+namespace Strongroom.Kms.Materials;
 
 /// <summary>Gives a key new material, on request or by schedule.</summary>
 internal sealed class Rotating(KeyChange changes, KeyFleet fleet, OwnEvents events, TimeProvider time)
