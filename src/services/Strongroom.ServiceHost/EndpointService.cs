@@ -12,21 +12,15 @@ namespace Strongroom.ServiceHost;
 
 /// <summary>Serves the endpoint as soon as the deployment has one. Makes automatic backups of the clusters with and without an endpoint.</summary>
 /// <param name="apis">The APIs that are served in addition to STS and the CloudHSM API.</param>
-/// <param name="others">Reports the state of the KMS and the other servers that the deployment has.</param>
-/// <param name="work">The background work of the KMS and the other servers. It runs until it is stopped.</param>
-/// <param name="wake">Tells the KMS that the deployment's files may have changed.</param>
 /// <param name="time">The clock for signatures and for the pause between two attempts.</param>
 /// <param name="calls">Counts the calls; null if they are not counted.</param>
 public sealed class EndpointService(
     Layout layout,
     IReadOnlyList<IAwsApi> apis,
-    Func<CancellationToken, Task<IEnumerable<ChildReport>>> others,
-    Func<CancellationToken, Task> work,
-    Action wake,
     ILoggerFactory loggers,
     TimeProvider time,
     CallCounters? calls = null
-) : ISupervisedService, IDisposable
+) : IDisposable
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 
@@ -47,21 +41,14 @@ public sealed class EndpointService(
     /// <summary>The APIs that are served now, without STS.</summary>
     public IEnumerable<IAwsApi> Apis => _clusters is { } clusters ? [clusters, .. apis] : apis;
 
-    public async Task<IReadOnlyList<ChildReport>> ReportAsync(CancellationToken cancel)
-    {
-        var reports = await others(cancel);
-        return _report is { } own ? [own, .. reports] : [.. reports];
-    }
+    /// <summary>The endpoint's state. Null until the first attempt to serve it.</summary>
+    public ChildReport? Report => _report;
 
-    public void Reload()
-    {
-        _reloaded.Release();
-        wake();
-    }
+    /// <summary>Reads the deployment's files again.</summary>
+    public void Reload() => _reloaded.Release();
 
-    public Task RunAsync(CancellationToken stop) => Task.WhenAll(ServeAsync(stop), work(stop));
-
-    private async Task ServeAsync(CancellationToken stop)
+    /// <summary>Runs until it is stopped. Its own failures don't end it.</summary>
+    public async Task RunAsync(CancellationToken stop)
     {
         for (var starts = 1; !stop.IsCancellationRequested; )
         {

@@ -13,4 +13,7 @@ internal static partial class Log
 
     [LoggerMessage(1013, LogLevel.Error, "no automatic backups are made: {Cause}; trying again in {Seconds} s")]
     public static partial void NoAutomaticBackups(this ILogger log, string cause, double seconds);
+
+    [LoggerMessage(4, LogLevel.Error, "the console's call {Api}:{Operation} failed")]
+    public static partial void CallFailed(this ILogger log, Exception failure, string api, string operation);
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Files;
@@ -57,6 +58,21 @@ public sealed class ConsoleFiles(Layout layout)
 
         Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
         PrivateFile.Write(_settings, TextOf(settings));
+    }
+
+    /// <summary>Returns the console's rows of the <see cref="CertificateTable"/>. A console without a certificate of its own uses the endpoint's.</summary>
+    public IEnumerable<DatedCertificate> Certificates()
+    {
+        var settings = Read();
+        if (settings?.Certificate is { Length: > 0 } own)
+        {
+            yield return new(CertificateKind.Console, "console", own, CertificateDates.OfChain(own));
+        }
+
+        if (settings?.Provider?.Authorities is { Length: > 0 } authorities)
+        {
+            yield return new(CertificateKind.ConsoleProviderCa, "console", authorities, CertificateDates.OfAuthorities(authorities));
+        }
     }
 
     public void Delete()

@@ -2,12 +2,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Strongroom.WebConsole;
 
-/// <summary>Messages of the console, and of the server that answers its calls.</summary>
-public static partial class Log
+/// <summary>The log messages of the console.</summary>
+internal static partial class Log
 {
-    [LoggerMessage(4, LogLevel.Error, "the console's call {Api}:{Operation} failed")]
-    public static partial void CallFailed(this ILogger log, Exception failure, string api, string operation);
-
     [LoggerMessage(1, LogLevel.Information, "the console serves {Address}")]
     public static partial void ConsoleServes(this ILogger log, Uri address);
 

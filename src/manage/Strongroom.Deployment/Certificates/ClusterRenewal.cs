@@ -1,6 +1,9 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Reporting;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -41,6 +44,18 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
         return reference;
     }
 
+    /// <summary>Returns the named HSM, or all HSMs of this machine that have joined the cluster.</summary>
+    public HsmRecord[] FindHsms(string? named)
+    {
+        HsmRecord[] hsms = [.. _clusters.Hsms(cluster).Where(hsm => named is null ? layout.HasJoined(HsmId.Parse(hsm.Hsm)) : hsm.Hsm == named)];
+        if (hsms.Length == 0)
+        {
+            throw new RefusalException($"{cluster.Cluster} has no {named ?? "HSM"} on this machine.", OwnCommand.In(layout, "hsm list"));
+        }
+
+        return hsms;
+    }
+
     /// <summary>Certifies an HSM's identity key again under the same roots.</summary>
     public async Task RenewIdentityAsync(HsmRecord hsm, CeremonyRoots roots, ReadOnlyMemory<byte> passphrase, DateTimeOffset now, CancellationToken cancel)
     {
@@ -56,6 +71,16 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
             );
         });
         roots.CopyCertificatesTo(layout.Hsm(HsmId.Parse(hsm.Hsm)));
+    }
+
+    /// <summary>Replaces the certificates of the etcd that the supervisor runs.</summary>
+    public async Task RenewEtcdAsync(IProgress<ProgressReport> progress, TimeProvider time, CancellationToken cancel)
+    {
+        var members = cluster.Etcd
+            ?? throw new RefusalException($"`up` runs no etcd for {cluster.Cluster}.", "For an etcd that you run yourself, see docs/operate/certificates.md.");
+        using var turn = await HsmChanges.BeginAsync(layout, progress, cancel);
+        await new OwnEtcd(layout, ClusterId.Parse(cluster.Cluster), members, time).RenewAsync(cancel);
+        progress.Done("etcd serves with new certificates");
     }
 
     private async Task AskServingAsync(Func<ControlClient, Task> ask, CancellationToken cancel) =>

@@ -16,9 +16,8 @@ internal static class EtcdCertificates
     private static readonly Oid ClientAuthentication = new("1.3.6.1.5.5.7.3.2");
 
     /// <summary>Creates ca.crt, and a certificate with its key for each name. The CA's own key is not stored, because it has nothing else to sign.</summary>
-    public static void Create(string folder, IEnumerable<(string Name, IPAddress Address)> owners)
+    public static void Create(string folder, IEnumerable<(string Name, IPAddress Address)> owners, DateTimeOffset now)
     {
-        var now = TimeProvider.System.GetUtcNow();
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN=etcd CA of {Path.GetFileName(Path.GetDirectoryName(folder))}", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(

@@ -11,7 +11,7 @@ namespace Strongroom.Deployment.Etcd;
 /// An etcd with three members on this machine. <c>up</c> runs it for one cluster, together with the cluster's HSMs. All its files are in
 /// DIR/clusters/CLUSTER/etcd.
 /// </summary>
-public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<EtcdMember> members)
+public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<EtcdMember> members, TimeProvider? time = null)
 {
     private const int ClientPort = 2379;
     private const int PeerPort = 2380;
@@ -30,6 +30,8 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     };
 
     private string Folder => layout.Etcd(cluster);
+
+    private readonly TimeProvider _time = time ?? TimeProvider.System;
 
     public IReadOnlyList<EtcdMember> Members => members;
 
@@ -54,7 +56,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
 
     /// <summary>Creates the certificates, and adds the cluster with the members to strongroom.json. The supervisor starts the members.</summary>
     /// <returns>The cluster's new entry.</returns>
-    public static DeployedCluster Create(Layout layout, DeployedCluster cluster)
+    public static DeployedCluster Create(Layout layout, DeployedCluster cluster, TimeProvider? time = null)
     {
         RequireInstalled();
         layout.Create();
@@ -69,7 +71,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
 
         var folder = layout.Etcd(ClusterId.Parse(cluster.Cluster));
         Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
-        new OwnEtcd(layout, ClusterId.Parse(cluster.Cluster), members).CreateCertificates();
+        new OwnEtcd(layout, ClusterId.Parse(cluster.Cluster), members, time).CreateCertificates();
         var made = cluster with { Etcd = [.. members] };
         DeploymentFile.Change(layout, deployment => deployment with { Clusters = [.. deployment.Clusters, made] });
         return made;
@@ -84,14 +86,14 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
         CreateCertificates();
         foreach (var member in members)
         {
-            await new SupervisorControl(layout).RestartAsync(member.Name, cancel);
+            await new SupervisorControl(layout, _time).RestartAsync(member.Name, cancel);
         }
 
         await WaitAsync(cancel);
     }
 
     private void CreateCertificates() =>
-        EtcdCertificates.Create(Folder, [.. members.Select(member => (member.Name, IPAddress.Parse(member.Address))), (HsmsPair, IPAddress.Loopback)]);
+        EtcdCertificates.Create(Folder, [.. members.Select(member => (member.Name, IPAddress.Parse(member.Address))), (HsmsPair, IPAddress.Loopback)], _time.GetUtcNow());
 
     /// <summary>The programs of the members, for their supervisor.</summary>
     internal IEnumerable<ChildProgram> Programs() => members.Select(member => Program(Folder, member.Name, Options(member)));
@@ -122,7 +124,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     /// <exception cref="DeploymentException">There is no leader after a minute. The message contains the end of a member's log.</exception>
     public async Task WaitAsync(CancellationToken cancel)
     {
-        for (var poll = new PollTimer(ReadyWithin); !(await Task.WhenAll(members.Select(member => IsHealthyAsync(member, cancel)))).Any(healthy => healthy); )
+        for (var poll = new PollTimer(ReadyWithin, _time); !(await Task.WhenAll(members.Select(member => IsHealthyAsync(member, cancel)))).Any(healthy => healthy); )
         {
             if (poll.IsOver)
             {

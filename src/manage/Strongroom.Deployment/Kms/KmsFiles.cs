@@ -3,6 +3,7 @@ using System.Text.Json;
 using Strongroom.Aws.Identities;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Reporting;
 using Strongroom.Files;
 using Strongroom.Wire;
 
@@ -38,6 +39,8 @@ public sealed class KmsFiles(Layout layout)
     private string FirstIdentityFile => Path.Combine(Folder, "first-identity.sealed");
 
     private string RootFile => Path.Combine(Folder, "root.key");
+
+    public KmsRecord Require() => Read() ?? throw new RefusalException($"{layout.Root} has no KMS.", OwnCommand.In(layout, "kms create"));
 
     /// <returns>Null if the deployment has no KMS.</returns>
     /// <exception cref="DeploymentException">The KMS's record can't be read.</exception>

@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
 
@@ -23,6 +24,10 @@ public static class NextCommand
             HsmRunState.Down or HsmRunState.Failed => In(directory, "logs", "--hsm", hsm.Hsm),
             _ => "",
         };
+
+    /// <summary>Returns the command that seals the key of a recovered HSM to its TPM again.</summary>
+    public static string ToSealAgain(string directory, HsmStatus hsm) =>
+        In(directory, "hsm set-root-of-trust", ["--cluster", hsm.Cluster, "--hsm", hsm.Hsm, .. RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? ["--shares"] : Array.Empty<string>()]);
 
     private static string[] Ceremony(HsmStatus hsm) => hsm.Ceremony is { } roots ? ["--ceremony", roots] : [];
 

@@ -10,9 +10,11 @@ using Strongroom.Wire;
 namespace Strongroom.Deployment.Status;
 
 /// <summary>Combines the information from strongroom.json, the supervisor and each HSM.</summary>
-public sealed class StatusReader(Layout layout)
+public sealed class StatusReader(Layout layout, TimeProvider? time = null)
 {
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
+
+    private readonly TimeProvider _time = time ?? TimeProvider.System;
 
     public async Task<DeploymentStatus> ReadAsync(CancellationToken cancel)
     {
@@ -67,7 +69,7 @@ public sealed class StatusReader(Layout layout)
         {
             Endpoint = endpoint,
             Kms = kms,
-            Backups = BackupCheck.Run(layout, TimeProvider.System.GetUtcNow()),
+            Backups = BackupCheck.Run(layout, _time.GetUtcNow()),
             Servers = [.. others, .. isTold ? Array.Empty<ServerStatus>() : [new ServerStatus(ServersProgram.Name, false, trouble!)]],
         };
     }
@@ -194,8 +196,8 @@ public sealed class StatusReader(Layout layout)
 
     private async Task<HsmStatus> ReadAsync(HsmRecord hsm, ChildReport? child, CancellationToken cancel)
     {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(AnswerWithin);
+        using var timeout = new CancellationTokenSource(AnswerWithin, _time);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
         try
         {
             var described = await new ClusterControl(layout).DescribeHsmAsync(hsm, deadline.Token);

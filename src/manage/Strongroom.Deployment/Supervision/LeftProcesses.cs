@@ -4,7 +4,7 @@ using Strongroom.Deployment.Etcd;
 namespace Strongroom.Deployment.Supervision;
 
 /// <summary>Processes of a DIR that still run after their supervisor was killed. They are found by DIR's folders, so strongroom.json is not needed.</summary>
-internal sealed class LeftProcesses(Layout layout)
+internal sealed class LeftProcesses(Layout layout, TimeProvider time)
 {
     /// <summary>Ends these processes.</summary>
     /// <param name="isMeant">Selects processes by their names in a supervisor's reports.</param>
@@ -23,9 +23,9 @@ internal sealed class LeftProcesses(Layout layout)
         return await StopAsync(OwnEtcd.ProgramsIn(layout).Where(program => isMeant(program.Name))) || stopped;
     }
 
-    private static async Task<bool> StopAsync(IEnumerable<ChildProgram> programs) => (await Task.WhenAll(programs.Select(StopAsync))).Any(stopped => stopped);
+    private async Task<bool> StopAsync(IEnumerable<ChildProgram> programs) => (await Task.WhenAll(programs.Select(StopAsync))).Any(stopped => stopped);
 
-    private static async Task<bool> StopAsync(ChildProgram program)
+    private async Task<bool> StopAsync(ChildProgram program)
     {
         using var process = program.Find();
         if (process is null)
@@ -33,7 +33,7 @@ internal sealed class LeftProcesses(Layout layout)
             return false;
         }
 
-        await SupervisedProcess.EndAsync(program, process, TimeProvider.System, NullLogger.Instance);
+        await SupervisedProcess.EndAsync(program, process, time, NullLogger.Instance);
         return true;
     }
 

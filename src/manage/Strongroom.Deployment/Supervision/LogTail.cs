@@ -26,10 +26,10 @@ public static class LogTail
     /// <summary>
     /// Passes on each line that is appended to <paramref name="path"/> from now on, until this is cancelled. Continues after the file was rotated.
     /// </summary>
-    public static Task FollowAsync(string path, Action<string> line, CancellationToken cancel) => FollowAsync(() => path, line, cancel);
+    public static Task FollowAsync(string path, Action<string> line, TimeProvider time, CancellationToken cancel) => FollowAsync(() => path, line, time, cancel);
 
     /// <summary>The same for a log whose newest file changes.</summary>
-    public static async Task FollowAsync(Func<string> newest, Action<string> line, CancellationToken cancel)
+    public static async Task FollowAsync(Func<string> newest, Action<string> line, TimeProvider time, CancellationToken cancel)
     {
         var path = newest();
         var position = File.Exists(path) ? new FileInfo(path).Length : 0;
@@ -64,7 +64,7 @@ public static class LogTail
             }
             else if (read == 0)
             {
-                await Task.Delay(200, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await Task.Delay(TimeSpan.FromMilliseconds(200), time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }

@@ -8,7 +8,7 @@ namespace Strongroom.Deployment.Supervision;
 /// </summary>
 internal sealed class PidFile : IDisposable
 {
-    private static readonly TimeSpan PollTimer = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ProbeWithin = TimeSpan.FromSeconds(1);
 
     // A killed process keeps its files open until the kernel has released its memory.
     private static readonly TimeSpan DyingWithin = TimeSpan.FromSeconds(10);
@@ -24,7 +24,7 @@ internal sealed class PidFile : IDisposable
         var began = Environment.TickCount64;
         FileStream? held;
         while (
-            (held = TryLock(layout, FileShare.None)) is null && Environment.TickCount64 - began < (IsServed(layout) ? PollTimer : DyingWithin).TotalMilliseconds
+            (held = TryLock(layout, FileShare.None)) is null && Environment.TickCount64 - began < (IsServed(layout) ? ProbeWithin : DyingWithin).TotalMilliseconds
         )
         {
             Thread.Sleep(20);

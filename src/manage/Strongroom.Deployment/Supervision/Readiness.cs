@@ -7,7 +7,7 @@ using Strongroom.Files;
 namespace Strongroom.Deployment.Supervision;
 
 /// <summary>Starts a DIR and waits until each HSM reports that it serves, or what it waits for.</summary>
-public sealed class Readiness(Layout layout)
+public sealed class Readiness(Layout layout, TimeProvider? time = null)
 {
     // An HSM with one million keys is ready within 30 s. A busy machine is given twice that time.
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(60);
@@ -18,16 +18,18 @@ public sealed class Readiness(Layout layout)
     // The servers for other clients need the HSMs, so they begin to serve after the HSMs.
     private static readonly TimeSpan ServersWithin = TimeSpan.FromSeconds(10);
 
+    private readonly TimeProvider _time = time ?? TimeProvider.System;
+
     public async Task<DeploymentStatus> StartAsync(CancellationToken cancel)
     {
         InstalledPrograms.Link(layout);
         ShellEnvironment.FollowMove(layout);
         WriteEnvironment();
-        await new SupervisorControl(layout).StartAsync(cancel);
-        var reader = new StatusReader(layout);
+        await new SupervisorControl(layout, _time).StartAsync(cancel);
+        var reader = new StatusReader(layout, _time);
         var status = await WaitForHsmsAsync(reader, cancel);
         new HsmAddresses(layout).Follow(status.Hsms.ToDictionary(hsm => hsm.Hsm, hsm => hsm.Address));
-        for (var poll = new PollTimer(ServersWithin); ; await poll.PauseAsync(cancel))
+        for (var poll = new PollTimer(ServersWithin, _time); ; await poll.PauseAsync(cancel))
         {
             status = await reader.AddServersAsync(status, cancel);
             if (status.ServersServe || !status.IsServing || poll.IsOver)
@@ -37,10 +39,10 @@ public sealed class Readiness(Layout layout)
         }
     }
 
-    private static async Task<DeploymentStatus> WaitForHsmsAsync(StatusReader reader, CancellationToken cancel)
+    private async Task<DeploymentStatus> WaitForHsmsAsync(StatusReader reader, CancellationToken cancel)
     {
         var startsBefore = new Dictionary<string, int>();
-        for (var poll = new PollTimer(Within); ; await poll.PauseAsync(cancel))
+        for (var poll = new PollTimer(Within, _time); ; await poll.PauseAsync(cancel))
         {
             var status = await reader.ReadHsmsAsync(cancel);
             foreach (var hsm in status.Hsms)

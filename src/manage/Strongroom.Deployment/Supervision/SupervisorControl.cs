@@ -5,13 +5,15 @@ using Strongroom.Files;
 namespace Strongroom.Deployment.Supervision;
 
 /// <summary>Starts and stops the supervisor of a DIR from another process.</summary>
-public sealed class SupervisorControl(Layout layout)
+public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
 {
     // A supervisor that fails ends at once, so only a very busy machine needs this long.
     private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(60);
 
     // HSMs end first, then their etcd.
     private static readonly TimeSpan StopWithin = (2 * SupervisedProcess.StopWithin) + TimeSpan.FromSeconds(5);
+
+    private readonly TimeProvider _time = time ?? TimeProvider.System;
 
     /// <summary>Ensures that a supervisor runs and has applied strongroom.json. If one already runs, it continues.</summary>
     /// <exception cref="DeploymentException">The supervisor did not start within a minute. The message contains the end of its log.</exception>
@@ -25,7 +27,7 @@ public sealed class SupervisorControl(Layout layout)
         Process? started = null;
         try
         {
-            for (var poll = new PollTimer(StartWithin); !poll.IsOver; await poll.PauseAsync(cancel))
+            for (var poll = new PollTimer(StartWithin, _time); !poll.IsOver; await poll.PauseAsync(cancel))
             {
                 if (await AskToReloadAsync(cancel) is { } report)
                 {
@@ -74,10 +76,10 @@ public sealed class SupervisorControl(Layout layout)
 
         var isService = ServiceUnit.Of(supervisor.Id) is not null;
         supervisor.End();
-        await supervisor.WaitAsync(TimeProvider.System, cancel);
+        await supervisor.WaitAsync(_time, cancel);
 
         // systemd starts its service again itself. Wait for that. A supervisor that is started by a command would take the service's place.
-        for (var poll = new PollTimer(StartWithin); isService && !poll.IsOver; await poll.PauseAsync(cancel))
+        for (var poll = new PollTimer(StartWithin, _time); isService && !poll.IsOver; await poll.PauseAsync(cancel))
         {
             isService = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is null;
         }
@@ -94,13 +96,13 @@ public sealed class SupervisorControl(Layout layout)
         }
 
         supervisor.End();
-        return await supervisor.WaitAsync(TimeProvider.System, cancel);
+        return await supervisor.WaitAsync(_time, cancel);
     }
 
     /// <summary>Whether a supervisor answers now or within <paramref name="within"/>. systemd needs a moment to start one again.</summary>
     public async Task<bool> AnswersAsync(TimeSpan within, CancellationToken cancel)
     {
-        for (var poll = new PollTimer(within); ; await poll.PauseAsync(cancel))
+        for (var poll = new PollTimer(within, _time); ; await poll.PauseAsync(cancel))
         {
             var answers = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is not null;
             if (answers || poll.IsOver)
@@ -128,18 +130,18 @@ public sealed class SupervisorControl(Layout layout)
             {
                 ran = true;
                 supervisor.AskToEnd();
-                using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-                deadline.CancelAfter(StopWithin);
-                if (!await supervisor.WaitAsync(TimeProvider.System, deadline.Token))
+                using var timeout = new CancellationTokenSource(StopWithin, _time);
+                using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
+                if (!await supervisor.WaitAsync(_time, deadline.Token))
                 {
                     cancel.ThrowIfCancellationRequested();
                     supervisor.End();
-                    await supervisor.WaitAsync(TimeProvider.System, cancel);
+                    await supervisor.WaitAsync(_time, cancel);
                 }
             }
         }
 
-        return await new LeftProcesses(layout).StopAsync(_ => true) || ran;
+        return await new LeftProcesses(layout, _time).StopAsync(_ => true) || ran;
     }
 
     /// <summary>
@@ -155,12 +157,12 @@ public sealed class SupervisorControl(Layout layout)
         }
 
         process.AskToEnd();
-        for (var poll = new PollTimer(StopWithin); Find(await ReportAsync()).Starts == before.Starts; await poll.PauseAsync(cancel))
+        for (var poll = new PollTimer(StopWithin, _time); Find(await ReportAsync()).Starts == before.Starts; await poll.PauseAsync(cancel))
         {
             if (poll.IsOver)
             {
                 process.End();
-                poll = new PollTimer(TimeSpan.MaxValue);
+                poll = new PollTimer(TimeSpan.MaxValue, _time);
             }
         }
 
@@ -174,11 +176,11 @@ public sealed class SupervisorControl(Layout layout)
     public async Task DropAsync(IReadOnlyCollection<string> hsms, CancellationToken cancel)
     {
         ChildReport[]? children = null;
-        for (var poll = new PollTimer(StopWithin); !poll.IsOver; await poll.PauseAsync(cancel))
+        for (var poll = new PollTimer(StopWithin, _time); !poll.IsOver; await poll.PauseAsync(cancel))
         {
             if (PidFile.Holder(layout) is null)
             {
-                await new LeftProcesses(layout).StopAsync(hsms.Contains);
+                await new LeftProcesses(layout, _time).StopAsync(hsms.Contains);
                 return;
             }
 
@@ -220,7 +222,7 @@ public sealed class SupervisorControl(Layout layout)
     // has no socket yet, so it is found by its command line.
     private async Task<ProcessHandle?> FindAsync(CancellationToken cancel)
     {
-        for (var poll = new PollTimer(StartWithin); ; await poll.PauseAsync(cancel))
+        for (var poll = new PollTimer(StartWithin, _time); ; await poll.PauseAsync(cancel))
         {
             if (
                 (

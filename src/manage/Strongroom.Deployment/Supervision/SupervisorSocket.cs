@@ -8,7 +8,7 @@ namespace Strongroom.Deployment.Supervision;
 /// <summary>
 /// supervisor.sock, and servers.sock of <c>strongroom serve</c>. Each connection carries one request. Only the user who runs Strongroom can connect.
 /// </summary>
-internal sealed class SupervisorSocket(string path, Func<SupervisorVerb, CancellationToken, Task<ChildReport[]>> answer, ILogger log) : IDisposable
+public sealed class SupervisorSocket(string path, Func<SupervisorVerb, CancellationToken, Task<ChildReport[]>> answer, ILogger log) : IDisposable
 {
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
 

@@ -1,7 +1,7 @@
 namespace Strongroom.Deployment.Supervision;
 
 /// <summary>The requests on supervisor.sock and servers.sock. Each request is one byte. Each answer is the list of <see cref="ChildReport"/> as JSON.</summary>
-internal enum SupervisorVerb : byte
+public enum SupervisorVerb : byte
 {
     /// <summary>Only report.</summary>
     Report = (byte)'r',

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Strongroom.AdminCli.Usage;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Usage;
 using Strongroom.Files;

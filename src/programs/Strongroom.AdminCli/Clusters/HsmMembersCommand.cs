@@ -8,6 +8,7 @@ using Strongroom.AdminCli.Terminal;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.Pkcs11;
@@ -204,7 +205,7 @@ internal static class HsmMembersCommand
         Screen.Done(receipt is null ? $"{id} is removed; it is on another machine, {NotErased}" : $"{id} has destroyed its keys and is removed");
         await ShowEpochAsync(layout, cluster, epoch, cancel);
         Screen.Line("On the HSM's machine, run `strongroom cluster delete` to delete its files. Its audit log is kept there.");
-        await LeftKmsServers.ShowAsync(layout, cluster, id, words[0], cancel);
+        await LeftKmsServers.ReportAsync(layout, cluster, id, words[0], Screen.Progress, cancel);
     }
 
     private static async Task ShowEpochAsync(Layout layout, DeployedCluster cluster, ulong before, CancellationToken cancel) =>

@@ -30,21 +30,6 @@ internal static class SetRootOfTrustCommand
             [CommandLineOptions.Directory, ClusterCommand.Cluster, Hsm, Kind, .. RootOfTrustOptions.Details, Shares]
         );
 
-    /// <summary>Returns the command that seals the key of a recovered HSM to its TPM again.</summary>
-    public static string ToSealAgain(string directory, HsmStatus hsm) =>
-        OwnCommand.Of(
-            "hsm set-root-of-trust",
-            [
-                "--dir",
-                directory,
-                "--cluster",
-                hsm.Cluster,
-                "--hsm",
-                hsm.Hsm,
-                .. RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? ["--shares"] : Array.Empty<string>(),
-            ]
-        );
-
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();

@@ -52,7 +52,7 @@ internal static class IamCommand
         var files = new EndpointFiles(layout);
         return files.Exist
             ? new IdentityStore(files.Folder)
-            : throw new RefusalException($"{layout.Root} has no endpoint for AWS's clients yet.", OwnCommand.In(layout, "endpoint create"));
+            : throw EndpointFiles.Missing(layout);
     }
 
     /// <summary>Changes the accounts, users or roles. Then updates DIR/env, because the change may affect the access key that it exports.</summary>

@@ -1,8 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
 using Strongroom.AdminCli.Clusters;
-using Strongroom.AdminCli.Endpoint;
-using Strongroom.AdminCli.Regions;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.Client;
 using Strongroom.Deployment;

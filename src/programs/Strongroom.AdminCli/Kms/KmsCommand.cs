@@ -26,7 +26,6 @@ namespace Strongroom.AdminCli.Kms;
 /// </summary>
 internal static class KmsCommand
 {
-    private static readonly TimeSpan JoinWithin = TimeSpan.FromSeconds(30);
     private static readonly Option<string> Name = new("--name")
     {
         Description = "the server, as `kms servers` lists it",
@@ -72,8 +71,7 @@ internal static class KmsCommand
             },
             "strongroom kms create"
         );
-        kms.Add(KmsPolicyCommand.Create());
-        foreach (var command in KmsRecordCommands.Create().Concat(KmsPartnerCommands.Create()))
+        foreach (var command in KmsRepairCommands.Create().Concat(KmsPartnerCommands.Create()))
         {
             kms.Add(command);
         }
@@ -93,99 +91,16 @@ internal static class KmsCommand
         CancellationToken cancel
     ) => ApprovalPrompt.RunAsync(parsed, new AdminApprovals(admin, QuorumService.Cluster), new ApprovedChange(operation, target), change, cancel);
 
-    /// <summary>Returns what the KMS needs to serve. Returns null if the deployment has no KMS or no endpoint.</summary>
-    public static async Task<KmsSetup?> SetupAsync(Layout layout, CancellationToken cancel)
-    {
-        var files = new KmsFiles(layout);
-        if (files.Read() is not { } made || !new EndpointFiles(layout).Exist)
-        {
-            return null;
-        }
-
-        var clusters = new ClusterControl(layout);
-        var hsms = await clusters.ClientOptionsAsync(clusters.Find(made.Cluster), cancel);
-
-        // On a machine with few cores, one connection is fastest, because more calls are sent together.
-        var connections = Math.Max(1, Environment.ProcessorCount / 4);
-        return new KmsSetup(files.Folder, hsms with { InstanceKey = files.InstanceKey(), Application = "strongroom-kms", Connections = connections })
-        {
-            Clusters = new DeployedClusters(layout),
-            Shared = made.IsShared ? Shared(layout, clusters.Find(made.Cluster)) : null,
-            FirstInstanceKey = files.FirstInstanceKey(),
-            Seed = KmsSeeding.Plan(layout, made),
-            Quotas = made.Quotas ?? [],
-            AttestationAuthorities = made.AttestationAuthorities,
-            Proxies = ProxiesOf(made),
-            TrailMost = (long)(made.TrailGigabytes ?? 16) << 30,
-        };
-    }
-
-    internal static ProxyNetwork ProxiesOf(KmsRecord kms) =>
-        new((kms.ProxyAddresses ?? []).ToDictionary(host => host.Key, host => System.Net.IPEndPoint.Parse(host.Value)), kms.ProxyAuthorities)
-        {
-            Client = kms is { ProxyClientCertificate: { } certificate, ProxyClientKey: { } key } ? (certificate, key) : null,
-            AnswerWithin = kms.ProxyTimeoutMs is { } limit ? TimeSpan.FromMilliseconds(limit) : ProxyNetwork.Usual.AnswerWithin,
-        };
-
-    private static SharedRecords Shared(Layout layout, DeployedCluster cluster)
-    {
-        var (location, members) = new ClusterStore(layout, cluster).FollowedKmsLocation;
-        return new SharedRecords(new EtcdStoreKind(members), location, new IdentityStore(new EndpointFiles(layout).Folder))
-        {
-            Endpoint = new SharedEndpoint(layout),
-        };
-    }
-
     private static async Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var layout = parsed.Layout();
-        var files = new KmsFiles(layout);
-        if (files.Read() is { } there)
-        {
-            await KmsReplacement.RunAsync(parsed, there, cancel);
-            return 0;
-        }
-
-        if (!new EndpointFiles(layout).Exist)
-        {
-            throw new RefusalException($"{layout.Root} has no endpoint for AWS's clients yet.", OwnCommand.In(layout, "endpoint create"));
-        }
-
-        var cluster = new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster));
-        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
-        var name = await files.ServerNameAsync(cluster, admin, cancel);
-        await ChangeAsync(parsed, admin, ApprovedOperation.EnrolKmsServer, name, () => files.CreateAsync(cluster, admin, cancel), cancel);
-        var made = files.Read()!;
-        await new SupervisorControl(layout).StartAsync(cancel);
-        Screen.Done($"the KMS makes its keys in {made.Cluster}, whose admins know it as {made.Server}");
-        if (made.IsShared)
-        {
-            await AwaitOthersAsync(layout, cancel);
-        }
-
-        Screen.Line("Next:");
-        Screen.Command($". {ShellEnvironment.Quote(layout.EnvironmentFile)}");
-        Screen.Command("aws kms create-key");
+        var enrolment = new KmsEnrolment(
+            parsed.Layout(),
+            () => Actor.LoginAdminAsync(parsed, cancel),
+            (admin, name, enrol) => ChangeAsync(parsed, admin, ApprovedOperation.EnrolKmsServer, name, enrol, cancel),
+            Screen.Progress, TimeProvider.System
+        );
+        await enrolment.RunAsync(parsed.GetValue(ClusterCommand.Cluster), cancel);
         return 0;
-    }
-
-    // Waits until this server has received the accounts and the CA of the other servers, because DIR/env and the endpoint's certificate change then.
-    private static async Task AwaitOthersAsync(Layout layout, CancellationToken cancel)
-    {
-        using var identities = new IdentityStore(new EndpointFiles(layout).Folder);
-        for (var poll = new PollTimer(JoinWithin); identities.Common is null; )
-        {
-            if (poll.IsOver)
-            {
-                Screen.Warning("The KMS does not serve yet. Before you use it, wait until `strongroom status` shows that it does.");
-                return;
-            }
-
-            await poll.PauseAsync(cancel);
-        }
-
-        await new SupervisorControl(layout).StartAsync(cancel);
-        Screen.Line("Accounts, users and the endpoints' CA are those of all servers of this KMS.");
     }
 
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
@@ -226,7 +141,7 @@ internal static class KmsCommand
 
         return 0;
 
-        // Earlier releases did not record when an epoch began. Such an epoch has the time 1.
+        // An epoch whose beginning was not recorded has the time 1.
         static string Day(ulong seconds) =>
             seconds == 0 ? ""
             : seconds == 1 ? "before"

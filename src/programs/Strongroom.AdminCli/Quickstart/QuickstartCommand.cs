@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Strongroom.AdminCli.Clusters;
-using Strongroom.AdminCli.Endpoint;
 using Strongroom.AdminCli.Stores;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.Deployment;

@@ -2,14 +2,16 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
 using Strongroom.AdminCli.Backups;
-using Strongroom.AdminCli.Certificates;
+using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
+using Strongroom.WebConsole;
 
 namespace Strongroom.AdminCli.Status;
 
@@ -127,7 +129,7 @@ internal static class StatusCommand
             );
         }
 
-        foreach (var finding in Clusters.RootOfTrustChecks.Run(new Layout(status.Directory)))
+        foreach (var finding in RootOfTrustChecks.Run(new Layout(status.Directory)))
         {
             Screen.Warning($"{finding.Text}. `strongroom doctor` says what to do.");
         }
@@ -141,7 +143,7 @@ internal static class StatusCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var status = await new StatusReader(parsed.Layout()).ReadAsync(cancel);
-        var certificates = await new CertificateTable(parsed.Layout()).ReadAsync(status.Hsms, cancel);
+        var certificates = await new CertificateTable(parsed.Layout(), new ConsoleFiles(parsed.Layout()).Certificates).ReadAsync(status.Hsms, cancel);
         var now = DateTimeOffset.UtcNow;
         if (parsed.GetValue(CommandLineOptions.Json))
         {

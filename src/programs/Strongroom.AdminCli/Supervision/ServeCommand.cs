@@ -1,13 +1,9 @@
 using System.CommandLine;
 using System.Net;
+using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
-using Strongroom.AdminCli.Certificates;
 using Strongroom.AdminCli.Kms;
-using Strongroom.AdminCli.Monitoring;
 using Strongroom.AdminCli.Terminal;
-using Strongroom.AdminCli.Vault;
-using Strongroom.AdminCli.WebConsole;
-using Strongroom.AdminCli.Xks;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
@@ -22,10 +18,7 @@ using Strongroom.Xks;
 
 namespace Strongroom.AdminCli.Supervision;
 
-/// <summary>
-/// <c>strongroom serve</c> runs the endpoint with the CloudHSM API, the KMS, the XKS proxy and Vault's API. The supervisor starts it. All of this is in one
-/// process, because both the endpoint and Vault's API use the same KMS.
-/// </summary>
+/// <summary><c>strongroom serve</c> runs <see cref="ServersProcess"/> until it receives a signal. The supervisor starts it.</summary>
 internal static class ServeCommand
 {
     public static Command Create()
@@ -43,47 +36,18 @@ internal static class ServeCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var layout = parsed.Layout();
-        using var factory = ProcessLog.Create();
-        using var kms = new KmsServer(cancelled => KmsCommand.SetupAsync(layout, cancelled), factory.CreateLogger("kms"), TimeProvider.System);
-        var calls = new CallCounters();
-        var (xks, vault) = (XksCommand.Server(layout, factory, calls), VaultCommand.Server(layout, kms, factory, calls));
-        var usage = new UsageMeter(layout, TimeProvider.System, factory.CreateLogger("usage"));
-        var health = new ServersHealth(kms, xks, vault, TimeProvider.System);
-        var metrics = new MetricsServer(() => AddressOf(layout, xks), calls, health, () => BackupCheck.Run(layout, TimeProvider.System.GetUtcNow()), factory)
-        {
-            Certificates = new(new CertificateTable(layout).MetricsAsync, TimeSpan.FromMinutes(1), [], TimeProvider.System),
-        };
-        var addresses = new HsmAddresses(layout);
-        EndpointService? served = null;
-        var console = new ConsoleCalls(layout, () => served!.Apis, calls, factory.CreateLogger("console"), TimeProvider.System);
-        using var endpoint = new EndpointService(
-            layout,
-            [kms],
-            health.ReportAsync,
-            stop =>
-                Task.WhenAll(
-                    kms.RunAsync(stop),
-                    xks.RunAsync(stop),
-                    vault.RunAsync(stop),
-                    usage.RunAsync(stop),
-                    metrics.RunAsync(stop),
-                    console.RunAsync(stop),
-                    addresses.RunAsync(factory.CreateLogger("addresses"), stop)
-                ),
-            kms.Wake,
-            factory,
-            TimeProvider.System,
-            calls
-        );
-        served = endpoint;
-        await new ServersProcess(layout, endpoint, factory.CreateLogger("servers")).RunAsync();
+        using var stop = new CancellationTokenSource();
+        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => context.Cancel = true);
+        using var loggers = ProcessLog.Create();
+        await ServersProcess.RunAsync(parsed.Layout(), loggers, TimeProvider.System, stop.Token);
         return 0;
-    }
 
-    // A deployment may have an external key store proxy but no endpoint. Without both, the metrics of its backups are served beside those of its first HSM.
-    private static IPAddress? AddressOf(Layout layout, XksServer xks) =>
-        new EndpointFiles(layout).Read() is { } endpoint
-            ? IPAddress.Parse(endpoint.Address)
-            : xks.Address ?? DeploymentFile.Read(layout).Hsms.Select(hsm => IPAddress.Parse(hsm.Address)).FirstOrDefault();
+        void Stop(PosixSignalContext context)
+        {
+            context.Cancel = true;
+            stop.Cancel();
+        }
+    }
 }

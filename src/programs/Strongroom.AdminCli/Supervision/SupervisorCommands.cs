@@ -1,16 +1,18 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
-using Strongroom.AdminCli.Certificates;
+using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Status;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
+using Strongroom.WebConsole;
 
 namespace Strongroom.AdminCli.Supervision;
 
@@ -87,7 +89,7 @@ internal static class SupervisorCommands
         await OwnService.RequireAsync(layout, cancel);
         var status = await Screen.StepAsync("starting", () => new Readiness(layout).StartAsync(cancel), state => state.IsServing ? "every HSM serves" : null);
         StatusCommand.Show(status);
-        CertificateCommand.Warn(layout, await new CertificateTable(layout).ReadAsync(status.Hsms, cancel));
+        CertificateCommand.Warn(layout, await new CertificateTable(layout, new ConsoleFiles(layout).Certificates).ReadAsync(status.Hsms, cancel));
 
         // HSMs that wait for a person (sealed, not activated) were started as requested. Only HSMs that fail are an error.
         return status.Hsms.Any(hsm => hsm.State is HsmRunState.Down or HsmRunState.Failed) ? 1 : 0;
@@ -153,7 +155,7 @@ internal static class SupervisorCommands
 
         if (parsed.GetValue(Follow))
         {
-            await Task.WhenAll(logs.Select(log => LogTail.FollowAsync(log.Path, line => Show(log.Name, line), cancel)));
+            await Task.WhenAll(logs.Select(log => LogTail.FollowAsync(log.Path, line => Show(log.Name, line), TimeProvider.System, cancel)));
         }
 
         return 0;

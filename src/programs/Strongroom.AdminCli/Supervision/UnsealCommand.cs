@@ -84,7 +84,7 @@ internal static class UnsealCommand
         foreach (var hsm in after.Hsms.Where(hsm => hsm.State != HsmRunState.Sealed && RootsOfTrust.IsTpmUnused(hsm.Counters)))
         {
             Screen.Line($"{hsm.Hsm} runs without its TPM. If you trust the present state of this machine, seal the key to it again:");
-            Screen.Command(SetRootOfTrustCommand.ToSealAgain(layout.Root, hsm));
+            Screen.Command(NextCommand.ToSealAgain(layout.Root, hsm));
         }
 
         return 0;

@@ -1,7 +1,6 @@
 using System.Text.Json.Serialization;
 using Strongroom.AdminCli.Iam;
 using Strongroom.AdminCli.Status;
-using Strongroom.AdminCli.Usage;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;

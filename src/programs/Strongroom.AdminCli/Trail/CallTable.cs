@@ -1,6 +1,7 @@
 using System.Globalization;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Trail;
 
 namespace Strongroom.AdminCli.Trail;
 

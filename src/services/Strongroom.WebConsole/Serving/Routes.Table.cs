@@ -1,11 +1,8 @@
 using Strongroom.WebConsole.Activity;
 using Strongroom.WebConsole.Clusters;
 using Strongroom.WebConsole.Keys;
-using Strongroom.WebConsole.KeyStores;
 using Strongroom.WebConsole.Logins;
-using Strongroom.WebConsole.Overview;
 using Strongroom.WebConsole.People;
-using Strongroom.WebConsole.Rules;
 using Strongroom.Wire;
 using static Strongroom.WebConsole.Serving.RouteAccess;
 using Handler = System.Func<Strongroom.WebConsole.Serving.Visit, System.Threading.Tasks.Task<Strongroom.WebConsole.Serving.Reply>>;

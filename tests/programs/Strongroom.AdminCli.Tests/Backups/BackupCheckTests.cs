@@ -1,8 +1,8 @@
 using Microsoft.AspNetCore.Http;
-using Strongroom.AdminCli.Monitoring;
 using Strongroom.AdminCli.Status;
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Status;
+using Strongroom.ServiceHost.Monitoring;
 using Kind = Strongroom.Deployment.Status.BackupProblemKind;
 
 namespace Strongroom.AdminCli.Tests.Backups;
@@ -62,7 +62,7 @@ public sealed class BackupCheckTests
 
         var status = world.Status;
         Assert.Equal((counts, problem, isFailing), (status.Last is not null, status.Problems.SingleOrDefault()?.Kind, status.IsFailing));
-        var findings = DoctorCommand.Judge(new DeploymentStatus(world.Layout.Root, 1, []) { Backups = [status] }).ToArray();
+        var findings = Doctor.Check(new DeploymentStatus(world.Layout.Root, 1, []) { Backups = [status] }).ToArray();
         Assert.Equal(isFailing, findings.Any(finding => finding.IsFault));
         Assert.Equal(counts && problem is null, findings.Any(finding => finding.Text.Contains("was backed up", StringComparison.Ordinal)));
         Assert.Equal(isFailing ? 1UL : 0UL, MetricsServer.Backups([status]).Single(metric => metric.Name.Contains("failing", StringComparison.Ordinal)).Value);

@@ -4,11 +4,12 @@ using System.Net.Sockets;
 using System.Reflection;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Strongroom.AdminCli.Certificates;
-using Strongroom.AdminCli.Xks;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Status;
+using Strongroom.ServiceHost.Monitoring;
 using Strongroom.WebConsole;
 using Strongroom.Xks;
 
@@ -40,7 +41,7 @@ public sealed class CertificateTableTests : IDisposable
     [InlineData(-0.1, true, true)]
     public async Task Every_kind_is_announced_90_days_ahead_and_is_a_fault_after_its_end(double daysLeft, bool isAnnounced, bool isFault)
     {
-        var table = new CertificateTable(Layout);
+        var table = new CertificateTable(Layout, new ConsoleFiles(Layout).Certificates);
         var certificates = await table.ReadAsync(Deploy(), Cancel);
 
         Assert.Equal(Kinds, certificates.Select(one => one.Kind.Name).Distinct().Order());
@@ -59,7 +60,7 @@ public sealed class CertificateTableTests : IDisposable
     {
         Deploy();
 
-        var metrics = await new CertificateTable(Layout).MetricsAsync(Cancel);
+        var metrics = await MetricsServer.ReadCertificatesAsync(new CertificateTable(Layout, new ConsoleFiles(Layout).Certificates), Cancel);
 
         Assert.Equal(Kinds.Except(["client-ca"]), metrics.Select(metric => metric.Name.Split('"')[1]).Distinct().Order());
         Assert.All(metrics, metric => Assert.Equal((ulong)End.ToUnixTimeSeconds(), metric.Value));
@@ -71,7 +72,7 @@ public sealed class CertificateTableTests : IDisposable
         var hsms = Deploy();
         await File.WriteAllTextAsync(Path.Combine(_folder.Path, "endpoint", "server.crt"), "damaged", Cancel);
         await File.WriteAllTextAsync(Path.Combine(_folder.Path, "kms", "kms.json"), "{", Cancel);
-        var table = new CertificateTable(Layout);
+        var table = new CertificateTable(Layout, new ConsoleFiles(Layout).Certificates);
 
         var certificates = await table.ReadAsync(hsms, Cancel);
 
@@ -140,7 +141,7 @@ public sealed class CertificateTableTests : IDisposable
                 Provider = new("https://login.example", "id", "groups", "", [new("group", "role")]) { Authorities = any },
             }
         );
-        XksCommand.FileOf(Layout).Change(_ => new XksRecord(1, foreign.Value, "127.0.0.1:1", any, key, "user", "password", []) { ClientAuthority = any });
+        XksSetup.FileOf(Layout).Change(_ => new XksRecord(1, foreign.Value, "127.0.0.1:1", any, key, "user", "password", []) { ClientAuthority = any });
         var anchors = new Dictionary<string, ulong>
         {
             ["strongroom_certificate_expiry_timestamp_seconds{certificate=\"client-ca-2\"}"] = (ulong)End.ToUnixTimeSeconds(),

@@ -1,6 +1,7 @@
 using Strongroom.AdminCli.Kms;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Api.Records;
+using Strongroom.ServiceHost.KmsHosting;
 
 namespace Strongroom.AdminCli.Tests.ControlPlane;
 

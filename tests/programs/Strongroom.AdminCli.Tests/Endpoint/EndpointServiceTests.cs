@@ -21,15 +21,7 @@ public sealed class EndpointServiceTests
                 Clusters = [new DeployedCluster(ClusterId.New().Value, "FIPS", TimeProvider.System.GetUtcNow())],
             }
         );
-        using var service = new EndpointService(
-            layout,
-            [],
-            _ => Task.FromResult<IEnumerable<ChildReport>>([]),
-            _ => Task.CompletedTask,
-            () => { },
-            NullLoggerFactory.Instance,
-            TimeProvider.System
-        );
+        using var service = new EndpointService(layout, [], NullLoggerFactory.Instance, TimeProvider.System);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
         var running = service.RunAsync(stop.Token);
         await Waiting.UntilAsync(() => ApiFile.ReadFrom(layout).Clusters is [{ Account: Ownership.Nobody }]);

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Strongroom.AdminCli.Endpoint;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
 

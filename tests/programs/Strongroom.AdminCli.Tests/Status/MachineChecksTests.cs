@@ -1,4 +1,5 @@
 using Strongroom.AdminCli.Status;
+using Strongroom.Deployment.Status;
 
 namespace Strongroom.AdminCli.Tests.Status;
 

@@ -13,7 +13,7 @@ public sealed class WeakerRootTests
         var status = new DeploymentStatus("/srv/strongroom", 1, [Hsm("hsm-a", "one", "passphrase"), Hsm("hsm-b", "one", "file"), Hsm("hsm-c", "two", "file")]);
 
         Assert.Equal("hsm-b", Assert.Single(status.WeakerRoots).Hsm);
-        var finding = Assert.Single(DoctorCommand.Judge(status), finding => finding.Remedy is not null);
+        var finding = Assert.Single(Doctor.Check(status), finding => finding.Remedy is not null);
         Assert.Contains("hsm-b has its root of trust in a file", finding.Text, StringComparison.Ordinal);
         Assert.Contains("--root-of-trust passphrase", finding.Remedy, StringComparison.Ordinal);
     }

@@ -1,6 +1,7 @@
 using Strongroom.AdminCli.Kms;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Kms;
+using Strongroom.ServiceHost.KmsHosting;
 
 namespace Strongroom.AdminCli.Tests.Stores;
 
@@ -12,7 +13,7 @@ public sealed class ProxyTimeoutTests : IDisposable
     [InlineData("null", 250)]
     [InlineData("2000", 2000)]
     public void Setting_limits_the_time_for_proxy_requests(string setting, int limit) =>
-        Assert.Equal(TimeSpan.FromMilliseconds(limit), KmsCommand.ProxiesOf(Read(setting)).AnswerWithin);
+        Assert.Equal(TimeSpan.FromMilliseconds(limit), KmsConfiguration.ProxiesOf(Read(setting)).AnswerWithin);
 
     [Theory]
     [InlineData("0")]

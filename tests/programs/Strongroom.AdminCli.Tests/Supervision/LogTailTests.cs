@@ -12,7 +12,7 @@ public sealed class LogTailTests
         var path = folder["log"];
         await File.WriteAllTextAsync(path, "before\n", stop.Token);
         var seen = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var following = LogTail.FollowAsync(path, line => seen.TrySetResult(line), stop.Token);
+        var following = LogTail.FollowAsync(path, line => seen.TrySetResult(line), TimeProvider.System, stop.Token);
 
         // Each character has two bytes, and one extra byte comes first. So a read that ends at an even offset ends inside a character.
         var line = "a" + new string('é', 100_000);

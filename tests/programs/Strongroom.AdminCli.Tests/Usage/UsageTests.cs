@@ -1,4 +1,3 @@
-using Strongroom.AdminCli.Usage;
 using Strongroom.Deployment.Usage;
 
 namespace Strongroom.AdminCli.Tests.Usage;

@@ -1,0 +1,89 @@
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Deployment.Etcd;
+using Strongroom.Files;
+
+namespace Strongroom.Deployment.Certificates;
+
+/// <summary>Reads when certificates expire. Each method returns null if it finds no certificate.</summary>
+public static class CertificateDates
+{
+    private const int MaxFileBytes = 4 << 20;
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
+
+    /// <summary>A chain is valid until its first certificate expires.</summary>
+    public static DateTimeOffset? OfChain(string file) => Read(file).Min();
+
+    /// <summary>A list of trusted CAs can contain old ones that nobody uses. It is useless when the last one has expired.</summary>
+    public static DateTimeOffset? OfAuthorities(string file) => Read(file).Max();
+
+    /// <summary>Asks a member of etcd for its certificate. It sends nothing after the TLS handshake.</summary>
+    /// <param name="member">HOST:PORT.</param>
+    /// <param name="access">This machine's client certificate and the members' CA. Without them, etcd would log a refused client.</param>
+    /// <param name="cancel">Stops waiting. The result is then null.</param>
+    public static async Task<DateTimeOffset?> OfMemberAsync(string member, EtcdAccess access, CancellationToken cancel)
+    {
+        DateTimeOffset? expires = null;
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(AnswerWithin);
+        try
+        {
+            var address = new Uri($"https://{member}/");
+            var trust = new X509ChainPolicy
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                RevocationMode = X509RevocationMode.NoCheck,
+                DisableCertificateDownloads = true,
+            };
+            trust.CustomTrustStore.ImportFromPemFile(access.Ca);
+            using var own = X509Certificate2.CreateFromPemFile(access.Certificate, access.Key);
+            using var socket = new TcpClient();
+            await socket.ConnectAsync(address.DnsSafeHost, address.Port, deadline.Token);
+            await using var tls = new SslStream(socket.GetStream());
+            var options = new SslClientAuthenticationOptions
+            {
+                TargetHost = address.DnsSafeHost,
+                CertificateChainPolicy = trust,
+                ClientCertificateContext = SslStreamCertificateContext.Create(own, null, offline: true),
+                RemoteCertificateValidationCallback = (_, certificate, _, errors) =>
+                {
+                    expires = certificate is X509Certificate2 shown ? EndOf(shown) : null;
+                    return errors == SslPolicyErrors.None;
+                },
+            };
+            await tls.AuthenticateAsClientAsync(options, deadline.Token);
+        }
+        catch (Exception failed)
+            when (IsUnreadable(failed) || failed is SocketException or AuthenticationException or OperationCanceledException or UriFormatException)
+        {
+            // The handshake also fails if the certificate has expired. Its date is known by then.
+        }
+
+        return expires;
+    }
+
+    private static DateTimeOffset?[] Read(string file)
+    {
+        var all = new X509Certificate2Collection();
+        try
+        {
+            all.ImportFromPem(new FileInfo(file).Length <= MaxFileBytes ? SavedText.ReadPemFile(file) : "");
+            return [.. all.Select(EndOf)];
+        }
+        catch (Exception failed) when (IsUnreadable(failed))
+        {
+            return [];
+        }
+        finally
+        {
+            all.ToList().ForEach(certificate => certificate.Dispose());
+        }
+    }
+
+    private static DateTimeOffset? EndOf(X509Certificate2 certificate) => new DateTimeOffset(certificate.NotAfter.ToUniversalTime());
+
+    private static bool IsUnreadable(Exception failed) => failed is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException;
+}

@@ -1,0 +1,30 @@
+using System.Globalization;
+
+namespace Strongroom.Deployment.Certificates;
+
+/// <summary>A row of the <see cref="CertificateTable"/>.</summary>
+/// <param name="Kind">The type of the certificate.</param>
+/// <param name="Of">Its owner: the id of a cluster or HSM, or the name of a server.</param>
+/// <param name="Source">Where it is: a file, the address of a server, or the reference of a trust anchor.</param>
+/// <param name="Expires">The last moment at which it is valid. Null if the file can't be read.</param>
+public sealed record DatedCertificate(CertificateKind Kind, string Of, string Source, DateTimeOffset? Expires)
+{
+    /// <summary>How long before its end a certificate is announced.</summary>
+    public static readonly TimeSpan Notice = TimeSpan.FromDays(90);
+
+    public bool HasExpired(DateTimeOffset now) => Expires < now;
+
+    public bool NeedsAttention(DateTimeOffset now) => Expires is not { } end || end - now < Notice;
+
+    /// <summary>Says how to renew it.</summary>
+    public string Renewal(Layout layout, DateTimeOffset now) =>
+        HasExpired(now) && Kind.RenewalAfterExpiry is { } late ? late(layout, this) : Kind.Renewal(layout, this);
+
+    /// <summary>Says when it expires and what fails then.</summary>
+    public string Describe(DateTimeOffset now) =>
+        Expires is not { } end ? $"{Of}: the {Kind.Name} certificate can't be read from {Source}, so nobody is warned before it expires"
+        : HasExpired(now) ? $"{Of}: the {Kind.Name} certificate expired on {Day(end)}, so {Kind.Stops}"
+        : $"{Of}: the {Kind.Name} certificate expires on {Day(end)}. After that, {Kind.Stops}";
+
+    private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,72 @@
+using System.Net;
+using Strongroom.Aws.Signatures;
+using Strongroom.Deployment.Certificates;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Supervision;
+
+namespace Strongroom.Deployment.Endpoint;
+
+/// <summary>Checks an admin's changes of the endpoint, and puts them into effect. <see cref="EndpointSetup"/> writes the files.</summary>
+public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> progress, TimeProvider time)
+{
+    /// <summary>Creates the endpoint, and waits until it serves.</summary>
+    /// <param name="address">Null: an unused loopback address.</param>
+    public async Task CreateAsync(string? address, int port, string region, bool plainHttp, string[] names, CancellationToken cancel)
+    {
+        if (new EndpointFiles(layout).Read() is { } made)
+        {
+            throw new RefusalException(
+                $"{layout.Root} already has an endpoint: {made.Url}, region {made.Region}.",
+                "To create another one, delete the file endpoint/endpoint.json. Users and access keys are kept."
+            );
+        }
+
+        if (!RegionName.IsValid(region))
+        {
+            throw new RefusalException($"'{region}' is not a valid region. Use a name like those of AWS, such as {EndpointRecord.UsualRegion}.");
+        }
+
+        if (port is < 1 or > ushort.MaxValue)
+        {
+            throw new RefusalException($"A port is a number from 1 to {ushort.MaxValue}.");
+        }
+
+        IPAddress? ip = null;
+        if (address is not null && !IPAddress.TryParse(address, out ip))
+        {
+            throw new RefusalException($"'{address}' is not an IP address.");
+        }
+
+        new EndpointSetup(layout, time).Run(ip, port, region, plainHttp, JoinNames(names));
+        await new SupervisorControl(layout, time).StartAsync(cancel);
+        await EndpointStart.WaitAsync(layout, progress, time, cancel);
+    }
+
+    /// <summary>Issues a new certificate. Without names, the certificate keeps its present ones.</summary>
+    public async Task CertifyAsync(string[] names, CancellationToken cancel)
+    {
+        if (!new EndpointFiles(layout).Exist)
+        {
+            throw EndpointFiles.Missing(layout);
+        }
+
+        var authority = new EndpointFiles(layout).Authority;
+        var trustedUntil = CertificateDates.OfChain(authority);
+        var record = new EndpointSetup(layout, time).Certify(JoinNames(names));
+        await new SupervisorControl(layout, time).StartAsync(cancel);
+        progress.Done($"the endpoint has a new certificate for {string.Join(", ", record.AllNames.Prepend(record.Address))}");
+        progress.Line($"Clients verify it with {authority}.");
+        if (CertificateDates.OfChain(authority) != trustedUntil)
+        {
+            progress.Warning("The CA in this file has changed. Copy the file to the clients on other machines.");
+        }
+    }
+
+    // Returns null if no name was given.
+    private static string? JoinNames(string[] names) =>
+        names.FirstOrDefault(name => Uri.CheckHostName(name.StartsWith("*.", StringComparison.Ordinal) ? name[2..] : name) == UriHostNameType.Unknown)
+                is { } wrong
+                ? throw new RefusalException($"'{wrong}' is neither a DNS name nor an IP address.")
+            : names.Length == 0 ? null
+            : string.Join(',', names);
+}

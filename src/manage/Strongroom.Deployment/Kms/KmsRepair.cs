@@ -1,0 +1,134 @@
+using System.Text.Json.Nodes;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Supervision;
+using Strongroom.Files;
+using Strongroom.Kms.Records;
+using Strongroom.Store;
+using Strongroom.Store.Sqlite;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Kms;
+
+/// <summary>Repairs of the KMS that need the approval of its cluster's admins.</summary>
+/// <param name="approve">Returns the admins' approval of a statement.</param>
+/// <param name="callKms">Calls an operation of the KMS with the caller's credentials.</param>
+public sealed class KmsRepair(Layout layout, Func<KmsRecord, string, Task<ReadOnlyMemory<byte>>> approve, Func<string, JsonObject, CancellationToken, Task<JsonObject>> callKms, IProgress<ProgressReport> progress, TimeProvider time)
+{
+    private static readonly TimeSpan Within = TimeSpan.FromSeconds(60);
+    private readonly KmsFiles _files = new(layout);
+
+    /// <summary>Lets the KMS continue without its damaged records.</summary>
+    /// <param name="again">The command that repeats this, for messages.</param>
+    public async Task SetAsideAsync(string again, CancellationToken cancel)
+    {
+        var (made, records) = (_files.Require(), new DamagedRecords(_files.Folder));
+        if (records.Found is not { } damaged)
+        {
+            progress.Line("The KMS has found no damaged records.");
+            return;
+        }
+
+        progress.Line("These records of the KMS are damaged. The keys and other resources in them are unavailable until you restore them from a backup:");
+        foreach (var path in Store.Anchors.Acceptance.OfDamage(damaged).DamagedPaths)
+        {
+            progress.Line($"  {path}");
+        }
+
+        progress.Line("It can't be verified that all other records are up to date.");
+        records.Approve((await approve(made, DamagedRecords.StatementOf(damaged))).Span);
+        await new SupervisorControl(layout, time).StartAsync(cancel);
+        for (var poll = new PollTimer(Within, time); records.Found == damaged; )
+        {
+            if (poll.IsOver)
+            {
+                throw new RefusalException("The admins have approved it, but the KMS does not serve yet.", OwnCommand.In(layout, "status"));
+            }
+
+            await poll.PauseAsync(cancel);
+        }
+
+        if (records.Found is not null)
+        {
+            throw new RefusalException("The KMS has found other damaged records meanwhile.", again);
+        }
+
+        progress.Done("the KMS serves without them");
+        progress.Line("To restore them, first restore a backup into a folder of its own, for example /srv/rescue:");
+        progress.Command(OwnCommand.In(layout, "kms restore-records", "--from", "/srv/rescue"));
+    }
+
+    /// <summary>Copies the records that were set aside from a folder into which a backup was restored.</summary>
+    public async Task RestoreAsync(string folder, CancellationToken cancel)
+    {
+        var (made, records) = (_files.Require(), new DamagedRecords(_files.Folder));
+        if (records.SetAside is not { Count: > 0 } wanted)
+        {
+            progress.Line("No records of the KMS were set aside.");
+            return;
+        }
+
+        var found = await ReadAsync(new Layout(Path.GetFullPath(folder)), wanted, cancel);
+        foreach (var missing in wanted.Except(found.Select(record => record.Path)))
+        {
+            progress.Warning($"{missing} is not in this backup.");
+        }
+
+        if (found.Count == 0)
+        {
+            throw new RefusalException($"{folder} has none of the records that were set aside.", "Restore an older backup, and try again.");
+        }
+
+        var request = new JsonObject
+        {
+            ["Records"] = new JsonArray([
+                .. found.Select(record => new JsonObject { ["Path"] = record.Path, ["Content"] = Convert.ToBase64String(record.Value.Span) }),
+            ]),
+        };
+        var statement = (await callKms("RestoreRecords", (JsonObject)request.DeepClone(), cancel))["Statement"]!;
+        progress.Line($"To approve: {statement.GetValue<string>()}.");
+        var approval = await approve(made, statement.GetValue<string>());
+        request["Approval"] = Convert.ToBase64String(approval.Span);
+        await callKms("RestoreRecords", request, cancel);
+        records.Restored([.. found.Select(record => record.Path)]);
+        progress.Done($"restored {found.Count} of {wanted.Count} records");
+    }
+
+    /// <summary>Replaces a key's policy. Without a file, the new policy leaves the decision to the IAM policies of the key's account.</summary>
+    public async Task ReplacePolicyAsync(string key, string? policyFile, CancellationToken cancel)
+    {
+        var made = _files.Require();
+        var request = new JsonObject { ["KeyId"] = key };
+        if (policyFile is not null)
+        {
+            request["Policy"] = await SavedText.ReadFileAsync(policyFile, cancel);
+        }
+
+        var wanted = await callKms("ReplaceKeyPolicy", (JsonObject)request.DeepClone(), cancel);
+        progress.Line($"The new policy of {wanted["KeyId"]}:");
+        progress.Line(wanted["Policy"]!.GetValue<string>());
+        progress.Line();
+        request["Approval"] = Convert.ToBase64String((await approve(made, wanted["Statement"]!.GetValue<string>())).Span);
+        await callKms("ReplaceKeyPolicy", request, cancel);
+        progress.Done($"{wanted["KeyId"]} has this policy");
+    }
+
+    // The records stay encrypted, because only the KMS can decrypt them.
+    private static async Task<List<StoredRecord>> ReadAsync(Layout rescue, IReadOnlyList<string> paths, CancellationToken cancel)
+    {
+        var database = Path.Combine(new KmsFiles(rescue).Folder, "records", "kms.db");
+        if (!File.Exists(database))
+        {
+            throw new RefusalException($"{rescue.Root} has no records of a KMS.", "Restore a backup there first, with its KMS: strongroom restore --dir");
+        }
+
+        var found = new List<StoredRecord>();
+        await using var store = await SqliteStore.OpenAsync(database, new SqliteStoreOptions(), cancel);
+        foreach (var path in paths)
+        {
+            found.AddRange(((await store.ReadAsync(new(path, Limit: 1), cancel)).Records ?? []).Where(record => record.Path == path));
+        }
+
+        return found;
+    }
+}

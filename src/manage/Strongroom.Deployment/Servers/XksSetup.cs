@@ -1,0 +1,108 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Serving;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Supervision;
+using Strongroom.Wire;
+using Strongroom.Xks;
+
+namespace Strongroom.Deployment.Servers;
+
+/// <summary>Sets up the proxy through which AWS KMS uses the keys of a cluster.</summary>
+public sealed class XksSetup(Layout layout, TimeProvider time)
+{
+    public static XksFile FileOf(Layout layout) => new(Path.Combine(layout.Root, "xks"));
+
+    /// <summary>Checks and stores the settings, and starts the proxy. Existing key stores are kept.</summary>
+    /// <param name="askPassword">Returns the password of the crypto user. It is called after all other checks.</param>
+    public async Task<XksRecord> ServeAsync(XksProxyOptions wanted, Func<byte[]> askPassword, CancellationToken cancel)
+    {
+        var clusters = new ClusterControl(layout);
+        var cluster = clusters.Find(wanted.Cluster);
+        if (!IPEndPoint.TryParse(wanted.Listen, out var listens) || listens.Port == 0)
+        {
+            throw new RefusalException($"'{wanted.Listen}' is not an IP address and port, e.g. 0.0.0.0:443.");
+        }
+
+        var (certificate, key) = (Path.GetFullPath(wanted.Certificate), Path.GetFullPath(wanted.Key));
+        var (authority, _) = ClientsOf(FileOf(layout).Read(), wanted.ClientAuthority, wanted.ClientName);
+        CheckCertificates(certificate, key, authority);
+        ListenAddress.RequireFree(listens, FileOf(layout).Read()?.Listens);
+        var user = wanted.User;
+        var password = askPassword();
+        await using (var client = await clusters.ConnectAsync(cluster, cancel))
+        {
+            await client.LoginAsync(UserType.User, user, password, cancel);
+        }
+
+        var served = FileOf(layout)
+            .Change(old =>
+            {
+                var clients = ClientsOf(old, wanted.ClientAuthority, wanted.ClientName);
+                return new XksRecord(
+                    XksRecord.CurrentFormat,
+                    cluster.Cluster,
+                    listens.ToString(),
+                    certificate,
+                    key,
+                    user,
+                    Encoding.UTF8.GetString(password),
+                    old?.Stores ?? []
+                )
+                {
+                    ClientAuthority = clients.Authority,
+                    ClientName = clients.Name,
+                    Said = time.GetUtcNow(),
+                };
+            });
+        await new SupervisorControl(layout, time).StartAsync(cancel);
+        return served;
+    }
+
+    /// <summary>
+    /// Returns which clients may send requests: the authority that must have signed their certificates, and the name in these certificates. If an option is not
+    /// given, the old value stays. Otherwise a command that only sets a new password would open the proxy to everybody. An empty text removes the value.
+    /// </summary>
+    internal static (string? Authority, string? Name) ClientsOf(XksRecord? old, string? authority, string? name)
+    {
+        var (kept, called) = (
+            authority switch
+            {
+                null => old?.ClientAuthority,
+                "" => null,
+                _ => Path.GetFullPath(authority),
+            },
+            name ?? (authority is "" ? null : old?.ClientName)
+        );
+        return kept is null && called is { Length: > 0 }
+            ? throw new RefusalException("--client-name needs --client-authority: without an authority, no client certificate is asked for.")
+            : (kept, called is "" ? null : called);
+    }
+
+    private static void CheckCertificates(string certificate, string key, string? authority)
+    {
+        try
+        {
+            using var read = X509Certificate2.CreateFromPemFile(certificate, key);
+            var authorities = new X509Certificate2Collection();
+            authorities.ImportFromPemFile(authority ?? certificate);
+            if (authorities.Count == 0)
+            {
+                throw new RefusalException($"{authority} has no certificate. It must be the PEM file of the CA for client certificates.");
+            }
+        }
+        catch (CryptographicException wrong)
+        {
+            throw new RefusalException($"The certificate can't be used: {wrong.Message}");
+        }
+    }
+}

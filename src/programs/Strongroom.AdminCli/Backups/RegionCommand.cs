@@ -1,0 +1,108 @@
+using System.CommandLine;
+using Strongroom.AdminCli.Supervision;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Aws.Signatures;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Supervision;
+
+namespace Strongroom.AdminCli.Backups;
+
+/// <summary><c>strongroom region</c> configures where the backups of each region are stored.</summary>
+internal static class RegionCommand
+{
+    private static readonly Option<string> Region = new("--region")
+    {
+        Description = "the region's name, as clients of the CloudHSM API use it",
+        HelpName = "REGION",
+        Required = true,
+    };
+    private static readonly Option<string> Store = new("--store")
+    {
+        Description = "a folder, or an S3 location (s3://BUCKET/PREFIX)",
+        HelpName = "FOLDER|s3://BUCKET/PREFIX",
+        Required = true,
+    };
+    private static readonly Option<string> Key = new("--key")
+    {
+        Description = "key file that protects the keys of the backups; created if missing. All deployments that share the store need the same file",
+        HelpName = "FILE",
+        Required = true,
+    };
+    private static readonly Option<string?> Endpoint = new("--s3-endpoint") { Description = "URL of an S3 server other than Amazon's", HelpName = "URL" };
+    private static readonly Option<string> SignedFor = new("--s3-region")
+    {
+        Description = "the region that requests to the S3 server are signed for",
+        HelpName = "NAME",
+        DefaultValueFactory = _ => "us-east-1",
+    };
+    private static readonly Option<string?> Credentials = new("--s3-credentials")
+    {
+        Description = "the access key for S3, in a file in the format of ~/.aws/credentials; read again at each use",
+        HelpName = "FILE",
+    };
+
+    public static Command Create() =>
+        ExampleHelp.Add(
+            new Command("region", "Store a region's backups outside this deployment, where deployments on other machines can also use them.")
+            {
+                CommandLineOptions.Command(
+                    "store",
+                    "Choose where a region's backups are stored. Existing backups are moved there. Deployments with the same location and key see each other's backups.",
+                    "strongroom region store --region xx-west-1 --store /mnt/backups --key region.key",
+                    StoreAsync,
+                    CommandLineOptions.Directory,
+                    Region,
+                    Store,
+                    Key,
+                    Endpoint,
+                    SignedFor,
+                    Credentials
+                ),
+                CommandLineOptions.Command(
+                    "list",
+                    "List the regions whose backups are stored outside this deployment.",
+                    "strongroom region list",
+                    List,
+                    CommandLineOptions.Directory,
+                    CommandLineOptions.Json
+                ),
+            },
+            "strongroom region list"
+        );
+
+    private static async Task<int> StoreAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        var record = RegionRecord.Parse(
+            parsed.GetValue(Region)!,
+            parsed.GetValue(Store)!,
+            parsed.GetValue(Endpoint),
+            parsed.GetValue(SignedFor)!,
+            parsed.GetValue(Credentials),
+            Environment.CurrentDirectory
+        );
+        ServiceFolders.Require(layout, record);
+        layout.Create();
+        var key = Path.GetFullPath(parsed.GetValue(Key)!);
+        var isNew = !File.Exists(key);
+        await new RegionFiles(layout).WriteAsync(parsed.GetValue(Region)!, record, key, cancel);
+        Screen.Done($"{parsed.GetValue(Region)} has its backups in {record.Store}");
+        if (isNew)
+        {
+            Screen.Line(
+                $"{key} is new. Keep a copy away from this machine and from the backups, because anyone who has both can read the keys. Other deployments need it to use the backups."
+            );
+        }
+
+        return 0;
+    }
+
+    private static Task<int> List(ParseResult parsed, CancellationToken cancel)
+    {
+        var regions = new RegionFiles(parsed.Layout());
+        Results.Print(parsed, ["region", "backups"], [.. regions.Stored.Select(region => new Cell[] { region, regions.Read(region)!.Store })]);
+        return Task.FromResult(0);
+    }
+}

@@ -1,0 +1,69 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Strongroom.AdminCli.Clusters;
+using Strongroom.AdminCli.Kms;
+using Strongroom.AdminCli.Status;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Supervision;
+using Strongroom.Files;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Backups;
+
+/// <summary><c>strongroom store</c> lets admins accept a cluster's store that an HSM refuses to serve, and the older records of its KMS.</summary>
+internal static class StoreCommand
+{
+    public static Command Create() =>
+        ExampleHelp.Add(
+            new Command("store", "Accept a store that an HSM refuses to serve.")
+            {
+                CommandLineOptions.Command(
+                    "accept",
+                    "Accept a store that is older than its HSM remembers (after a loss or a restore), or continue without its damaged records. Also accepts older records of the cluster's KMS. Needs an admin, or the cluster's quorum of admins. A new epoch begins, and the audit log records who accepted what. Keys, users and changes that are not in the store are lost. Succeeds only if the HSMs and the KMS then serve.",
+                    "strongroom store accept --as admin --as-password-file admin-password",
+                    AcceptAsync,
+                    [CommandLineOptions.Directory, ClusterCommand.Cluster, .. AdminWordsInput.Options]
+                ),
+            },
+            "strongroom store accept"
+        );
+
+    private static async Task<int> AcceptAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        var cluster = new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster));
+        var words = new List<WireAdminWord>();
+        try
+        {
+            await new StoreAcceptance(layout, cluster, Words, Screen.Progress, TimeProvider.System).RunAsync(cancel);
+        }
+        finally
+        {
+            AdminWordsInput.Wipe(words);
+        }
+
+        await ShellHint.ShowAsync(layout, cluster, cancel);
+        BackupFindings.WarnOfFaults(layout, cluster, Screen.Progress, TimeProvider.System);
+        return 0;
+
+        // The admins are asked only once, and only if there is something to accept.
+        WireAdminWord[] Words()
+        {
+            if (words.Count == 0)
+            {
+                AdminWordsInput.Read(parsed, words, "to accept this");
+            }
+
+            return [.. words];
+        }
+    }
+}

@@ -1,0 +1,100 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Strongroom.AdminCli.Clusters;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Aws.Policies;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Supervision;
+using Strongroom.Files;
+using Strongroom.Kms.Records;
+using Strongroom.Store;
+using Strongroom.Store.Sqlite;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Kms;
+
+/// <summary><c>strongroom kms replace-policy</c>, <c>set-aside</c> and <c>restore-records</c> repair the KMS.</summary>
+internal static class KmsRepairCommands
+{
+    private static readonly Option<string> Key = new("--key")
+    {
+        Description = "the key: id or ARN",
+        HelpName = "KEY",
+        Required = true,
+    };
+    private static readonly Option<string?> Policy = new("--policy-file")
+    {
+        Description = "the new key policy, JSON (default: a policy that leaves the decision to the IAM policies of the key's account)",
+        HelpName = "FILE",
+    };
+    private static readonly Option<string> From = new("--from")
+    {
+        Description = "folder into which `strongroom restore --dir` has restored a backup with these records",
+        HelpName = "DIR",
+        Required = true,
+    };
+
+    public static IEnumerable<Command> Create() =>
+        [
+            CommandLineOptions.Command(
+                "replace-policy",
+                "Replace a key policy that locks everybody out. Needs the cluster's quorum of admins. Each admin sees the new policy first.",
+                "strongroom kms replace-policy --key 1234abcd-12ab-34cd-56ef-1234567890ab --as admin",
+                ReplaceAsync,
+                [CommandLineOptions.Directory, Key, Policy, .. AdminWordsInput.Options]
+            ),
+            CommandLineOptions.Command(
+                "set-aside",
+                "Set damaged KMS records aside, so that the KMS serves again. Needs the cluster's quorum of admins.",
+                "strongroom kms set-aside --as admin",
+                SetAsideAsync,
+                [CommandLineOptions.Directory, .. AdminWordsInput.Options]
+            ),
+            CommandLineOptions.Command(
+                "restore-records",
+                "Restore the records that were set aside from a backup. Needs the cluster's quorum of admins.",
+                "strongroom kms restore-records --from /srv/rescue --as admin",
+                RestoreAsync,
+                [CommandLineOptions.Directory, From, .. AdminWordsInput.Options]
+            ),
+        ];
+
+    private static async Task<int> ReplaceAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        await Repair(parsed, "to approve this policy", cancel).ReplacePolicyAsync(parsed.GetValue(Key)!, parsed.GetValue(Policy), cancel);
+        return 0;
+    }
+
+    private static async Task<int> SetAsideAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        await Repair(parsed, "to go on without them", cancel).SetAsideAsync(CalledCommand.Again(parsed), cancel);
+        return 0;
+    }
+
+    private static async Task<int> RestoreAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        await Repair(parsed, "to restore them", cancel).RestoreAsync(parsed.GetValue(From)!, cancel);
+        return 0;
+    }
+
+    private static async Task<ReadOnlyMemory<byte>> ApproveAsync(ParseResult parsed, KmsRecord made, string statement, string purpose, CancellationToken cancel)
+    {
+        var words = new List<WireAdminWord>();
+        try
+        {
+            AdminWordsInput.Read(parsed, words, purpose);
+            var clusters = new ClusterControl(parsed.Layout());
+            return await clusters.ApproveRepairAsync(clusters.Find(made.Cluster), statement, [.. words], cancel);
+        }
+        finally
+        {
+            AdminWordsInput.Wipe(words);
+        }
+    }
+
+    private static KmsRepair Repair(ParseResult parsed, string purpose, CancellationToken cancel) =>
+        new(parsed.Layout(), (kms, statement) => ApproveAsync(parsed, kms, statement, purpose, cancel), KmsPartnerCommands.AskAsync, Screen.Progress, TimeProvider.System);
+}

@@ -1,0 +1,88 @@
+using System.CommandLine;
+using System.Net;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Aws.Signatures;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Supervision;
+
+namespace Strongroom.AdminCli.Servers;
+
+/// <summary>
+/// <c>strongroom endpoint</c> configures the endpoint at which AWS clients reach the deployment. Quickstart creates an endpoint automatically.
+/// </summary>
+internal static class EndpointCommand
+{
+    private static readonly Option<string?> Address = new("--address")
+    {
+        Description = "an IP address of this machine. Default: an unused loopback address",
+        HelpName = "ADDRESS",
+    };
+    private static readonly Option<int> Port = new("--port")
+    {
+        Description = "TCP port",
+        HelpName = "PORT",
+        DefaultValueFactory = _ => EndpointRecord.UsualPort,
+    };
+    private static readonly Option<string> Region = new("--region")
+    {
+        Description = "the region for which clients sign their requests. AWS does not have the default region, so a misdirected client can't reach AWS",
+        HelpName = "REGION",
+        DefaultValueFactory = _ => EndpointRecord.UsualRegion,
+    };
+    private static readonly Option<string[]> Names = new("--name")
+    {
+        Description =
+            "another DNS name or IP address by which clients reach the endpoint, such as that of a load balancer. It is added to the certificate. Repeat the option for several names",
+        HelpName = "NAME",
+    };
+    private static readonly Option<bool> PlainHttp = new("--plain-http") { Description = "serve without TLS. Allowed only on loopback addresses" };
+
+    public static Command Create() =>
+        ExampleHelp.Add(
+            new Command("endpoint", "Serve AWS's clients: the AWS CLI, SDKs and tools built on them.")
+            {
+                CommandLineOptions.Command(
+                    "create",
+                    "Create the endpoint with a certificate and a first access key, and start it.",
+                    "strongroom endpoint create --region xx-central-1",
+                    CreateAsync,
+                    CommandLineOptions.Directory,
+                    Address,
+                    Port,
+                    Region,
+                    Names,
+                    PlainHttp
+                ),
+                CommandLineOptions.Command(
+                    "certificate",
+                    "Issue a new certificate for the endpoint, signed by the CA that all servers of the KMS share. Without --name, it keeps its names. If the CA expires within a year, it is renewed too.",
+                    "strongroom endpoint certificate --name kms.example.com",
+                    CertifyAsync,
+                    CommandLineOptions.Directory,
+                    Names
+                ),
+                OriginsCommand.Create(),
+            },
+            "strongroom endpoint create"
+        );
+
+    private static async Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        await Changes(parsed).CreateAsync(parsed.GetValue(Address), parsed.GetValue(Port), parsed.GetValue(Region)!, parsed.GetValue(PlainHttp), parsed.GetValue(Names) ?? [], cancel);
+        Screen.Line("Next:");
+        Screen.Command($". {Deployment.ShellEnvironment.Quote(layout.EnvironmentFile)}");
+        Screen.Command("aws sts get-caller-identity");
+        return 0;
+    }
+
+    private static async Task<int> CertifyAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        await Changes(parsed).CertifyAsync(parsed.GetValue(Names) ?? [], cancel);
+        return 0;
+    }
+
+    private static EndpointChanges Changes(ParseResult parsed) => new(parsed.Layout(), Screen.Progress, TimeProvider.System);
+}

@@ -1,0 +1,192 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Microsoft.Extensions.Logging;
+using Strongroom.AdminCli.Iam;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Aws;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Serving;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Supervision;
+using Strongroom.Kms;
+using Strongroom.Vault;
+using Strongroom.WebConsole.Serving;
+
+namespace Strongroom.AdminCli.Servers;
+
+/// <summary><c>strongroom vault</c> lets storage software use KMS keys if it supports HashiCorp Vault. docs/use/vault-api.md has instructions.</summary>
+internal static class VaultCommand
+{
+    private static readonly Option<int> Port = new("--port")
+    {
+        Description = "TCP port, on the endpoint's address",
+        HelpName = "PORT",
+        DefaultValueFactory = _ => 8200,
+    };
+    private static readonly Option<string> User = new("--user", "--username")
+    {
+        Description = "the IAM user whose permissions the token gets",
+        HelpName = "USER",
+        Required = true,
+    };
+    private static readonly Option<string> Name = new("--name")
+    {
+        Description = "a name for the token",
+        HelpName = "NAME",
+        Required = true,
+    };
+    private static readonly Option<string> Mount = new("--mount")
+    {
+        Description = "first part of the secret's path, e.g. mariadb",
+        HelpName = "NAME",
+        Required = true,
+    };
+    private static readonly Option<string> Id = new("--id")
+    {
+        Description = "last part of the secret's path, e.g. 1",
+        HelpName = "ID",
+        Required = true,
+    };
+    private static readonly Option<string> Key = new("--key")
+    {
+        Description = "the KMS key that it is encrypted under: id or alias",
+        HelpName = "KEY",
+        Required = true,
+    };
+
+    public static Command Create() =>
+        ExampleHelp.Add(
+            new Command("vault", "Let storage software that supports HashiCorp Vault use KMS keys.")
+            {
+                CommandLineOptions.Command(
+                    "serve",
+                    "Serve Vault's clients, with the endpoint's certificate. Existing tokens and secrets are kept.",
+                    "strongroom vault serve",
+                    ServeAsync,
+                    CommandLineOptions.Directory,
+                    Port
+                ),
+                CommandLineOptions.Command(
+                    "create-token",
+                    "Create and print a token, which has the permissions of an IAM user.",
+                    "strongroom vault create-token --user mariadb --name db1",
+                    CreateToken,
+                    CommandLineOptions.Directory,
+                    IamCommand.Account,
+                    User,
+                    Name,
+                    CommandLineOptions.Json
+                ),
+                CommandLineOptions.Command(
+                    "delete-token",
+                    "Revoke a token.",
+                    "strongroom vault delete-token --name db1",
+                    DeleteToken,
+                    CommandLineOptions.Directory,
+                    Name
+                ),
+                CommandLineOptions.Command(
+                    "add-secret",
+                    "Add a data key that programs read as a secret (KV engine, version 2). It is generated when it is read for the first time.",
+                    "strongroom vault add-secret --mount mariadb --id 1 --key alias/databases",
+                    AddSecret,
+                    CommandLineOptions.Directory,
+                    Mount,
+                    Id,
+                    Key
+                ),
+                CommandLineOptions.Command(
+                    "list",
+                    "List tokens and secrets.",
+                    "strongroom vault list",
+                    List,
+                    CommandLineOptions.Directory,
+                    CommandLineOptions.Json
+                ),
+            },
+            "strongroom vault serve"
+        );
+
+    private static async Task<int> ServeAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        var address = await Setup(parsed).ServeAsync(parsed.GetValue(Port), cancel);
+        Screen.Done($"Vault's clients reach the KMS at https://{address}; {layout.Client}/endpoint-ca.crt certifies it");
+        Screen.Line("Next:");
+        Screen.Command(OwnCommand.In(layout, "vault create-token --user admin --name test"));
+        return 0;
+    }
+
+    private static Task<int> CreateToken(ParseResult parsed, CancellationToken cancel)
+    {
+        using var identities = IamCommand.Open(parsed);
+        var record = identities.Read().Record;
+        var (user, name) = (record.Find(record.Account(parsed.GetValue(IamCommand.Account)), parsed.GetValue(User)!), parsed.GetValue(Name)!);
+        Results.Print(parsed, "token", Setup(parsed).CreateToken(user.Id, name));
+        return Task.FromResult(0);
+    }
+
+    private static Task<int> DeleteToken(ParseResult parsed, CancellationToken cancel)
+    {
+        var name = parsed.GetValue(Name)!;
+        Setup(parsed).DeleteToken(name);
+        Screen.Done($"the token {name} is refused");
+        return Task.FromResult(0);
+    }
+
+    private static Task<int> AddSecret(ParseResult parsed, CancellationToken cancel)
+    {
+        var (mount, id) = (parsed.GetValue(Mount)!, parsed.GetValue(Id)!);
+        Setup(parsed).AddSecret(mount, id, parsed.GetValue(Key)!);
+        Screen.Done($"programs read it at /v1/{mount}/data/{id}");
+        return Task.FromResult(0);
+    }
+
+    private static Task<int> List(ParseResult parsed, CancellationToken cancel)
+    {
+        var record = Setup(parsed).Read();
+        using var identities = IamCommand.Open(parsed);
+        var users = identities.Read().Record.Users;
+        string[] tokenHeadings = ["token", "user", "created"];
+        string[] secretHeadings = ["secret", "key", "state"];
+        Cell[][] tokens =
+        [
+            .. record.Tokens.Select(token =>
+                new Cell[] { token.Name, Array.Find(users, user => user.Id == token.UserId)?.Name ?? "deleted", Cell.Time(token.Created) }
+            ),
+        ];
+        Cell[][] secrets =
+        [
+            .. record.Secrets.Select(secret => new Cell[] { $"{secret.Mount}/{secret.Id}", secret.Key, secret.Ciphertext is null ? "not read yet" : "in use" }),
+        ];
+        if (parsed.GetValue(CommandLineOptions.Json))
+        {
+            Results.Print(
+                new JsonObject
+                {
+                    ["url"] = $"https://{record.Listens}",
+                    ["tokens"] = Results.ToJson(tokenHeadings, tokens),
+                    ["secrets"] = Results.ToJson(secretHeadings, secrets),
+                }
+            );
+        }
+        else
+        {
+            Screen.Line($"https://{record.Listens}");
+            Screen.Table(tokenHeadings, tokens);
+            Screen.Table(secretHeadings, secrets);
+        }
+
+        return Task.FromResult(0);
+    }
+
+    private static VaultSetup Setup(ParseResult parsed) => new(parsed.Layout(), TimeProvider.System);
+}

@@ -1,0 +1,152 @@
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws;
+using Strongroom.Aws.Delegation;
+using Strongroom.Aws.Iam;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Serving;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Kms.Trail;
+using Strongroom.WebConsole;
+using Strongroom.WebConsole.Logins;
+
+namespace Strongroom.ServiceHost.ConsoleApis;
+
+/// <summary>
+/// Answers the console's calls in the process of the APIs. The KMS logs its calls itself. This class logs all other calls that change something,
+/// and the acts of the console itself.
+/// </summary>
+/// <param name="served">Returns the APIs that the endpoint serves now.</param>
+internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> served, CallCounters calls, ILogger log, TimeProvider time)
+{
+    private readonly ConsoleFiles _files = new(layout);
+    private readonly LoadHistory _load = new(layout, calls, time);
+
+    /// <summary>Serves as soon as the deployment has a console.</summary>
+    public Task RunAsync(CancellationToken stop) => LastingServer.RunAsync("the console's calls", ServeAsync, log, stop);
+
+    // The event is written after the act, but the act begins only if the log has room for the event.
+    private async Task<DelegatedAnswer> RunLoggedAsync(
+        DelegatedCall call,
+        IAwsApi api,
+        (Caller Caller, KnownIdentities Identities) who,
+        SeparateTrail trail,
+        Func<Task<ActOutcome?>> letAct
+    )
+    {
+        var logged = new ConsoleEvent(call, who.Caller);
+        return await trail.RunAsync(logged.Json, async () =>
+        {
+            var answer = await DelegatedCalls.RunAsync(call, api, who, time.GetUtcNow(), CancellationToken.None);
+            if (call.Kind == DelegatedKind.Act && answer.Output is not null)
+            {
+                logged.Add(await letAct());
+            }
+
+            logged.Finish(answer, time.GetUtcNow());
+            return answer;
+        });
+    }
+
+    private async Task<bool> ServeAsync(CancellationToken stop)
+    {
+        var endpoint = new EndpointFiles(layout);
+        if (!_files.Exist || !endpoint.Exist)
+        {
+            return false;
+        }
+
+        using var identities = new IdentityStore(endpoint.Folder);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var activity = new ActivityOperations(layout, _files, time);
+        using var trail = new SeparateTrail(activity.OwnTrail, time);
+        var own = new Lazy<IAwsApi[]>(() => OwnApis(identities, activity));
+        var sampling = _load.RunAsync(ending.Token);
+        try
+        {
+            await DelegationSocket.ServeAsync(_files.Socket, (call, letAct, cancel) => AnswerAsync(call, identities, own, trail, letAct, cancel), stop);
+            return true;
+        }
+        finally
+        {
+            await ending.CancelAsync();
+            await sampling.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private IAwsApi[] OwnApis(IdentityStore identities, ActivityOperations activity)
+    {
+        var iam = new IamOperations(identities, () => EndpointEnvironment.Write(layout), time);
+        var (addresses, passwords) = (new LoginAddresses(_files, time), new PasswordLogins(layout, time));
+        return
+        [
+            iam.CreateApi()
+                .With("GetLoginProfile", "UserName", iam.UserArn, call => new JsonObject { ["HasPassword"] = passwords.Has(iam.FindUser(call).Id) })
+                .With("CreateLoginProfile", "UserName", iam.UserArn, call => new JsonObject
+                {
+                    ["Address"] = addresses.Create(_files.Read()!, iam.FindUser(call).Id).AbsoluteUri,
+                })
+                .With("DeleteLoginProfile", "UserName", iam.UserArn, call =>
+                {
+                    var id = iam.FindUser(call).Id;
+                    addresses.Revoke(id);
+                    passwords.Delete(id);
+                    return new JsonObject { ["Id"] = id };
+                }),
+            // This operation only writes an event.
+            new ConsoleApi("signin").With("ConsoleLogin", "Method", null, _ => []),
+            new ConsoleApi("cloudtrail").With("LookupEvents", "Limit User? Key? Action? Show? From? Until?", _ => "*", activity.LookUpAsync),
+            new ConsoleApi("strongroom")
+                .With("DescribeDeployment", "", _ => "*", new DeploymentReport(layout, _load, time).WriteAsync)
+                .With("VerifyTrail", "", _ => "*", _ => activity.Verify())
+                // Sessions are in the console's memory, so only these permissions are checked here.
+                .With("ListSessions", "", _ => "*", _ => [])
+                .With("EndSession", "", _ => "*", _ => []),
+        ];
+    }
+
+    private async Task<DelegatedAnswer> AnswerAsync(
+        DelegatedCall call,
+        IdentityStore identities,
+        Lazy<IAwsApi[]> own,
+        SeparateTrail trail,
+        Func<Task<ActOutcome?>> letAct,
+        CancellationToken cancel
+    )
+    {
+        try
+        {
+            var known = identities.Read();
+            if (!_files.Exist || DelegatedCalls.CallerOf(call, known.Record) is not { } caller)
+            {
+                return new DelegatedAnswer(null, "AccessDeniedException", "The console is off, or your user or role no longer exists.");
+            }
+
+            var prefix = call.Permission?.Split(':')[0] ?? call.Api;
+            if (served().Concat(own.Value).FirstOrDefault(api => api.Model.SigningName == prefix) is not { } api)
+            {
+                return new DelegatedAnswer(null, "ServiceUnavailable", "The endpoint does not serve. Try again, or run: strongroom status");
+            }
+
+            if (call.Kind == DelegatedKind.Check || (call.Kind == DelegatedKind.Call && (call.Api == "kms" || DelegatedCall.IsReading(call.Operation))))
+            {
+                // The KMS logs no call that is cancelled, so only the other APIs' searches end when the browser leaves.
+                return await DelegatedCalls.RunAsync(call, api, (caller, known), time.GetUtcNow(), call.Api == "kms" ? CancellationToken.None : cancel);
+            }
+
+            return await RunLoggedAsync(call, api, (caller, known), trail, letAct);
+        }
+#pragma warning disable CA1031 // Whatever fails, the console gets an answer, and the log gets the cause.
+        catch (Exception failure)
+#pragma warning restore CA1031
+        {
+            if (!cancel.IsCancellationRequested)
+            {
+                log.CallFailed(failure, call.Api, call.Operation);
+            }
+
+            return new DelegatedAnswer(null, "InternalFailure", $"{call.Operation} failed. To see the cause, run: strongroom logs --hsm servers");
+        }
+    }
+}

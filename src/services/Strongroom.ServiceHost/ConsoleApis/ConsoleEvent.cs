@@ -1,0 +1,71 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.Aws.Delegation;
+
+namespace Strongroom.ServiceHost.ConsoleApis;
+
+/// <summary>An event of the console's log. All texts that a person can choose are cut, because nothing deletes this log's old files.</summary>
+internal sealed class ConsoleEvent(DelegatedCall call, Caller caller)
+{
+    // In characters. An accepted policy is logged whole. A person needs no permission to cause a refusal, so its parameters get much less.
+    private const int MaxAccepted = ConsoleApi.MaxText,
+        MaxMessage = 1024,
+        MaxText = 256;
+
+    public JsonObject Json { get; } =
+        new()
+        {
+            ["eventVersion"] = "1.11",
+            ["userIdentity"] = new JsonObject
+            {
+                ["type"] = caller.RoleArn is null ? "IAMUser" : "AssumedRole",
+                ["principalId"] = caller.UserId,
+                ["arn"] = caller.Arn,
+                ["accountId"] = caller.AccountId,
+            },
+            ["eventSource"] = $"{call.Api}.amazonaws.com",
+            ["eventName"] = call.Operation,
+            ["awsRegion"] = Cut(call.Region, MaxText),
+            ["sourceIPAddress"] = call.Address,
+            ["userAgent"] = Cut(call.UserAgent ?? "", MaxMessage),
+            ["requestParameters"] = ParametersOf(call.Input, call.Kind == DelegatedKind.Act ? MaxText : MaxAccepted),
+            ["readOnly"] = false,
+            ["eventType"] = "AwsConsoleAction",
+            ["recipientAccountId"] = caller.AccountId,
+        };
+
+    /// <param name="outcome">Null if the console has not reported it.</param>
+    public void Add(ActOutcome? outcome)
+    {
+        outcome ??= new ActOutcome(call.Operation, [], ActOutcome.Unknown, "The console did not report the outcome.");
+        (Json["eventName"], Json["requestParameters"]) = (outcome.Operation, ParametersOf(call.Input.Concat(outcome.Details), MaxText));
+        if (outcome.Code is not null)
+        {
+            (Json["errorCode"], Json["errorMessage"]) = (outcome.Code, Cut(outcome.Message, MaxText));
+        }
+    }
+
+    public void Finish(DelegatedAnswer answer, DateTimeOffset now)
+    {
+        Json["eventTime"] = now.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+        (Json["requestID"], Json["eventID"]) = (answer.Request, answer.Request);
+        if (answer.Output is null)
+        {
+            (Json["errorCode"], Json["errorMessage"]) = (answer.Code, Cut(answer.Message, MaxMessage));
+            Json["requestParameters"] = ParametersOf(call.Input, MaxText);
+        }
+    }
+
+    private static JsonObject ParametersOf(IEnumerable<KeyValuePair<string, JsonNode?>> members, int max) =>
+        new(members.Select(member => KeyValuePair.Create(char.ToLowerInvariant(member.Key[0]) + member.Key[1..], Cut(member.Value, max))));
+
+    private static JsonNode? Cut(JsonNode? value, int max) =>
+        value switch
+        {
+            JsonObject members => new JsonObject(members.Select(member => KeyValuePair.Create(member.Key, Cut(member.Value, max)))),
+            JsonArray items => new JsonArray([.. items.Select(item => Cut(item, max))]),
+            JsonValue one when one.TryGetValue(out string? text) && text.Length > max => text[..(char.IsLowSurrogate(text[max]) ? max - 1 : max)] + "…",
+            _ => value?.DeepClone(),
+        };
+}

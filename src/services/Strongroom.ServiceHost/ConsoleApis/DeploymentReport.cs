@@ -1,0 +1,66 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Certificates;
+using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Usage;
+using Strongroom.WebConsole;
+
+namespace Strongroom.ServiceHost.ConsoleApis;
+
+/// <summary>The operation DescribeDeployment: what <c>strongroom status</c>, <c>doctor</c> and <c>usage</c> show, for all accounts.</summary>
+internal sealed class DeploymentReport(Layout layout, LoadHistory load, TimeProvider time)
+{
+    public async Task<JsonObject> WriteAsync(AwsCall call, CancellationToken cancel)
+    {
+        var status = await new StatusReader(layout, time).ReadAsync(cancel);
+        var now = time.GetUtcNow();
+        var findings = Doctor
+            .Check(status)
+            .Where(finding => finding.Remedy is not null)
+            .Concat(await new CertificateTable(layout, new ConsoleFiles(layout).Certificates).FindingsAsync(status.Hsms, now, cancel))
+            .Concat(ClockStatus.Read(layout) is { } clock ? [new DoctorFinding(clock.Text)] : []);
+        return new JsonObject
+        {
+            ["Findings"] = Members.Array(
+                findings.Select(one => new JsonObject
+                {
+                    ["Text"] = one.Text,
+                    ["Remedy"] = one.Remedy,
+                    ["IsFault"] = one.IsFault,
+                })
+            ),
+            ["Hsms"] = Members.Array(status.Hsms.Select(Write)),
+            ["Kms"] = status.Kms is { } kms ? new JsonObject { ["IsServing"] = kms.IsServing, ["Text"] = kms.Text } : null,
+            ["Load"] = load.Write(status.Hsms),
+            ["Usage"] = Usage(now),
+        };
+    }
+
+    private static JsonObject Write(HsmStatus hsm) =>
+        new()
+        {
+            ["Hsm"] = hsm.Hsm,
+            ["Keys"] = HsmMetrics.Keys(hsm.Counters),
+            ["Sessions"] = HsmMetrics.Sessions(hsm.Counters),
+            ["Operations"] = HsmMetrics.Operations(hsm.Counters),
+        };
+
+    private JsonArray Usage(DateTimeOffset now)
+    {
+        var prices = File.Exists(PriceList.FileOf(layout)) ? PriceList.Read(PriceList.FileOf(layout)) : null;
+        return Members.Array(
+            from used in UsageFile.Read(layout).Months
+            where used.Month == now.ToString("yyyy-MM", CultureInfo.InvariantCulture)
+            select new JsonObject
+            {
+                ["Cluster"] = used.Cluster,
+                ["HsmHours"] = used.HsmHours,
+                ["Operations"] = used.Operations,
+                ["BackupGibHours"] = used.BackupGibHours,
+                ["Cost"] = prices is null ? null : string.Create(CultureInfo.InvariantCulture, $"{prices.CostOf(used):0.00} {prices.Currency}"),
+            }
+        );
+    }
+}

@@ -1,0 +1,65 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Identities;
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Users;
+using Strongroom.Files;
+using Strongroom.Kms;
+using Strongroom.Kms.Stores;
+using Strongroom.Store.Etcd;
+using Strongroom.Wire;
+
+namespace Strongroom.ServiceHost.KmsHosting;
+
+/// <summary>Configures the KMS server from the deployment's files.</summary>
+internal sealed class KmsConfiguration(Layout layout, TimeProvider time)
+{
+    /// <summary>Returns what the KMS needs to serve. Returns null if the deployment has no KMS or no endpoint.</summary>
+    public async Task<KmsSetup?> ReadAsync(CancellationToken cancel)
+    {
+        var files = new KmsFiles(layout);
+        if (files.Read() is not { } made || !new EndpointFiles(layout).Exist)
+        {
+            return null;
+        }
+
+        var clusters = new ClusterControl(layout);
+        var hsms = await clusters.ClientOptionsAsync(clusters.Find(made.Cluster), cancel);
+
+        // On a machine with few cores, one connection is fastest, because more calls are sent together.
+        var connections = Math.Max(1, Environment.ProcessorCount / 4);
+        return new KmsSetup(files.Folder, hsms with { InstanceKey = files.InstanceKey(), Application = "strongroom-kms", Connections = connections })
+        {
+            Clusters = new DeployedClusters(layout),
+            Shared = made.IsShared ? Shared(clusters.Find(made.Cluster)) : null,
+            FirstInstanceKey = files.FirstInstanceKey(),
+            Seed = KmsSeeding.Plan(layout, made),
+            Quotas = made.Quotas ?? [],
+            AttestationAuthorities = made.AttestationAuthorities,
+            Proxies = ProxiesOf(made),
+            TrailMost = (long)(made.TrailGigabytes ?? 16) << 30,
+        };
+    }
+
+    internal static ProxyNetwork ProxiesOf(KmsRecord kms) =>
+        new((kms.ProxyAddresses ?? []).ToDictionary(host => host.Key, host => System.Net.IPEndPoint.Parse(host.Value)), kms.ProxyAuthorities)
+        {
+            Client = kms is { ProxyClientCertificate: { } certificate, ProxyClientKey: { } key } ? (certificate, key) : null,
+            AnswerWithin = kms.ProxyTimeoutMs is { } limit ? TimeSpan.FromMilliseconds(limit) : ProxyNetwork.Usual.AnswerWithin,
+        };
+
+    private SharedRecords Shared(DeployedCluster cluster)
+    {
+        var (location, members) = new ClusterStore(layout, cluster).FollowedKmsLocation;
+        return new SharedRecords(new EtcdStoreKind(members), location, new IdentityStore(new EndpointFiles(layout).Folder))
+        {
+            Endpoint = new SharedEndpoint(layout, time),
+        };
+    }
+}

@@ -1,0 +1,133 @@
+using System.Net;
+using System.Text;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Serving;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Certificates;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Status;
+using Strongroom.Metrics;
+
+namespace Strongroom.ServiceHost.Monitoring;
+
+/// <summary>
+/// Serves GET /metrics for all servers of this process, as each HSM does for itself. It has its own port and uses Prometheus' text format (version 0.0.4).
+/// Everyone who can reach the port can read the metrics, so they contain no names of users or keys.
+/// /healthz/xks is for load balancers that have no client certificate for the XKS proxy. There are also /healthz/kms and /healthz/vault.
+/// </summary>
+/// <param name="address">Returns the address at which clients reach the servers. Returns null if there is none yet.</param>
+/// <param name="backups">Returns the state of the clusters' backups.</param>
+internal sealed class MetricsServer(Func<IPAddress?> address, CallCounters calls, ServersHealth health, Func<BackupStatus[]> backups, ILoggerFactory loggers, TimeProvider time)
+{
+    public const string CertificateMetric = "strongroom_certificate_expiry_timestamp_seconds";
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly string Version = typeof(MetricsServer).Assembly.GetName().Version?.ToString(3) ?? "0.0.0";
+
+    /// <summary>The ends of the deployment's certificates. Null: they are not reported.</summary>
+    public CachedCheck<Counter[]>? Certificates { get; init; }
+
+    /// <summary>Serves until it is cancelled. Its own failures do not end it.</summary>
+    public Task RunAsync(CancellationToken stop) =>
+        LastingServer.RunAsync(
+            "metrics of the servers",
+            async cancel =>
+            {
+                if (address() is not { } known)
+                {
+                    return false;
+                }
+
+                await using var server = LazyWebServer.Start(new IPEndPoint(known, EndpointRecord.MetricsPort), null, AnswerAsync, loggers);
+                while (IsStill(known))
+                {
+                    await Task.Delay(Interval, time, cancel);
+                }
+
+                return true;
+            },
+            loggers.CreateLogger("metrics"),
+            stop
+        );
+
+    internal async Task AnswerAsync(HttpContext http)
+    {
+        var path = http.Request.Path.Value ?? "";
+        if (!HttpMethods.IsGet(http.Request.Method) && !HttpMethods.IsHead(http.Request.Method))
+        {
+            http.Response.StatusCode = StatusCodes.Status405MethodNotAllowed;
+        }
+        else if (path == "/metrics")
+        {
+            var text = Encoding.UTF8.GetBytes(await ReadAsync());
+            (http.Response.ContentType, http.Response.ContentLength) = ("text/plain; version=0.0.4; charset=utf-8", text.Length);
+            await http.Response.Body.WriteAsync(text, http.RequestAborted);
+        }
+        else if (
+            path.StartsWith(WatchedServer.HealthPath + "/", StringComparison.Ordinal)
+            && health.Checks.TryGetValue(path[(WatchedServer.HealthPath.Length + 1)..], out var check)
+        )
+        {
+            await WatchedServer.WriteHealthAsync(http, await check.AskAsync());
+        }
+        else
+        {
+            http.Response.StatusCode = StatusCodes.Status404NotFound;
+        }
+    }
+
+    // If the file can't be read for a moment, continue to serve at the known address.
+    private bool IsStill(IPAddress known)
+    {
+        try
+        {
+            return known.Equals(address());
+        }
+        catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
+        {
+            return true;
+        }
+    }
+
+    /// <summary>Reads the certificates, and returns their expiry times as metrics. A certificate that can't be read has the time 0, so it raises the alert.</summary>
+    /// <remarks>It does not wait for HSMs. Their own metrics have the trust anchors for clients.</remarks>
+    public static async Task<Counter[]> ReadCertificatesAsync(CertificateTable table, CancellationToken cancel) =>
+        [
+            .. from one in await table.ReadAsync([], cancel)
+            group one.Expires?.ToUnixTimeSeconds() ?? 0 by (one.Kind.Name, Of: one.Of.Replace('"', '_').Replace('\\', '_').Replace('\n', '_')) into same
+            select new Counter($"{CertificateMetric}{{certificate=\"{same.Key.Name}\",of=\"{same.Key.Of}\"}}", (ulong)Math.Max(0, same.Min()), IsGauge: true),
+        ];
+
+    internal static IEnumerable<Counter> Backups(BackupStatus[] clusters) =>
+        [
+            .. clusters.Select(one => new Counter($"strongroom_backup_failing{{cluster=\"{one.Cluster}\"}}", one.IsFailing ? 1UL : 0UL, IsGauge: true)),
+            .. clusters.Select(one => new Counter(
+                $"strongroom_complete_backup_timestamp_seconds{{cluster=\"{one.Cluster}\"}}",
+                (ulong)(one.Last?.ToUnixTimeSeconds() ?? 0),
+                IsGauge: true
+            )),
+        ];
+
+    private async Task<string> ReadAsync()
+    {
+        var servers = await Task.WhenAll(health.Checks.Select(async check => (Name: check.Key, Trouble: await check.Value.AskAsync())));
+        return MetricsText.Render(
+            [
+                new Counter($"strongroom_servers_info{{version=\"{Version}\"}}", 1, IsGauge: true),
+                .. servers
+                    .Where(server => server.Trouble != Trouble.Absent)
+                    .OrderBy(server => server.Name, StringComparer.Ordinal)
+                    .Select(server => new Counter($"strongroom_server_up{{server=\"{server.Name}\"}}", server.Trouble is null ? 1UL : 0UL, IsGauge: true)),
+                .. await health.FailingStores.AskAsync() is { } failing
+                    ? [new Counter("strongroom_key_stores_failing", (ulong)failing, IsGauge: true)]
+                    : Array.Empty<Counter>(),
+                .. Backups(backups()),
+                .. Certificates is { } certificates ? await certificates.AskAsync() : [],
+                .. calls.Read(),
+            ],
+            calls.ReadLatencies(),
+            ServersHelp.Of
+        );
+    }
+}

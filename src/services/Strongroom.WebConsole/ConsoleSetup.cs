@@ -1,0 +1,121 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Supervision;
+using Strongroom.Files;
+using Strongroom.WebConsole.Logins;
+
+namespace Strongroom.WebConsole;
+
+/// <summary>Turns the console on and off, and changes its settings.</summary>
+public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progress, TimeProvider time)
+{
+    private static readonly TimeSpan StartsWithin = TimeSpan.FromSeconds(60);
+
+    /// <exception cref="RefusalException">The console is off.</exception>
+    public ConsoleSettings Read() =>
+        new ConsoleFiles(layout).Read() ?? throw new RefusalException($"The console of {layout.Root} is off.", OwnCommand.In(layout, "console enable"));
+
+    /// <param name="change">Gets the present settings, or the defaults if the console is off, and returns the new settings.</param>
+    public async Task EnableAsync(Func<ConsoleSettings, ConsoleSettings> change, CancellationToken cancel)
+    {
+        var endpoint = new EndpointFiles(layout).Read()
+            ?? throw new RefusalException($"The console needs an endpoint, and {layout.Root} has none yet.", OwnCommand.In(layout, "endpoint create"));
+        var present = new ConsoleFiles(layout).Read();
+        var settings = change(present ?? ConsoleFiles.Usual(endpoint));
+        if (settings.FindFault() is { } fault)
+        {
+            throw new RefusalException(fault);
+        }
+
+        CheckCertificate(settings);
+        ListenAddress.RequireFree(IPEndPoint.Parse(settings.Listen), present?.Listen);
+        await ApplyAsync(settings, cancel);
+    }
+
+    public async Task DisableAsync(CancellationToken cancel)
+    {
+        new ConsoleFiles(layout).Delete();
+        await new SupervisorControl(layout, time).DropAsync([ConsoleProgram.Name], cancel);
+        progress.Done("the console is off");
+    }
+
+    /// <summary>Stores settings, and waits until the console uses them.</summary>
+    public async Task ApplyAsync(ConsoleSettings settings, CancellationToken cancel)
+    {
+        new ConsoleFiles(layout).Write(settings);
+        await OwnService.RequireAsync(layout, cancel);
+        await new SupervisorControl(layout, time).RenewAsync(cancel);
+        await new SupervisorControl(layout, time).StartAsync(cancel);
+        await WaitAsync(settings, cancel);
+        progress.Done($"the console is at {settings.PublicAddress}");
+    }
+
+    /// <summary>Waits until the console serves with these settings. Refuses at once if the deployment is not started.</summary>
+    public async Task RequireServingAsync(ConsoleSettings settings, CancellationToken cancel)
+    {
+        if (!await new SupervisorControl(layout, time).AnswersAsync(TimeSpan.Zero, cancel))
+        {
+            throw new RefusalException($"{layout.Root} is not started.", OwnService.StartCommand(layout.Root));
+        }
+
+        await WaitAsync(settings, cancel);
+    }
+
+    private async Task WaitAsync(ConsoleSettings settings, CancellationToken cancel)
+    {
+        var files = new ConsoleFiles(layout);
+        for (var poll = new PollTimer(StartsWithin, time); !poll.IsOver; await poll.PauseAsync(cancel))
+        {
+            if (
+                files.WasServed(settings)
+                && await AcceptsAsync(new UnixDomainSocketEndPoint(files.Socket), cancel)
+                && await AcceptsAsync(IPEndPoint.Parse(settings.Listen), cancel)
+            )
+            {
+                return;
+            }
+        }
+
+        throw new RefusalException(
+            $"The console does not answer at {settings.Listen}. Its log may show why:",
+            OwnCommand.In(layout, "logs", "--hsm", ConsoleProgram.Name)
+        );
+    }
+
+    private static async Task<bool> AcceptsAsync(EndPoint address, CancellationToken cancel)
+    {
+        using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            var own =
+                address is IPEndPoint any && (any.Address.Equals(IPAddress.Any) || any.Address.Equals(IPAddress.IPv6Any))
+                    ? new IPEndPoint(any.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Loopback : IPAddress.IPv6Loopback, any.Port)
+                    : address;
+            await socket.ConnectAsync(own, cancel);
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
+
+    private static void CheckCertificate(ConsoleSettings settings)
+    {
+        try
+        {
+            using var certificate = settings.Certificate is null ? null : X509Certificate2.CreateFromPemFile(settings.Certificate, settings.Key);
+        }
+        catch (Exception wrong) when (wrong is CryptographicException or ArgumentException)
+        {
+            throw new RefusalException($"{settings.Certificate} and {settings.Key} are not a certificate and its private key in PEM: {wrong.Message}");
+        }
+    }
+}

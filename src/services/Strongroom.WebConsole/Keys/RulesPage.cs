@@ -1,0 +1,137 @@
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.KeyRules;
+using Strongroom.Pkcs11;
+using Strongroom.WebConsole.Clusters;
+using Strongroom.Wire;
+
+namespace Strongroom.WebConsole.Keys;
+
+/// <summary>The keys that violate the rules in DIR/key-rules.json, among the keys that the person can see.</summary>
+internal static class RulesPage
+{
+    private const string Section = "Key rules";
+
+    // A page ends after this many findings or KMS keys, whichever comes first.
+    private const int MostFindings = 200,
+        KmsKeysPerCall = 200,
+        MostKmsKeys = 5000;
+
+    private const int ConcurrentRequests = 128;
+
+    public static async Task<Reply> ShowAsync(Visit visit)
+    {
+        var rules = Read(visit);
+        List<Html> cards = [];
+        if (rules.OfAccount(visit.Session.Person.Account) is not null)
+        {
+            cards.Add(await CardAsync("KMS keys in " + visit.Region, () => KmsKeysAsync(visit, rules)));
+        }
+
+        var clusters = rules.Clusters.Count > 0 ? (await visit.TryAsync("cloudhsm", "DescribeClusters", [])).Items("Clusters") : [];
+        foreach (
+            var cluster in clusters
+                .Where(one => one.Text("State") is "ACTIVE" or "DEGRADED")
+                .Select(one => one.Text("ClusterId"))
+                .Where(id => rules.OfCluster(id) is not null)
+        )
+        {
+            cards.Add(await CardAsync("Keys in " + cluster, () => ClusterKeysAsync(visit, rules, cluster)));
+        }
+
+        var none = Card(
+            "No rules apply",
+            Hint("An operator can demand rotation, non-extractable keys or a second approver in DIR/key-rules.json. This page then lists the violations.")
+        );
+        return new Page(Section, Section, cards.Count == 0 ? none : Join(cards)) { Commands = ["strongroom evidence --out FOLDER --kms"] };
+    }
+
+    private static KeyRuleFile Read(Visit visit)
+    {
+        try
+        {
+            return KeyRuleFile.Read(visit.Site.Layout);
+        }
+        catch (DeploymentException wrong)
+        {
+            throw new RefusedException(wrong.Message);
+        }
+    }
+
+    private static async Task<Html> KmsKeysAsync(Visit visit, KeyRuleFile rules)
+    {
+        var (findings, marker, seen, hidden) = (new List<RuleFinding>(), visit["after"], 0, 0);
+        do
+        {
+            var page = await visit.KmsAsync("ListKeyDetails", new() { ["NextToken"] = marker.OrNull(), ["Limit"] = KmsKeysPerCall });
+            var keys = page.Items("Keys");
+            KeyFacts[] facts =
+            [
+                .. from key in keys where key["KeyMetadata"] is not null select KmsKeyList.FactsOf(key["KeyMetadata"]!, (double?)key["LastRotationDate"]),
+            ];
+            findings.AddRange(RuleCheck.OfAccounts(rules, facts, visit.Site.Time.GetUtcNow()));
+            (marker, seen, hidden) = (page.Text("NextToken"), seen + keys.Length, hidden + keys.Length - facts.Length);
+        } while (marker.Length > 0 && findings.Count < MostFindings && seen < MostKmsKeys);
+
+        return Join(
+            When(hidden > 0, Notice("warn", $"{Count(hidden)} keys were not checked, because you need kms:DescribeKey for them.")),
+            TableOf(findings, seen - hidden, key => Link(To("key", key.Id), key.Id)),
+            Pager(visit.IsSet("after") ? "rules" : null, marker.Length > 0 ? To("rules", ("after", marker)) : null)
+        );
+    }
+
+    private static async Task<Html> ClusterKeysAsync(Visit visit, KeyRuleFile rules, string cluster)
+    {
+        if (ClusterLogin.Of(visit, cluster) is not { Role: Role.Admin, Client: var admin })
+        {
+            return Hint($"To check its keys, {Link(To("cluster", ("id", cluster), ("tab", "keys")), "log in to this cluster")} as an admin.");
+        }
+
+        try
+        {
+            List<KeyFacts> keys = [];
+            foreach (var batch in (await ClusterKeyList.ReadAsync(admin, cluster, visit.Cancel)).Chunk(ConcurrentRequests))
+            {
+                keys.AddRange((await Task.WhenAll(batch.Select(WithAgeAsync))).OfType<KeyFacts>());
+            }
+
+            var quorum = await admin.CallAsync<GetQuorumSettingsRequest, GetQuorumSettingsReply>(new(), visit.Cancel);
+            var findings = RuleCheck.OfCluster(rules, cluster, quorum, keys, visit.Site.Time.GetUtcNow());
+            return Join(
+                When(findings.Count > MostFindings, Notice("warn", $"These are the first of {Count(findings.Count)} findings. strongroom evidence lists all.")),
+                TableOf(findings.Take(MostFindings), keys.Count, key => H($"<div>{key.Name}</div>{Id(key.Id)}"))
+            );
+        }
+        catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException)
+        {
+            throw new RefusedException($"The keys could not be read: {failed.Message}");
+        }
+
+        async Task<KeyFacts?> WithAgeAsync(KeyFacts key)
+        {
+            try
+            {
+                var times = await admin.CallAsync<GetKeyTimesRequest, GetKeyTimesReply>(new(ClusterKeysTab.HandleOf(key.Id)!.Value), visit.Cancel);
+                return key with { MaterialSince = DateTimeOffset.FromUnixTimeSeconds((long)times.Created) };
+            }
+            catch (HsmRefusedException refused) when (refused.Rv == Ckr.ObjectHandleInvalid)
+            {
+                return null; // The key was destroyed after the search.
+            }
+        }
+    }
+
+    private static Html TableOf(IEnumerable<RuleFinding> findings, int keys, Func<KeyFacts, Html> name) =>
+        Table(
+            ["Key", "Rule", "Finding"],
+            findings.Select(one =>
+                new Html?[]
+                {
+                    one.Key is { } key ? name(key) : "The cluster",
+                    one.Rule,
+                    Below(one.IsViolation ? Badge("Violated", "bad") : Badge("Not checked", "warn"), one.Reason),
+                }
+            ),
+            $"None of the {Count(keys)} keys violates a rule."
+        );
+}
