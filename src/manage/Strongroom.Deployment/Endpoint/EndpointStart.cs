@@ -13,7 +13,7 @@ public static class EndpointStart
     {
         for (var poll = new PollTimer(Within, time); ; await poll.PauseAsync(cancel))
         {
-            switch (await new StatusReader(layout).ReadEndpointAsync(cancel))
+            switch (await new StatusReader(layout, time).ReadEndpointAsync(cancel))
             {
                 case null:
                     return;

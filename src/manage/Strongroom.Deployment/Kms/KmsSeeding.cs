@@ -33,7 +33,7 @@ public static class KmsSeeding
     public static async Task<int> CreateKeysAsync(Layout layout, string path, TimeProvider time, CancellationToken cancel)
     {
         var files = new KmsFiles(layout);
-        var made = files.Read() ?? throw new RefusalException($"{layout.Root} has no KMS.", OwnCommand.In(layout, "kms create"));
+        var made = files.Require();
         if (!IsForTests(layout, made))
         {
             throw new RefusalException(

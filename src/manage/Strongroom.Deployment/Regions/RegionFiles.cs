@@ -88,7 +88,7 @@ public sealed class RegionFiles(Layout layout)
         PrivateFile.Write(RecordFile(region), JsonSerializer.Serialize(record, DeploymentJson.Default.RegionRecord) + "\n");
         await formerStores.MoveToAsync(record, cancel);
 
-        // Makes the servers list the store again now, because it has changed since they saw the new record.
+        // Makes the servers list the store again now, because it has changed since they saw the new record. File times always use the real clock.
         File.SetLastWriteTimeUtc(RecordFile(region), DateTime.UtcNow);
     }
 

@@ -18,13 +18,13 @@ internal sealed class PidFile : IDisposable
     private PidFile(FileStream held, Layout layout) => (_held, _layout) = (held, layout);
 
     /// <summary>Takes the lock and writes the id of this process. Null if another supervisor has the lock.</summary>
-    public static PidFile? TryTake(Layout layout)
+    public static PidFile? TryTake(Layout layout, TimeProvider time)
     {
         // A process that only asks for the supervisor's id takes the lock for a moment too. So one failed attempt does not mean that a supervisor runs.
-        var began = Environment.TickCount64;
+        var began = time.GetTimestamp();
         FileStream? held;
         while (
-            (held = TryLock(layout, FileShare.None)) is null && Environment.TickCount64 - began < (IsServed(layout) ? ProbeWithin : DyingWithin).TotalMilliseconds
+            (held = TryLock(layout, FileShare.None)) is null && time.GetElapsedTime(began) < (IsServed(layout) ? ProbeWithin : DyingWithin)
         )
         {
             Thread.Sleep(20);

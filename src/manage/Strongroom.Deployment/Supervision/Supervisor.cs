@@ -33,7 +33,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
     /// <summary>Supervises until a signal arrives. Returns false if another supervisor already runs for this DIR.</summary>
     public async Task<bool> RunAsync()
     {
-        using var pidFile = PidFile.TryTake(layout);
+        using var pidFile = PidFile.TryTake(layout, time);
         if (pidFile is null)
         {
             log.AnotherSupervisor(layout.Root);

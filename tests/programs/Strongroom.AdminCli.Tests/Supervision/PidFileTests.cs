@@ -13,21 +13,21 @@ public sealed class PidFileTests : IDisposable
     [SystemTest(Needs.RealTime)]
     public void Only_one_supervisor_can_lock_a_directory()
     {
-        using var first = PidFile.TryTake(Layout);
+        using var first = PidFile.TryTake(Layout, TimeProvider.System);
 
         Assert.NotNull(first);
-        Assert.Null(PidFile.TryTake(Layout));
+        Assert.Null(PidFile.TryTake(Layout, TimeProvider.System));
         Assert.Equal(Environment.ProcessId, PidFile.Holder(Layout));
     }
 
     [Fact]
     public void A_pid_file_without_its_lock_is_stale()
     {
-        PidFile.TryTake(Layout)!.Dispose();
+        PidFile.TryTake(Layout, TimeProvider.System)!.Dispose();
         File.WriteAllText(Layout.PidFile, "1\n");
 
         Assert.Null(PidFile.Holder(Layout));
-        using var next = PidFile.TryTake(Layout);
+        using var next = PidFile.TryTake(Layout, TimeProvider.System);
         Assert.NotNull(next);
         Assert.Equal(Environment.ProcessId, PidFile.Holder(Layout));
     }
@@ -35,7 +35,7 @@ public sealed class PidFileTests : IDisposable
     [Fact]
     public void Removing_and_recreating_the_directory_ends_the_supervisors_lock()
     {
-        using var held = PidFile.TryTake(Layout);
+        using var held = PidFile.TryTake(Layout, TimeProvider.System);
         Assert.True(held!.IsInPlace());
 
         Directory.Delete(_folder.Path, recursive: true);
