@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Net.Sockets;
-using Strongroom.AdminCli.Apply;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Backups;
 using Strongroom.AdminCli.Ceremony;
@@ -13,7 +12,6 @@ using Strongroom.AdminCli.Migration;
 using Strongroom.AdminCli.Quickstart;
 using Strongroom.AdminCli.Servers;
 using Strongroom.AdminCli.Status;
-using Strongroom.AdminCli.Stores;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.AdminCli.Trail;

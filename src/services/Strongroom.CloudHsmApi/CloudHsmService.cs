@@ -158,7 +158,7 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
     }
 
     private static CloudHsmService Open(ApiFile records, Layout layout, string account, string region, TimeProvider time, ILogger log) =>
-        new(records, new LocalFleet(layout), new LocalBackupFiles(layout), account, region, time, new PassedTime(layout.TimeFile, time, BootClock.System), log);
+        new(records, new LocalFleet(layout, time), new LocalBackupFiles(layout), account, region, time, new PassedTime(layout.TimeFile, time, BootClock.System), log);
 
     /// <summary>Does everything that is due now.</summary>
     internal Task SettleAsync(CancellationToken cancel) => _work.SettleAsync(Due, cancel);

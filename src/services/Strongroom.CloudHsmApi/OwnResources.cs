@@ -2,6 +2,7 @@ using Strongroom.Aws;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Provisioning;
 
 namespace Strongroom.CloudHsmApi;
 

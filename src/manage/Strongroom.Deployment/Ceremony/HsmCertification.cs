@@ -9,7 +9,7 @@ public static class HsmCertification
     /// <param name="roots">The ceremony's roots.</param>
     /// <param name="passphrase">The passphrase of the roots' key files; empty if they are not encrypted.</param>
     /// <returns>False if the HSM already had its certificates.</returns>
-    public static async Task<bool> RunAsync(string controlSocket, CeremonyRoots roots, ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
+    public static async Task<bool> RunAsync(string controlSocket, CeremonyRoots roots, ReadOnlyMemory<byte> passphrase, TimeProvider time, CancellationToken cancel)
     {
         await using var hsm = new ControlClient(controlSocket);
         if ((await hsm.GetCertificatesAsync(cancel)).OwnerHardwareCertificate.Length > 0)
@@ -18,7 +18,7 @@ public static class HsmCertification
         }
 
         var request = await hsm.GetIdentityRequestAsync(cancel);
-        var issued = roots.Certify(request, passphrase.Span, TimeProvider.System.GetUtcNow());
+        var issued = roots.Certify(request, passphrase.Span, time.GetUtcNow());
         roots.CopyCertificatesTo(Path.GetDirectoryName(controlSocket)!);
         await hsm.InstallIdentityAsync(issued.Owner, issued.Manufacturer, cancel);
         return true;

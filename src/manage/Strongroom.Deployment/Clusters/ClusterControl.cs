@@ -45,20 +45,20 @@ public sealed class ClusterControl(Layout layout)
         Hsms(cluster).Select(hsm => hsm.RootOfTrust).FirstOrDefault(root => root != RootsOfTrust.InFile) ?? RootsOfTrust.InFile;
 
     /// <summary>Returns a new cluster. strongroom.json lists it only after its first HSM was created.</summary>
-    public static DeployedCluster New(string mode) => new(ClusterId.New().Value, mode, TimeProvider.System.GetUtcNow());
+    public static DeployedCluster New(string mode, TimeProvider time) => new(ClusterId.New().Value, mode, time.GetUtcNow());
 
     /// <summary>Creates the cluster on its first HSM, which must be running, blank and certified. This HSM generates the cluster's keys.</summary>
     /// <returns>The cluster with its activation code. Nobody can get this code again.</returns>
-    public async Task<ClusterBirth> BearAsync(DeployedCluster cluster, CancellationToken cancel)
+    public async Task<CreatedCluster> CreateClusterAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         var hsm = FirstHsm(cluster);
         await using var control = Control(hsm);
-        return new ClusterBirth(cluster.Cluster, hsm.Hsm, await control.CreateClusterAsync(cluster.Cluster, cluster.Mode, cancel));
+        return new CreatedCluster(cluster.Cluster, hsm.Hsm, await control.CreateClusterAsync(cluster.Cluster, cluster.Mode, cancel));
     }
 
     /// <summary>Returns a cluster that comes from a backup. It is new here, unless an interrupted restore has already added it.</summary>
-    public DeployedCluster Adopt(string id, string mode) =>
-        DeploymentFile.Read(layout).Clusters.FirstOrDefault(cluster => cluster.Cluster == id) ?? new DeployedCluster(id, mode, TimeProvider.System.GetUtcNow());
+    public DeployedCluster Adopt(string id, string mode, TimeProvider time) =>
+        DeploymentFile.Read(layout).Clusters.FirstOrDefault(cluster => cluster.Cluster == id) ?? new DeployedCluster(id, mode, time.GetUtcNow());
 
     /// <summary>Writes a backup of a cluster.</summary>
     /// <param name="cluster">An initialized cluster.</param>

@@ -8,7 +8,7 @@ namespace Strongroom.Deployment.Clusters;
 /// Removes a cluster from DIR: stops its HSMs, then deletes their files and the cluster's store. strongroom.json lists the cluster until everything is deleted,
 /// so an interrupted deletion can be repeated. The caller must have the deployment's <see cref="ChangeTurn"/>.
 /// </summary>
-public sealed class ClusterDeletion(Layout layout)
+public sealed class ClusterDeletion(Layout layout, TimeProvider? time = null)
 {
     public async Task RunAsync(DeployedCluster cluster, CancellationToken cancel)
     {
@@ -18,7 +18,7 @@ public sealed class ClusterDeletion(Layout layout)
             .Change(layout, deployment => deployment with { Hsms = [.. deployment.Hsms.Where(hsm => hsm.Cluster != cluster.Cluster)] })
             .Hsms.Select(FolderOf)
             .ToArray();
-        var supervisor = new SupervisorControl(layout);
+        var supervisor = new SupervisorControl(layout, time);
         await supervisor.DropAsync([.. hsms.Select(hsm => hsm.Hsm)], cancel);
         if (cluster.Etcd is { } members)
         {

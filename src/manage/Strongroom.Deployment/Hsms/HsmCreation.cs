@@ -1,11 +1,10 @@
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Provisioning;
 
 namespace Strongroom.Deployment.Hsms;
 
 /// <summary>Creates the state directory of a new HSM, with the HSM's own program. The caller must have the deployment's <see cref="ChangeTurn"/>.</summary>
-/// <param name="layout">The deployment's paths.</param>
-/// <param name="run">Runs <c>strongroom-hsm</c> with these arguments, and gives it a passphrase if it needs one. Throws if the program fails.</param>
-public sealed class HsmCreation(Layout layout, Func<IReadOnlyList<string>, bool, CancellationToken, Task> run)
+internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
 {
     /// <summary>
     /// Creates an HSM. Only after that does strongroom.json list the HSM, and its cluster if that is new. So a failure or a cancelled passphrase leaves nothing
@@ -56,7 +55,11 @@ public sealed class HsmCreation(Layout layout, Func<IReadOnlyList<string>, bool,
                 .. cluster.Mode == DeployedCluster.UnknownMode ? ["--store-exists"] : Array.Empty<string>(),
             ];
             var checksShares = record.RootOfTrust == RootsOfTrust.Tpm && wanted.Options.Contains("--share-set");
-            await run(arguments, RootsOfTrust.HasPassphrase(record.RootOfTrust) || checksShares, cancel);
+            if (!await commands.PeekAsync(arguments, RootsOfTrust.HasPassphrase(record.RootOfTrust) || checksShares, cancel))
+            {
+                throw new RefusalException("No HSM was made; the lines above say why.", "Nothing was changed. Repeat the command.");
+            }
+
             draft.Place();
             Directory.CreateDirectory(layout.Cluster(id), PrivateFile.OwnerOnlyDirectory);
             DeploymentFile.Change(layout, deployment =>

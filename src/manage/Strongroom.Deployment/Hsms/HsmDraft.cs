@@ -68,7 +68,7 @@ internal sealed class HsmDraft
         }
     }
 
-    // Drafts of earlier releases have no mark.
+    // A draft without a mark is recognized by its name.
     private static bool IsDraft(string name) => name.Split('.') is [var hsm, var draw] && ResourceName.IsOf(hsm, "hsm-") && ResourceName.IsOf(draw, "");
 
     private static string MarkIn(string folder) => System.IO.Path.Combine(folder, Mark);

@@ -9,7 +9,7 @@ using Strongroom.Wire;
 namespace Strongroom.Deployment.Hsms;
 
 /// <summary>Joins HSMs of DIR to an existing cluster, and removes them from it. Each step can be repeated after an interruption.</summary>
-public sealed class HsmMembership(Layout layout)
+public sealed class HsmMembership(Layout layout, TimeProvider time)
 {
     private readonly ClusterControl _clusters = new(layout);
 
@@ -106,7 +106,7 @@ public sealed class HsmMembership(Layout layout)
     public async Task ForgetAsync(DeployedCluster cluster, string hsm, CancellationToken cancel)
     {
         DeploymentFile.Change(layout, deployment => deployment with { Hsms = [.. deployment.Hsms.Where(known => known.Hsm != hsm)] });
-        await new SupervisorControl(layout).DropAsync([hsm], cancel);
+        await new SupervisorControl(layout, time).DropAsync([hsm], cancel);
         if (Directory.Exists(layout.Hsm(HsmId.Parse(hsm))))
         {
             KeptAuditLogs.Keep(layout, HsmId.Parse(hsm));

@@ -1,3 +1,5 @@
+using Strongroom.Deployment.Backups;
+
 namespace Strongroom.Deployment.Status;
 
 /// <summary>The kinds of <see cref="BackupProblem"/>.</summary>

@@ -25,13 +25,17 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     }
 
     /// <summary>Reads only the state of the HSMs. This does not read the configuration files of the servers, so it works even if they are invalid.</summary>
-    public async Task<DeploymentStatus> ReadHsmsAsync(CancellationToken cancel)
+    public Task<DeploymentStatus> ReadHsmsAsync(CancellationToken cancel) => ReadHsmsAsync(only: null, cancel);
+
+    /// <param name="only">The id of the HSM to ask. Null: all HSMs.</param>
+    internal async Task<DeploymentStatus> ReadHsmsAsync(string? only, CancellationToken cancel)
     {
         var deployment = DeploymentFile.Read(layout);
         var supervisor = PidFile.Holder(layout);
         var children = await ChildrenAsync(supervisor, cancel);
         var clusters = deployment.Clusters.ToDictionary(cluster => cluster.Cluster);
-        var rows = await Task.WhenAll(deployment.Hsms.Select(hsm => ReadAsync(hsm, children.GetValueOrDefault(hsm.Hsm), cancel)));
+        var asked = deployment.Hsms.Where(hsm => only is null || hsm.Hsm == only);
+        var rows = await Task.WhenAll(asked.Select(hsm => ReadAsync(hsm, children.GetValueOrDefault(hsm.Hsm), cancel)));
         return new DeploymentStatus(
             layout.Root,
             supervisor ?? 0,

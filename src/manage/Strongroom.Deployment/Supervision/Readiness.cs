@@ -27,7 +27,7 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
         WriteEnvironment();
         await new SupervisorControl(layout, _time).StartAsync(cancel);
         var reader = new StatusReader(layout, _time);
-        var status = await WaitForHsmsAsync(reader, cancel);
+        var status = await WaitForHsmsAsync(reader, only: null, cancel);
         new HsmAddresses(layout).Follow(status.Hsms.ToDictionary(hsm => hsm.Hsm, hsm => hsm.Address));
         for (var poll = new PollTimer(ServersWithin, _time); ; await poll.PauseAsync(cancel))
         {
@@ -39,12 +39,19 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
         }
     }
 
-    private async Task<DeploymentStatus> WaitForHsmsAsync(StatusReader reader, CancellationToken cancel)
+    /// <summary>Makes the running supervisor start one HSM, and waits only for that HSM.</summary>
+    internal async Task<HsmStatus> StartOneAsync(string hsm, CancellationToken cancel)
+    {
+        await new SupervisorControl(layout, _time).ReloadAsync(cancel);
+        return (await WaitForHsmsAsync(new StatusReader(layout, _time), hsm, cancel)).Hsms.Single();
+    }
+
+    private async Task<DeploymentStatus> WaitForHsmsAsync(StatusReader reader, string? only, CancellationToken cancel)
     {
         var startsBefore = new Dictionary<string, int>();
         for (var poll = new PollTimer(Within, _time); ; await poll.PauseAsync(cancel))
         {
-            var status = await reader.ReadHsmsAsync(cancel);
+            var status = await reader.ReadHsmsAsync(only, cancel);
             foreach (var hsm in status.Hsms)
             {
                 startsBefore.TryAdd(hsm.Hsm, hsm.Starts);

@@ -3,6 +3,7 @@ using Strongroom.AdminCli.Terminal;
 using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Users;
 
 namespace Strongroom.AdminCli.Approvals;
 
@@ -86,7 +87,8 @@ internal static class ApproveCommand
             return 1;
         }
 
-        using var key = KeyFile.Open(parsed.GetValue(Key)!, parsed.GetValue(PassphraseFile));
+        var keyFile = parsed.GetValue(Key)!;
+        using var key = ApprovalKeyFile.Open(keyFile, () => SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), $"Passphrase of {keyFile}"));
         sign(key);
         Screen.Done(done);
         return 0;

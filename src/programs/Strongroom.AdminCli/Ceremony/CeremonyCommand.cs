@@ -105,7 +105,7 @@ internal static class CeremonyCommand
         switch (parsed.GetValue(Hsm), parsed.GetValue(Request), parsed.GetValue(IdentityOut))
         {
             case ({ } state, null, null):
-                var fresh = await HsmCertification.RunAsync(Path.Combine(Path.GetFullPath(state), "control.sock"), roots, passphrase, cancel);
+                var fresh = await HsmCertification.RunAsync(Path.Combine(Path.GetFullPath(state), "control.sock"), roots, passphrase, TimeProvider.System, cancel);
                 Screen.Done(fresh ? "the HSM has its two hardware certificates" : "the HSM already had its hardware certificates");
                 return 0;
             case (null, { } request, { } target):

@@ -55,7 +55,7 @@ internal static class SharesCommand
             "--threshold",
             threshold.ToString(CultureInfo.InvariantCulture),
         ];
-        if (!await HsmCommand.RunAsync(arguments, takesPassphrase: false, cancel))
+        if (!await new TerminalHsmCommands().RunAsync(arguments, takesPassphrase: false, cancel))
         {
             throw new RefusalException("No shares were created; the lines above say why.");
         }

@@ -1,13 +1,13 @@
 using System.CommandLine;
-using System.Security.Cryptography;
 using System.Text.Json;
 using Strongroom.AdminCli.Ceremony;
-using Strongroom.AdminCli.Stores;
+using Strongroom.AdminCli.Supervision;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 
@@ -49,61 +49,35 @@ internal static class CreateClusterCommand
     {
         var layout = parsed.Layout();
         var clusters = new ClusterControl(layout);
-        var steps = HsmBirth.Steps(layout);
         var ceremony = RootsOption.Find(parsed);
         using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, cancel);
-        var cluster = parsed.GetValue(ClusterCommand.Cluster) is { } id ? clusters.Find(id) : ClusterControl.New(parsed.GetValue(Mode)!);
+        var cluster = parsed.GetValue(ClusterCommand.Cluster) is { } id ? clusters.Find(id) : ClusterControl.New(parsed.GetValue(Mode)!, TimeProvider.System);
         var etcd = StoreOption.Find(parsed);
         var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
-        var hsm = await steps.HsmAsync(
-            cluster,
-            new NewHsm(
-                parsed.GetValue(RootOfTrust) ?? RootsOfTrust.InFile,
-                parsed.GetValue(Zone)!,
-                ceremony,
-                parsed.GetValue(AddressOption.Address),
-                etcd?.StoreOf(ClusterId.Parse(cluster.Cluster))
-            )
-            {
-                Options = NewHsmOptions.Given(parsed),
-            },
-            cancel
-        );
-        var again = OwnCommand.In(layout, "cluster create", ["--cluster", cluster.Cluster, .. RootsOption.Again(parsed)]);
-        if (await HsmBirth.StartAsync(steps, layout, hsm, again, cancel) is not HsmRunState.Blank)
+        var wanted = new NewHsm(
+            parsed.GetValue(RootOfTrust) ?? RootsOfTrust.InFile,
+            parsed.GetValue(Zone)!,
+            ceremony,
+            parsed.GetValue(AddressOption.Address),
+            etcd?.StoreOf(ClusterId.Parse(cluster.Cluster))
+        )
         {
-            throw new RefusalException(
-                $"{cluster.Cluster} already exists. Its activation code was shown once, and nobody can get it again.",
-                $"If you have no code, nobody has used the cluster. Delete it, and create another one:\n{OwnCommand.In(layout, "cluster delete", "--cluster", cluster.Cluster)}"
-            );
-        }
-
-        await steps.CertifyAsync(hsm, ceremony, passphrase, cancel);
-        CryptographicOperations.ZeroMemory(passphrase);
-        var birth = await BearAsync(clusters, cluster, again, cancel);
+            Options = NewHsmOptions.Given(parsed),
+        };
+        var again = OwnCommand.In(layout, "cluster create", ["--cluster", cluster.Cluster, .. RootsOption.Again(parsed)]);
+        var provisioner = new HsmProvisioner(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
+        var created = await provisioner.CreateClusterAsync(cluster, wanted, passphrase, again, cancel);
         if (parsed.GetValue(CommandLineOptions.Json))
         {
-            Screen.Line(JsonSerializer.Serialize(birth, PrintedJson.Default.ClusterBirth));
+            Screen.Line(JsonSerializer.Serialize(created, PrintedJson.Default.CreatedCluster));
             return 0;
         }
 
-        Screen.Done($"{birth.Cluster} is created in {birth.Hsm}");
-        Screen.Line($"Activation code, shown this once: {birth.ActivationCode}");
+        Screen.Done($"{created.Cluster} is created in {created.Hsm}");
+        Screen.Line($"Activation code, shown this once: {created.ActivationCode}");
         Screen.Line("Next, have your CA sign the cluster's request:");
-        Screen.Command(OwnCommand.In(layout, "cluster csr", "--cluster", birth.Cluster, "--out", "cluster.csr"));
+        Screen.Command(OwnCommand.In(layout, "cluster csr", "--cluster", created.Cluster, "--out", "cluster.csr"));
         return 0;
-    }
-
-    private static async Task<ClusterBirth> BearAsync(ClusterControl clusters, DeployedCluster cluster, string again, CancellationToken cancel)
-    {
-        try
-        {
-            return await clusters.BearAsync(cluster, cancel);
-        }
-        catch (HsmRefusedException refused)
-        {
-            throw new RefusalException($"The HSM was created, but not {cluster.Cluster}: {refused.Message}", again);
-        }
     }
 
     private static Option<string> OneOf(string name, string description, string usual, string other)

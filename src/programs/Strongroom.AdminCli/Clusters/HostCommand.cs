@@ -1,13 +1,14 @@
 using System.CommandLine;
 using System.Security.Cryptography;
 using Strongroom.AdminCli.Ceremony;
-using Strongroom.AdminCli.Stores;
+using Strongroom.AdminCli.Supervision;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Joining;
+using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Files;
 using Strongroom.Pkcs11;
@@ -95,46 +96,26 @@ internal static class HostCommand
         var layout = parsed.Layout();
         var id = ClusterId.Parse(parsed.GetValue(Cluster)!);
         var root = parsed.GetValue(HsmMembersCommand.RootOfTrust);
-        using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, cancel);
-        var cluster = new ClusterControl(layout).Adopt(id.Value, DeployedCluster.UnknownMode);
-        var hsm = await new HsmJoining(layout, cluster, layout.Ceremony, default).FindBegunAsync(cancel);
-        if (hsm is null)
+        var addition = new HsmAddition(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
+        var (hsm, file, sha256) = await addition.EnrollAsync(id, root, ReadOptions, parsed.GetValue(Out), cancel);
+        Screen.Done($"{hsm.Hsm} runs and applies to {id}: {file}");
+        Screen.Line("Next, copy that file to a machine of the cluster, and there:");
+        Screen.Command(OwnCommand.Elsewhere(layout.Root, "host admit", "--application", Path.GetFileName(file), "--sha256", sha256, "--as", "admin"));
+        return 0;
+
+        NewHsm ReadOptions()
         {
             var address = parsed.GetValue(AddressOption.Address)
                 ?? throw new RefusalException(
                     "--address is missing: the IP address of this machine at which the cluster's applications reach the HSM.",
                     "`ip -brief address` shows those of this machine."
                 );
-            var wanted = new NewHsm(root, parsed.GetValue(HsmMembersCommand.Zone)!, layout.Ceremony, address, StoreOption.FindEtcd(parsed).StoreOf(id))
+            return new NewHsm(root, parsed.GetValue(HsmMembersCommand.Zone)!, layout.Ceremony, address, StoreOption.FindEtcd(parsed).StoreOf(id))
             {
                 Id = parsed.GetValue(Hsm) is { } chosen ? HsmId.Parse(chosen) : null,
                 Options = NewHsmOptions.Given(parsed),
             };
-            hsm = await new HsmCreation(layout, Supervision.HsmCommand.CreateAsync).RunAsync(cluster, wanted, cancel);
         }
-
-        if (root is not null && root != hsm.RootOfTrust)
-        {
-            throw new RefusalException(
-                $"{hsm.Hsm} already exists, and its root of trust is {hsm.RootOfTrust}. To create another one, first delete it:",
-                OwnCommand.In(layout, "cluster delete", "--cluster", id.Value)
-            );
-        }
-
-        string[] target = parsed.GetValue(Out) is { } given ? ["--out", Path.GetFullPath(given)] : [];
-        await HsmBirth.StartAsync(
-            HsmBirth.Steps(layout),
-            layout,
-            hsm,
-            OwnCommand.In(layout, "host enroll", ["--cluster", id.Value, .. root is null ? [] : new[] { "--root-of-trust", root }, .. target]),
-            cancel
-        );
-        var file = parsed.GetValue(Out) ?? $"{hsm.Hsm}.application";
-        var sha256 = await new RemoteJoining(layout).ApplyAsync(hsm, root is not null, Path.GetFullPath(file), cancel);
-        Screen.Done($"{hsm.Hsm} runs and applies to {id}: {file}");
-        Screen.Line("Next, copy that file to a machine of the cluster, and there:");
-        Screen.Command(OwnCommand.Elsewhere(layout.Root, "host admit", "--application", Path.GetFileName(file), "--sha256", sha256, "--as", "admin"));
-        return 0;
     }
 
     private static async Task<int> AdmitAsync(ParseResult parsed, CancellationToken cancel)
@@ -191,7 +172,7 @@ internal static class HostCommand
         var hsm = DeploymentFile.Read(layout).Hsms.FirstOrDefault(known => known.Hsm == parsed.GetValue(Hsm))
             ?? throw new RefusalException($"{layout.Root} has no HSM {parsed.GetValue(Hsm)}.", OwnCommand.In(layout, "status"));
         var file = parsed.GetValue(Out) ?? $"{hsm.Hsm}.receipt";
-        DurableFile.WriteOutput(Path.GetFullPath(file), (await new HsmMembership(layout).LeaveAsync(hsm, cancel)).Span);
+        DurableFile.WriteOutput(Path.GetFullPath(file), (await new HsmMembership(layout, TimeProvider.System).LeaveAsync(hsm, cancel)).Span);
         Screen.Done($"{hsm.Hsm} has destroyed its keys: {file}");
         Screen.Line("Next, copy that file to another machine of the cluster, and there:");
         Screen.Command(OwnCommand.Elsewhere(layout.Root, "hsm remove", "--hsm", hsm.Hsm, "--receipt", Path.GetFileName(file)));

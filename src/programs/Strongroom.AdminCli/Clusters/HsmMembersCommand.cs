@@ -9,6 +9,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.Pkcs11;
@@ -39,8 +40,6 @@ internal static class HsmMembersCommand
         Description = "for an HSM on another machine: the receipt that `host leave` wrote there",
         HelpName = "FILE",
     };
-
-    private const string NotErased = "so it may still have the old keys. Logins go on, but programs that connect again must log in again";
 
     public static Command Create()
     {
@@ -99,33 +98,12 @@ internal static class HsmMembersCommand
                 AdminWordsInput.Read(parsed, words, "to admit the HSM");
             }
 
-            using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, cancel);
-            var clusters = new ClusterControl(layout);
-            var cluster = clusters.Find(parsed.GetValue(ClusterCommand.Cluster));
             var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, parsed.GetValue(AddressOption.Address))
             {
                 Options = NewHsmOptions.Given(parsed),
             };
-            if (wanted.RootOfTrust == "file" && clusters.RootOfTrust(cluster) != "file")
-            {
-                Screen.Warning(
-                    $"The cluster's other HSMs have the root of trust {clusters.RootOfTrust(cluster)}. The new one has its key in a file beside its data, so anyone who copies that folder has the cluster's keys."
-                );
-            }
-
-            var again = OwnCommand.In(layout, "hsm add", ["--cluster", cluster.Cluster, .. RootsOption.Again(parsed)]);
-            try
-            {
-                await new HsmJoining(layout, cluster, ceremony, passphrase).RunAsync(wanted, [.. words], again, cancel);
-            }
-            catch (Client.HsmRefusedException refusal) when (words.Count == 0 && refusal.Rv == Ckr.FunctionRejected)
-            {
-                throw new RefusalException(
-                    $"The new HSM waits to be admitted: {refusal.Message}",
-                    OwnCommand.In(layout, "hsm add", ["--cluster", cluster.Cluster, "--as", "admin", .. RootsOption.Again(parsed)])
-                );
-            }
-
+            var addition = new HsmAddition(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
+            await addition.AddAsync(parsed.GetValue(ClusterCommand.Cluster), wanted, passphrase, [.. words], [.. RootsOption.Again(parsed)], cancel);
             return 0;
         }
         finally
@@ -144,31 +122,8 @@ internal static class HsmMembersCommand
         try
         {
             AdminWordsInput.Read(parsed, words, $"to take out {id}");
-            using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, cancel);
-            var clusters = new ClusterControl(layout);
-            var cluster = clusters.Find(parsed.GetValue(ClusterCommand.Cluster));
-            var epoch = await EpochAsync(layout, cluster, cancel);
-            if (clusters.Hsms(cluster).FirstOrDefault(known => known.Hsm == id) is not { } hsm)
-            {
-                await RemoveRemoteAsync(parsed, cluster, id, epoch, [.. words], cancel);
-                return 0;
-            }
-
-            var removal = await new HsmMembership(layout).RemoveAsync(cluster, hsm, [.. words], cancel);
-            Screen.Done(
-                removal switch
-                {
-                    Removal.Erased => $"{id} has destroyed its keys and is removed",
-                    Removal.NeverJoined => $"{id} had not joined {cluster.Cluster} yet, and is deleted",
-                    _ => $"{id} is removed; it did not serve, {NotErased}",
-                }
-            );
-            if (removal != Removal.NeverJoined)
-            {
-                await ShowEpochAsync(layout, cluster, epoch, cancel);
-                Screen.Line($"The audit logs of removed HSMs are in {Path.GetDirectoryName(layout.LostAudit(HsmId.Parse(id)))}.");
-            }
-
+            var removal = new HsmRemoval(layout, Screen.Progress, TimeProvider.System);
+            await removal.RunAsync(parsed.GetValue(ClusterCommand.Cluster), id, parsed.GetValue(Receipt), [.. words], cancel);
             return 0;
         }
         finally
@@ -176,51 +131,6 @@ internal static class HsmMembersCommand
             AdminWordsInput.Wipe(words);
         }
     }
-
-    private static async Task RemoveRemoteAsync(
-        ParseResult parsed,
-        DeployedCluster cluster,
-        string id,
-        ulong epoch,
-        WireAdminWord[] words,
-        CancellationToken cancel
-    )
-    {
-        var layout = parsed.Layout();
-        var receipt = parsed.GetValue(Receipt) is { } file ? await File.ReadAllBytesAsync(file, cancel) : null;
-        var wasMember = (await new ClusterControl(layout).DescribeAsync(cluster, cancel)).Hsms.Any(hsm => hsm.Hsm == id);
-        await new HsmMembership(layout).RemoveRemoteAsync(
-            cluster,
-            id,
-            receipt is null ? null : () => Task.FromResult<ReadOnlyMemory<byte>>(receipt),
-            words,
-            cancel
-        );
-        if (!wasMember)
-        {
-            Screen.Done($"{id} was removed from {cluster.Cluster} before");
-            return;
-        }
-
-        Screen.Done(receipt is null ? $"{id} is removed; it is on another machine, {NotErased}" : $"{id} has destroyed its keys and is removed");
-        await ShowEpochAsync(layout, cluster, epoch, cancel);
-        Screen.Line("On the HSM's machine, run `strongroom cluster delete` to delete its files. Its audit log is kept there.");
-        await LeftKmsServers.ReportAsync(layout, cluster, id, words[0], Screen.Progress, cancel);
-    }
-
-    private static async Task ShowEpochAsync(Layout layout, DeployedCluster cluster, ulong before, CancellationToken cancel) =>
-        Screen.Line(
-            await EpochAsync(layout, cluster, cancel) is var epoch && epoch > before
-                ? $"The cluster has begun epoch {epoch} with a new cluster key."
-                : "This run has begun no new epoch. Either an interrupted run has done so, or the other HSMs run an older version: docs/operate/upgrading.md"
-        );
-
-    private static async Task<ulong> EpochAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel) =>
-        (await new StatusReader(layout).ReadHsmsAsync(cancel))
-            .Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)
-            .Select(hsm => hsm.Epoch)
-            .DefaultIfEmpty()
-            .Max();
 
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.Net;
+using Strongroom.AdminCli.Status;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.AdminCli.Terminal;
+using Strongroom.Aws.Identities;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
@@ -36,54 +38,7 @@ internal static class SetAddressCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var layout = parsed.Layout();
-        using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, cancel);
-        var clusters = new ClusterControl(layout);
-        var cluster = clusters.Find(parsed.GetValue(ClusterCommand.Cluster));
-        var hsm = Find(clusters.Hsms(cluster), cluster, parsed.GetValue(Hsm), OwnCommand.In(layout, "hsm list", "--cluster", cluster.Cluster));
-        var address = parsed.GetValue(Address)!;
-        var addresses = new HsmAddresses(layout);
-        var status = await new StatusReader(layout).ReadHsmsAsync(cancel);
-        var seen = status.Hsms.Single(one => one.Hsm == hsm.Hsm);
-        var runs = status.SupervisorPid != 0 || seen.State != HsmRunState.Down;
-        if (runs && seen.Address != address.ToString())
-        {
-            await RestartCommand.RequireOthersAsync(layout, cluster, hsm, cancel);
-        }
-
-        addresses.Set(hsm, address);
-        if (!runs)
-        {
-            addresses.Follow(new Dictionary<string, string> { [hsm.Hsm] = address.ToString() });
-            Screen.Done($"{hsm.Hsm} will serve at {address}. Nothing runs in {layout.Root} now. To start it:");
-            Screen.Command(OwnCommand.In(layout, "up"));
-            return 0;
-        }
-
-        if (seen.State != HsmRunState.Down && seen.Address == address.ToString())
-        {
-            addresses.Follow(new Dictionary<string, string> { [hsm.Hsm] = address.ToString() });
-            Screen.Done($"{hsm.Hsm} serves at {address} already");
-            return 0;
-        }
-
-        var exitCode = await RestartCommand.StartAnewAsync(layout, cluster, hsm, cancel);
-        if (exitCode == 0 && !IPAddress.IsLoopback(address))
-        {
-            var all = string.Join(' ', (await clusters.DescribeAsync(cluster, cancel)).Hsms.Select(one => one.Address));
-            Screen.Line("The clients of this machine know the new address. On other machines, configure them:");
-            Screen.Command($"configure-cli -a {all}");
-            Screen.Command($"configure-pkcs11 -a {all}");
-        }
-
-        return exitCode;
+        var restart = new HsmRestart(parsed.Layout(), new TerminalHsmCommands(), Screen.Progress, TimeProvider.System, status => StatusCommand.Show(status));
+        return await restart.SetAddressAsync(parsed.GetValue(ClusterCommand.Cluster), parsed.GetValue(Hsm), parsed.GetValue(Address)!, cancel) ? 0 : 1;
     }
-
-    private static HsmRecord Find(HsmRecord[] hsms, DeployedCluster cluster, string? id, string list) =>
-        id is null
-            ? hsms is [var only]
-                ? only
-                : throw new RefusalException($"{cluster.Cluster} has {hsms.Length} HSMs on this machine. Name one with --hsm.", list)
-            : Array.Find(hsms, hsm => hsm.Hsm == HsmId.Parse(id).Value)
-                ?? throw new RefusalException($"{cluster.Cluster} has no HSM {id} on this machine.", list);
 }

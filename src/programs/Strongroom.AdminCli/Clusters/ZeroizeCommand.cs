@@ -55,7 +55,7 @@ internal static class ZeroizeCommand
         }
 
         string[] reason = parsed.GetValue(Reason) is { } text ? ["--reason", text] : [];
-        if (!await HsmCommand.RunAsync(["zeroize", "--state", layout.Hsm(id), "--hsm", id.Value, .. reason], takesPassphrase: false, cancel))
+        if (!await new TerminalHsmCommands().RunAsync(["zeroize", "--state", layout.Hsm(id), "--hsm", id.Value, .. reason], takesPassphrase: false, cancel))
         {
             throw new RefusalException($"The zeroization of {id} is not complete; the line above says why.", "Remove the cause, and repeat the command.");
         }

@@ -1,6 +1,7 @@
 using Strongroom.AdminCli.Supervision;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Init;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
 

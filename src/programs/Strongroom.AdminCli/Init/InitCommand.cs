@@ -1,12 +1,14 @@
 using System.CommandLine;
 using System.Runtime.InteropServices;
 using Strongroom.AdminCli.Backups;
-using Strongroom.AdminCli.Stores;
+using Strongroom.AdminCli.Clusters;
+using Strongroom.AdminCli.Supervision;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Init;
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Reporting;
 
@@ -70,10 +72,12 @@ internal static class InitCommand
             answers = Interview.Run(InitAnswers.Read(kept), _ => { });
         }
 
-        await new ProductionSetup(layout, answers, OwnCommand.In(layout, "init")).RunAsync(cancel);
+        var commands = new TerminalHsmCommands(answers.HsmPassphraseFile);
+        var setup = new ProductionSetup(layout, commands, Screen.Progress, TimeProvider.System, answers, SecretInput.ReadAll);
+        await setup.RunAsync(cancel);
         try
         {
-            await (ServiceHandOver.Follows ? Task.CompletedTask : BackUpAsync(layout, cancel));
+            await (ServiceHandOver.Follows ? Task.CompletedTask : setup.BackUpAsync(cancel));
         }
         finally
         {
@@ -82,18 +86,6 @@ internal static class InitCommand
         }
 
         return 0;
-    }
-
-    // An automatic backup may have run in the middle of the setup, and the next one is due a day later.
-    private static async Task BackUpAsync(Layout layout, CancellationToken cancel)
-    {
-        var cluster = DeploymentFile.Read(layout).Clusters[0];
-        var region = new RegionFiles(layout).RegionOf(cluster);
-        await Screen.ProgressAsync(
-            "backing up",
-            report => new ManualBackups(layout).StoreAsync(cluster, region, withKms: true, report, TimeProvider.System, cancel),
-            backup => backup.Describe()
-        );
     }
 
     // The choice is stored with the answers. Otherwise a run that continues without the options would create the cluster in SQLite.

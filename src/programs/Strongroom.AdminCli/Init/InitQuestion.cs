@@ -1,3 +1,5 @@
+using Strongroom.Deployment.Init;
+
 namespace Strongroom.AdminCli.Init;
 
 /// <summary>A setting that a person chooses once for a cluster.</summary>

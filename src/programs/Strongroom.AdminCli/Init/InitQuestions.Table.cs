@@ -1,6 +1,9 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using Strongroom.AdminCli.Clusters;
+using Strongroom.Deployment.Init;
+using Strongroom.Deployment.Provisioning;
+using Strongroom.Files;
 
 namespace Strongroom.AdminCli.Init;
 
@@ -81,7 +84,7 @@ internal static partial class InitQuestions
         {
             Usual = _ => $"{InitAnswers.Local} {InitAnswers.Local}",
             Fault = text =>
-                Split(text) is not { Length: >= 1 and <= HsmJoining.Most } addresses ? $"A cluster has 1 to {HsmJoining.Most} HSMs."
+                Split(text) is not { Length: >= 1 and <= ClusterLimits.MaxHsms } addresses ? $"A cluster has 1 to {ClusterLimits.MaxHsms} HSMs."
                 : addresses.FirstOrDefault(address => !IsAddress(address)) is { } wrong ? $"{wrong} is neither an IP address nor '{InitAnswers.Local}'."
                 : null,
         },

@@ -1,15 +1,18 @@
 using System.CommandLine;
 using Strongroom.AdminCli.Clusters;
-using Strongroom.AdminCli.Stores;
+using Strongroom.AdminCli.Supervision;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
+using Strongroom.Files;
 using Strongroom.WebConsole;
 
 namespace Strongroom.AdminCli.Quickstart;
@@ -58,9 +61,9 @@ internal static class QuickstartCommand
     {
         var layout = parsed.Layout();
         var wanted = parsed.GetValue(Hsms);
-        if (wanted is < 1 or > HsmJoining.Most)
+        if (wanted is < 1 or > ClusterLimits.MaxHsms)
         {
-            throw new RefusalException($"A cluster has 1 to {HsmJoining.Most} HSMs, not {wanted}.");
+            throw new RefusalException($"A cluster has 1 to {ClusterLimits.MaxHsms} HSMs, not {wanted}.");
         }
 
         layout.Create();
@@ -81,15 +84,15 @@ internal static class QuickstartCommand
     // Returns the PIN of the crypto user.
     private static async Task<string> SetUpAsync(ParseResult parsed, Layout layout, Transcript transcript, CancellationToken cancel)
     {
-        DevelopmentCeremony.Hold(layout);
+        DevelopmentCeremony.CreateMissingRoots(layout, Screen.Progress, TimeProvider.System);
         var clusters = new ClusterControl(layout);
-        var cluster = DeploymentFile.Read(layout).Clusters is [var first, ..] ? first : ClusterControl.New(parsed.GetValue(Mode)!);
+        var cluster = DeploymentFile.Read(layout).Clusters is [var first, ..] ? first : ClusterControl.New(parsed.GetValue(Mode)!, TimeProvider.System);
         (cluster, var hsm, var state) = await StartAsync(parsed, layout, cluster, cancel);
         var customer = new CustomerSide(layout, cluster);
         if (state == HsmRunState.Blank)
         {
-            await HsmBirth.Steps(layout).CertifyAsync(hsm, layout.Ceremony, default, cancel);
-            await new OwnCluster(layout).CreateAsync(cluster);
+            await Provisioner(layout).CertifyAsync(hsm, layout.Ceremony, default, cancel);
+            await new OwnCluster(layout, Screen.Progress, TimeProvider.System).CreateAsync(cluster);
             Screen.Done($"{cluster.Cluster} is created; its hardware identity is certified under both roots");
             state = HsmRunState.Uninitialized;
         }
@@ -135,19 +138,19 @@ internal static class QuickstartCommand
     )
     {
         cluster = await StoreAsync(parsed, layout, cluster, cancel);
-        var steps = HsmBirth.Steps(layout);
-        var hsm = await steps.HsmAsync(cluster, new NewHsm("file", "a", layout.Ceremony), cancel);
+        var provisioner = Provisioner(layout);
+        var hsm = await provisioner.FindOrCreateFirstAsync(cluster, new NewHsm("file", "a", layout.Ceremony), cancel);
         var state = await Screen.StepAsync(
             $"starting {hsm.Hsm}",
-            () => HsmBirth.StartAsync(steps, layout, hsm, OwnCommand.In(layout, "quickstart"), cancel),
+            () => provisioner.StartAsync(hsm, OwnCommand.In(layout, "quickstart"), cancel),
             _ => $"{hsm.Hsm} runs on {hsm.Address}"
         );
-        if (!await new OwnCluster(layout).DeleteIfUnfinishedAsync(cluster, state, cancel))
+        if (!await new OwnCluster(layout, Screen.Progress, TimeProvider.System).DeleteIfUnfinishedAsync(cluster, state, cancel))
         {
             return (cluster, hsm, state);
         }
 
-        var next = ClusterControl.New(cluster.Mode);
+        var next = ClusterControl.New(cluster.Mode, TimeProvider.System);
         return await StartAsync(parsed, layout, cluster.Etcd is null ? next : OwnEtcd.Create(layout, next), cancel);
     }
 
@@ -196,16 +199,16 @@ internal static class QuickstartCommand
         CancellationToken cancel
     )
     {
-        var joining = new HsmJoining(layout, cluster, layout.Ceremony, default);
-        if (clusters.Hsms(cluster).Length < wanted || await joining.FindBegunAsync(cancel) is not null)
+        var provisioner = Provisioner(layout);
+        if (clusters.Hsms(cluster).Length < wanted || await provisioner.FindUnjoinedAsync(cluster, cancel) is not null)
         {
             await customer.AllowJoiningAsync(clusters, cancel);
         }
 
-        while (clusters.Hsms(cluster).Length < wanted || await joining.FindBegunAsync(cancel) is not null)
+        while (clusters.Hsms(cluster).Length < wanted || await provisioner.FindUnjoinedAsync(cluster, cancel) is not null)
         {
             var zone = ((char)('a' + (clusters.Hsms(cluster).Length % 3))).ToString();
-            await joining.RunAsync(new NewHsm(null, zone, layout.Ceremony), [], OwnCommand.In(layout, "quickstart"), cancel);
+            await provisioner.AddAsync(cluster, new NewHsm(null, zone, layout.Ceremony), default, [], OwnCommand.In(layout, "quickstart"), cancel);
         }
     }
 
@@ -229,4 +232,6 @@ internal static class QuickstartCommand
             "This is a development set-up: the roots, your CA and all passwords are stored on this machine, and the HSM unseals itself from a file beside its data."
         );
     }
+
+    private static HsmProvisioner Provisioner(Layout layout) => new(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
 }

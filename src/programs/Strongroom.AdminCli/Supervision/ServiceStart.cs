@@ -108,7 +108,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
 
     private async Task<bool> UnsealAsync(string hsm, string file, CancellationToken cancel)
     {
-        var start = HsmCommand.FromFile(["unseal", "--state", layout.Hsm(HsmId.Parse(hsm))], file);
+        var start = TerminalHsmCommands.FromFile(["unseal", "--state", layout.Hsm(HsmId.Parse(hsm))], file);
         start.RedirectStandardError = true;
         using var process = Process.Start(start)!;
         var said = await process.StandardError.ReadToEndAsync(cancel);

@@ -53,7 +53,7 @@ internal static class UnsealCommand
 
             Screen.Note($"{hsm.Hsm} of {hsm.Cluster}");
             string[] shares = set is not null || parsed.GetValue(Shares) ? ["--shares", "--siblings"] : [];
-            if (!await HsmCommand.RunAsync(["unseal", "--state", state, .. shares], takesPassphrase: true, cancel))
+            if (!await new TerminalHsmCommands().RunAsync(["unseal", "--state", state, .. shares], takesPassphrase: true, cancel))
             {
                 refused.Add(hsm.Hsm);
             }

@@ -12,7 +12,7 @@ namespace Strongroom.AdminCli.Terminal;
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, WriteIndented = true, UseStringEnumConverter = true)]
 [JsonSerializable(typeof(ClusterDescription[]))]
 [JsonSerializable(typeof(HsmDescription[]))]
-[JsonSerializable(typeof(ClusterBirth))]
+[JsonSerializable(typeof(CreatedCluster))]
 [JsonSerializable(typeof(BackupDescription))]
 [JsonSerializable(typeof(UserDescription[]))]
 [JsonSerializable(typeof(PrintedStatus))]

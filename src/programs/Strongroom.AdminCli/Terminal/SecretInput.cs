@@ -47,7 +47,7 @@ internal static class SecretInput
         return next >= 0;
     }
 
-    private static byte[][] ReadAll(string? file, string prompt, bool confirm)
+    public static byte[][] ReadAll(string? file, string prompt, bool confirm)
     {
         if (file is not null)
         {

@@ -7,14 +7,14 @@ using Strongroom.CloudHsmApi.Clusters;
 using Strongroom.CloudHsmApi.Work;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Provisioning;
+using Strongroom.Files;
 
 namespace Strongroom.CloudHsmApi.Hsms;
 
 /// <summary>CreateHsm and DeleteHsm. They only record what is to be done; the background work does it.</summary>
 internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWatch watch, BackgroundWork work, TimeProvider time, Troubles troubles)
 {
-    private const int Most = 28;
-
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
         var id = call.Input.Text("ClusterId");
@@ -107,9 +107,9 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
     private void Judge(ApiRecord record, ClusterEntry cluster)
     {
         var hsms = fleet.Read().Hsms.Where(hsm => hsm.Cluster == cluster.Cluster).Select(hsm => hsm.Hsm).Union(cluster.Tasks.Select(task => task.Hsm)).Count();
-        if (hsms >= Most)
+        if (hsms >= ClusterLimits.MaxHsms)
         {
-            throw Refusal.Invalid($"Cluster {cluster.Cluster} already has the maximum of {Most} HSMs.");
+            throw Refusal.Invalid($"Cluster {cluster.Cluster} already has the maximum of {ClusterLimits.MaxHsms} HSMs.");
         }
 
         if (hsms > 0 && cluster.Stage == ClusterStage.New)

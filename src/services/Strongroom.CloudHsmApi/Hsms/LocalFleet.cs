@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Net;
 using Strongroom.Client;
 using Strongroom.Deployment;
@@ -11,6 +10,9 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Pool;
+using Strongroom.Deployment.Provisioning;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Files;
 using Strongroom.Wire;
@@ -18,18 +20,16 @@ using Strongroom.Wire;
 namespace Strongroom.CloudHsmApi.Hsms;
 
 /// <summary>The HSMs of this machine, which DIR's supervisor runs. Their root of trust is a file, because nobody is there to type a passphrase.</summary>
-internal sealed class LocalFleet(Layout layout) : IHsmFleet
+internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 {
     private const string RootOfTrust = "file";
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
 
-    // An HSM with one million keys is ready within 30 s. A busy machine is given twice that time.
-    private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(60);
-
     private readonly PoolHosts _pool = new(layout);
-    private readonly RemoteFleet _remote = new(layout);
+    private readonly RemoteFleet _remote = new(layout, time);
     private readonly ClusterControl _clusters = new(layout);
-    private readonly HsmMembership _membership = new(layout);
+    private readonly HsmProvisioner _provisioner = new(layout, new UnattendedHsmCommands(), ProgressReport.Ignored, time) { IsInServer = true };
+    private readonly HsmMembership _membership = new(layout, time);
 
     // The certificates that were last read. While an HSM writes a backup, it does not answer requests for certificates.
     private readonly ConcurrentDictionary<string, GetCertificatesReply> _certificates = new(StringComparer.Ordinal);
@@ -134,9 +134,8 @@ internal sealed class LocalFleet(Layout layout) : IHsmFleet
         using var turn = await ChangeTurn.TakeAsync(layout, cancel);
 
         // Anything that already exists is from an interrupted creation. Nobody has received its activation code, so nobody has used the cluster.
-        await RemoveInTurnAsync(cluster, wanted.Hsm, cancel);
-        var hsm = await MakeAsync(cluster, wanted, cancel);
-        var code = (await _clusters.BearAsync(cluster.DeployedIn(layout), cancel)).ActivationCode;
+        var hsm = await CreateFirstAsync(cluster, wanted, cancel);
+        var code = (await _clusters.CreateClusterAsync(cluster.DeployedIn(layout), cancel)).ActivationCode;
         await using var control = Control(hsm.Hsm);
         await control.LetHsmsJoinAsync(cancel);
         return code;
@@ -145,7 +144,7 @@ internal sealed class LocalFleet(Layout layout) : IHsmFleet
     public async Task RestoreAsync(ClusterEntry cluster, HsmTask wanted, BackupEntry backup, CancellationToken cancel)
     {
         using var turn = await ChangeTurn.TakeAsync(layout, cancel);
-        if (Hsms(cluster.Cluster) is not [var hsm] || await StartAsync(hsm, cancel) == HsmState.Blank)
+        if (Hsms(cluster.Cluster) is not [var hsm] || await _provisioner.StartAsync(hsm, again: "", cancel) == HsmRunState.Blank)
         {
             await new LocalBackupFiles(layout).UseAsync(backup, file => RestoreAsync(cluster, wanted, file, cancel), cancel);
         }
@@ -169,11 +168,10 @@ internal sealed class LocalFleet(Layout layout) : IHsmFleet
             return;
         }
 
-        var hsm = Hsms(cluster.Cluster).FirstOrDefault(known => known.Hsm == wanted.Hsm) ?? await MakeAsync(cluster, wanted, cancel);
-        if (await StartAsync(hsm, cancel) == HsmState.Blank)
+        var hsm = Hsms(cluster.Cluster).FirstOrDefault(known => known.Hsm == wanted.Hsm) ?? await CreateAsync(cluster, wanted, cancel);
+        if (await _provisioner.StartAsync(hsm, again: "", cancel) == HsmRunState.Blank)
         {
-            await CertifyAsync(hsm, cancel);
-            await _membership.JoinAsync(cluster.DeployedIn(layout), hsm, hsm.Ceremony ?? layout.Ceremony, [], cancel);
+            await _provisioner.JoinAsync(cluster.DeployedIn(layout), hsm, Ceremony([hsm]), default, [], cancel);
         }
     }
 
@@ -215,7 +213,7 @@ internal sealed class LocalFleet(Layout layout) : IHsmFleet
             );
         }
 
-        await new ClusterDeletion(layout).RunAsync(cluster.DeployedIn(layout), cancel);
+        await new ClusterDeletion(layout, time).RunAsync(cluster.DeployedIn(layout), cancel);
     }
 
     private async Task RemoveInTurnAsync(ClusterEntry cluster, string hsm, CancellationToken cancel)
@@ -232,7 +230,7 @@ internal sealed class LocalFleet(Layout layout) : IHsmFleet
         {
             await EraseAsync(hsm, cancel);
             await _membership.ForgetAsync(cluster.DeployedIn(layout), hsm, cancel);
-            await new ClusterDeletion(layout).RunAsync(cluster.DeployedIn(layout), cancel);
+            await new ClusterDeletion(layout, time).RunAsync(cluster.DeployedIn(layout), cancel);
         }
         else if (leaving is null)
         {
@@ -303,8 +301,7 @@ internal sealed class LocalFleet(Layout layout) : IHsmFleet
         }
 
         // A blank HSM has no keys. So if an interrupted restore has left a store, nothing can open that store any more.
-        await RemoveInTurnAsync(cluster, wanted.Hsm, cancel);
-        var hsm = await MakeAsync(cluster, wanted, cancel);
+        var hsm = await CreateFirstAsync(cluster, wanted, cancel);
 
         // The backup's KMS has its own accounts, which would replace those of the API's callers. So it waits until an administrator decides that.
         var kms = new KmsInBackups(layout);
@@ -318,8 +315,17 @@ internal sealed class LocalFleet(Layout layout) : IHsmFleet
         return hsm;
     }
 
-    // Creates an HSM and returns it when it is running, blank and certified.
-    private async Task<HsmRecord> MakeAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
+    // Replaces what an interrupted run has left by an HSM that is running, blank and certified.
+    private async Task<HsmRecord> CreateFirstAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
+    {
+        await RemoveInTurnAsync(cluster, wanted.Hsm, cancel);
+        var hsm = await CreateAsync(cluster, wanted, cancel);
+        await _provisioner.StartAsync(hsm, again: "", cancel);
+        await _provisioner.CertifyAsync(hsm, Ceremony([hsm]), default, cancel);
+        return hsm;
+    }
+
+    private Task<HsmRecord> CreateAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
     {
         var id = HsmId.Parse(wanted.Hsm);
         if (Directory.Exists(layout.Hsm(id)))
@@ -327,55 +333,13 @@ internal sealed class LocalFleet(Layout layout) : IHsmFleet
             Directory.Delete(layout.Hsm(id), recursive: true); // from an interrupted creation: strongroom.json does not list it
         }
 
-        var ceremony = Ceremony(Hsms(cluster.Cluster));
-        var roots = new CeremonyRoots(ceremony);
-        if (!roots.Exist && Read().Hsms.Length == 0)
+        if (Read().Hsms.Length == 0)
         {
-            roots.Create("Strongroom development", [], TimeProvider.System.GetUtcNow());
+            DevelopmentCeremony.CreateMissingRoots(layout, ProgressReport.Ignored, time);
         }
 
-        var choice = new NewHsm(RootOfTrust, wanted.Zone, ceremony, wanted.Address is null ? null : IPAddress.Parse(wanted.Address)) { Id = id };
-        var hsm = await new HsmCreation(layout, RunAsync).RunAsync(cluster.DeployedIn(layout), choice, cancel);
-        await StartAsync(hsm, cancel);
-        await CertifyAsync(hsm, cancel);
-        return hsm;
-    }
-
-    private Task<bool> CertifyAsync(HsmRecord hsm, CancellationToken cancel) =>
-        HsmCertification.RunAsync(_clusters.ControlSocket(hsm), new CeremonyRoots(hsm.Ceremony ?? layout.Ceremony), default, cancel);
-
-    // Waits only for this HSM. Another HSM that does not start must not delay it.
-    private async Task<HsmState> StartAsync(HsmRecord hsm, CancellationToken cancel)
-    {
-        await new SupervisorControl(layout).ReloadAsync(cancel);
-        for (var poll = new PollTimer(StartWithin); ; await poll.PauseAsync(cancel))
-        {
-            var seen = await DescribeAsync(hsm, cancel);
-            if (seen.State is { } state and not (HsmState.Sealed or HsmState.Failed))
-            {
-                return state;
-            }
-
-            if (seen.State == HsmState.Failed || poll.IsOver)
-            {
-                throw new DeploymentException($"{hsm.Hsm} does not start: {seen.Cause}");
-            }
-        }
-    }
-
-    private static async Task RunAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel)
-    {
-        var start = HsmProgram.StartInfo(arguments);
-        (start.RedirectStandardInput, start.RedirectStandardOutput, start.RedirectStandardError) = (true, true, true);
-        using var process = Process.Start(start) ?? throw new DeploymentException($"{start.FileName} could not be started.");
-        process.StandardInput.Close();
-        var output = process.StandardOutput.ReadToEndAsync(cancel);
-        var errors = await process.StandardError.ReadToEndAsync(cancel);
-        await output;
-        await process.WaitForExitAsync(cancel);
-        if (process.ExitCode != 0)
-        {
-            throw new DeploymentException($"No HSM was made: {errors.Trim()}");
-        }
+        var address = wanted.Address is null ? null : IPAddress.Parse(wanted.Address);
+        var choice = new NewHsm(RootOfTrust, wanted.Zone, Ceremony(Hsms(cluster.Cluster)), address) { Id = id };
+        return _provisioner.CreateAsync(cluster.DeployedIn(layout), choice, cancel);
     }
 }

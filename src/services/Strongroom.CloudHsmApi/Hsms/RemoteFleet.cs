@@ -11,7 +11,7 @@ using Strongroom.Wire;
 namespace Strongroom.CloudHsmApi.Hsms;
 
 /// <summary>The HSMs on other machines, which this API or commands have created there.</summary>
-internal sealed class RemoteFleet(Layout layout)
+internal sealed class RemoteFleet(Layout layout, TimeProvider time)
 {
     private readonly PoolHosts _pool = new(layout);
     private readonly ClusterControl _clusters = new(layout);
@@ -61,7 +61,7 @@ internal sealed class RemoteFleet(Layout layout)
         // Before an interruption, the cluster may already have removed it.
         if ((await _clusters.DescribeAsync(cluster, cancel)).Hsms.Any(member => member.Hsm == hsm))
         {
-            await new HsmMembership(layout).RemoveRemoteAsync(cluster, hsm, () => PoolHosts.EraseAsync(host, hsm, cancel), [], cancel);
+            await new HsmMembership(layout, time).RemoveRemoteAsync(cluster, hsm, () => PoolHosts.EraseAsync(host, hsm, cancel), [], cancel);
         }
 
         await _pool.DeleteAsync(host, cluster.Cluster, hsm, cancel);

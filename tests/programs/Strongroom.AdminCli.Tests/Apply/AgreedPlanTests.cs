@@ -1,4 +1,4 @@
-using Strongroom.AdminCli.Apply;
+using Strongroom.Deployment.Apply;
 
 namespace Strongroom.AdminCli.Tests.Apply;
 

@@ -1,5 +1,5 @@
-using Strongroom.AdminCli.Apply;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Apply;
 
 namespace Strongroom.AdminCli.Tests.Apply;
 

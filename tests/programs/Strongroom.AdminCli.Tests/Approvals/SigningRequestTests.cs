@@ -4,6 +4,7 @@ using System.Text;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.Client;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Users;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Tests.Approvals;
@@ -24,7 +25,7 @@ public sealed class SigningRequestTests : IDisposable
     {
         var file = await WriteAsync(Data("alice"));
         Sh($"{makeKey} >bob.key; openssl pkey -in bob.key -passin pass:of-the-key -pubout -out bob.pub");
-        using (var key = KeyFile.Open(_folder["bob.key"], () => [Encoding.UTF8.GetBytes("wrong"), Encoding.UTF8.GetBytes("of-the-key")]))
+        using (var key = ApprovalKeyFile.Open(_folder["bob.key"], () => [Encoding.UTF8.GetBytes("wrong"), Encoding.UTF8.GetBytes("of-the-key")]))
         {
             SigningRequest.Read(file).Sign("bob", key);
         }
@@ -40,7 +41,7 @@ public sealed class SigningRequestTests : IDisposable
     public void Openssl_verifies_the_signature_of_a_text()
     {
         Sh("openssl ecparam -name prime256v1 -genkey >key; openssl pkey -in key -pubout -out pub");
-        using var key = KeyFile.Open(_folder["key"]);
+        using var key = ApprovalKeyFile.Open(_folder["key"]);
 
         new SignedText(_folder["signature"], "remove hsm-abcdefghijk").Sign(key);
 
@@ -59,7 +60,7 @@ public sealed class SigningRequestTests : IDisposable
             admins.Select(admin =>
                 Task.Run(() =>
                 {
-                    using var key = KeyFile.Open(_folder["key"]);
+                    using var key = ApprovalKeyFile.Open(_folder["key"]);
                     SigningRequest.Read(file).Sign(admin, key);
                 })
             )

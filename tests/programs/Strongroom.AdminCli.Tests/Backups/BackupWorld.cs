@@ -28,7 +28,7 @@ internal sealed class BackupWorld : IDisposable
         Cluster = new DeployedCluster(ClusterId.New().Value, "FIPS", Clock.Now);
         DeploymentFile.Change(Layout, deployment => deployment with { Clusters = [Cluster] });
         Records = ApiFile.Open(Layout);
-        _api = new CloudHsmService(Records, new LocalFleet(Layout), new LocalBackupFiles(Layout), ApiWorld.Account, Region, Clock, new PassedTime(null, Clock, Clock.Boot), NullLogger.Instance);
+        _api = new CloudHsmService(Records, new LocalFleet(Layout, Clock), new LocalBackupFiles(Layout), ApiWorld.Account, Region, Clock, new PassedTime(null, Clock, Clock.Boot), NullLogger.Instance);
     }
 
     public TestClock Clock { get; } = new();

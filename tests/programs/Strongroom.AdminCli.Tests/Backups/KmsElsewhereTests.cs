@@ -1,5 +1,6 @@
 using Strongroom.AdminCli.Backups;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Store;
 using ClusterId = Strongroom.Deployment.ClusterId;

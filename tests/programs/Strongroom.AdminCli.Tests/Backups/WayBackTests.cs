@@ -6,6 +6,8 @@ using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Restore;
 using Strongroom.Deployment.Status;
 
 namespace Strongroom.AdminCli.Tests.Backups;
@@ -136,10 +138,10 @@ public sealed class WayBackTests : IDisposable
             _world.CreateKms(cluster: ClusterId.New().Value);
         }
 
-        var parts = new RestoredParts(_world.Layout, _world.Cluster);
+        var parts = new RestoredParts(_world.Layout, _world.Cluster, ProgressReport.Ignored, TimeProvider.System);
         await parts.InstallKmsAsync(null, replacesEndpoint: present == "another KMS", TestContext.Current.CancellationToken);
 
-        Assert.Equal(1, parts.Report());
+        Assert.Single(parts.Missing);
         Assert.True(new EndpointFiles(_world.Layout).Exist);
         Assert.Equal(BackupProblemKind.KmsNotRestored, Assert.Single(_world.Status.Problems).Kind);
         Assert.Contains(
@@ -172,12 +174,12 @@ public sealed class WayBackTests : IDisposable
             Directory.Delete(_world.PathOf("store"));
         }
 
-        var parts = new RestoredParts(_world.Layout, _world.Cluster);
+        var parts = new RestoredParts(_world.Layout, _world.Cluster, ProgressReport.Ignored, TimeProvider.System);
         await parts.InstallStoresAsync(takesStores: here != "a trial", TestContext.Current.CancellationToken);
         _world.Make();
         await _world.SettleAsync();
 
-        Assert.Equal((exitCode, store, exitCode == 1), (parts.Report(), Path.GetFileName(_world.Status.Store), _world.Status.IsFailing));
+        Assert.Equal((exitCode, store, exitCode == 1), (parts.Missing.Count, Path.GetFileName(_world.Status.Store), _world.Status.IsFailing));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Provisioning;
 
 namespace Strongroom.AdminCli.Tests.ControlPlane;
 
@@ -58,9 +59,17 @@ public sealed class HsmCreationTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    private Task<HsmRecord> CreateAsync(string? rootOfTrust, Action<string>? make = null) => new HsmCreation(Layout, (arguments, _, _) =>
+    private Task<HsmRecord> CreateAsync(string? rootOfTrust, Action<string>? make = null) =>
+        new HsmCreation(Layout, new FakeCommands(make)).RunAsync(Cluster, new NewHsm(rootOfTrust, "a", Layout.Ceremony), CancellationToken.None);
+
+    private sealed class FakeCommands(Action<string>? make) : IHsmCommands
+    {
+        public SecretSource Source => SecretSource.None;
+
+        public Task<bool> RunAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel)
         {
             make?.Invoke(arguments[arguments.ToList().IndexOf("--state") + 1]);
-            return Task.CompletedTask;
-        }).RunAsync(Cluster, new NewHsm(rootOfTrust, "a", Layout.Ceremony), CancellationToken.None);
+            return Task.FromResult(true);
+        }
+    }
 }

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Strongroom.AdminCli.Stores;
+using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment;
 
 namespace Strongroom.AdminCli.Tests.Stores;

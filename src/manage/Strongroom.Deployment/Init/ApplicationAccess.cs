@@ -1,13 +1,12 @@
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment;
+using Strongroom.Aws.Policies;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
 
-namespace Strongroom.AdminCli.Init;
+namespace Strongroom.Deployment.Init;
 
 /// <summary>Gives an application access to the KMS: an IAM user, a policy for the application's own keys, and an access key in its env file.</summary>
-internal sealed class ApplicationAccess(Layout layout)
+internal sealed class ApplicationAccess(Layout layout, IProgress<ProgressReport> progress, TimeProvider time)
 {
     private const string PolicyName = "own-keys",
         KeyLine = "export AWS_ACCESS_KEY_ID=";
@@ -27,7 +26,7 @@ internal sealed class ApplicationAccess(Layout layout)
         // An interrupted run may have created the user. Any other user of this name may have more permissions.
         if (Find(identities.Read().Record, name) is not { Policies: [{ Name: PolicyName }], Keys: [var key] })
         {
-            Screen.Warning($"The IAM user {name} exists already, so {file} gets no access key. `strongroom iam` can create another user.");
+            progress.Warning($"The IAM user {name} exists already, so {file} gets no access key. `strongroom iam` can create another user.");
             return;
         }
 
@@ -41,15 +40,15 @@ internal sealed class ApplicationAccess(Layout layout)
 
             """
         );
-        Screen.Done($"created the IAM user {name}, which may use the KMS keys alias/{name} and alias/{name}/*");
+        progress.Done($"created the IAM user {name}, which may use the KMS keys alias/{name} and alias/{name}/*");
     }
 
     private static User? Find(IdentityRecord record, string name) =>
         Array.Find(record.Users, user => user.Account == record.Accounts[0] && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
-    private static IdentityRecord WithApplication(IdentityRecord record, string name)
+    private IdentityRecord WithApplication(IdentityRecord record, string name)
     {
-        var (account, now) = (record.Accounts[0], TimeProvider.System.GetUtcNow());
+        var (account, now) = (record.Accounts[0], time.GetUtcNow());
         record = record.WithUser(account, name, now);
         record = record.WithPolicy(record.Find(account, name), new UserPolicy(PolicyName, Policy(name)));
         return record.WithKey(record.Find(account, name), UniqueId.AccessKey(now));

@@ -1,7 +1,7 @@
-namespace Strongroom.AdminCli.Clusters;
+namespace Strongroom.Deployment.Provisioning;
 
 /// <summary>How a command uses a passphrase or shares that come through a pipe, after it has created an HSM with them.</summary>
-internal enum PipedSecret
+public enum PipedSecret
 {
     /// <summary>The HSM stays sealed, and the command prints how to continue. Released scripts for <c>cluster create</c> and <c>host enroll</c> rely on this.</summary>
     OnlyCreates,

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Strongroom.AdminCli.Terminal;
+namespace Strongroom.Deployment.Provisioning;
 
 /// <summary>Delays Ctrl-C, SIGTERM and SIGHUP while a short step runs. The signal ends the process when the step is over.</summary>
 internal static class Uninterrupted

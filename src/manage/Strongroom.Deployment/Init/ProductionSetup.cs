@@ -1,14 +1,13 @@
 using System.Net;
 using System.Security.Cryptography;
-using Strongroom.AdminCli.Clusters;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Client;
-using Strongroom.Deployment;
+using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
@@ -16,23 +15,22 @@ using Strongroom.Deployment.Supervision;
 using Strongroom.Deployment.Users;
 using Strongroom.Wire;
 
-namespace Strongroom.AdminCli.Init;
+namespace Strongroom.Deployment.Init;
 
 /// <summary>Sets up a production cluster from the answers. Steps that are already done are skipped, so an interrupted run can be continued.</summary>
-/// <param name="layout">The deployment's directory, DIR.</param>
-/// <param name="answers">All answers.</param>
-/// <param name="again">The command that continues from here, for messages.</param>
-internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string again)
+public sealed class ProductionSetup(Layout layout, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time, InitAnswers answers, SecretPrompt readSecret)
 {
     private const string SignedFile = "cluster.crt",
         AuthorityFile = "cluster-ca.crt";
 
     private readonly ClusterControl _clusters = new(layout);
+    private readonly HsmProvisioner _provisioner = new(layout, commands, progress, time);
+    private readonly string _again = OwnCommand.In(layout, "init");
     private byte[]? _ceremonyPassphrase;
 
     public async Task RunAsync(CancellationToken cancel)
     {
-        using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, cancel);
+        using var turn = await HsmChanges.BeginAsync(layout, progress, cancel);
         try
         {
             MakeRoots();
@@ -44,7 +42,7 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
                 state = HsmRunState.Initialized;
             }
 
-            using var admins = new ClusterAdmins(_clusters, cluster, answers);
+            using var admins = new ClusterAdmins(_clusters, cluster, answers, readSecret, progress);
             if (state == HsmRunState.Initialized)
             {
                 await ActivateAsync(cluster, admins, cancel);
@@ -59,13 +57,26 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
 
         foreach (var application in answers.Kms == InitAnswers.None ? [] : answers.Applications!)
         {
-            new ApplicationAccess(layout).CreateMissing(application);
+            new ApplicationAccess(layout, progress, time).CreateMissing(application);
         }
 
-        await EndpointStart.WaitAsync(layout, Screen.Progress, TimeProvider.System, cancel);
+        await EndpointStart.WaitAsync(layout, progress, time, cancel);
 
         // The backup that follows can't copy the KMS's records while the KMS creates them.
-        await new Readiness(layout).StartAsync(cancel);
+        await new Readiness(layout, time).StartAsync(cancel);
+    }
+
+    /// <summary>Backs up the finished cluster. An automatic backup may have run in the middle of the setup, and the next one is due a day later.</summary>
+    public async Task BackUpAsync(CancellationToken cancel)
+    {
+        var cluster = DeploymentFile.Read(layout).Clusters[0];
+        var region = new RegionFiles(layout).RegionOf(cluster);
+        await progress.StepAsync(
+            time,
+            "backing up",
+            () => new ManualBackups(layout).StoreAsync(cluster, region, withKms: true, progress.Working, time, cancel),
+            backup => backup.Describe()
+        );
     }
 
     // The steps that need an admin. The admin's password is asked for only if a step is left to do.
@@ -90,7 +101,7 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
 
             await admins.RegisterKeysAsync(cancel);
             await admins.RequireApprovalsAsync(admin, cancel);
-            Screen.Done($"{answers.Approvals} of {answers.Admins!.Length} admins approve what changes users or the cluster");
+            progress.Done($"{answers.Approvals} of {answers.Admins!.Length} admins approve what changes users or the cluster");
         }
 
         await ClientFiles.WriteMissingAsync(layout, cluster, cancel);
@@ -102,8 +113,8 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
         var roots = new CeremonyRoots(answers.Ceremony!);
         if (!roots.Exist && DeploymentFile.Read(layout).Hsms.Length == 0)
         {
-            roots.Create(answers.Organisation!, CeremonyPassphrase(isNew: true), TimeProvider.System.GetUtcNow());
-            Screen.Done($"made two roots in {answers.Ceremony}");
+            roots.Create(answers.Organisation!, CeremonyPassphrase(isNew: true), time.GetUtcNow());
+            progress.Done($"made two roots in {answers.Ceremony}");
         }
     }
 
@@ -121,7 +132,7 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
         if (files.Read(region) != record)
         {
             await files.WriteAsync(region, record, BackupKeyFile(answers), cancel);
-            Screen.Done($"daily backups will go to {record.Store}");
+            progress.Done($"daily backups will go to {record.Store}");
         }
     }
 
@@ -130,9 +141,8 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
 
     private async Task<(DeployedCluster Cluster, HsmRunState State)> CreateClusterAsync(CancellationToken cancel)
     {
-        var cluster = DeploymentFile.Read(layout).Clusters is [var first, ..] ? first : ClusterControl.New(answers.Mode!);
-        var steps = HsmBirth.Steps(layout, answers.HsmPassphraseFile);
-        var hsm = await steps.HsmAsync(
+        var cluster = DeploymentFile.Read(layout).Clusters is [var first, ..] ? first : ClusterControl.New(answers.Mode!, time);
+        var hsm = await _provisioner.FindOrCreateFirstAsync(
             cluster,
             new NewHsm(answers.RootOfTrust, "a", answers.Ceremony!, Address(answers.Hsms![0]), answers.Etcd?.StoreOf(ClusterId.Parse(cluster.Cluster)))
             {
@@ -140,8 +150,8 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
             },
             cancel
         );
-        var state = await HsmBirth.StartAsync(steps, layout, hsm, again, cancel, answers.HsmPassphraseFile);
-        var own = new OwnCluster(layout);
+        var state = await _provisioner.StartAsync(hsm, _again, cancel);
+        var own = new OwnCluster(layout, progress, time);
         if (await own.DeleteIfUnfinishedAsync(cluster, state, cancel))
         {
             return await CreateClusterAsync(cancel);
@@ -149,16 +159,16 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
 
         if (state == HsmRunState.Blank)
         {
-            await steps.CertifyAsync(hsm, answers.Ceremony!, CeremonyPassphrase(isNew: false), cancel);
+            await _provisioner.CertifyAsync(hsm, answers.Ceremony!, CeremonyPassphrase(isNew: false), cancel);
             await own.CreateAsync(cluster);
-            Screen.Done($"created {cluster.Cluster} in {hsm.Hsm}, which serves on {hsm.Address}");
+            progress.Done($"created {cluster.Cluster} in {hsm.Hsm}, which serves on {hsm.Address}");
             state = HsmRunState.Uninitialized;
         }
 
         // After a restart of the machine or an interrupted run, the other HSMs may be sealed too.
         foreach (var other in _clusters.Hsms(cluster).Where(other => other.Hsm != hsm.Hsm))
         {
-            await HsmBirth.StartAsync(steps, layout, other, again, cancel, answers.HsmPassphraseFile);
+            await _provisioner.StartAsync(other, _again, cancel);
         }
 
         return (cluster, state);
@@ -169,18 +179,18 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
         var request = (await _clusters.GetCertificatesAsync(cluster, cancel)).ClusterCsr;
         var (certificate, authority) = answers.Ca == InitAnswers.Elsewhere ? SignedElsewhere(request) : SignHere(request);
         await _clusters.InitializeAsync(cluster, certificate, authority, cancel);
-        Screen.Done($"{cluster.Cluster} has a certificate of your CA");
+        progress.Done($"{cluster.Cluster} has a certificate of your CA");
     }
 
     private (string Certificate, string Authority) SignHere(string request)
     {
         var authority = new CustomerAuthority(answers.Ca!);
-        var now = TimeProvider.System.GetUtcNow();
+        var now = time.GetUtcNow();
         if (!authority.Exists)
         {
             Directory.CreateDirectory(answers.Ca!, PrivateFile.OwnerOnlyDirectory);
             authority.CreateMissing(now, $"{answers.Organisation} HSM CA", CeremonyPassphrase(isNew: false));
-            Screen.Done($"made your CA in {answers.Ca}; its key has the passphrase of the roots");
+            progress.Done($"made your CA in {answers.Ca}; its key has the passphrase of the roots");
         }
 
         return (authority.SignCluster(request, CeremonyPassphrase(isNew: false), now), File.ReadAllText(authority.CertificateFile));
@@ -198,7 +208,7 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
         PrivateFile.Write(file, request, PrivateFile.Everyone);
         throw new RefusalException(
             $"The cluster waits for a certificate of your CA. Have the CA sign {file}.",
-            $"Copy the certificate to {signed}, and the CA's own certificate to {authority}. Then go on:\n{again}"
+            $"Copy the certificate to {signed}, and the CA's own certificate to {authority}. Then go on:\n{_again}"
         );
     }
 
@@ -207,23 +217,24 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
         var code = new ActivationCode(layout);
         await _clusters.ActivateAsync(cluster, code.Read(cluster), admins.Password(InitAnswers.FirstAdmin, isNew: true), cancel);
         code.Delete();
-        Screen.Done($"{cluster.Cluster} is active");
+        progress.Done($"{cluster.Cluster} is active");
     }
 
     private async Task<bool> AreHsmsMissingAsync(DeployedCluster cluster, CancellationToken cancel) =>
         _clusters.Hsms(cluster).Length < answers.Hsms!.Length
-        || await new HsmJoining(layout, cluster, answers.Ceremony!, default).FindBegunAsync(cancel) is not null;
+        || await _provisioner.FindUnjoinedAsync(cluster, cancel) is not null;
 
     private async Task AddHsmsAsync(DeployedCluster cluster, ClusterAdmins admins, HsmClient admin, CancellationToken cancel)
     {
         while (await AreHsmsMissingAsync(cluster, cancel))
         {
             var at = Math.Min(_clusters.Hsms(cluster).Length, answers.Hsms!.Length - 1);
-            var joining = new HsmJoining(layout, cluster, answers.Ceremony!, CeremonyPassphrase(isNew: false)) { PassphraseFile = answers.HsmPassphraseFile };
-            await joining.RunAsync(
+            await _provisioner.AddAsync(
+                cluster,
                 new NewHsm(answers.RootOfTrust, ((char)('a' + (at % 3))).ToString(), answers.Ceremony!, Address(answers.Hsms[at])),
+                CeremonyPassphrase(isNew: false),
                 await admins.WordsAsync(admin, cancel),
-                again,
+                _again,
                 cancel
             );
         }
@@ -235,13 +246,13 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
         foreach (var name in newAdmins)
         {
             await CreateAsync(name, Role.Admin, admins.Password(name, isNew: true));
-            Screen.Done($"created the admin {name}");
+            progress.Done($"created the admin {name}");
         }
 
         foreach (var name in newApplications)
         {
             await CreateAsync(name, Role.CryptoUser, applications.Password(name));
-            Screen.Done($"created the crypto-user {name}; {applications.EnvironmentOf(name)} has its PIN");
+            progress.Done($"created the crypto-user {name}; {applications.EnvironmentOf(name)} has its PIN");
         }
 
         Task CreateAsync(string name, Role role, byte[] password) =>
@@ -256,7 +267,7 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
 
     private async Task CreateKmsAsync(DeployedCluster cluster, ClusterAdmins admins, HsmClient admin, CancellationToken cancel)
     {
-        new EndpointSetup(layout, TimeProvider.System).Run(Address(answers.Kms!));
+        new EndpointSetup(layout, time).Run(Address(answers.Kms!));
         var files = new KmsFiles(layout);
         var name = await files.ServerNameAsync(cluster, admin, cancel);
         await admins.ChangeAsync(
@@ -266,8 +277,8 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
             () => files.CreateAsync(cluster, admin, cancel),
             cancel
         );
-        await new SupervisorControl(layout).StartAsync(cancel);
-        Screen.Done($"the KMS makes its keys in {cluster.Cluster}");
+        await new SupervisorControl(layout, time).StartAsync(cancel);
+        progress.Done($"the KMS makes its keys in {cluster.Cluster}");
     }
 
     // Asks for the passphrase only once in a run. The roots' keys are encrypted, unless somebody created them without a passphrase.
@@ -277,8 +288,8 @@ internal sealed class ProductionSetup(Layout layout, InitAnswers answers, string
         {
             var roots = new CeremonyRoots(answers.Ceremony!);
             _ceremonyPassphrase =
-                isNew ? SecretInput.Read(answers.CeremonyPassphraseFile, "New passphrase of the roots and the CA", confirm: true)
-                : roots.AreEncrypted ? roots.Choose(SecretInput.ReadExisting(answers.CeremonyPassphraseFile, "Passphrase of the roots and the CA"))
+                isNew ? readSecret(answers.CeremonyPassphraseFile, "New passphrase of the roots and the CA", isNew: true)[0]
+                : roots.AreEncrypted ? roots.Choose(readSecret(answers.CeremonyPassphraseFile, "Passphrase of the roots and the CA", isNew: false))
                 : [];
             if (!isNew)
             {

@@ -2,7 +2,7 @@ using System.CommandLine;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Etcd;
 
-namespace Strongroom.AdminCli.Stores;
+namespace Strongroom.AdminCli.Clusters;
 
 /// <summary>
 /// The options that say where a new cluster stores its records. The environment variables of etcdctl, which docs/operate/etcd.md sets, can also name an etcd.
@@ -45,16 +45,7 @@ internal static class StoreOption
 
     /// <summary>Returns the etcd that the options name, for commands that support only etcd.</summary>
     public static EtcdAccess FindEtcd(ParseResult parsed) =>
-        new([.. Required(parsed, Endpoints).Split(',').Select(Member)], FileOf(parsed, Ca), FileOf(parsed, Certificate), FileOf(parsed, Key));
-
-    /// <summary>Returns the etcd that a file of answers names, after the same checks as for the options.</summary>
-    public static EtcdAccess Check(IReadOnlyList<string> endpoints, string ca, string certificate, string key) =>
-        Array.Find([ca, certificate, key], file => !File.Exists(file)) is { } missing
-            ? throw new RefusalException(
-                $"There is no file {missing}, which \"etcd\" names.",
-                "docs/operate/etcd.md shows how to create certificates for etcd."
-            )
-            : new([.. string.Join(',', endpoints).Split(',').Select(Member)], ca, certificate, key);
+        new(EtcdAccess.ParseEndpoints(Required(parsed, Endpoints)), FileOf(parsed, Ca), FileOf(parsed, Certificate), FileOf(parsed, Key));
 
     private static string FileOf(ParseResult parsed, Option<string?> option)
     {
@@ -74,22 +65,6 @@ internal static class StoreOption
                 $"{option.Name} is missing: {option.Description}.",
                 "docs/operate/etcd.md shows how to set up etcd with everything that this command needs."
             );
-
-    private static string Member(string endpoint)
-    {
-        const string Tls = "https://";
-        var member = (endpoint.StartsWith(Tls, StringComparison.Ordinal) ? endpoint[Tls.Length..] : endpoint).Trim().TrimEnd('/');
-        return endpoint.StartsWith("http://", StringComparison.Ordinal)
-                ? throw new RefusalException(
-                    $"{endpoint} has no TLS. The HSMs use etcd only over TLS with client certificates.",
-                    "docs/operate/etcd.md shows how to set up etcd with TLS."
-                )
-            : Uri.TryCreate($"{Tls}{member}/", UriKind.Absolute, out var uri)
-            && uri.PathAndQuery == "/"
-            && member.EndsWith($":{uri.Port}", StringComparison.Ordinal)
-                ? member
-            : throw new RefusalException($"'{endpoint}' is not the address of an etcd member.", "Write HOST:PORT, for example 10.0.0.1:2379.");
-    }
 
     private static Option<string?> Of(string name, string description, string value, string variable) =>
         new(name)

@@ -1,16 +1,14 @@
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 
-namespace Strongroom.AdminCli.Clusters;
+namespace Strongroom.Deployment.Provisioning;
 
 /// <summary>
 /// Creates the cluster of <c>init</c> or <c>quickstart</c>, and stores its activation code. The HSM returns the code only once, so a command that is killed
 /// in between leaves a cluster that nobody can activate. The caller must have the deployment's turn (<see cref="HsmChanges"/>).
 /// </summary>
-internal sealed class OwnCluster(Layout layout)
+public sealed class OwnCluster(Layout layout, IProgress<ProgressReport> progress, TimeProvider time)
 {
     private readonly ClusterControl _clusters = new(layout);
     private readonly ActivationCode _code = new(layout);
@@ -28,7 +26,7 @@ internal sealed class OwnCluster(Layout layout)
             }
 
             PrivateFile.Write(Marker, cluster.Cluster);
-            _code.Keep((await _clusters.BearAsync(cluster, CancellationToken.None)).ActivationCode);
+            _code.Keep((await _clusters.CreateClusterAsync(cluster, CancellationToken.None)).ActivationCode);
             File.Delete(Marker);
         });
 
@@ -59,10 +57,10 @@ internal sealed class OwnCluster(Layout layout)
             return false;
         }
 
-        Screen.Note(
+        progress.Note(
             $"An earlier run ended while it created {cluster.Cluster}. That cluster has no users or keys, so a new cluster with a new HSM replaces it."
         );
-        await new ClusterDeletion(layout).RunAsync(cluster, cancel);
+        await new ClusterDeletion(layout, time).RunAsync(cluster, cancel);
         File.Delete(Marker);
         return true;
     }

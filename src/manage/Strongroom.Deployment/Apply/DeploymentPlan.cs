@@ -1,33 +1,33 @@
 using System.Net;
 using System.Text.Json;
-using Strongroom.AdminCli.Clusters;
-using Strongroom.AdminCli.Quickstart;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
+using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Pool;
+using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Deployment.Usage;
+using Strongroom.Files;
 using Strongroom.Wire;
 
-namespace Strongroom.AdminCli.Apply;
+namespace Strongroom.Deployment.Apply;
 
 /// <summary>Finds the steps that make a deployment match its file, in the order in which they are executed.</summary>
-/// <param name="layout">The deployment's directory, DIR.</param>
 /// <param name="folder">The file's folder. Relative paths in the file start there.</param>
 /// <param name="words">Names and passwords of the admins who approve changes of the cluster's HSMs. Not needed if
 /// the cluster's setting auto-join is on.</param>
-internal sealed class DeploymentPlan(Layout layout, string folder, IReadOnlyCollection<WireAdminWord> words)
+public sealed class DeploymentPlan(Layout layout, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time, string folder, IReadOnlyCollection<WireAdminWord> words)
 {
+    private readonly HsmProvisioner _provisioner = new(layout, commands, progress, time);
+
     /// <exception cref="RefusalException">The file asks for something that is not possible.</exception>
     public async Task<IReadOnlyList<PlannedStep>> ReadAsync(WantedDeployment wanted, CancellationToken cancel) =>
-        Of(wanted, (await new StatusReader(layout).ReadHsmsAsync(cancel)).Hsms.Where(hsm => hsm.State == HsmRunState.Blank).Select(hsm => hsm.Hsm).ToHashSet());
+        Of(wanted, (await new StatusReader(layout, time).ReadHsmsAsync(cancel)).Hsms.Where(hsm => hsm.State == HsmRunState.Blank).Select(hsm => hsm.Hsm).ToHashSet());
 
     private PlannedStep[] Of(WantedDeployment wanted, HashSet<string> blank) =>
         [
@@ -54,8 +54,8 @@ internal sealed class DeploymentPlan(Layout layout, string folder, IReadOnlyColl
             async cancel =>
             {
                 files.Delete();
-                new EndpointSetup(layout, TimeProvider.System).Run(address, wanted.Port, wanted.Region, names: made?.Names);
-                await new SupervisorControl(layout).StartAsync(cancel);
+                new EndpointSetup(layout, time).Run(address, wanted.Port, wanted.Region, names: made?.Names);
+                await new SupervisorControl(layout, time).StartAsync(cancel);
             }
         );
     }
@@ -105,9 +105,9 @@ internal sealed class DeploymentPlan(Layout layout, string folder, IReadOnlyColl
 
     private IEnumerable<PlannedStep> Cluster(WantedCluster wanted, HashSet<string> blank)
     {
-        if (wanted.Hsms is not { Length: >= 1 and <= HsmJoining.Most })
+        if (wanted.Hsms is not { Length: >= 1 and <= ClusterLimits.MaxHsms })
         {
-            throw new RefusalException($"A cluster has 1 to {HsmJoining.Most} HSMs.");
+            throw new RefusalException($"A cluster has 1 to {ClusterLimits.MaxHsms} HSMs.");
         }
 
         if (wanted.Hsms.FirstOrDefault(hsm => hsm.RootOfTrust is not (null or "file" or "passphrase")) is { } odd)
@@ -126,7 +126,7 @@ internal sealed class DeploymentPlan(Layout layout, string folder, IReadOnlyColl
         if (wanted.Id is null && DeploymentFile.Read(layout).Clusters.Length == 0)
         {
             var first = wanted.Hsms[0];
-            yield return new PlannedStep($"make a cluster, {wanted.Mode}, with an HSM in zone {first.Zone}", cancel => BearAsync(wanted.Mode, first, cancel));
+            yield return new PlannedStep($"make a cluster, {wanted.Mode}, with an HSM in zone {first.Zone}", cancel => CreateClusterAsync(wanted.Mode, first, cancel));
             foreach (var hsm in wanted.Hsms[1..])
             {
                 yield return new PlannedStep($"add an HSM in zone {hsm.Zone}, once the cluster is active", _ =>
@@ -156,7 +156,7 @@ internal sealed class DeploymentPlan(Layout layout, string folder, IReadOnlyColl
         foreach (var hsm in there.Where(hsm => blank.Contains(hsm.Hsm)))
         {
             yield return new PlannedStep($"delete {hsm.Hsm} in zone {hsm.Zone}, which never joined {cluster.Cluster}", cancel =>
-                new HsmMembership(layout).ForgetAsync(cluster, hsm.Hsm, cancel)
+                new HsmMembership(layout, time).ForgetAsync(cluster, hsm.Hsm, cancel)
             );
         }
 
@@ -174,24 +174,22 @@ internal sealed class DeploymentPlan(Layout layout, string folder, IReadOnlyColl
         {
             yield return new PlannedStep(
                 $"destroy the keys of {hsm.Hsm} in zone {hsm.Zone} and take it out of {cluster.Cluster}; the others keep everything",
-                cancel => new HsmMembership(layout).RemoveAsync(cluster, hsm, [.. words], cancel)
+                cancel => new HsmMembership(layout, time).RemoveAsync(cluster, hsm, [.. words], cancel)
             );
         }
     }
 
-    private async Task BearAsync(string mode, WantedHsm wanted, CancellationToken cancel)
+    private async Task CreateClusterAsync(string mode, WantedHsm wanted, CancellationToken cancel)
     {
         layout.Create();
-        DevelopmentCeremony.Hold(layout);
-        var (clusters, steps) = (new ClusterControl(layout), HsmBirth.Steps(layout));
-        var cluster = ClusterControl.New(mode);
-        var hsm = await steps.HsmAsync(cluster, New(wanted, layout.Ceremony), cancel);
-        await HsmBirth.StartAsync(steps, layout, hsm, OwnCommand.In(layout, "cluster create", "--cluster", cluster.Cluster), cancel);
-        await steps.CertifyAsync(hsm, layout.Ceremony, default, cancel);
-        var birth = await clusters.BearAsync(cluster, cancel);
-        Screen.Line($"Activation code of {birth.Cluster}, shown this once: {birth.ActivationCode}");
-        Screen.Line("Next, have your CA sign the cluster's request:");
-        Screen.Command(OwnCommand.In(layout, "cluster csr", "--cluster", birth.Cluster, "--out", "cluster.csr"));
+        DevelopmentCeremony.CreateMissingRoots(layout, progress, time);
+        var cluster = ClusterControl.New(mode, time);
+        var again = OwnCommand.In(layout, "cluster create", "--cluster", cluster.Cluster);
+        await _provisioner.PrepareFirstAsync(cluster, New(wanted, layout.Ceremony), default, again, cancel);
+        var created = await new ClusterControl(layout).CreateClusterAsync(cluster, cancel);
+        progress.Line($"Activation code of {created.Cluster}, shown this once: {created.ActivationCode}");
+        progress.Line("Next, have your CA sign the cluster's request:");
+        progress.Command(OwnCommand.In(layout, "cluster csr", "--cluster", created.Cluster, "--out", "cluster.csr"));
     }
 
     private async Task AddAsync(DeployedCluster cluster, WantedHsm wanted, CancellationToken cancel)
@@ -205,12 +203,8 @@ internal sealed class DeploymentPlan(Layout layout, string folder, IReadOnlyColl
             );
         }
 
-        await new HsmJoining(layout, cluster, ceremony, default).RunAsync(
-            New(wanted, ceremony),
-            [.. words],
-            OwnCommand.In(layout, "hsm add", "--cluster", cluster.Cluster),
-            cancel
-        );
+        var again = OwnCommand.In(layout, "hsm add", "--cluster", cluster.Cluster);
+        await _provisioner.AddAsync(cluster, New(wanted, ceremony), default, [.. words], again, cancel);
     }
 
     private static NewHsm New(WantedHsm wanted, string ceremony) =>

@@ -1,14 +1,13 @@
 using System.Security.Cryptography;
-using Strongroom.AdminCli.Terminal;
+using Strongroom.Aws.Identities;
 using Strongroom.Client;
-using Strongroom.Deployment;
 using Strongroom.Files;
 using Strongroom.KeyFiles;
 
-namespace Strongroom.AdminCli.Approvals;
+namespace Strongroom.Deployment.Users;
 
 /// <summary>The private keys of users, in PEM files as openssl writes them.</summary>
-internal static class KeyFile
+public static class ApprovalKeyFile
 {
     private const int Largest = 65536;
     private static readonly PbeParameters KeyProtection = new(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 600_000);
@@ -22,10 +21,6 @@ internal static class KeyFile
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         PrivateFile.Write(path, key.ExportEncryptedPkcs8PrivateKeyPem(passphrase, KeyProtection) + "\n");
     }
-
-    /// <summary>Reads a private key from a PEM file.</summary>
-    /// <param name="passphraseFile">A file whose first line is the passphrase. Null: the user is asked for the passphrase if the key is encrypted.</param>
-    public static ApprovalKey Open(string path, string? passphraseFile) => Open(path, () => SecretInput.ReadExisting(passphraseFile, $"Passphrase of {path}"));
 
     /// <summary>Reads a private key from a PEM file.</summary>
     /// <param name="passphrases">Functions that return possible passphrases of an encrypted key, in UTF-8. Each function is called only if the earlier

@@ -1,32 +1,27 @@
 using System.Security.Cryptography;
-using Strongroom.AdminCli.Approvals;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Client;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Users;
 using Strongroom.Wire;
 
-namespace Strongroom.AdminCli.Init;
+namespace Strongroom.Deployment.Init;
 
 /// <summary>
 /// The admins of a cluster that is being set up, with their passwords, their keys and the changes that they approve
 /// together. Each password is asked for only once.
 /// </summary>
-/// <param name="clusters">The clusters of this deployment.</param>
 /// <param name="cluster">An initialised cluster.</param>
 /// <param name="answers">Contains the names of the admins.</param>
-internal sealed class ClusterAdmins(ClusterControl clusters, DeployedCluster cluster, InitAnswers answers) : IDisposable
+internal sealed class ClusterAdmins(ClusterControl clusters, DeployedCluster cluster, InitAnswers answers, SecretPrompt readSecret, IProgress<ProgressReport> progress) : IDisposable
 {
-    // By the admin's name. Each array contains the forms in which different releases stored the password.
+    // By the admin's name. Each array contains the forms in which the password may be stored.
     private readonly Dictionary<string, byte[][]> _passwords = [];
     private readonly Dictionary<string, ApprovalKey> _keys = [];
 
     public string KeyFileOf(string admin) => Path.Combine(answers.AdminKeys!, $"{admin}.key");
 
     /// <summary>Returns the password of an admin.</summary>
-    /// <param name="admin">The admin's name.</param>
     /// <param name="isNew">Whether the admin does not exist in the cluster yet.</param>
     public byte[] Password(string admin, bool isNew) => Passwords(admin, isNew)[0];
 
@@ -52,18 +47,9 @@ internal sealed class ClusterAdmins(ClusterControl clusters, DeployedCluster clu
     /// <param name="client">The login that makes the change.</param>
     /// <param name="service">The quorum service that the change belongs to.</param>
     /// <param name="change">What the admins approve. Null: any one change of the service.</param>
-    /// <param name="operation">Makes the change.</param>
     public async Task ChangeAsync(HsmClient client, QuorumService service, ApprovedChange? change, Func<Task> operation, CancellationToken cancel)
     {
-        var settings = await client.GetQuorumSettingsAsync(cancel);
-        var needed = (int)(
-            service switch
-            {
-                QuorumService.User => settings.User,
-                QuorumService.Quorum => settings.Quorum,
-                _ => settings.Cluster,
-            }
-        );
+        var needed = await CountRequiredAsync(client, service, cancel);
         if (needed > 1)
         {
             var data = change is null
@@ -93,14 +79,14 @@ internal sealed class ClusterAdmins(ClusterControl clusters, DeployedCluster clu
 
             if (!File.Exists(KeyFileOf(user.Name)))
             {
-                KeyFile.Create(KeyFileOf(user.Name), Password(user.Name, isNew: false));
+                ApprovalKeyFile.Create(KeyFileOf(user.Name), Password(user.Name, isNew: false));
             }
 
             await using var admin = await LoginAsync(user.Name, cancel);
             var challenge = await admin.BeginQuorumRegistrationAsync(cancel);
             var key = Key(user.Name);
             await admin.RegisterQuorumKeyAsync(key.PublicKey, challenge, key.Sign(SHA256.HashData(challenge.Span)), cancel);
-            Screen.Done($"{user.Name} signs approvals with {KeyFileOf(user.Name)}");
+            progress.Done($"{user.Name} signs approvals with {KeyFileOf(user.Name)}");
         }
     }
 
@@ -110,14 +96,7 @@ internal sealed class ClusterAdmins(ClusterControl clusters, DeployedCluster clu
         // The number for changes of the requirement itself is set first, because it limits the other numbers.
         foreach (var service in (QuorumService[])[QuorumService.Quorum, QuorumService.User, QuorumService.Cluster])
         {
-            var settings = await client.GetQuorumSettingsAsync(cancel);
-            var now = service switch
-            {
-                QuorumService.Quorum => settings.Quorum,
-                QuorumService.User => settings.User,
-                _ => settings.Cluster,
-            };
-            if (now != (ulong)answers.Approvals)
+            if (await CountRequiredAsync(client, service, cancel) != answers.Approvals)
             {
                 await ChangeAsync(
                     client,
@@ -147,11 +126,11 @@ internal sealed class ClusterAdmins(ClusterControl clusters, DeployedCluster clu
     {
         if (!_keys.TryGetValue(admin, out var key))
         {
-            // If a key was created here, its passphrase is the admin's password. KeyFile clears the arrays that it gets, so it gets copies.
-            key = KeyFile.Open(
+            // If a key was created here, its passphrase is the admin's password. ApprovalKeyFile clears the arrays that it gets, so it gets copies.
+            key = ApprovalKeyFile.Open(
                 KeyFileOf(admin),
                 () => [.. Passwords(admin, isNew: false).Select(form => form.ToArray())],
-                () => SecretInput.ReadExisting(null, $"Passphrase of {KeyFileOf(admin)}")
+                () => readSecret(null, $"Passphrase of {KeyFileOf(admin)}", isNew: false)
             );
             _keys.Add(admin, key);
         }
@@ -165,11 +144,22 @@ internal sealed class ClusterAdmins(ClusterControl clusters, DeployedCluster clu
         {
             var file = answers.PasswordFiles.GetValueOrDefault(admin);
             forms = isNew
-                ? [SecretInput.Read(file, $"New password of the admin {admin}, 8 to 32 characters", confirm: true)]
-                : SecretInput.ReadExisting(file, $"Password of the admin {admin}");
+                ? [readSecret(file, $"New password of the admin {admin}, 8 to 32 characters", isNew: true)[0]]
+                : readSecret(file, $"Password of the admin {admin}", isNew: false);
             _passwords.Add(admin, forms);
         }
 
         return forms;
+    }
+
+    private static async Task<int> CountRequiredAsync(HsmClient client, QuorumService service, CancellationToken cancel)
+    {
+        var settings = await client.GetQuorumSettingsAsync(cancel);
+        return service switch
+        {
+            QuorumService.User => (int)settings.User,
+            QuorumService.Quorum => (int)settings.Quorum,
+            _ => (int)settings.Cluster,
+        };
     }
 }

@@ -1,17 +1,15 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Strongroom.AdminCli.Stores;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Files;
 
-namespace Strongroom.AdminCli.Init;
+namespace Strongroom.Deployment.Init;
 
 /// <summary>
 /// The answers to the questions of <c>strongroom init</c>, typed on a terminal or read from a file. DIR/init.json stores them, so that an interrupted run can
 /// be continued. The answers contain the names of files with secrets, but no secrets.
 /// </summary>
-internal sealed record InitAnswers
+public sealed record InitAnswers
 {
     /// <summary>The answer for an address that only this machine can reach.</summary>
     public const string Local = "local";
@@ -110,7 +108,7 @@ internal sealed record InitAnswers
             PasswordFiles = PasswordFiles.ToDictionary(file => file.Key, file => Path.GetFullPath(file.Value, folder)),
             Backups = Backups is null or None || Backups.Contains("://", StringComparison.Ordinal) ? Backups : Absolute(Backups),
             S3Credentials = Absolute(S3Credentials),
-            Etcd = Etcd is null ? null : StoreOption.Check(Etcd.Endpoints, Absolute(Etcd.Ca)!, Absolute(Etcd.Certificate)!, Absolute(Etcd.Key)!),
+            Etcd = Etcd is null ? null : EtcdAccess.Check(Etcd.Endpoints, Absolute(Etcd.Ca)!, Absolute(Etcd.Certificate)!, Absolute(Etcd.Key)!),
         };
 
         string? Absolute(string? path) => path is null ? null : Path.GetFullPath(path, folder);

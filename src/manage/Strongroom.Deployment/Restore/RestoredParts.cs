@@ -1,7 +1,4 @@
 using System.Net;
-using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
@@ -10,14 +7,15 @@ using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 
-namespace Strongroom.AdminCli.Backups;
+namespace Strongroom.Deployment.Restore;
 
 /// <summary>Puts the KMS and the settings of a restored cluster into use, and collects what is missing. Each step can be repeated.</summary>
-internal sealed class RestoredParts(Layout layout, DeployedCluster cluster)
+internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IProgress<ProgressReport> progress, TimeProvider time)
 {
     private readonly KmsInBackups _kms = new(layout);
     private readonly StoresInBackups _stores = new(layout, cluster);
-    private readonly List<RefusalException> _missing = [];
+
+    public List<RefusalException> Missing { get; } = [];
 
     /// <summary>Installs the KMS that the HSM has restored.</summary>
     /// <param name="address">The endpoint's address, if it can't keep the one in the backup. Null: that of the replaced endpoint, or a loopback address.</param>
@@ -26,7 +24,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster)
     {
         if (_kms.WaitingCluster is { } other && other != cluster.Cluster)
         {
-            _missing.Add(
+            Missing.Add(
                 new($"The backup's KMS was not restored, because the KMS of {other} waits in {_kms.Arrival}.", "Restore the backup into another --dir.")
             );
             return;
@@ -34,36 +32,36 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster)
 
         _stores.TakeFrom(_kms.Arrival);
         var replaced = replacesEndpoint ? new EndpointFiles(layout).Read() : null;
-        if (replacesEndpoint && _kms.SetEndpointAside(TimeProvider.System) is { } aside)
+        if (replacesEndpoint && _kms.SetEndpointAside(time) is { } aside)
         {
-            Screen.Done($"moved this deployment's endpoint, with its users and access keys, to {aside}");
+            progress.Done($"moved this deployment's endpoint, with its users and access keys, to {aside}");
         }
 
         try
         {
             if (
-                _kms.Install(cluster, address ?? (replaced is null ? null : IPAddress.Parse(replaced.Address)), TimeProvider.System)
+                _kms.Install(cluster, address ?? (replaced is null ? null : IPAddress.Parse(replaced.Address)), time)
                 is var (endpoint, isWhereItWas)
             )
             {
-                await new SupervisorControl(layout).StartAsync(cancel);
+                await new SupervisorControl(layout, time).StartAsync(cancel);
                 var addressNote = isWhereItWas ? ", as before" : $"; they reached it elsewhere before, so give them {layout.EnvironmentFile}";
-                Screen.Done($"AWS's clients will reach its KMS at {endpoint.Url}{addressNote}");
+                progress.Done($"AWS's clients will reach its KMS at {endpoint.Url}{addressNote}");
             }
             else if (new KmsFiles(layout).Read()?.Cluster != cluster.Cluster)
             {
-                _missing.Add(new("The backup's KMS is missing, because the cluster was first restored without it.", "Restore the backup into another --dir."));
+                Missing.Add(new("The backup's KMS is missing, because the cluster was first restored without it.", "Restore the backup into another --dir."));
             }
         }
         catch (DeploymentException refusal) when (refusal.Problem == Problem.KmsInTheWay)
         {
-            _missing.Add(new(refusal.Message, BackupFindings.ToUseKms(layout)));
+            Missing.Add(new(refusal.Message, BackupFindings.ToUseKms(layout)));
         }
     }
 
     /// <summary>Records that the backup lacks the KMS that its cluster had.</summary>
     public void NoteBackupWithoutKms() =>
-        _missing.Add(
+        Missing.Add(
             new(
                 "The backup was made without the cluster's KMS, so no KMS key is restored.",
                 "If you need them, restore a backup whose first line begins with `strongroom-backup 3` into another --dir. Otherwise, accept this one."
@@ -78,8 +76,8 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster)
         {
             if (new SettingsInBackups(layout, cluster).Install())
             {
-                Screen.Done("restored the settings for the audit log and for wrong passphrases");
-                Screen.Line("An HSM that already serves uses them after `strongroom hsm restart`.");
+                progress.Done("restored the settings for the audit log and for wrong passphrases");
+                progress.Line("An HSM that already serves uses them after `strongroom hsm restart`.");
             }
 
             _stores.Install();
@@ -92,7 +90,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster)
         var regions = new RegionFiles(layout);
         if (regions.Read(regions.RegionOf(cluster)) is not { } store)
         {
-            Screen.Warning($"Its backups stay on this machine, in {layout.Regions}. `strongroom region store` sends them elsewhere.");
+            progress.Warning($"Its backups stay on this machine, in {layout.Regions}. `strongroom region store` sends them elsewhere.");
             return;
         }
 
@@ -101,28 +99,16 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster)
         {
             await RegionFiles.TryAsync(store, cancel);
             ServiceFolders.Require(layout, store);
-            Screen.Done($"its daily backups go to {store.Store}");
+            progress.Done($"its daily backups go to {store.Store}");
             if (takesStores)
             {
-                Screen.Line("If this is only a trial, stop here, and restore into another --dir with --without-region-store.");
+                progress.Line("If this is only a trial, stop here, and restore into another --dir with --without-region-store.");
             }
         }
         catch (Exception refusal) when (refusal is DeploymentException or RefusalException)
         {
             var remedy = (refusal as RefusalException)?.Remedy ?? "Make the store available on this machine, or choose another with `strongroom region store`.";
-            _missing.Add(new($"{unused} {refusal.Message}", remedy));
+            Missing.Add(new($"{unused} {refusal.Message}", remedy));
         }
-    }
-
-    /// <summary>Prints what is missing.</summary>
-    /// <returns>The command's exit code.</returns>
-    public int Report()
-    {
-        foreach (var part in _missing)
-        {
-            Screen.Error(part.Message, part.Remedy);
-        }
-
-        return _missing.Count == 0 ? 0 : 1;
     }
 }

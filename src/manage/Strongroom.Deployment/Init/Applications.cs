@@ -1,15 +1,13 @@
 using System.Text;
-using Strongroom.AdminCli.Clusters;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Users;
 
-namespace Strongroom.AdminCli.Init;
+namespace Strongroom.Deployment.Init;
 
 /// <summary>
 /// The crypto users of applications. Each application sources its own file DIR/customer/NAME.env, which contains the
 /// cluster's settings and the application's PIN.
 /// </summary>
-internal sealed class Applications(Layout layout)
+public sealed class Applications(Layout layout)
 {
     private const string PinLine = "export STRONGROOM_PIN=";
 

@@ -1,13 +1,13 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Strongroom.Deployment;
+using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Usage;
 using Strongroom.Files;
 
-namespace Strongroom.AdminCli.Apply;
+namespace Strongroom.Deployment.Apply;
 
 /// <summary>The file that <c>strongroom apply</c> reads. Everything that the file does not mention stays as it is.</summary>
-internal sealed record WantedDeployment
+public sealed record WantedDeployment
 {
     // Members with a default value use set instead of init. With init, the serializer would replace the default value if the file does not contain the member.
     public WantedEndpoint? Endpoint { get; init; }
@@ -53,18 +53,18 @@ internal sealed record WantedDeployment
 }
 
 /// <summary>The endpoint for AWS clients.</summary>
-internal sealed record WantedEndpoint
+public sealed record WantedEndpoint
 {
-    public string Region { get; set; } = Deployment.Endpoint.EndpointRecord.UsualRegion;
+    public string Region { get; set; } = EndpointRecord.UsualRegion;
 
     /// <summary>An IP address of this machine. Null: the endpoint gets its own loopback address.</summary>
     public string? Address { get; init; }
 
-    public int Port { get; set; } = Deployment.Endpoint.EndpointRecord.UsualPort;
+    public int Port { get; set; } = EndpointRecord.UsualPort;
 }
 
 /// <summary>The deployment's cluster.</summary>
-internal sealed record WantedCluster
+public sealed record WantedCluster
 {
     /// <summary>The cluster's id. Null if the deployment has only one cluster.</summary>
     public string? Id { get; init; }
@@ -76,7 +76,7 @@ internal sealed record WantedCluster
 }
 
 /// <summary>An HSM on this machine.</summary>
-internal sealed record WantedHsm
+public sealed record WantedHsm
 {
     public required string Zone { get; init; }
 
@@ -88,7 +88,7 @@ internal sealed record WantedHsm
 }
 
 /// <summary>Another machine, with the same settings as in <c>strongroom host add</c>.</summary>
-internal sealed record WantedHost
+public sealed record WantedHost
 {
     public required string Address { get; init; }
 
@@ -107,7 +107,7 @@ internal sealed record WantedHost
 }
 
 /// <summary>Where a region's backups are stored, with the same settings as in <c>strongroom region store</c>. Paths are relative to the file.</summary>
-internal sealed record WantedRegion
+public sealed record WantedRegion
 {
     public required string Store { get; init; }
 

@@ -1,10 +1,10 @@
-namespace Strongroom.AdminCli.Apply;
+namespace Strongroom.Deployment.Apply;
 
 /// <summary>Executes a plan only after the user has agreed to it. If the plan changes in the meantime, the user must agree again.</summary>
 /// <param name="begin">Locks the deployment. Without the lock, other commands could change the deployment while the plan is made and executed.</param>
 /// <param name="read">Makes the plan from the deployment's current state.</param>
 /// <param name="agree">Shows a plan to the user, and returns whether the user agrees.</param>
-internal sealed class AgreedPlan(Func<Task<IDisposable>> begin, Func<Task<IReadOnlyList<PlannedStep>>> read, Func<IReadOnlyList<PlannedStep>, bool> agree)
+public sealed class AgreedPlan(Func<Task<IDisposable>> begin, Func<Task<IReadOnlyList<PlannedStep>>> read, Func<IReadOnlyList<PlannedStep>, bool> agree)
 {
     /// <param name="done">Called after each step.</param>
     /// <param name="cancel">Cancels the plan, between steps or within a step.</param>

@@ -1,14 +1,15 @@
 using System.CommandLine;
-using Strongroom.AdminCli.Clusters;
+using Strongroom.AdminCli.Supervision;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.Client;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Apply;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
-namespace Strongroom.AdminCli.Apply;
+namespace Strongroom.AdminCli.Clusters;
 
 /// <summary><c>strongroom apply</c> changes a deployment until it matches the description in a file. It shows the changes before it makes them.</summary>
 internal static class ApplyCommand
@@ -37,9 +38,10 @@ internal static class ApplyCommand
         try
         {
             var wanted = WantedDeployment.Read(file);
+            var planner = new DeploymentPlan(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System, Path.GetDirectoryName(file)!, words);
             var plan = new AgreedPlan(
                 async () => await HsmChanges.BeginAsync(layout, Screen.Progress, cancel),
-                () => new DeploymentPlan(layout, Path.GetDirectoryName(file)!, words).ReadAsync(wanted, cancel),
+                () => planner.ReadAsync(wanted, cancel),
                 IsAgreed
             );
             if (!await plan.RunAsync(Tell, cancel))

@@ -1,6 +1,6 @@
-namespace Strongroom.AdminCli.Apply;
+namespace Strongroom.Deployment.Apply;
 
 /// <summary>One step of <c>strongroom apply</c>.</summary>
 /// <param name="Text">What the step does, in words for the user.</param>
 /// <param name="RunAsync">Executes the step.</param>
-internal sealed record PlannedStep(string Text, Func<CancellationToken, Task> RunAsync);
+public sealed record PlannedStep(string Text, Func<CancellationToken, Task> RunAsync);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Supervision;
 
 namespace Strongroom.AdminCli.Supervision;
@@ -8,14 +9,16 @@ namespace Strongroom.AdminCli.Supervision;
 /// Runs a command of <c>strongroom-hsm</c> that takes a passphrase. The passphrase goes from the terminal, or from the pipe on standard input, directly to that
 /// process. This process passes on the file descriptors and never reads them.
 /// </summary>
-internal static class HsmCommand
+/// <param name="passphraseFile">A file whose first line is the passphrase. Null: the passphrase is typed, or comes from standard input.</param>
+internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmCommands
 {
-    /// <param name="arguments">The command and its arguments.</param>
-    /// <param name="takesPassphrase">Whether the command asks for a passphrase.</param>
-    /// <param name="passphraseFile">A file whose first line is the passphrase. Null: the passphrase is typed, or
-    /// comes from this process's standard input.</param>
-    /// <returns>Whether the command succeeded. If it failed, it has written the reason to standard error.</returns>
-    public static async Task<bool> RunAsync(IEnumerable<string> arguments, bool takesPassphrase, CancellationToken cancel, string? passphraseFile = null)
+    public SecretSource Source =>
+        passphraseFile is not null ? SecretSource.File
+        : !Console.IsInputRedirected ? SecretSource.Terminal
+        : new FileInfo("/proc/self/fd/0").LinkTarget == "/dev/null" ? SecretSource.None
+        : SecretSource.Pipe;
+
+    public async Task<bool> RunAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel)
     {
         var start =
             takesPassphrase && passphraseFile is not null
@@ -26,24 +29,17 @@ internal static class HsmCommand
         return process.ExitCode == 0;
     }
 
-    /// <summary>Like <see cref="RunAsync"/>, but the lines that the command reads from a pipe stay there (<see cref="PipedInput"/>).</summary>
-    public static Task<bool> PeekAsync(IEnumerable<string> arguments, bool takesPassphrase, string? passphraseFile, CancellationToken cancel) =>
+    public Task<bool> PeekAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel) =>
         takesPassphrase && passphraseFile is null
             ? PipedInput.PeekAsync(() => RunAsync(arguments, takesPassphrase, cancel))
-            : RunAsync(arguments, takesPassphrase, cancel, passphraseFile);
+            : RunAsync(arguments, takesPassphrase, cancel);
 
-    /// <summary>Runs the command that creates an HSM, in the same way as <see cref="PeekAsync"/>.</summary>
-    public static Task CreateAsync(IEnumerable<string> arguments, bool takesPassphrase, CancellationToken cancel) =>
-        CreateAsync(arguments, takesPassphrase, passphraseFile: null, cancel);
-
-    /// <summary>Runs the command that creates an HSM. The passphrase can come from a file.</summary>
-    public static async Task CreateAsync(IEnumerable<string> arguments, bool takesPassphrase, string? passphraseFile, CancellationToken cancel)
-    {
-        if (!await PeekAsync(arguments, takesPassphrase, passphraseFile, cancel))
-        {
-            throw new RefusalException("No HSM was made; the lines above say why.", "Nothing was changed. Repeat the command.");
-        }
-    }
+    public void DiscardPeeked(PipedSecret piped, bool wasPassphraseAccepted) =>
+        PipedInput.Skip(
+            piped != PipedSecret.UnsealsAndOpensBackup ? PipedInput.Peeked
+            : wasPassphraseAccepted && PipedInput.LastPeek.Left > 0 ? PipedInput.LastPeek.Read
+            : 0
+        );
 
     /// <summary>
     /// Uses a shell that connects the file to the HSM's program, so that the passphrase is never in this process. A stored passphrase is not a

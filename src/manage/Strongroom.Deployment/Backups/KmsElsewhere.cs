@@ -1,20 +1,17 @@
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Client;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.Store;
 
-namespace Strongroom.AdminCli.Backups;
+namespace Strongroom.Deployment.Backups;
 
 /// <summary>
 /// KMS servers on other machines store their records in the cluster's etcd, but their identity and accounts on their own disks. A backup
 /// made on this machine could not contain these.
 /// </summary>
-internal static class KmsElsewhere
+public static class KmsElsewhere
 {
     /// <exception cref="RefusalException">The cluster creates the keys of a KMS that has no server on this machine.</exception>
     public static async Task RefuseAsync(Layout layout, DeployedCluster cluster, IStoreKind stores, CancellationToken cancel)

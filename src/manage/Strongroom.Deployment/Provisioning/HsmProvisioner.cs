@@ -1,0 +1,147 @@
+using System.Security.Cryptography;
+using Strongroom.Client;
+using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Supervision;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Provisioning;
+
+/// <summary>
+/// Creates, starts and certifies HSMs, and joins them to their cluster. Each step can be repeated after an interruption. The caller must have the deployment's
+/// turn (<see cref="HsmChanges"/>).
+/// </summary>
+/// <remarks>
+/// <c>again</c> is the command with which a person continues if the HSM stays sealed. <c>passphrase</c> opens the keys of the roots in the folder
+/// <c>ceremony</c>, and is empty if they are not encrypted.
+/// </remarks>
+public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time)
+{
+    private readonly ClusterControl _clusters = new(layout);
+
+    /// <summary>Whether the supervisor runs the caller. Such a caller must not start a supervisor, and other HSMs that don't start must not delay it.</summary>
+    public bool IsInServer { get; init; }
+
+    /// <summary>Creates an HSM without starting it.</summary>
+    public Task<HsmRecord> CreateAsync(DeployedCluster cluster, NewHsm wanted, CancellationToken cancel) =>
+        new HsmCreation(layout, commands).RunAsync(cluster, wanted, cancel);
+
+    public async Task<HsmRecord> FindOrCreateFirstAsync(DeployedCluster cluster, NewHsm wanted, CancellationToken cancel) =>
+        _clusters.Hsms(cluster) is [var first, ..] ? first : await CreateAsync(cluster, wanted, cancel);
+
+    /// <summary>Returns an HSM that was created for the cluster but has not joined it. Returns null if there is none.</summary>
+    public async Task<HsmRecord?> FindUnjoinedAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var status = await new StatusReader(layout, time).ReadAsync(cancel);
+        var blank = status
+            .Hsms.Where(hsm => hsm.State == HsmRunState.Blank || (hsm.State == HsmRunState.Sealed && !layout.HasJoined(HsmId.Parse(hsm.Hsm))))
+            .Select(hsm => hsm.Hsm)
+            .ToHashSet();
+        return _clusters.Hsms(cluster).FirstOrDefault(hsm => blank.Contains(hsm.Hsm));
+    }
+
+    /// <summary>Starts the HSM, and unseals it if its passphrase or shares are available.</summary>
+    /// <exception cref="RefusalException">The HSM does not run, or is still sealed.</exception>
+    public async Task<HsmRunState> StartAsync(HsmRecord hsm, string again, CancellationToken cancel, PipedSecret piped = PipedSecret.OnlyCreates)
+    {
+        var state = RequireRunning(await StartProcessAsync(hsm, cancel));
+        var hasPassphrase = RootsOfTrust.HasPassphrase(hsm.RootOfTrust);
+        var secret = hasPassphrase ? "passphrase" : "shares";
+        var isAccepted = false;
+        if (state == HsmRunState.Sealed && (commands.Source is SecretSource.Terminal or SecretSource.File || piped != PipedSecret.OnlyCreates))
+        {
+            if (commands.Source == SecretSource.Terminal)
+            {
+                progress.Note($"{hsm.Hsm} runs. After every start it waits for its {secret}, also now:");
+            }
+
+            isAccepted = await commands.PeekAsync(["unseal", "--state", layout.Hsm(HsmId.Parse(hsm.Hsm))], takesPassphrase: true, cancel);
+            state = isAccepted ? RequireRunning(await StartProcessAsync(hsm, cancel)) : state;
+        }
+
+        commands.DiscardPeeked(piped, isAccepted && hasPassphrase);
+        return state == HsmRunState.Sealed
+            ? throw new RefusalException(
+                $"{hsm.Hsm} of {hsm.Cluster} is made and waits, sealed, for its {secret}. Next:",
+                $"{OwnCommand.In(layout, "unseal")}\n{again}"
+            )
+            : state;
+    }
+
+    /// <summary>Certifies the hardware identity of a running HSM, unless it is already certified.</summary>
+    public Task CertifyAsync(HsmRecord hsm, string ceremony, ReadOnlyMemory<byte> passphrase, CancellationToken cancel) =>
+        HsmCertification.RunAsync(_clusters.ControlSocket(hsm), new CeremonyRoots(ceremony), passphrase, time, cancel);
+
+    /// <summary>Returns the first HSM of a new cluster when that HSM is running, blank and certified.</summary>
+    public async Task<HsmRecord> PrepareFirstAsync(DeployedCluster cluster, NewHsm wanted, ReadOnlyMemory<byte> passphrase, string again, CancellationToken cancel)
+    {
+        var hsm = await FindOrCreateFirstAsync(cluster, wanted, cancel);
+        if (await StartAsync(hsm, again, cancel) != HsmRunState.Blank)
+        {
+            throw new RefusalException(
+                $"{cluster.Cluster} already exists. Its activation code was shown once, and nobody can get it again.",
+                $"If you have no code, nobody has used the cluster. Delete it, and create another one:\n{OwnCommand.In(layout, "cluster delete", "--cluster", cluster.Cluster)}"
+            );
+        }
+
+        await CertifyAsync(hsm, wanted.Ceremony, passphrase, cancel);
+        return hsm;
+    }
+
+    /// <summary>Creates an UNINITIALIZED cluster with one HSM. Clears <paramref name="passphrase"/> when the HSM is certified.</summary>
+    public async Task<CreatedCluster> CreateClusterAsync(DeployedCluster cluster, NewHsm wanted, byte[] passphrase, string again, CancellationToken cancel)
+    {
+        await PrepareFirstAsync(cluster, wanted, passphrase, again, cancel);
+        CryptographicOperations.ZeroMemory(passphrase);
+        try
+        {
+            return await _clusters.CreateClusterAsync(cluster, cancel);
+        }
+        catch (HsmRefusedException refused)
+        {
+            throw new RefusalException($"The HSM was created, but not {cluster.Cluster}: {refused.Message}", again);
+        }
+    }
+
+    /// <summary>Adds an HSM to an active cluster. If an interrupted run has already created one, this continues with that HSM.</summary>
+    /// <param name="words">The admins who approve this. Empty if the cluster's setting auto-join is on.</param>
+    public async Task AddAsync(DeployedCluster cluster, NewHsm wanted, ReadOnlyMemory<byte> passphrase, WireAdminWord[] words, string again, CancellationToken cancel)
+    {
+        var hsm = await FindUnjoinedAsync(cluster, cancel) ?? await CreateAsync(cluster, wanted, cancel);
+        await StartAsync(hsm, again, cancel, PipedSecret.Unseals);
+        await JoinAsync(cluster, hsm, wanted.Ceremony, passphrase, words, cancel);
+    }
+
+    /// <summary>Certifies a running, blank HSM and joins it to its cluster.</summary>
+    public Task JoinAsync(DeployedCluster cluster, HsmRecord hsm, string ceremony, ReadOnlyMemory<byte> passphrase, WireAdminWord[] words, CancellationToken cancel) =>
+        progress.StepAsync(
+            time,
+            $"{hsm.Hsm} joins {cluster.Cluster}",
+            async () =>
+            {
+                await CertifyAsync(hsm, ceremony, passphrase, cancel);
+                await new HsmMembership(layout, time).JoinAsync(cluster, hsm, ceremony, words, cancel);
+                return hsm;
+            },
+            joined => $"{joined.Hsm} has joined {cluster.Cluster}; it runs on {joined.Address} in zone {joined.Zone}"
+        );
+
+    /// <summary>Starts the HSM's process, and waits until it answers or keeps failing.</summary>
+    internal async Task<HsmStatus> StartProcessAsync(HsmRecord hsm, CancellationToken cancel) =>
+        IsInServer
+            ? await new Readiness(layout, time).StartOneAsync(hsm.Hsm, cancel)
+            : (await new Readiness(layout, time).StartAsync(cancel)).Hsms.Single(known => known.Hsm == hsm.Hsm);
+
+    // The API's callers see a server's message, so it must not name this machine's processes and sockets.
+    private HsmRunState RequireRunning(HsmStatus hsm) =>
+        hsm.State switch
+        {
+            HsmRunState.Down when IsInServer => throw new DeploymentException($"{hsm.Hsm} does not start: The HSM does not answer."),
+            HsmRunState.Failed or HsmRunState.Starting or HsmRunState.Sealed when IsInServer => throw new DeploymentException($"{hsm.Hsm} does not start: {hsm.Cause}"),
+            HsmRunState.Down or HsmRunState.Failed => throw new RefusalException($"{hsm.Hsm} is {hsm.State.ToText()}: {hsm.Cause}", NextCommand.For(layout.Root, hsm)),
+            _ => hsm.State,
+        };
+}

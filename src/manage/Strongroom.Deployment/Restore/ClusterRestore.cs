@@ -1,0 +1,190 @@
+using System.Net;
+using System.Security.Cryptography;
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Provisioning;
+using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Supervision;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Restore;
+
+/// <summary>Restores a cluster's backup into a new HSM. An interrupted restore can be repeated.</summary>
+public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time, RestoreOptions options)
+{
+    private readonly ClusterControl _clusters = new(layout);
+    private readonly HsmProvisioner _provisioner = new(layout, commands, progress, time);
+
+    /// <param name="path">The absolute path of <paramref name="backup"/>.</param>
+    /// <param name="passphrase">The passphrase of the roots' keys. It is cleared when the HSM is certified.</param>
+    /// <param name="optionsToContinue">The options of the command that continues this restore.</param>
+    /// <returns>The parts that could not be restored.</returns>
+    public async Task<IReadOnlyList<RefusalException>> RunAsync(string path, BackupFile backup, NewHsm wanted, byte[] passphrase, string[] optionsToContinue, CancellationToken cancel)
+    {
+        using var turn = await HsmChanges.BeginAsync(layout, progress, cancel);
+        var cluster = _clusters.Adopt(backup.Cluster, backup.Mode, time);
+        var shares = BackupShares.Read(path);
+        var root = _clusters.Hsms(cluster) is [var first, ..] ? first.RootOfTrust : wanted.RootOfTrust ?? DefaultRoot(backup, shares);
+        var hsm = await _provisioner.FindOrCreateFirstAsync(cluster, wanted with { RootOfTrust = root, Backup = path }, cancel);
+        var begun = new BegunRestore(layout, cluster.Cluster);
+        if (!layout.HasJoined(HsmId.Parse(hsm.Hsm)))
+        {
+            begun.Record(optionsToContinue);
+        }
+
+        // Shares in a pipe are read a second time only if they also open the backup.
+        var isOtherSet = !RootsOfTrust.HasPassphrase(root) && RootsOfTrust.SetOf(layout.Hsm(HsmId.Parse(hsm.Hsm))) != shares?.Set;
+        var again = OwnCommand.In(layout, "restore", optionsToContinue);
+        var isPiped = commands.Source != SecretSource.Terminal && RootsOfTrust.NeedsPerson(root) && (await _provisioner.StartProcessAsync(hsm, cancel)).State == HsmRunState.Sealed;
+        var state = await _provisioner.StartAsync(hsm, again, cancel, piped: isOtherSet ? PipedSecret.Unseals : PipedSecret.UnsealsAndOpensBackup);
+        if (state == HsmRunState.Blank)
+        {
+            await _provisioner.CertifyAsync(hsm, wanted.Ceremony, passphrase, cancel);
+            CryptographicOperations.ZeroMemory(passphrase);
+            begun.RecordBackup(path);
+            if (!await LoadBackupAsync(cluster, hsm, path, backup, cancel))
+            {
+                throw await RefusalAsync(hsm, isPiped, again, cancel);
+            }
+        }
+        else
+        {
+            RequireInterrupted(hsm, state, begun.IsOf(path));
+        }
+
+        return await CompleteAsync(cluster, hsm, backup, cancel);
+    }
+
+    /// <summary>Finishes a restore that the CloudHSM API or an earlier run has begun.</summary>
+    /// <returns>The parts that could not be restored.</returns>
+    public async Task<IReadOnlyList<RefusalException>> ReplaceEndpointAsync(CancellationToken cancel)
+    {
+        using var turn = await HsmChanges.BeginAsync(layout, progress, cancel);
+        if (new KmsInBackups(layout).WaitingCluster is not { } waiting)
+        {
+            var kms = new KmsFiles(layout).Read()
+                ?? throw new RefusalException($"No restored KMS waits in {layout.Root}.", "Name a backup that has the KMS with --backup.");
+            progress.Line($"The KMS of {kms.Cluster} is in use. No other KMS waits.");
+            return [];
+        }
+
+        var parts = new RestoredParts(layout, _clusters.Find(waiting), progress, time);
+        await parts.InstallKmsAsync(options.Address, replacesEndpoint: true, cancel);
+        await parts.InstallStoresAsync(!options.WithoutRegionStore, cancel);
+        return parts.Missing;
+    }
+
+    // A backup must open on another machine, so it does not say whether its HSM had a TPM.
+    private string DefaultRoot(BackupFile backup, BackupShares? shares)
+    {
+        const string Options = "add --root-of-trust tpm2 or --root-of-trust tpm2+passphrase";
+        if (shares is { Threshold: < 2 })
+        {
+            throw new RefusalException(
+                "One recovery share opens this backup. One share is too few to be the root of trust of the new HSM.",
+                $"To use the TPM of this machine, {Options}. If it has none, add --root-of-trust passphrase."
+            );
+        }
+
+        if (shares is not null)
+        {
+            progress.Note(
+                $"The new HSM uses no TPM, even if {backup.Hsm} did. To use the TPM of this machine, {Options}, or run `strongroom hsm set-root-of-trust` later."
+            );
+        }
+
+        return backup.RootOfTrust;
+    }
+
+    // An HSM that is not blank is accepted only if an earlier run of this command has restored the backup into it.
+    private void RequireInterrupted(HsmRecord hsm, HsmRunState state, bool? isSameBackup)
+    {
+        var kms = new KmsInBackups(layout);
+        var isKmsWaiting = Directory.Exists(kms.Arrival) && (kms.WaitingCluster ?? hsm.Cluster) == hsm.Cluster;
+        if ((state == HsmRunState.Unaccepted && isSameBackup == true) || (state is HsmRunState.Unaccepted or HsmRunState.Active && isKmsWaiting && isSameBackup != false))
+        {
+            return;
+        }
+
+        throw state == HsmRunState.Unaccepted && isSameBackup is null
+            ? new RefusalException(
+                $"{hsm.Hsm} of {hsm.Cluster} has a store that waits for an admin. If an earlier run has restored this backup, finish with:",
+                OwnCommand.In(layout, "store accept", "--cluster", hsm.Cluster)
+            )
+            : new RefusalException(
+                $"{hsm.Hsm} of {hsm.Cluster} is {state.ToText()} in {layout.Root} already; a backup is restored into a new HSM.",
+                "Choose another --dir."
+            );
+    }
+
+    private async Task<bool> LoadBackupAsync(DeployedCluster cluster, HsmRecord hsm, string path, BackupFile backup, CancellationToken cancel)
+    {
+        var kms = new KmsInBackups(layout);
+        string[] parts =
+            backup.HasKms && !options.WithoutKms && kms.TryReserve(cluster)
+                ? ["--kms-store", kms.StoreFor(cluster), "--kms-files", kms.Arrival]
+                : ["--kms-store", "", "--kms-files", new StoresInBackups(layout, cluster).Arrival];
+        string[] restore = ["restore", "--state", layout.Hsm(HsmId.Parse(hsm.Hsm)), "--backup", path, .. options.RootKeyArguments(), .. parts];
+        if (await commands.RunAsync(restore, takesPassphrase: true, cancel))
+        {
+            return true;
+        }
+
+        // An earlier run was interrupted, but the HSM may have completed that restore by itself in the meantime.
+        var isRestored = (HsmState)(await _clusters.DescribeHsmAsync(hsm, cancel)).State == HsmState.Unaccepted;
+        if (isRestored)
+        {
+            progress.Note($"{hsm.Hsm} was still restoring the backup from an earlier run.");
+        }
+
+        return isRestored;
+    }
+
+    // An HSM that got its secret through a pipe is sealed again. So the next run reads the same lines, and a mistyped new passphrase can't go unnoticed.
+    private async Task<RefusalException> RefusalAsync(HsmRecord hsm, bool isPiped, string again, CancellationToken cancel)
+    {
+        var failed = $"{hsm.Hsm} did not restore the backup; the line above says why.";
+        if (!isPiped)
+        {
+            return new(failed, "Correct that, and repeat the command.");
+        }
+
+        await new SupervisorControl(layout, time).RestartAsync(hsm.Hsm, cancel);
+        await _provisioner.StartProcessAsync(hsm, cancel);
+        return new(
+            $"{failed} It is sealed again. In a pipe, give the new HSM's passphrase or shares first, and then those of the backup if they differ. Or use two commands:",
+            $"{OwnCommand.In(layout, "unseal")}\n{again}"
+        );
+    }
+
+    private async Task<IReadOnlyList<RefusalException>> CompleteAsync(DeployedCluster cluster, HsmRecord hsm, BackupFile backup, CancellationToken cancel)
+    {
+        var withKms = !options.WithoutKms;
+        var parts = new RestoredParts(layout, cluster, progress, time);
+        _clusters.KeepTrust(cluster, (await _clusters.GetCertificatesAsync(cluster, cancel)).TrustAnchor);
+        progress.Done($"{cluster.Cluster} is restored into {hsm.Hsm}, which will serve on {hsm.Address}");
+        if (withKms && new KmsFiles(layout).Read()?.Cluster == cluster.Cluster && new KmsInBackups(layout).WaitingCluster != cluster.Cluster)
+        {
+            progress.Line($"{layout.Root} already has the cluster's KMS. Its records and its endpoint are kept.");
+        }
+        else if (withKms && backup.HasKms)
+        {
+            await parts.InstallKmsAsync(options.Address, options.ReplaceEndpoint, cancel);
+        }
+        else if (withKms && backup.LacksKms)
+        {
+            parts.NoteBackupWithoutKms();
+        }
+
+        await parts.InstallStoresAsync(withKms && !options.WithoutRegionStore, cancel);
+        progress.Line("It serves once an admin of the cluster has accepted it:");
+        progress.Command(OwnCommand.In(layout, "store accept", "--cluster", cluster.Cluster));
+        progress.Line("Applications keep their keys and passwords; only the HSM's address in their configuration changes.");
+        return parts.Missing;
+    }
+}

@@ -1,0 +1,28 @@
+using System.Net;
+using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Hsms;
+
+namespace Strongroom.Deployment.Restore;
+
+/// <summary>The choices for a restore that don't describe the new HSM.</summary>
+/// <param name="RootKey">A copy of the lost HSM's root.key.</param>
+/// <param name="Address">The endpoint's address, if this machine does not have the one in the backup.</param>
+public sealed record RestoreOptions(string? RootKey, IPAddress? Address, bool WithoutKms, bool WithoutRegionStore, bool ReplaceEndpoint)
+{
+    /// <summary>The option for <see cref="RootKey"/>, which is the same for <c>strongroom</c> and <c>strongroom-hsm</c>.</summary>
+    public string[] RootKeyArguments() => RootKey is null ? [] : ["--root-key", Path.GetFullPath(RootKey)];
+
+    /// <summary>Refuses choices that don't fit the backup. Call this before anything is asked or changed.</summary>
+    public void Check(string path, BackupFile backup)
+    {
+        if (backup.RootOfTrust == RootsOfTrust.InFile && RootKey is null)
+        {
+            throw new RefusalException($"{path} was made by {backup.Hsm}, whose root of trust is a file.", "Give a copy of its root.key with --root-key.");
+        }
+
+        if (ReplaceEndpoint && (!backup.HasKms || WithoutKms))
+        {
+            throw new RefusalException("No KMS would be restored, so there is no other endpoint.", "Leave out --replace-endpoint.");
+        }
+    }
+}
