@@ -15,6 +15,9 @@ namespace Strongroom.Deployment.Clusters;
 /// </summary>
 public sealed class ClusterControl(Layout layout)
 {
+    /// <summary>If set, queries for an HSM's state wait for a busy HSM. Otherwise an HSM counts as unreachable when it misses one query.</summary>
+    internal HsmLiveness? Liveness { get; init; }
+
     /// <summary>Finds the cluster with this <paramref name="id"/>, or the only cluster if there is no id.</summary>
     public DeployedCluster Find(string? id)
     {
@@ -105,7 +108,7 @@ public sealed class ClusterControl(Layout layout)
     public async Task<DescribeHsmReply> DescribeHsmAsync(HsmRecord hsm, CancellationToken cancel)
     {
         await using var control = Control(hsm);
-        return await control.DescribeAsync(cancel);
+        return await (Liveness?.AskAsync(control.DescribeAsync, cancel) ?? control.DescribeAsync(cancel));
     }
 
     public async Task<GetCertificatesReply> GetCertificatesAsync(DeployedCluster cluster, CancellationToken cancel)

@@ -15,9 +15,13 @@ public sealed class ConfirmedClusterDeletion(Layout layout, IProgress<ProgressRe
     /// <param name="confirm">Throws if the person does not agree. Null: don't ask.</param>
     public async Task RunAsync(DeployedCluster cluster, Action? confirm, CancellationToken cancel)
     {
-        var status = await new StatusReader(layout, time).ReadAsync(cancel);
-        HsmStatus[] hsms = [.. status.Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)];
-        RequireNoOtherMachine(cluster, hsms, await _clusters.DescribeAsync(cluster, cancel));
+        var hsms = await ReadHsmsAsync(cluster, cancel);
+        RequireNoOtherMachine(cluster, hsms, await new ClusterControl(layout) { Liveness = new(time) }.DescribeAsync(cluster, cancel));
+        if (hsms.Any(hsm => hsm.State == HsmRunState.Down))
+        {
+            hsms = await ReadHsmsAsync(cluster, cancel); // an HSM that was only busy has answered by now
+        }
+
         var isShared = new ClusterStore(layout, cluster).ForeignEtcd is not null;
         ReportLosses(cluster, hsms, isShared);
         if (hsms.Any(hsm => hsm.IsServing))
@@ -113,4 +117,7 @@ public sealed class ConfirmedClusterDeletion(Layout layout, IProgress<ProgressRe
             );
         }
     }
+
+    private async Task<HsmStatus[]> ReadHsmsAsync(DeployedCluster cluster, CancellationToken cancel) =>
+        [.. (await new StatusReader(layout, time).ReadAsync(cancel)).Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)];
 }

@@ -169,7 +169,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         try
         {
             await using var leaving = new ControlClient(_clusters.ControlSocket(hsm));
-            if (!File.Exists(kept) && (HsmState)(await leaving.DescribeAsync(cancel)).State is HsmState.Active or HsmState.Initialized)
+            if (!File.Exists(kept) && (HsmState)(await new HsmLiveness(time).AskAsync(leaving.DescribeAsync, cancel)).State is HsmState.Active or HsmState.Initialized)
             {
                 var receipt = await leaving.EraseAsync(hsm.Hsm, cancel);
                 if (!File.Exists(kept))

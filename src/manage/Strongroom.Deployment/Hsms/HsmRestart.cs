@@ -133,7 +133,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
     /// </summary>
     private async Task RequireOthersAsync(DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
     {
-        var all = (await new ClusterControl(layout).DescribeAsync(cluster, cancel)).Hsms;
+        var all = (await new ClusterControl(layout) { Liveness = new(time) }.DescribeAsync(cluster, cancel)).Hsms;
         if (all.FirstOrDefault(one => one.Hsm == hsm.Hsm) is not { State: CloudHsmState.Active } || all.Any(other => other.Hsm != hsm.Hsm && other.State == CloudHsmState.Active))
         {
             return;
