@@ -50,5 +50,6 @@ public sealed record EndpointRecord(int Format, string Address, int Port, string
             $"{(PlainHttp ? "http" : "https")}://{(Address.Contains(':', StringComparison.Ordinal) ? $"[{Address}]" : Address)}:{Port}"
         );
 
+    [JsonIgnore]
     public IPEndPoint Listens => new(IPAddress.Parse(Address), Port);
 }
