@@ -49,7 +49,7 @@ public static class UsageFile
     /// <param name="before">The previous record.</param>
     /// <param name="now">The current moment, without operations.</param>
     /// <param name="clusters">The current state of the clusters.</param>
-    public static UsageRecord Add(UsageRecord before, UsageMark now, IEnumerable<UsageSight> clusters)
+    public static UsageRecord Add(UsageRecord before, UsageMark now, IEnumerable<UsageSnapshot> clusters)
     {
         ArgumentNullException.ThrowIfNull(before);
         ArgumentNullException.ThrowIfNull(now);

@@ -44,7 +44,7 @@ public sealed class UsageMeter(Layout layout, TimeProvider time, ILogger log)
             UsageFile.Add(
                 UsageFile.Read(layout),
                 now,
-                clusters.Select(cluster => new UsageSight(
+                clusters.Select(cluster => new UsageSnapshot(
                     cluster.Cluster,
                     owners.FirstOrDefault(owner => owner.Cluster == cluster.Cluster)?.Account ?? "",
                     hsms.Where(hsm => hsm.Cluster == cluster.Cluster).ToDictionary(hsm => hsm.Hsm, hsm => HsmMetrics.Operations(hsm.Counters)),

@@ -33,4 +33,4 @@ public sealed record UsageMonth(string Month, string Cluster, string Account, do
 /// <param name="Account">The account that owns the cluster; empty if a command created it.</param>
 /// <param name="Hsms">The number of operations of each HSM since its process started; null if the HSM does not answer.</param>
 /// <param name="BackupBytes">The size of all backups of the cluster and their copies.</param>
-public sealed record UsageSight(string Cluster, string Account, IReadOnlyDictionary<string, ulong?> Hsms, long BackupBytes);
+public sealed record UsageSnapshot(string Cluster, string Account, IReadOnlyDictionary<string, ulong?> Hsms, long BackupBytes);

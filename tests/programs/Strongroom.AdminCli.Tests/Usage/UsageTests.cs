@@ -54,6 +54,6 @@ public sealed class UsageTests
         UsageFile.Add(
             record,
             new UsageMark(boot, uptimeHours * 3600, time, []),
-            [new UsageSight(Cluster, "", new Dictionary<string, ulong?> { ["hsm-a"] = first, ["hsm-b"] = second }, 1 << 30)]
+            [new UsageSnapshot(Cluster, "", new Dictionary<string, ulong?> { ["hsm-a"] = first, ["hsm-b"] = second }, 1 << 30)]
         );
 }
