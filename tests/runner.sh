@@ -51,6 +51,22 @@ check "an unknown need is refused" ends_with 1 'one needs "nothing"'
 suites "one fast 1 - true"
 check "an unknown tier is refused" ends_with 1 "the row one is invalid"
 
+git init --quiet && printf '%s\n' artifacts output >.gitignore && git add test
+mkdir -p src/A artifacts/bin/A/release && touch src/A/A.csproj
+suites "csharp build 1 - true" "short quick 1 - true" "long quick 99 src/A test ! -e artifacts/fail"
+while IFS='|' read -r what code totals change; do
+    check "$what" eval "($change ends_with $code '$totals')"
+done <<'END'
+the first run leaves nothing out|0|3 passed|
+a long suite is left out after a change of other code|0|2 passed|echo >>other.cs;
+a run without a change leaves nothing out|0|3 passed|
+CI leaves nothing out|0|3 passed|echo >>other.cs; CI=true
+a suite runs after its program has changed|0|3 passed|echo >>other.cs; echo >>artifacts/bin/A/release/A.dll;
+a suite runs after a change of data|0|3 passed|echo >>data.txt;
+a suite can fail after it has passed|1|1 failed|touch artifacts/fail;
+a suite that has failed is not left out|1|1 failed|echo >>other.cs;
+END
+
 suites "one system 1 root touch /usr/probe-$$ /etc/probe-$$ /var/probe-$$ /run/probe-$$ && ! /usr/sbin/policy-rc.d sshd start"
 check "system tests change only their layer, and can't start services" eval 'ends_with 0 "1 passed, 0 failed" system && ! compgen -G "/*/probe-$$"'
 

@@ -47,6 +47,10 @@ report_not_run() { # NAME BUILD
     printf '%-26s not run, because the build "%s" failed\n' "$1" "$2"
 }
 
+report_unchanged() { # NAME
+    printf '%-26s not run, because it has passed with the same inputs. Repeat ./test to run it\n' "$1"
+}
+
 print_totals() {
     say "took $SECONDS s"
     [ "$skipped" -eq 0 ] || say "$skipped skipped"

@@ -30,7 +30,8 @@ start_if_ready() { # NAME
             *) return ;;
         esac
     done
-    [ ${#suite_of_job[@]} -ge "$max_running" ] || start_suite "$1"
+    [ ${#suite_of_job[@]} -lt "$max_running" ] || return
+    if is_unchanged "$1"; then state_of[$1]=ok && report_unchanged "$1"; else start_suite "$1"; fi
 }
 
 finish_next_suite() {
@@ -40,7 +41,7 @@ finish_next_suite() {
     name=${suite_of_job[$job]}
     unset "suite_of_job[$job]"
     state_of[$name]=failed
-    if report "$name" "$code" $((SECONDS - began_at[$name])); then state_of[$name]=ok; fi
+    if report "$name" "$code" $((SECONDS - began_at[$name])); then state_of[$name]=ok && remember_pass "$name"; fi
 }
 
 # The builds come first, each after those that it needs. Then the longest suites, so that no core is idle at the end.

@@ -126,7 +126,6 @@ public sealed class MutationTests
         IEnumerable<string> sources = Directory
             .GetFiles(Module, "*.cs", SearchOption.AllDirectories)
             .Except(originals)
-            .Append(Path.Combine(Repository.Folder, "src", "Pkcs11Numbers.g.cs"))
             .Concat(Directory.GetFiles(Path.Combine(Repository.Folder, "artifacts", "obj", "Strongroom.Hsm", "release"), "*.cs"))
             .Concat(Directory.GetFiles(changed));
         IEnumerable<string> references = Directory.GetFiles(runtime, "*.dll").Concat(Directory.GetFiles(AppContext.BaseDirectory, "*.dll")).Where(IsReference);

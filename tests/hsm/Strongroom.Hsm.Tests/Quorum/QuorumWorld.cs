@@ -15,6 +15,9 @@ namespace Strongroom.Hsm.Tests.Quorum;
 /// </summary>
 internal sealed class QuorumWorld : IAsyncDisposable
 {
+    // Shared by all tests, because generating an RSA key is slow.
+    private static readonly TestSigner AdminSigner = new(TestSigner.Rsa);
+
     public static readonly byte[] Data = new byte[32];
 
     private readonly Dictionary<string, TestSigner> _signers = [];
@@ -147,7 +150,7 @@ internal sealed class QuorumWorld : IAsyncDisposable
 
     public async Task RegisterAsync(string user, TestInstance who, string kind)
     {
-        var signer = new TestSigner(kind);
+        TestSigner signer = (user, kind) == ("admin", TestSigner.Rsa) ? AdminSigner : new TestSigner(kind);
         ReadOnlyMemory<byte> challenge = Module.Quorum.BeginKeyRegistration(who.Caller).Value;
         Assert.Equal(Outcome.Ok, await Module.Quorum.RegisterKeyAsync(who.Caller, signer.PublicKey, challenge, signer.Approve(challenge), TestHsm.Cancel));
         _signers[user] = signer;
