@@ -18,11 +18,11 @@ public sealed class ChangeTurn : IDisposable
     /// <param name="layout">The deployment's paths.</param>
     /// <param name="waits">Called once if another command has the turn.</param>
     /// <exception cref="DeploymentException">Another command has had the turn for ten minutes.</exception>
-    public static async Task<ChangeTurn> TakeAsync(Layout layout, CancellationToken cancel, Action? waits = null)
+    public static async Task<ChangeTurn> TakeAsync(Layout layout, TimeProvider time, CancellationToken cancel, Action? waits = null)
     {
         ArgumentNullException.ThrowIfNull(layout);
         Directory.CreateDirectory(layout.Root);
-        for (var poll = new PollTimer(LongestWait); ; await poll.PauseAsync(cancel))
+        for (var poll = new PollTimer(LongestWait, time); ; await poll.PauseAsync(cancel))
         {
             if (TryTake(layout) is { } turn)
             {

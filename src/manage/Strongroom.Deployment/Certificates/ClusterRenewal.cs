@@ -78,7 +78,7 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
     {
         var members = cluster.Etcd
             ?? throw new RefusalException($"`up` runs no etcd for {cluster.Cluster}.", "For an etcd that you run yourself, see docs/operate/certificates.md.");
-        using var turn = await HsmChanges.BeginAsync(layout, progress, cancel);
+        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         await new OwnEtcd(layout, ClusterId.Parse(cluster.Cluster), members, time).RenewAsync(cancel);
         progress.Done("etcd serves with new certificates");
     }

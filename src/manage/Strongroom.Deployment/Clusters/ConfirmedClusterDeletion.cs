@@ -30,7 +30,7 @@ public sealed class ConfirmedClusterDeletion(Layout layout, IProgress<ProgressRe
         }
 
         confirm?.Invoke();
-        using (await HsmChanges.BeginAsync(layout, progress, cancel))
+        using (await HsmChanges.BeginAsync(layout, progress, time, cancel))
         {
             RequireSame(cluster, hsms);
             await new ClusterDeletion(layout, time).RunAsync(cluster, cancel);

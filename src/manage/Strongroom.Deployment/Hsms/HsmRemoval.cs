@@ -19,7 +19,7 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
     /// <param name="words">The admins who approve this, at least one.</param>
     public async Task RunAsync(string? clusterId, string id, string? receiptFile, WireAdminWord[] words, CancellationToken cancel)
     {
-        using var turn = await HsmChanges.BeginAsync(layout, progress, cancel);
+        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(clusterId);
         var epoch = await EpochAsync(cluster, cancel);

@@ -13,7 +13,7 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
     /// <param name="options">The options of <c>strongroom-hsm set-root-of-trust</c>.</param>
     public async Task RunAsync(string? clusterId, string? hsmId, string[] options, CancellationToken cancel)
     {
-        using var turn = await HsmChanges.BeginAsync(layout, progress, cancel);
+        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(clusterId);
         var wanted = hsmId is { } id ? HsmId.Parse(id).Value : null;

@@ -30,7 +30,7 @@ public sealed class ProductionSetup(Layout layout, IHsmCommands commands, IProgr
 
     public async Task RunAsync(CancellationToken cancel)
     {
-        using var turn = await HsmChanges.BeginAsync(layout, progress, cancel);
+        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         try
         {
             MakeRoots();

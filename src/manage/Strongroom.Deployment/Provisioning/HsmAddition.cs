@@ -23,7 +23,7 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
     /// <param name="rootsOptions">The options that name the roots, for the command that continues this one.</param>
     public async Task AddAsync(string? clusterId, NewHsm wanted, ReadOnlyMemory<byte> passphrase, WireAdminWord[] words, string[] rootsOptions, CancellationToken cancel)
     {
-        using var turn = await HsmChanges.BeginAsync(layout, progress, cancel);
+        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(clusterId);
         if (wanted.RootOfTrust == RootsOfTrust.InFile && clusters.RootOfTrust(cluster) != RootsOfTrust.InFile)
@@ -53,7 +53,7 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
     /// <param name="file">The file for the request. Null: it is named after the HSM.</param>
     public async Task<(HsmRecord Hsm, string File, string Sha256)> EnrollAsync(ClusterId id, string? root, Func<NewHsm> wanted, string? file, CancellationToken cancel)
     {
-        using var turn = await HsmChanges.BeginAsync(layout, progress, cancel);
+        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var cluster = new ClusterControl(layout).Adopt(id.Value, DeployedCluster.UnknownMode, time);
         var hsm = await _provisioner.FindUnjoinedAsync(cluster, cancel) ?? await _provisioner.CreateAsync(cluster, wanted(), cancel);
         if (root is not null && root != hsm.RootOfTrust)

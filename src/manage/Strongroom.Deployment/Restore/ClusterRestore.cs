@@ -26,7 +26,7 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
     /// <returns>The parts that could not be restored.</returns>
     public async Task<IReadOnlyList<RefusalException>> RunAsync(string path, BackupFile backup, NewHsm wanted, byte[] passphrase, string[] optionsToContinue, CancellationToken cancel)
     {
-        using var turn = await HsmChanges.BeginAsync(layout, progress, cancel);
+        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var cluster = _clusters.Adopt(backup.Cluster, backup.Mode, time);
         var shares = BackupShares.Read(path);
         var root = _clusters.Hsms(cluster) is [var first, ..] ? first.RootOfTrust : wanted.RootOfTrust ?? DefaultRoot(backup, shares);
@@ -64,7 +64,7 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
     /// <returns>The parts that could not be restored.</returns>
     public async Task<IReadOnlyList<RefusalException>> ReplaceEndpointAsync(CancellationToken cancel)
     {
-        using var turn = await HsmChanges.BeginAsync(layout, progress, cancel);
+        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         if (new KmsInBackups(layout).WaitingCluster is not { } waiting)
         {
             var kms = new KmsFiles(layout).Read()

@@ -40,7 +40,7 @@ internal static class ApplyCommand
             var wanted = WantedDeployment.Read(file);
             var planner = new DeploymentPlan(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System, Path.GetDirectoryName(file)!, words);
             var plan = new AgreedPlan(
-                async () => await HsmChanges.BeginAsync(layout, Screen.Progress, cancel),
+                async () => await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel),
                 () => planner.ReadAsync(wanted, cancel),
                 IsAgreed
             );

@@ -158,7 +158,7 @@ internal static class HostCommand
     private static async Task<int> JoinAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, cancel);
+        using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel);
         var (cluster, hsm) = await new RemoteJoining(layout).JoinAsync(Path.GetFullPath(parsed.GetValue(Admission)!), parsed.GetValue(Sha256)!, cancel);
         Screen.Done($"{hsm.Hsm} has joined {cluster.Cluster}; it serves on {hsm.Address} in zone {hsm.Zone}");
         await ShellHint.ShowAsync(layout, cluster, cancel);
@@ -168,7 +168,7 @@ internal static class HostCommand
     private static async Task<int> LeaveAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, cancel);
+        using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel);
         var hsm = DeploymentFile.Read(layout).Hsms.FirstOrDefault(known => known.Hsm == parsed.GetValue(Hsm))
             ?? throw new RefusalException($"{layout.Root} has no HSM {parsed.GetValue(Hsm)}.", OwnCommand.In(layout, "status"));
         var file = parsed.GetValue(Out) ?? $"{hsm.Hsm}.receipt";

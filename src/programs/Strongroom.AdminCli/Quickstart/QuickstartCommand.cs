@@ -68,7 +68,7 @@ internal static class QuickstartCommand
 
         layout.Create();
         Screen.Heading($"Strongroom in {layout.Root}");
-        using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, cancel);
+        using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel);
         using (var transcript = new Transcript(layout.QuickstartLog, parsed.GetValue(Verbose)))
         {
             var pin = await SetUpAsync(parsed, layout, transcript, cancel);

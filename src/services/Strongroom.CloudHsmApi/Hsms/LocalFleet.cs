@@ -131,7 +131,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
     public async Task<string> CreateClusterAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
     {
-        using var turn = await ChangeTurn.TakeAsync(layout, cancel);
+        using var turn = await ChangeTurn.TakeAsync(layout, time, cancel);
 
         // Anything that already exists is from an interrupted creation. Nobody has received its activation code, so nobody has used the cluster.
         var hsm = await CreateFirstAsync(cluster, wanted, cancel);
@@ -143,7 +143,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
     public async Task RestoreAsync(ClusterEntry cluster, HsmTask wanted, BackupEntry backup, CancellationToken cancel)
     {
-        using var turn = await ChangeTurn.TakeAsync(layout, cancel);
+        using var turn = await ChangeTurn.TakeAsync(layout, time, cancel);
         if (Hsms(cluster.Cluster) is not [var hsm] || await _provisioner.StartAsync(hsm, again: "", cancel) == HsmRunState.Blank)
         {
             await new LocalBackupFiles(layout).UseAsync(backup, file => RestoreAsync(cluster, wanted, file, cancel), cancel);
@@ -154,7 +154,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
     public async Task JoinAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
     {
-        using var turn = await ChangeTurn.TakeAsync(layout, cancel);
+        using var turn = await ChangeTurn.TakeAsync(layout, time, cancel);
         if (IsInEtcd(cluster) && _pool.Choose(wanted.Hsm, cluster.Cluster, wanted.Zone) is { } host)
         {
             await _pool.JoinAsync(
@@ -183,7 +183,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
     public async Task RemoveAsync(ClusterEntry cluster, string hsm, bool mayBeLast, CancellationToken cancel)
     {
-        using var turn = await ChangeTurn.TakeAsync(layout, cancel);
+        using var turn = await ChangeTurn.TakeAsync(layout, time, cancel);
         if (cluster.Stage != ClusterStage.New && Hsms(cluster.Cluster) is [var last] && last.Hsm == hsm)
         {
             // Since this deletion was requested, another HSM may have been removed, or a KMS may have been set up in this cluster.
@@ -203,7 +203,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
     public async Task DeleteAsync(ClusterEntry cluster, CancellationToken cancel)
     {
-        using var turn = await ChangeTurn.TakeAsync(layout, cancel);
+        using var turn = await ChangeTurn.TakeAsync(layout, time, cancel);
         if (Hsms(cluster.Cluster) is [var hsm, ..])
         {
             throw new DeploymentException(
