@@ -40,9 +40,7 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
     }
 
     /// <summary>Returns the newest entries that match, in order.</summary>
-    /// <param name="count">The maximum number of entries.</param>
     /// <param name="first">The number of the first entry to search.</param>
-    /// <param name="filter">Selects the entries.</param>
     public async IAsyncEnumerable<AuditEntry> NewestAsync(
         int count,
         ulong first,

@@ -10,8 +10,6 @@ public static class NewestEntries
 {
     /// <param name="segments">The segments, oldest first.</param>
     /// <param name="read">Returns the entries of a segment, in order.</param>
-    /// <param name="takes">Whether an entry matches.</param>
-    /// <param name="count">The maximum number of entries.</param>
     /// <returns>The newest matching entries, oldest first.</returns>
     public static async Task<IReadOnlyList<AuditEntry>> FindAsync<T>(
         IReadOnlyList<T> segments,

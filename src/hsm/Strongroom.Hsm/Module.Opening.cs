@@ -30,7 +30,6 @@ public sealed partial class Module
     public delegate (EpochKey Key, IReadOnlyList<Member> Members)? BeginEpoch(IReadOnlyList<Member> members);
 
     /// <summary>Creates a cluster: writes its first records into a store that contains only its first head.</summary>
-    /// <param name="options">Identifies this HSM.</param>
     /// <param name="mode">The cluster's mode, which can't be changed later.</param>
     /// <param name="openStore">See <see cref="OpenAsync"/>.</param>
     /// <param name="keys">See <see cref="OpenAsync"/>.</param>
@@ -57,7 +56,6 @@ public sealed partial class Module
     }
 
     /// <summary>Opens the module for an existing cluster.</summary>
-    /// <param name="options">Identifies this HSM.</param>
     /// <param name="openStore">Opens the cluster's store. The caller must dispose the store after the module.</param>
     /// <param name="keys">The cluster's keys. The caller still owns them.</param>
     /// <param name="begin">Called when the store is open and nothing has been written yet.</param>

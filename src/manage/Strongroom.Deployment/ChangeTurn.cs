@@ -15,7 +15,6 @@ public sealed class ChangeTurn : IDisposable
     private ChangeTurn(FileStream held) => _held = held;
 
     /// <summary>Waits until no other command changes the deployment's HSMs.</summary>
-    /// <param name="layout">The deployment's paths.</param>
     /// <param name="waits">Called once if another command has the turn.</param>
     /// <exception cref="DeploymentException">Another command has had the turn for ten minutes.</exception>
     public static async Task<ChangeTurn> TakeAsync(Layout layout, TimeProvider time, CancellationToken cancel, Action? waits = null)

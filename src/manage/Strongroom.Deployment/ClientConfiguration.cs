@@ -12,10 +12,8 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
 {
     /// <summary>A cluster. Applications see it as one slot with a token.</summary>
     /// <param name="ClusterId">The cluster's id, cluster-….</param>
-    /// <param name="Label">The token's label.</param>
     /// <param name="CaFile">The path of the customer's CA certificate, in PEM.</param>
     /// <param name="ClusterKeySha256">The SHA-256 of the SubjectPublicKeyInfo in the cluster's certificate, in hex.</param>
-    /// <param name="Hsms">The addresses of its HSMs.</param>
     public sealed record Cluster(
         string ClusterId,
         string Label,
@@ -100,7 +98,6 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
     }
 
     /// <summary>Replaces individual addresses of a cluster's HSMs, even if a configure tool wrote them. HSMs on other machines keep their addresses.</summary>
-    /// <param name="layout">The deployment's paths.</param>
     /// <param name="cluster">The cluster's id.</param>
     /// <param name="moved">The new addresses by the old ones.</param>
     public static void MoveHsms(Layout layout, string cluster, IReadOnlyDictionary<string, string> moved)

@@ -13,7 +13,6 @@ public static class ClientFiles
     public const string TokenLabel = "hsm1";
 
     /// <summary>Writes these files, and replaces existing ones.</summary>
-    /// <param name="layout">The deployment's paths.</param>
     /// <param name="cluster">An initialized cluster.</param>
     /// <param name="pin"><c>user:password</c> for DIR/env. If null, the user of the file must set it.</param>
     public static async Task WriteAsync(Layout layout, DeployedCluster cluster, string? pin, CancellationToken cancel)

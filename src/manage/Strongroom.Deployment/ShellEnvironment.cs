@@ -35,7 +35,6 @@ public static class ShellEnvironment
         """;
 
     /// <summary>Writes DIR/env.</summary>
-    /// <param name="layout">The deployment's paths.</param>
     /// <param name="tokenLabel">The label of the cluster's PKCS#11 token.</param>
     /// <param name="pin"><c>user:password</c> of the crypto user as which applications log in. If null, the user of the file must set it.</param>
     public static void Write(Layout layout, string tokenLabel, string? pin)

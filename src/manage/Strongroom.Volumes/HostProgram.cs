@@ -19,8 +19,6 @@ internal static class HostProgram
     };
 
     /// <summary>Runs a program and waits until it ends.</summary>
-    /// <param name="program">its name</param>
-    /// <param name="arguments">its arguments</param>
     /// <param name="input">its standard input; secrets must be passed only in this way</param>
     /// <returns>its output</returns>
     /// <exception cref="VolumeException">The program is not installed, or it failed.</exception>

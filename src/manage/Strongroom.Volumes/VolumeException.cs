@@ -1,7 +1,6 @@
 namespace Strongroom.Volumes;
 
 /// <summary>A problem that the user of a volume can solve.</summary>
-/// <param name="message">the cause</param>
 /// <param name="remedy">the next step; null if the message is sufficient</param>
 public sealed class VolumeException(string message, string? remedy = null) : Exception(message)
 {

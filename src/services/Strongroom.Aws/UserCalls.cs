@@ -8,9 +8,7 @@ namespace Strongroom.Aws;
 public sealed class UserCalls(IdentityStore identities, IAwsApi api, TimeProvider time)
 {
     /// <param name="userId">The user's unique id, AIDA…</param>
-    /// <param name="operation">Name of the API's operation.</param>
     /// <param name="input">The input as a client would send it.</param>
-    /// <param name="origin">The origin of the request.</param>
     /// <exception cref="AwsException">The user no longer exists, the request is not valid, or it is refused.</exception>
     public Task<JsonObject> AskAsync(string userId, string operation, JsonObject input, CallOrigin origin, CancellationToken cancel)
     {

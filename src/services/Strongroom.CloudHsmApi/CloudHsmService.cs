@@ -83,7 +83,6 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
 
     /// <summary>Opens the API of a deployment. Only one process at a time can have it open.</summary>
     /// <param name="account">The account that owns clusters created by commands, 12 digits.</param>
-    /// <param name="region">The region of these clusters.</param>
     /// <param name="log">Receives what is done in the background.</param>
     /// <exception cref="DeploymentException">Another process has the API open, or its records can't be read.</exception>
     public static CloudHsmService Open(Layout layout, string account, string region, TimeProvider time, ILogger log)

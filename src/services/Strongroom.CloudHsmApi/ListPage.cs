@@ -15,7 +15,6 @@ internal sealed record ListPage<T>(T[] Items, string? NextToken);
 internal static class ListPage
 {
     /// <summary>Returns the page that a request asks for.</summary>
-    /// <param name="all">The list.</param>
     /// <param name="order">Returns the sort key of an item. It must be unique in the list.</param>
     /// <param name="call">The request, with MaxResults and NextToken.</param>
     /// <param name="most">The number of items on a page if the request has no MaxResults.</param>

@@ -4,7 +4,6 @@ using Strongroom.Files;
 namespace Strongroom.Kms;
 
 /// <summary>Lets a command ask the running KMS whether the HSMs can use all its keys. The request and the result are files.</summary>
-/// <param name="folder">The folder of the KMS.</param>
 public sealed class KeyCheck(string folder)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;

@@ -16,7 +16,6 @@ internal static class Paging
     /// <param name="usual">The number of items on a page if the request does not set it.</param>
     /// <param name="next">Returns the names after a given name, up to a given number of them. An empty name returns the first names.</param>
     /// <param name="show">Returns the item with a name; null omits it.</param>
-    /// <param name="most">The maximum number of items on a page.</param>
     /// <exception cref="AwsException">The marker does not belong to this list, or the limit is too high.</exception>
     public static JsonObject Of(AwsCall call, string member, int usual, Func<string, int, string[]> next, Func<string, JsonNode?> show, int most = 1000)
     {

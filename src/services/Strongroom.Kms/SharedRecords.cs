@@ -4,7 +4,6 @@ using Strongroom.Store;
 namespace Strongroom.Kms;
 
 /// <summary>Records that several KMS servers share. Each server has its own endpoint.</summary>
-/// <param name="Kind">The kind of the store.</param>
 /// <param name="Location">The location of the store, in the form used in hsm.json.</param>
 /// <param name="Identities">This server's accounts, users and roles, which all servers will share.</param>
 public sealed record SharedRecords(IStoreKind Kind, string Location, IdentityStore Identities)

@@ -10,7 +10,6 @@ internal static class Batch
     private const string Input = "batch_input";
 
     /// <summary>Processes the request itself, or each item of its batch.</summary>
-    /// <param name="request">the request of the client</param>
     /// <param name="kind">the parameters that the request can have</param>
     /// <param name="work">called after the parameters were checked</param>
     /// <exception cref="VaultRefusal">The request is empty, or the client may not do this.</exception>

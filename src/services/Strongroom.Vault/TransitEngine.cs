@@ -34,7 +34,6 @@ internal sealed class TransitEngine(TransitKeys keys)
 
     /// <summary>Answers POST and PUT.</summary>
     /// <param name="route">path after /v1/transit/; the name of a key can contain slashes</param>
-    /// <param name="request">the body</param>
     public async Task<VaultAnswer> ChangeAsync(string[] route, JsonObject request) =>
         route switch
         {
@@ -155,7 +154,7 @@ internal sealed class TransitEngine(TransitKeys keys)
         return Encrypted(made, ciphertext.Value, item);
     }
 
-    // An earlier release used other encryption contexts for some contexts, so try both.
+    // For some contexts, ciphertexts from an earlier release have a different encryption context, so try both.
     private static async Task<JsonObject> BoundAsync(JsonObject item, Func<JsonObject?, Task<JsonObject>> open)
     {
         var (current, earlier) = ContextBinding.Of(item);
@@ -191,7 +190,7 @@ internal sealed class TransitEngine(TransitKeys keys)
         };
     }
 
-    // Earlier releases wrote version 1 into every ciphertext.
+    // All ciphertexts from earlier releases have version 1.
     private void CheckVersion(TransitCiphertext ciphertext)
     {
         if (ciphertext.Version != 1 && ciphertext.Version != keys.VersionOf(ciphertext.OfKms))

@@ -19,10 +19,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     public int VersionOf(byte[] ciphertext) => versions.VersionOf(region, ciphertext);
 
     /// <summary>Uses a key.</summary>
-    /// <param name="key">name of the key</param>
-    /// <param name="operation">the operation of the KMS</param>
     /// <param name="input">input of the operation, without the key</param>
-    /// <param name="request">the request of the client</param>
     /// <exception cref="VaultRefusal">The key requires a context, and the request has none.</exception>
     /// <exception cref="AwsException">The KMS refuses.</exception>
     public async Task<JsonObject> UseAsync(TransitKeyName key, string operation, JsonObject input, JsonObject request)

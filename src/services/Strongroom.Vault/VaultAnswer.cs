@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 namespace Strongroom.Vault;
 
 /// <summary>The answer to a client.</summary>
-/// <param name="Status">the HTTP status</param>
 /// <param name="Data">null for an empty answer</param>
 internal sealed record VaultAnswer(int Status, JsonObject? Data)
 {

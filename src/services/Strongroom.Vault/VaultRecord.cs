@@ -4,7 +4,6 @@ using Strongroom.Aws.Identities;
 namespace Strongroom.Vault;
 
 /// <summary>The settings of the interface for Vault clients.</summary>
-/// <param name="Format">of the file</param>
 /// <param name="Listens">IP address and port</param>
 /// <param name="Region">the region whose keys it uses</param>
 /// <param name="Tokens">the tokens of clients</param>

@@ -11,7 +11,6 @@ namespace Strongroom.Vault;
 /// <param name="file">the settings, which may not exist yet</param>
 /// <param name="endpoint">the folder with the server's certificate</param>
 /// <param name="kms">the KMS that processes the requests</param>
-/// <param name="loggers">for log messages</param>
 /// <param name="time">the wall clock</param>
 /// <param name="calls">where calls are counted; null: nowhere</param>
 public sealed class VaultServer(VaultFile file, string endpoint, IAwsApi kms, ILoggerFactory loggers, TimeProvider time, CallCounters? calls = null)

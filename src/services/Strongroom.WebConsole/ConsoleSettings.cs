@@ -4,7 +4,6 @@ using System.Text.Json.Serialization;
 namespace Strongroom.WebConsole;
 
 /// <summary>The content of DIR/console/console.json.</summary>
-/// <param name="Format">The format of the file.</param>
 /// <param name="Listen">The IP address and port at which the console listens.</param>
 /// <param name="IdleMinutes">A session ends after this time without a request.</param>
 /// <param name="Proxies">IP addresses of reverse proxies whose X-Forwarded-For is believed.</param>

@@ -8,8 +8,6 @@ using Strongroom.Aws.Signatures;
 namespace Strongroom.Xks;
 
 /// <summary>Answers requests of AWS KMS, as defined in the external key store proxy API specification.</summary>
-/// <param name="file">the settings</param>
-/// <param name="keys">the keys of the cluster</param>
 /// <param name="log">logs each use of a key with the id that AWS has given to the request</param>
 /// <param name="time">to check the time of signatures</param>
 internal sealed class XksApi(XksFile file, XksKeys keys, ILogger log, TimeProvider time)

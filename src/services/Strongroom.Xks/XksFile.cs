@@ -5,7 +5,6 @@ namespace Strongroom.Xks;
 /// <summary>The file DIR/xks.</summary>
 public sealed class XksFile : SealedFile<XksRecord>
 {
-    /// <param name="folder">The proxy's folder.</param>
     public XksFile(string folder)
         : base(folder, "xks", XksJson.Default.XksRecord, record => record.Format, XksRecord.CurrentFormat) =>
         RefusalFile = Path.Combine(folder, "password-refused");

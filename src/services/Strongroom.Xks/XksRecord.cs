@@ -3,13 +3,10 @@ using System.Text.Json.Serialization;
 namespace Strongroom.Xks;
 
 /// <summary>The settings of a deployment's external key store proxy. They are encrypted in their file.</summary>
-/// <param name="Format">of the file</param>
-/// <param name="Cluster">the cluster with the keys</param>
 /// <param name="Listens">IP address and port</param>
 /// <param name="Certificate">PEM file of the server's certificate and the intermediate certificates</param>
 /// <param name="CertificateKey">PEM file of its private key</param>
 /// <param name="User">the crypto-user whose keys can be used</param>
-/// <param name="Password">the password of the user</param>
 /// <param name="Stores">one for each key store in AWS</param>
 public sealed record XksRecord(
     int Format,

@@ -1,7 +1,6 @@
 namespace Strongroom.Xks;
 
 /// <summary>An error of the specification.</summary>
-/// <param name="status">the HTTP status</param>
 /// <param name="name">for example ValidationException</param>
 /// <param name="message">for the administrators on both sides</param>
 internal sealed class XksRefusal(int status, string name, string message) : Exception(message)

@@ -15,7 +15,6 @@ namespace Strongroom.Xks;
 /// </summary>
 /// <param name="file">what is served; there may be none yet</param>
 /// <param name="hsms">how to reach a cluster</param>
-/// <param name="loggers">where to log</param>
 /// <param name="time">for signatures</param>
 /// <param name="calls">where calls are counted; null: nowhere</param>
 public sealed class XksServer(

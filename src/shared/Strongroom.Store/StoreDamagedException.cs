@@ -2,7 +2,6 @@ namespace Strongroom.Store;
 
 /// <summary>The store's content is not what was written.</summary>
 /// <param name="what">The damaged file, record or head.</param>
-/// <param name="found">A description of the damage.</param>
 public sealed class StoreDamagedException(string what, string found, Exception? inner = null) : StoreException($"{what}: {found}", inner)
 {
     /// <summary>The damaged file, record or head.</summary>

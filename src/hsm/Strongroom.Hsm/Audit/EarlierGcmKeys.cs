@@ -11,7 +11,7 @@ internal static class EarlierGcmKeys
 
     /// <summary>
     /// Returns the keys that encrypted or wrapped data with CKM_AES_GCM, each with the time of the last use. It reads the log up to the
-    /// first start with a version number, because earlier releases logged no version.
+    /// first start with a version number, because starts logged by earlier releases have no version.
     /// </summary>
     public static IReadOnlyDictionary<ulong, DateTimeOffset> Read(string directory, CancellationToken cancel)
     {

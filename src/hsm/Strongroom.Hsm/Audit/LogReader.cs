@@ -28,7 +28,6 @@ internal sealed class LogReader(string directory, LogWriter writer)
     }
 
     /// <summary>Reads a part of a segment. For the open segment, it returns what is already in the kernel.</summary>
-    /// <param name="number">Number of the segment.</param>
     /// <param name="compressed">Whether to read the compressed file or the plain one.</param>
     /// <param name="offset">Offset in the file, in bytes.</param>
     /// <returns>At most 256 KiB. Null if the segment does not exist, or not in this form.</returns>

@@ -19,7 +19,6 @@ internal sealed record LogRecovery(
     /// <summary>There is no log.</summary>
     public static LogRecovery Nothing { get; } = new(0, 0, 1, 0, RecordLayout.Origin, true, 0, Guid.Empty, false);
 
-    /// <param name="directory">The folder of the log.</param>
     /// <param name="known">The newest head in the cluster's store, which must be part of this log.</param>
     public static LogRecovery Read(string directory, AuditHead? known)
     {

@@ -26,9 +26,7 @@ internal sealed class LogWriter : IDisposable
     private volatile bool _lacksNext; // the next segment could not be created
     private volatile bool _admits = true;
 
-    /// <param name="options">Settings of the log.</param>
     /// <param name="signer">Its key is named in the opening record of each segment.</param>
-    /// <param name="directory">The folder of the segments.</param>
     /// <param name="damage">Receives reports of damage.</param>
     /// <param name="found">The end of the existing log. The new segment continues there.</param>
     /// <param name="known">The newest head in the cluster's store. It can be newer than the end of the log on disk.</param>
@@ -136,7 +134,6 @@ internal sealed class LogWriter : IDisposable
     }
 
     /// <summary>Appends a record that is not an event. This is rare, so it may allocate memory.</summary>
-    /// <param name="record">The record.</param>
     /// <param name="encode">See <see cref="RecordQueue"/>.</param>
     public long Append<T>(T record, Func<byte[], int, ulong, T, int> encode)
     {

@@ -50,7 +50,6 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
     public static byte[] NewBuffer() => GC.AllocateUninitializedArray<byte>(BufferSize, pinned: true);
 
     /// <summary>Adds an event.</summary>
-    /// <param name="e">The event.</param>
     /// <param name="time">The time in microseconds.</param>
     /// <param name="isLow">Whether the next segment is needed now.</param>
     /// <returns>The value of <see cref="Appended"/> after the event; null if there is no space.</returns>
@@ -76,7 +75,6 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
     }
 
     /// <summary>Adds a record that is not an event.</summary>
-    /// <param name="record">The record.</param>
     /// <param name="encode">Writes the record into an array, starting at an index, and returns its length. It is called with the number of
     /// the last event, while <see cref="Gate"/> is held.</param>
     /// <returns>The value of <see cref="Appended"/> after the record; null if there is no space.</returns>

@@ -6,8 +6,6 @@ namespace Strongroom.Hsm.Identifiers;
 /// </summary>
 /// <param name="user">Empty if nobody is logged in.</param>
 /// <param name="role">None if nobody is logged in.</param>
-/// <param name="instance">The instance's public key.</param>
-/// <param name="address">The address of the client.</param>
 public sealed class AuditSubject(string user, Role role, InstanceKey instance, string address)
 {
     /// <summary>The HSM itself.</summary>

@@ -11,7 +11,6 @@ namespace Strongroom.Hsm.KeyPartners;
 /// </summary>
 /// <param name="Cluster">The public key that identifies the cluster to its partners.</param>
 /// <param name="Point">The public point for which keys are encrypted.</param>
-/// <param name="Until">When the address expires.</param>
 /// <param name="PrivateKey">The encrypted private key. Only that cluster can decrypt it.</param>
 internal sealed record KeyAddress(ReadOnlyMemory<byte> Cluster, ReadOnlyMemory<byte> Point, DateTimeOffset Until, ReadOnlyMemory<byte> PrivateKey)
 {

@@ -48,8 +48,6 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
     public KeyPartner? Find(ReadOnlyMemory<byte> key) => state.Kms.Partners.Values.FirstOrDefault(partner => partner.Key.Span.SequenceEqual(key.Span));
 
     /// <summary>Encrypts a key for the cluster of an address.</summary>
-    /// <param name="caller">The KMS server that sends the request.</param>
-    /// <param name="id">Id of the key.</param>
     /// <param name="tokens">All versions of its key material, oldest first.</param>
     /// <param name="details">Data for the other KMS.</param>
     /// <param name="address">The address from the other cluster.</param>

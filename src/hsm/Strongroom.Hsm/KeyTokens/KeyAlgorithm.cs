@@ -11,15 +11,12 @@ namespace Strongroom.Hsm.KeyTokens;
 /// lists all of them.
 /// </summary>
 /// <param name="Name">For example RSASSA_PSS_SHA_256.</param>
-/// <param name="Run">Runs the operation.</param>
 internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
 {
     /// <summary>Uses a key once.</summary>
-    /// <param name="use">The kind of operation.</param>
     /// <param name="key">The private or secret key.</param>
     /// <param name="isDigest">Whether the data is already hashed.</param>
     /// <param name="data">The input; for a key agreement the other party's point.</param>
-    /// <param name="signature">The signature to verify.</param>
     /// <param name="output">Receives the result; for an encapsulation the ciphertext and the secret.</param>
     public delegate Outcome Work(Use use, KeyMaterial key, bool isDigest, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature, IBufferWriter<byte> output);
 

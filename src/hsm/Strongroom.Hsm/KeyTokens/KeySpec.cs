@@ -5,11 +5,8 @@ using Strongroom.Hsm.Objects;
 namespace Strongroom.Hsm.KeyTokens;
 
 /// <summary>How the HSM generates and recognises the material of a <see cref="KmsKeySpec"/>.</summary>
-/// <param name="Row">The spec.</param>
 /// <param name="Class">The class of its key material.</param>
-/// <param name="Type">The type of its key material.</param>
 /// <param name="Fits">Whether imported key material is of this type.</param>
-/// <param name="Generate">Generates key material.</param>
 internal sealed record KeySpec(KmsKeySpec Row, ObjectClass Class, KeyType Type, Predicate<KeyMaterial> Fits, Func<KeyMaterial> Generate)
 {
     public const string EncryptDecrypt = KmsKeySpec.EncryptDecrypt,

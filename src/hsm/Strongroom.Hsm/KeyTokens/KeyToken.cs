@@ -11,7 +11,6 @@ namespace Strongroom.Hsm.KeyTokens;
 /// bytes); the key's <see cref="KeyEncoding"/>.
 /// </summary>
 /// <param name="Id">The id of the key. The token can only be decrypted with this id.</param>
-/// <param name="Spec">The type of the key.</param>
 /// <param name="Usage">The only use that the key allows.</param>
 /// <param name="MaterialId">Identifies this key material among all versions of the key.</param>
 /// <param name="Key">The key itself. This token holds a reference to it.</param>

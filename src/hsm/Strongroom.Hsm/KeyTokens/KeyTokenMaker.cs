@@ -52,12 +52,9 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
     }
 
     /// <summary>Unwraps imported key material and returns it as a token.</summary>
-    /// <param name="id">The id of the key.</param>
     /// <param name="importToken">The token from <see cref="BeginImport"/>.</param>
     /// <param name="algorithm">The wrapping algorithm, with AWS's name.</param>
     /// <param name="wrapped">The wrapped key material from the customer.</param>
-    /// <param name="spec">The spec of the key.</param>
-    /// <param name="usage">The usage of the key.</param>
     public Outcome<MadeToken> FinishImport(
         KmsKeyId id,
         ReadOnlyMemory<byte> importToken,

@@ -65,9 +65,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
     public IReadOnlyList<ulong> TakeUsed() => [.. _used.Keys.Where(epoch => _used.TryRemove(epoch, out _))];
 
     /// <summary>Returns the key of a token, with a reference that the caller must release.</summary>
-    /// <param name="caller">The caller of the request.</param>
     /// <param name="id">The key to which the token must belong.</param>
-    /// <param name="token">The encrypted token.</param>
     /// <param name="usage">The required usage of the key.</param>
     public Outcome<KeyToken> Use(CallingInstance caller, KmsKeyId id, ReadOnlyMemory<byte> token, string? usage)
     {

@@ -49,7 +49,6 @@ public static class KeyImport
     /// <param name="objectClass">CKA_CLASS of the template: secret or private key.</param>
     /// <param name="type">CKA_KEY_TYPE of the template.</param>
     /// <param name="bytes">The value of the key, or PKCS#8.</param>
-    /// <param name="mode">The cluster's mode.</param>
     /// <returns>The key. Every error in the bytes gives the same refusal, so that it reveals nothing about them.</returns>
     public static Outcome<KeyMaterial> FromUnwrapped(ObjectClass objectClass, KeyType type, ReadOnlySpan<byte> bytes, ClusterMode mode)
     {

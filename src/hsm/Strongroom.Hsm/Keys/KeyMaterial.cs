@@ -39,7 +39,6 @@ public abstract class KeyMaterial : IDisposable
 
     /// <summary>Reads one component, including secret ones. The caller must have checked that it may be read.</summary>
     /// <param name="type">CKA_VALUE, CKA_PRIVATE_EXPONENT and so on.</param>
-    /// <param name="output">Receives the value.</param>
     /// <returns>CKR_ATTRIBUTE_TYPE_INVALID if a key of this type does not have this component.</returns>
     public abstract Outcome Read(AttributeType type, IBufferWriter<byte> output);
 

@@ -11,7 +11,6 @@ namespace Strongroom.Hsm.Keys;
 /// expanded key is stored.
 /// </summary>
 /// <param name="objectClass">Private or public.</param>
-/// <param name="set">The parameter set.</param>
 /// <param name="publicKey">The public key in the encoding of the standard.</param>
 /// <param name="secret">The seed or the expanded key, of which this object takes ownership. Null for a public key.</param>
 public sealed class PostQuantumKey(ObjectClass objectClass, PostQuantumParameterSet set, byte[] publicKey, SecretBuffer? secret) : KeyMaterial

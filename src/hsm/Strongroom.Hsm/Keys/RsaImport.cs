@@ -33,7 +33,6 @@ internal static class RsaImport
     /// verification slow.)
     /// </summary>
     /// <param name="exponent">Big-endian.</param>
-    /// <param name="smallest">The smallest allowed value.</param>
     public static bool IsExponentAllowed(ReadOnlySpan<byte> exponent, ulong smallest)
     {
         var significant = exponent.TrimStart((byte)0);

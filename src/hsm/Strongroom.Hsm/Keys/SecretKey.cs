@@ -27,7 +27,6 @@ public sealed class SecretKey(KeyType type, SecretBuffer value) : KeyMaterial
     internal ReadOnlySpan<byte> Value => value.Span;
 
     /// <summary>Whether a key of this type can have this length.</summary>
-    /// <param name="type">Key type.</param>
     /// <param name="length">Length in bytes.</param>
     public static bool IsLengthValid(KeyType type, int length) =>
         type switch

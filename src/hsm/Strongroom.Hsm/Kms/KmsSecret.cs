@@ -5,5 +5,4 @@ namespace Strongroom.Hsm.Kms;
 /// decrypted into locked memory.
 /// </summary>
 /// <param name="Epoch">The epoch of key tokens to which the key belongs; 0 for the secret that never changes.</param>
-/// <param name="Sealed">The encrypted bytes.</param>
 internal sealed record KmsSecret(ulong Epoch, ReadOnlyMemory<byte> Sealed);

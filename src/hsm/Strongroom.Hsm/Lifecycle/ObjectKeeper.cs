@@ -38,8 +38,6 @@ internal sealed class ObjectKeeper(
     }
 
     /// <summary>Stores one object, or both objects of a key pair.</summary>
-    /// <param name="caller">The caller of the request.</param>
-    /// <param name="session">The session of the request.</param>
     /// <param name="creation">The number that the instance gave to this creation.</param>
     /// <param name="parts">One or two objects.</param>
     /// <param name="shares">Users with whom the objects are shared. All of them must exist when the objects are stored.</param>
@@ -150,12 +148,9 @@ internal sealed class ObjectKeeper(
     }
 
     /// <summary>Changes an object. When the change is committed, the rules are checked again for the object's current version.</summary>
-    /// <param name="caller">The caller of the request.</param>
-    /// <param name="session">The session of the request.</param>
     /// <param name="creation">Identifies a repeated request. Without it, an HSM that was stopped for some time could repeat a change that
     /// another HSM has already made, and overwrite a later change of another client. Null if the client does not number its
     /// requests.</param>
-    /// <param name="handle">The object to change.</param>
     /// <param name="template">The new attributes.</param>
     /// <param name="cancel">Stops waiting. The object may be changed after this.</param>
     public async ValueTask<Outcome> ChangeAsync(

@@ -9,7 +9,6 @@ namespace Strongroom.Hsm.Lookup;
 internal sealed class Finder(TokenObjects objects, Logins logins)
 {
     /// <summary>Returns one page.</summary>
-    /// <param name="caller">The caller of the request.</param>
     /// <param name="query">Attributes with the values that the objects must have. Empty: all objects.</param>
     /// <param name="after">None, or the last handle of the previous page.</param>
     /// <param name="limit">1 to 4096.</param>
@@ -23,9 +22,7 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
     }
 
     /// <summary>Returns the first matching objects, ordered by handle.</summary>
-    /// <param name="caller">The caller of the request.</param>
     /// <param name="narrow">Label, id and class that all matches must have. An index uses them to find candidates.</param>
-    /// <param name="matches">Whether a candidate matches.</param>
     /// <param name="after">Only objects with higher handles are returned.</param>
     /// <param name="limit">Number of objects to return, if there are enough. The result can have more.</param>
     public List<ObjectHandle> Find(CallingInstance caller, Template narrow, Predicate<HsmObject> matches, ObjectHandle after, int limit)

@@ -13,8 +13,6 @@ internal sealed class KeySearch(Finder finder, AttributeReader reader)
     private const int MaxBytes = 512 * 1024;
 
     /// <summary>Returns one page.</summary>
-    /// <param name="caller">The caller of the request.</param>
-    /// <param name="query">The query that the keys must match.</param>
     /// <param name="after">None, or the last handle of the previous page.</param>
     /// <param name="skip">Number of matches to skip.</param>
     /// <param name="limit">0 to 4096.</param>

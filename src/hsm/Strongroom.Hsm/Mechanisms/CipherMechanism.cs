@@ -39,7 +39,6 @@ public abstract class CipherMechanism : Mechanism
 
     /// <summary>Decrypts a whole input, whose length was checked.</summary>
     /// <param name="call">The mechanism with its parameter.</param>
-    /// <param name="key">The key.</param>
     /// <param name="data">Ciphertext.</param>
     /// <param name="output">Must be 32 bytes longer than the input.</param>
     /// <param name="written">Length of the plaintext, in bytes.</param>

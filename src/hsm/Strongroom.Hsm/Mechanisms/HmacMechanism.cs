@@ -30,7 +30,7 @@ public sealed class HmacMechanism(ulong number, string name, DigestAlgorithm has
     protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
         objectClass == ObjectClass.SecretKey && (type == KeyType.GenericSecret || type == ownKeyType || type == EarlierKeyType);
 
-    // The number that earlier releases used for this mechanism's own key type.
+    // The PKCS#11 draft's number for this mechanism's own key type. Stored keys and older programs still use it.
     private KeyType? EarlierKeyType =>
         ownKeyType switch
         {

@@ -18,10 +18,8 @@ public abstract class Mechanism : MechanismDescription
     protected const int FewestApprovedBits = 112;
 
     /// <summary>Checks an operation before it starts, and returns how long its output will be.</summary>
-    /// <param name="use">The kind of operation.</param>
     /// <param name="call">The mechanism with its parameter.</param>
     /// <param name="key">The key; null for a digest.</param>
-    /// <param name="mode">The cluster's mode.</param>
     public Outcome<OutputLength> Check(Use use, in MechanismCall call, KeyMaterial? key, ClusterMode mode)
     {
         if (!Supports(FlagOf(use)))
@@ -67,8 +65,6 @@ public abstract class Mechanism : MechanismDescription
     /// <param name="use">A use that processes data.</param>
     /// <param name="call">The mechanism with its parameter.</param>
     /// <param name="key">The key; null for a digest. The caller must keep a reference until the method returns.</param>
-    /// <param name="mode">The cluster's mode.</param>
-    /// <param name="data">The input.</param>
     /// <param name="signature">The signature to verify; else empty.</param>
     /// <param name="output">Receives the result. Nothing is written if the operation is refused.</param>
     /// <returns>The IV, if the HSM generated one.</returns>
@@ -108,7 +104,6 @@ public abstract class Mechanism : MechanismDescription
     /// <summary>Generates a secret key.</summary>
     /// <param name="call">The mechanism with its parameter.</param>
     /// <param name="template">The caller's template. Only the attributes that the generation needs are read.</param>
-    /// <param name="mode">The cluster's mode.</param>
     public Outcome<KeyMaterial> GenerateKey(in MechanismCall call, ReadOnlySpan<RawAttribute> template, ClusterMode mode)
     {
         var judged = CheckGeneration(call, MechanismFlags.Generate, mode);
@@ -118,7 +113,6 @@ public abstract class Mechanism : MechanismDescription
     /// <summary>Generates a key pair. For RSA this takes tenths of a second.</summary>
     /// <param name="call">The mechanism with its parameter.</param>
     /// <param name="publicTemplate">The caller's template for the public key, with size, exponent or curve.</param>
-    /// <param name="mode">The cluster's mode.</param>
     /// <exception cref="Crypto.SelfTestException">The key pair can't verify its own signature. The HSM must stop.</exception>
     public Outcome<KeyPair> GenerateKeyPair(in MechanismCall call, ReadOnlySpan<RawAttribute> publicTemplate, ClusterMode mode)
     {
@@ -128,9 +122,7 @@ public abstract class Mechanism : MechanismDescription
 
     /// <summary>Wraps a key.</summary>
     /// <param name="call">The mechanism with its parameter.</param>
-    /// <param name="wrappingKey">The key that wraps.</param>
     /// <param name="key">The key to wrap. The caller must have checked that it may be wrapped.</param>
-    /// <param name="mode">The cluster's mode.</param>
     public Outcome<WrappedKey> Wrap(in MechanismCall call, KeyMaterial wrappingKey, KeyMaterial key, ClusterMode mode)
     {
         var judged = Check(Use.Wrap, call, wrappingKey, mode);
@@ -153,10 +145,7 @@ public abstract class Mechanism : MechanismDescription
 
     /// <summary>Unwraps a key. Every error in the wrapped bytes gives the same refusal.</summary>
     /// <param name="call">The mechanism with its parameter.</param>
-    /// <param name="unwrappingKey">The key that unwraps.</param>
-    /// <param name="wrapped">The wrapped key.</param>
     /// <param name="target">The properties that the template requires.</param>
-    /// <param name="mode">The cluster's mode.</param>
     public Outcome<KeyMaterial> Unwrap(in MechanismCall call, KeyMaterial unwrappingKey, ReadOnlySpan<byte> wrapped, KeyTarget target, ClusterMode mode)
     {
         var judged = Check(Use.Unwrap, call, unwrappingKey, mode);
@@ -180,9 +169,7 @@ public abstract class Mechanism : MechanismDescription
 
     /// <summary>Derives a secret key.</summary>
     /// <param name="call">The mechanism with its parameter.</param>
-    /// <param name="baseKey">The base key.</param>
     /// <param name="target">The properties that the template requires.</param>
-    /// <param name="mode">The cluster's mode.</param>
     public Outcome<KeyMaterial> Derive(in MechanismCall call, KeyMaterial baseKey, KeyTarget target, ClusterMode mode)
     {
         var judged = Check(Use.Derive, call, baseKey, mode);
@@ -205,7 +192,6 @@ public abstract class Mechanism : MechanismDescription
     /// <param name="call">The mechanism with its parameter.</param>
     /// <param name="publicKey">The public key of the other party.</param>
     /// <param name="target">The properties that the template requires.</param>
-    /// <param name="mode">The cluster's mode.</param>
     /// <param name="ciphertext">The ciphertext from which the other party recovers the secret; empty if the operation is refused.</param>
     public Outcome<KeyMaterial> Encapsulate(in MechanismCall call, KeyMaterial publicKey, KeyTarget target, ClusterMode mode, out byte[] ciphertext)
     {
@@ -222,10 +208,7 @@ public abstract class Mechanism : MechanismDescription
 
     /// <summary>Recovers a shared secret from a ciphertext.</summary>
     /// <param name="call">The mechanism with its parameter.</param>
-    /// <param name="privateKey">The private key.</param>
-    /// <param name="ciphertext">The ciphertext.</param>
     /// <param name="target">The properties that the template requires.</param>
-    /// <param name="mode">The cluster's mode.</param>
     public Outcome<KeyMaterial> Decapsulate(in MechanismCall call, KeyMaterial privateKey, ReadOnlySpan<byte> ciphertext, KeyTarget target, ClusterMode mode)
     {
         var length = CheckSharing(Use.Decapsulate, call, privateKey, target, mode);

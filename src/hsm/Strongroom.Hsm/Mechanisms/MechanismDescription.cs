@@ -54,10 +54,6 @@ public abstract class MechanismDescription
     public virtual bool GeneratesTypeOfTemplate => false;
 
     /// <summary>Checks whether a key of this class, type and size can be used. This needs no open key.</summary>
-    /// <param name="use">The kind of operation.</param>
-    /// <param name="objectClass">The key's class.</param>
-    /// <param name="type">The key's type.</param>
-    /// <param name="bits">The key's size.</param>
     public Outcome Accepts(Use use, ObjectClass objectClass, KeyType type, int bits) =>
         !AcceptsKey(use, objectClass, type)
             ? use switch

@@ -6,7 +6,6 @@ namespace Strongroom.Hsm.Membership;
 /// The cluster key of a new epoch, which is sent to the members. It is encrypted for each member separately, so that an HSM that has left
 /// the cluster can't read it, whatever keys it still has.
 /// </summary>
-/// <param name="Epoch">Number of the epoch.</param>
 /// <param name="DrawnBy">The member that generated the key.</param>
 /// <param name="EndsTickets">Whether login tickets of earlier epochs become invalid. This is necessary if an HSM has left without being
 /// erased, because it can still create such tickets.</param>

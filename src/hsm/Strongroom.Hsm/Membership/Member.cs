@@ -4,9 +4,6 @@ namespace Strongroom.Hsm.Membership;
 /// <param name="Hsm">HSM id.</param>
 /// <param name="IdentityKey">The public key of its hardware identity, SubjectPublicKeyInfo.</param>
 /// <param name="WrappingKey">Its public point on P-384. The keys of new epochs are encrypted for it.</param>
-/// <param name="Address">The IP address on which it serves.</param>
-/// <param name="Port">The port on which it serves.</param>
-/// <param name="Zone">Availability zone.</param>
 /// <param name="Admitted">When it joined the cluster.</param>
 public sealed record Member(
     string Hsm,
@@ -18,7 +15,7 @@ public sealed record Member(
     DateTimeOffset Admitted
 )
 {
-    // The record formats: 1 is that of the first release. 2 adds several HSMs, 3 records for the KMS, 4 epochs of key tokens whose keys are
+    // The record formats: 1 is the base format. 2 adds several HSMs, 3 records for the KMS, 4 epochs of key tokens whose keys are
     // not in the store, 5 key partners, 6 ordered messages about the deletion of KMS keys. Increase the number for each new record that
     // released programs can't read. Write that record only if MembershipRequests.WrittenForm has reached the number.
     private const int Newest = 6;

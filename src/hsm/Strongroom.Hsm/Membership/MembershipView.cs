@@ -26,7 +26,7 @@ internal sealed class MembershipView
 
     /// <summary>
     /// The newest record format that is written. Every HSM of the cluster can read it, so that the HSMs can be upgraded one after the
-    /// other. 1 is the format of the first release.
+    /// other. 1 is the base format.
     /// </summary>
     public int WrittenForm { get; private set; } = 1;
 

@@ -4,7 +4,6 @@ using Strongroom.Hsm.Outcomes;
 namespace Strongroom.Hsm.Objects;
 
 /// <summary>One attribute that was read, or the reason why it can't be read. The other attributes are returned even if one fails.</summary>
-/// <param name="Type">Which attribute.</param>
 /// <param name="Rv"><see cref="Rv.Ok"/>, <see cref="Rv.AttributeSensitive"/> or <see cref="Rv.AttributeTypeInvalid"/>.</param>
 /// <param name="Value">The value in the encoding of PKCS#11; null if it can't be read or is a template.</param>
 /// <param name="Nested">The attributes, if it is a template that can be read.</param>

@@ -3,7 +3,6 @@ using Strongroom.Hsm.Identifiers;
 namespace Strongroom.Hsm.Objects;
 
 /// <summary>The rules for one attribute of one type of object, which is a row of <see cref="ObjectRules"/>.</summary>
-/// <param name="Type">The attribute.</param>
 /// <param name="Create">Whether the template of C_CreateObject can contain it.</param>
 /// <param name="Generate">Whether the template of C_GenerateKey or C_GenerateKeyPair can contain it.</param>
 /// <param name="Unwrap">Whether the template of C_UnwrapKey or C_DeriveKey can contain it.</param>

@@ -4,5 +4,4 @@ namespace Strongroom.Hsm.Objects;
 
 /// <summary>One page of matching objects, ordered by handle.</summary>
 /// <param name="Handles">At most the requested number.</param>
-/// <param name="More">Whether another page may follow.</param>
 public sealed record FindPage(IReadOnlyList<ObjectHandle> Handles, bool More);

@@ -16,7 +16,7 @@ public enum KeyType : ulong
     Sha512Hmac = Ckk.Sha512Hmac,
     Sha224Hmac = Ckk.Sha224Hmac,
 
-    // Earlier releases took the four SHA-3 types from a draft of PKCS#11, which began at 0x33. Their keys and programs still use these numbers.
+    // Keys and programs from earlier releases number the four SHA-3 types from 0x33, as a draft of PKCS#11 does.
     // The fourth one, for SHA3-512, is 0x36 and so equals the standard's number for SHA3-224.
     DraftSha3_224Hmac = 0x33,
     DraftSha3_256Hmac = 0x34,

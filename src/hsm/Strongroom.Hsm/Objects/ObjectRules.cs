@@ -14,7 +14,6 @@ internal static partial class ObjectRules
     );
 
     /// <summary>Returns the rules for a type of object, or null if the HSM does not support it.</summary>
-    /// <param name="objectClass">The class.</param>
     /// <param name="keyType">The type of a key; null for certificates and data objects.</param>
     public static FrozenDictionary<AttributeType, AttributeRule>? Of(ObjectClass objectClass, KeyType? keyType) =>
         ByKind.GetValueOrDefault((objectClass, keyType));

@@ -21,11 +21,9 @@ internal sealed class OperationCounters
     private long _signatures;
 
     /// <summary>Counts one operation.</summary>
-    /// <param name="use">The kind of operation.</param>
     /// <param name="mechanism">The mechanism's name, or AWS's name for the algorithm of a KMS key. It must come from a table. Null if it is
     /// unknown.</param>
     /// <param name="role">The role of the user; None if nobody is logged in.</param>
-    /// <param name="rv">The result.</param>
     /// <param name="began">When an operation in one part started (<see cref="System.Diagnostics.Stopwatch"/>). 0 for operations in several
     /// parts, because their duration depends on the caller.</param>
     public void Count(Use use, string? mechanism, Role role, Rv rv, long began = 0)

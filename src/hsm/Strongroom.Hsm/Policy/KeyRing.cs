@@ -21,9 +21,6 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     private readonly Func<HsmObject, KeyMaterial> _open = sealedKeys.Open;
 
     /// <summary>Returns a key for one use with one mechanism.</summary>
-    /// <param name="handle">Handle of the key.</param>
-    /// <param name="use">The kind of use.</param>
-    /// <param name="caller">The caller of the request.</param>
     /// <param name="mechanism">The mechanism's number; null for digesting a key's value.</param>
     /// <param name="judgeOnly">Whether to check only. The operation does not start yet, so no context-specific login is required.</param>
     /// <param name="session">The session of the operation; none for a single call.</param>

@@ -3,7 +3,6 @@ using Strongroom.Hsm.Keys;
 namespace Strongroom.Hsm.Policy;
 
 /// <summary>The open key of an object, in the cache.</summary>
-/// <param name="version">The version of the object.</param>
 /// <param name="material">The key. The cache has one reference, and every user another one.</param>
 internal sealed class LiveKey(ulong version, KeyMaterial material) : IShared
 {

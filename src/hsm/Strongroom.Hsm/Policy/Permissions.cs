@@ -35,7 +35,6 @@ internal static partial class Permissions
 
     /// <summary>Decides whether a KMS server may do an operation.</summary>
     /// <param name="server">The enrolled server of the caller; null if it is not enrolled.</param>
-    /// <param name="permission">The operation.</param>
     public static Outcome Check(EnrolledKmsServer? server, Permission permission) =>
         ByPermission.TryGetValue(permission, out Row? row) && row.Permits(server is null ? Role.None : Role.KmsServer) ? Outcome.Ok : Refusals.NotAKmsServer;
 

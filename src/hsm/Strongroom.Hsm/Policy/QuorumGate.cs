@@ -18,8 +18,6 @@ namespace Strongroom.Hsm.Policy;
 internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens tokens)
 {
     /// <summary>Checks the caller's role and, if the operation needs approvals, takes an approved token.</summary>
-    /// <param name="caller">The caller of the request.</param>
-    /// <param name="permission">The requested operation.</param>
     /// <param name="operation">The operation with its target, for tokens that name an operation. Null: only tokens that name no operation are accepted.</param>
     public Outcome<Mandate> Admit(CallingInstance caller, Permission permission, NamedOperation? operation = null)
     {
@@ -88,8 +86,6 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     }
 
     /// <summary>Takes an approved token for an operation on a key, if the key needs approvals.</summary>
-    /// <param name="caller">The caller of the request.</param>
-    /// <param name="login">The caller's login.</param>
     /// <param name="service">The quorum service to which the operation belongs.</param>
     /// <param name="key">Null for the admins' services.</param>
     /// <param name="judgeOnly">Only check: the operation does not start yet, so the token is not taken.</param>

@@ -6,7 +6,6 @@ using Strongroom.Hsm.Outcomes;
 namespace Strongroom.Hsm.Policy;
 
 /// <summary>The conditions for one use of a key. The mechanism checks later whether key, mechanism and cluster mode fit together.</summary>
-/// <param name="Use">The use.</param>
 /// <param name="Flag">The attribute of the key that must be true.</param>
 /// <param name="Unknown">The refusal if the key does not exist.</param>
 /// <param name="Least">The minimum relation of the caller to the key.</param>

@@ -10,7 +10,6 @@ namespace Strongroom.Hsm.Quorum;
 internal static class Approvers
 {
     /// <summary>Counts the admins who have registered a key. The change then depends on the record of every admin.</summary>
-    /// <param name="users">The users of the cluster.</param>
     /// <param name="view">The state on which the change is evaluated.</param>
     /// <param name="without">A user who is not counted.</param>
     public static int AmongAdmins(UserTable users, ISealedView view, UserId without = default)

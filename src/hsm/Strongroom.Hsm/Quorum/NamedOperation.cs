@@ -3,7 +3,6 @@ using Strongroom.Hsm.Identifiers;
 namespace Strongroom.Hsm.Quorum;
 
 /// <summary>One operation and what it changes. A token that names an operation is valid only for that operation.</summary>
-/// <param name="Operation">The operation.</param>
 /// <param name="Target">Name of the user, KMS server or cluster that it changes.</param>
 /// <param name="Role">The role, if the target is a user. Otherwise None.</param>
 public readonly record struct NamedOperation(ApprovedOperation Operation, string Target, Role Role)

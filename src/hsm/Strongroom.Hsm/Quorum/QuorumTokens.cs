@@ -35,9 +35,7 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
     private int _deletions; // guarded by _lock
 
     /// <summary>Creates a token.</summary>
-    /// <param name="caller">The caller of the request.</param>
     /// <param name="login">The caller's login. No other login may use the token.</param>
-    /// <param name="service">The service to approve.</param>
     /// <param name="key">None for the admins' services.</param>
     /// <param name="lifetime">How long the token may wait for its approvals.</param>
     /// <param name="operation">The only operation that may use the token. Null: any operation of the service.</param>

@@ -43,7 +43,6 @@ public sealed class AuditRequests
     public static int MarkOfThread => Journal.ManagedByThisThread;
 
     /// <summary>Logs an operation of the HSM's control socket. Completes when the event is durable.</summary>
-    /// <param name="operation">The operation.</param>
     /// <param name="detail">Further details. They must not contain secrets.</param>
     public ValueTask RecordAsync(AuditOperation operation, string? detail) => _journal.RecordAsync(operation, detail);
 
@@ -69,7 +68,6 @@ public sealed class AuditRequests
     }
 
     /// <summary>Reads a part of an audit log segment. For admins.</summary>
-    /// <param name="segment">Number of the segment.</param>
     /// <param name="compressed">Whether to read the compressed file or the plain one.</param>
     /// <param name="offset">Offset in the file, in bytes.</param>
     public Outcome<AuditPart> Read(CallingInstance caller, uint segment, bool compressed, long offset)

@@ -12,12 +12,9 @@ namespace Strongroom.Hsm.Requests;
 /// <summary>Enrols and withdraws KMS servers and partner clusters. This needs approvals and is logged.</summary>
 internal sealed partial class Enrolments(QuorumGate gate, Journal journal)
 {
-    /// <param name="caller">The caller of the request.</param>
     /// <param name="operation">The operation, for the log.</param>
-    /// <param name="name">The name of the server or cluster.</param>
     /// <param name="badName">The refusal for an invalid name.</param>
     /// <param name="detail">Details for the log, if it succeeds.</param>
-    /// <param name="change">Makes the change.</param>
     public async ValueTask<Outcome> ChangeAsync(
         CallingInstance caller,
         AuditOperation operation,

@@ -236,10 +236,7 @@ public sealed class KeyRequests
     public Outcome<KeyInfo> GetInfo(CallingInstance caller, ObjectHandle key) => _sharing.Describe(caller, key);
 
     /// <summary>Returns a description of a key that the caller can see. It is JSON, to be signed.</summary>
-    /// <param name="session">The session of the request.</param>
-    /// <param name="handle">Handle of the key.</param>
     /// <param name="nonce">Chosen by the caller; may be empty.</param>
-    /// <param name="version">Version of the software.</param>
     public Outcome<byte[]> WriteStatement(CallingInstance caller, SessionId session, ObjectHandle handle, ReadOnlySpan<byte> nonce, string version)
     {
         Outcome<Session> known = _sessions.Require(caller, session);

@@ -49,7 +49,6 @@ public sealed partial class KeyTokenRequests
     /// <summary>Returns the newest message about each key whose deletion was requested, ordered by key id.</summary>
     /// <param name="caller">A KMS server.</param>
     /// <param name="after">The last key of the previous page.</param>
-    /// <param name="most">The maximum number of keys.</param>
     public Outcome<IReadOnlyList<(string Key, bool IsEnding, ulong Version)>> ListEnds(CallingInstance caller, string after, int most)
     {
         Outcome permitted = _ring.Admit(caller);

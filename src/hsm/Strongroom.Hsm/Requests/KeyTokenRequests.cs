@@ -90,7 +90,6 @@ public sealed partial class KeyTokenRequests
         Noted(caller, AuditOperation.MakeKeyToken, call, () => _maker.Make(call.Key, spec, usage));
 
     /// <summary>Encrypts with a symmetric key.</summary>
-    /// <param name="token">The token of the key.</param>
     /// <param name="context">The encryption context in its canonical form.</param>
     /// <param name="data">The data to encrypt; null: random bytes are generated.</param>
     /// <param name="draw">Number of random bytes to generate.</param>
@@ -192,13 +191,9 @@ public sealed partial class KeyTokenRequests
                 }));
 
     /// <summary>Signs, verifies, encrypts, decrypts or computes a shared secret, with an asymmetric key or an HMAC key.</summary>
-    /// <param name="use">The kind of operation.</param>
-    /// <param name="token">The token of the key.</param>
     /// <param name="algorithm">The name of the algorithm in AWS's API.</param>
     /// <param name="isDigest">Whether the data is already hashed.</param>
     /// <param name="data">See <see cref="KeyAlgorithm.Work"/>.</param>
-    /// <param name="signature">The signature to verify.</param>
-    /// <param name="output">Receives the result.</param>
     public Outcome Use(
         CallingInstance caller,
         KmsCall call,

@@ -50,7 +50,6 @@ public sealed class LoginRequests
     /// Attaches an instance on a new connection. The instance proves its key with an Ed25519 signature over "strongroom attach v1", 0, the
     /// challenge, the cluster id, 0, the HSM id.
     /// </summary>
-    /// <param name="instance">The instance's public key.</param>
     /// <param name="challenge">The challenge that this HSM has generated for this connection; valid only once.</param>
     /// <param name="signature">64 bytes.</param>
     /// <param name="ticket">The ticket from an earlier login of the instance; empty if there is none.</param>
@@ -105,7 +104,6 @@ public sealed class LoginRequests
 
     /// <summary>C_Login with CKU_CONTEXT_SPECIFIC, for the operation that was started in a session.</summary>
     /// <param name="use">The use of the operation; null: the next single call (C_UnwrapKey and similar functions).</param>
-    /// <param name="key">The key of the operation.</param>
     /// <param name="request">See <see cref="LoginAsync(Caller, LoginType, ReadOnlyMemory{byte}, ulong, CancellationToken)"/>.</param>
     public async ValueTask<Outcome> ConfirmUseAsync(
         CallingInstance caller,

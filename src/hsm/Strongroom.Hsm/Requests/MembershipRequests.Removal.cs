@@ -16,7 +16,6 @@ public sealed partial class MembershipRequests
     /// approve this, unless the setting auto-join is on. This HSM then stays in the cluster, even if it was to be removed too. So if
     /// several removals run at the same time, there is always one HSM that keeps the cluster's keys.
     /// </summary>
-    /// <param name="hsm">Id of the HSM to remove.</param>
     /// <param name="words">The admins' credentials.</param>
     public async ValueTask<Outcome> ReleaseAsync(string hsm, IReadOnlyList<AdminWord> words, CancellationToken cancel)
     {
@@ -69,7 +68,6 @@ public sealed partial class MembershipRequests
     /// because it has already lost its keys. An HSM that was already removed can be removed again, so that an interrupted removal can
     /// continue.
     /// </summary>
-    /// <param name="hsm">Id of the HSM to remove.</param>
     /// <param name="isErased">Whether the HSM has proved that it was erased.</param>
     /// <param name="words">The admins' credentials.</param>
     /// <param name="nextEpoch">Returns the key of the next epoch for the members that stay. It is called again if the store changes meanwhile.</param>

@@ -167,7 +167,6 @@ public sealed class ObjectRequests
     /// <param name="after"><see cref="ObjectHandle.None"/>, or the last handle of the previous page.</param>
     /// <param name="skip">Number of matches to skip.</param>
     /// <param name="limit">At most 4096.</param>
-    /// <param name="count">Whether to count all matches.</param>
     /// <param name="types">The attributes to read of each key.</param>
     public Outcome<KeySearchPage> SearchKeys(
         CallingInstance caller,

@@ -21,7 +21,6 @@ public sealed class ZeroizationRequests
         (_options, _committer, _journal, _gate, _membership) = (options, committer, journal, gate, membership);
 
     /// <summary>Checks the caller's role and approvals, zeroizes the HSM if another HSM keeps the cluster's keys, and logs the result.</summary>
-    /// <param name="caller">The caller of the request.</param>
     /// <param name="hsm">The id of this HSM, to confirm it.</param>
     /// <param name="zeroize">Runs only for a permitted caller. It must call <see cref="ConfirmAsync"/> before it destroys anything.</param>
     public async ValueTask<Outcome<T>> RunAsync<T>(CallingInstance caller, string hsm, Func<Mandate, Task<Outcome<T>>> zeroize)
@@ -39,7 +38,6 @@ public sealed class ZeroizationRequests
     }
 
     /// <summary>Makes the final decision. If the result is OK, its event is durable in the audit log, and the keys must be destroyed.</summary>
-    /// <param name="caller">The caller of the request.</param>
     /// <param name="mandate">The permission from <see cref="RunAsync"/>.</param>
     /// <param name="left">The result of the check that another HSM has the keys. If it is OK, no other HSM relies on this one any more.</param>
     public async ValueTask<Outcome> ConfirmAsync(CallingInstance caller, Mandate mandate, Outcome left)

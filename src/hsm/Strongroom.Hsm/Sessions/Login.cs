@@ -6,8 +6,6 @@ namespace Strongroom.Hsm.Sessions;
 
 /// <summary>A login of a user in an instance. It is valid as long as the user's credentials have the same generation.</summary>
 /// <param name="User">The id of the user.</param>
-/// <param name="Name">The name of the user.</param>
-/// <param name="Role">The role of the user.</param>
 /// <param name="Generation">Generation of the credentials with which the user logged in.</param>
 /// <param name="PasswordGiven">When the password itself was given. The age of the login is counted from then.</param>
 internal sealed record Login(UserId User, string Name, Role Role, ulong Generation, Moment PasswordGiven)
@@ -16,7 +14,6 @@ internal sealed record Login(UserId User, string Name, Role Role, ulong Generati
     private ulong _next = Generation;
 
     /// <summary>Call this before the user's credentials are changed from this login. The change will then not end the login.</summary>
-    /// <param name="generation">Generation of the new credentials.</param>
     public void GoOnWith(ulong generation) => Volatile.Write(ref _next, generation);
 
     /// <summary>Whether the user still has the credentials of this login, or credentials that were set from this login.</summary>

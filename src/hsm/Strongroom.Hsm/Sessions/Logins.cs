@@ -62,7 +62,6 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
     public Cause? WhatEnded(CallingInstance caller) => caller.Ended is { } ended ? EndOf(ended.Login) ?? ended.Cause : null;
 
     /// <summary>Logs an instance in, unless its login has changed meanwhile.</summary>
-    /// <param name="caller">The instance.</param>
     /// <param name="login">The new login.</param>
     /// <param name="before">The login to replace; null if nobody is logged in.</param>
     /// <returns>False if another thread has logged in or out. Then nothing has changed.</returns>

@@ -5,8 +5,6 @@ using Strongroom.Hsm.Objects;
 namespace Strongroom.Hsm.Sessions;
 
 /// <summary>An operation of a session in several parts.</summary>
-/// <param name="Use">The kind of operation.</param>
-/// <param name="Mechanism">The mechanism.</param>
 /// <param name="Work">The operation itself, which keeps its key open.</param>
 /// <param name="Login">The login that started it; null for a digest without a login.</param>
 /// <param name="Key">The key; null for a digest.</param>

@@ -17,7 +17,6 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
 
     /// <summary>Runs an attempt after the earlier attempts for the same user. Delays the answer if the password was wrong.</summary>
     /// <param name="address">The address of the client. Empty if there is none; then the attempt is not delayed.</param>
-    /// <param name="user">The user whose password is checked.</param>
     /// <param name="attempt">Checks the password.</param>
     public async ValueTask<Outcome<UserRecord>> TryAsync(string address, string user, Func<ValueTask<Outcome<UserRecord>>> attempt, CancellationToken cancel)
     {

@@ -35,7 +35,6 @@ internal static class SignerKey
     }
 
     /// <summary>Whether a signature was made by this key over this value.</summary>
-    /// <param name="info">The key.</param>
     /// <param name="value">32 bytes.</param>
     /// <param name="signature">Any length.</param>
     public static bool Verify(ReadOnlyMemory<byte> info, ReadOnlySpan<byte> value, ReadOnlySpan<byte> signature)

@@ -21,7 +21,6 @@ internal static class UserNames
         name.Length is 0 or > MaxNameLength || name.ContainsAnyExcept(Allowed) ? Refusals.UserNameInvalid : name.ToString().ToLowerInvariant();
 
     /// <summary>Whether this password is allowed.</summary>
-    /// <param name="password">The bytes of the password.</param>
     public static Outcome CheckPassword(ReadOnlySpan<byte> password)
     {
         if (password.Length is < MinPasswordLength or > MaxPasswordLength)

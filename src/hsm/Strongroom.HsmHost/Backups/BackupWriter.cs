@@ -63,7 +63,6 @@ internal sealed class BackupWriter : IDisposable
 
     /// <summary>Writes a file of the KMS.</summary>
     /// <param name="name">The name of the file in the backup.</param>
-    /// <param name="content">The whole content of the file.</param>
     public void WriteFile(string name, ReadOnlySpan<byte> content)
     {
         do

@@ -27,9 +27,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         File.GetLastWriteTimeUtc(state.File(state.Has(LastItem) ? LastItem : StateDirectory.HsmFileName));
 
     /// <summary>Writes a backup, encrypted under this HSM's root of trust, and verifies it by reading it again.</summary>
-    /// <param name="root">The root key of this HSM.</param>
     /// <param name="cluster">The cluster, which keeps serving.</param>
-    /// <param name="path">The path of the backup.</param>
     /// <param name="kms">The KMS to include in the backup. Null: none.</param>
     /// <returns>The state of the copied store, and the number of the KMS's records.</returns>
     public async Task<(BackedUpStore Cluster, ulong KmsRecords)> WriteAsync(
@@ -56,12 +54,9 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
     }
 
     /// <summary>Restores the cluster's keys and its store from a backup.</summary>
-    /// <param name="path">The path of the backup.</param>
     /// <param name="passphrase">The passphrase or the combined shares of the HSM that made the backup. Empty if its root of trust was a file.</param>
     /// <param name="rootKeyFile">A copy of that HSM's root.key. Empty if its root of trust was a passphrase.</param>
     /// <param name="kms">Where to restore the KMS. Null: do not restore it.</param>
-    /// <param name="root">The root key of this HSM.</param>
-    /// <param name="identity">The identity of this HSM.</param>
     /// <returns>The restored store. Null if the passphrase or key file is wrong.</returns>
     public async Task<BackedUpStore?> RestoreAsync(
         string path,

@@ -21,10 +21,8 @@ internal sealed class ClusterService : IAsyncDisposable
     private volatile HeadComparison? _heads;
 
     /// <param name="cluster">The cluster. The caller must dispose it after this object.</param>
-    /// <param name="state">The state directory of the HSM.</param>
     /// <param name="loggers">Creates the logs for receivers and the listener.</param>
     /// <param name="logger">The log for the HSM's life cycle.</param>
-    /// <param name="fail">Called when the HSM must stop.</param>
     public ClusterService(OpenCluster cluster, StateDirectory state, ILoggerFactory loggers, ILogger logger, Action<Exception> fail)
     {
         (_cluster, _loggers, _logger, _fail) = (cluster, loggers, logger, fail);

@@ -75,7 +75,6 @@ internal static class CreateCommand
     }
 
     /// <summary>Reads the options that describe a root of trust.</summary>
-    /// <param name="arguments">The command line.</param>
     /// <param name="usual">The type if --root-of-trust is not given.</param>
     /// <param name="existing">Supplies the other options that are not given.</param>
     public static RootChoice ReadChoice(Arguments arguments, RootOfTrustKind usual, RootFile? existing) =>

@@ -46,7 +46,7 @@ internal static class PassphraseInput
 
     /// <summary>
     /// Asks for an existing passphrase, or reads it from standard input. Returns its normalised Unicode form first. Other forms can follow,
-    /// because earlier releases did not normalise passphrases: they used the text as it was typed. The first release used the exact bytes
+    /// because passphrases set with earlier releases are the text as typed, not normalised. Those set with the first release are the exact bytes
     /// of the line, including a byte-order mark and a carriage return.
     /// </summary>
     /// <param name="fromPipe">Whether to read the first line of standard input.</param>

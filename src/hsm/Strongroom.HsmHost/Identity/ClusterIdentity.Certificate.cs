@@ -25,10 +25,8 @@ internal sealed partial class ClusterIdentity
     /// The new files are prepared before the record is written. So a full disk refuses the whole change. If the HSM crashes after some of
     /// the files are written, it completes the change at its next start.
     /// </summary>
-    /// <param name="certificatePem">The certificate.</param>
     /// <param name="trustAnchorPem">The customer's CA.</param>
     /// <param name="nextKey">The cluster's next key from <see cref="SealNextTlsKey"/>. Null if there is none.</param>
-    /// <param name="identity">The identity of this HSM.</param>
     /// <param name="now">The current time, to check whether the certificates are valid.</param>
     /// <param name="publish">Writes the record: the certificate, the customer's CA, and the next key if the certificate is for it.</param>
     /// <exception cref="IdentityException">A certificate breaks a rule. Nothing is changed.</exception>

@@ -48,8 +48,6 @@ internal sealed class ClusterTlsKey : IDisposable
     }
 
     /// <summary>Stores a key pair from a backup or from another HSM.</summary>
-    /// <param name="state">The state directory of this HSM.</param>
-    /// <param name="root">The root key of this HSM.</param>
     /// <param name="encoded">The key pair in PKCS#8.</param>
     public static ClusterTlsKey Import(StateDirectory state, RootKey root, ReadOnlySpan<byte> encoded)
     {

@@ -13,7 +13,7 @@ namespace Strongroom.HsmHost.Identity;
 /// versions wrote [1, cluster id], and [2, SHA-256 of cluster.crt, SHA-256 of customerCA.crt, cluster id].
 /// </summary>
 /// <param name="Cluster">The id of the cluster.</param>
-/// <param name="Digests">The digests of the public files. Earlier versions wrote fewer of them.</param>
+/// <param name="Digests">The digests of the public files. Items from earlier versions have fewer of them.</param>
 internal sealed record CreationItem(StoreClusterId Cluster, IReadOnlyList<byte[]> Digests)
 {
     public const string Name = "cluster.sealed";

@@ -5,8 +5,6 @@ using Strongroom.Hsm.Outcomes;
 namespace Strongroom.HsmHost.Identity;
 
 /// <summary>Signs attestations with the HSM's and the cluster's keys, renews the cluster's certificate, and reports when certificates expire.</summary>
-/// <param name="identity">The identity of the HSM.</param>
-/// <param name="cluster">The identity of the cluster.</param>
 /// <param name="module">The module, which contains the trust anchors for clients.</param>
 /// <param name="clock">The clock, to check which certificates are valid.</param>
 /// <param name="present">Makes the listener present the current certificate to new connections.</param>

@@ -10,7 +10,6 @@ using Strongroom.Wire;
 namespace Strongroom.HsmHost.Lifecycle;
 
 /// <summary>Renews certificates over the control socket. This needs no TLS connection, so it also works after a certificate has expired.</summary>
-/// <param name="identity">The identity of the HSM.</param>
 /// <param name="cluster">Its initialized cluster.</param>
 /// <param name="vouching">Installs the cluster's certificate.</param>
 /// <param name="clock">The clock, to check that the new certificates are valid.</param>

@@ -11,7 +11,6 @@ namespace Strongroom.HsmHost.Membership;
 internal static class HardwareProof
 {
     /// <summary>Checks the two certificates of another HSM, and returns the key that they certify.</summary>
-    /// <param name="own">The identity of this HSM.</param>
     /// <param name="hsm">The id that the other HSM claims to have. Both certificates must contain it. Null: it does not claim any.</param>
     /// <param name="owner">The other HSM's certificate from the owner's root, in PEM.</param>
     /// <param name="manufacturer">The other HSM's certificate from the manufacturer's root, in PEM.</param>

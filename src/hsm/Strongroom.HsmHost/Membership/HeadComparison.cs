@@ -31,8 +31,6 @@ internal sealed class HeadComparison : IAsyncDisposable
     private readonly Task _comparing;
 
     /// <param name="hsm">The id of this HSM.</param>
-    /// <param name="identity">The identity of this HSM.</param>
-    /// <param name="cluster">The identity of the cluster.</param>
     /// <param name="module">The module, which uses the cluster's store.</param>
     /// <param name="clock">The clock for the pauses.</param>
     /// <param name="fail">Stops this HSM. The argument is the reason.</param>
@@ -83,9 +81,7 @@ internal sealed class HeadComparison : IAsyncDisposable
     /// <summary>Compares soon after this HSM has written, until it is stopped. A comparison that failed is repeated.</summary>
     /// <param name="written">Returns how often this HSM has written.</param>
     /// <param name="compare">Asks the other HSMs.</param>
-    /// <param name="logger">The log for failures.</param>
     /// <param name="clock">The clock for the pauses.</param>
-    /// <param name="stopping">Ends the loop.</param>
     internal static async Task FollowAsync(Func<ulong> written, Func<Task> compare, ILogger logger, TimeProvider clock, CancellationToken stopping)
     {
         for (var told = written(); ; )

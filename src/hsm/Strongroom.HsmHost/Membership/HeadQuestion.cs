@@ -20,11 +20,9 @@ internal sealed class HeadQuestion(string hsm, HardwareIdentity identity, Cluste
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
 
     /// <summary>Asks the other HSM once.</summary>
-    /// <param name="peer">The HSM to ask.</param>
     /// <param name="certificate">The cluster's certificate, by which this HSM recognises the other one.</param>
     /// <param name="position">The position of the newest head that this HSM has seen. The default value if it has not read the store
     /// yet.</param>
-    /// <param name="hash">The hash of this head.</param>
     /// <returns>The answer. Null if the HSM does not answer, or if another program answers at its address.</returns>
     public async Task<SeenHead?> AskAsync(Member peer, ClusterCertificate certificate, HeadPosition position, HeadHash hash, CancellationToken cancel)
     {

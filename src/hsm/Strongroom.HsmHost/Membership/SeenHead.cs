@@ -13,7 +13,6 @@ namespace Strongroom.HsmHost.Membership;
 /// <param name="To">The id of the HSM that receives the message.</param>
 /// <param name="Nonce">A random value from the question, which the answer repeats.</param>
 /// <param name="Position">The position of the head. Epoch 0 and sequence 0 if the HSM has not read the store yet.</param>
-/// <param name="Hash">The hash of the head.</param>
 /// <param name="LacksOther">Only in an answer: whether the answering HSM's store does not contain the head in the question.</param>
 internal sealed record SeenHead(string Cluster, string From, string To, ReadOnlyMemory<byte> Nonce, HeadPosition Position, HeadHash Hash, bool LacksOther)
 {

@@ -6,7 +6,6 @@ namespace Strongroom.HsmHost.Metrics;
 /// Checks whether the disks of an HSM are full. Anybody can request this, so the disks are checked at most every few seconds. A disk that
 /// does not answer delays the caller only for a short time.
 /// </summary>
-/// <param name="clock">The clock.</param>
 /// <param name="disks">The name of each disk in the metrics, and a directory on it.</param>
 internal sealed class Disks(TimeProvider clock, params (string Name, string Path)[] disks)
 {

@@ -14,7 +14,6 @@ namespace Strongroom.HsmHost.Metrics;
 internal sealed class MetricsCollector(StateDirectory directory, ListenerCounters listener, Disks disks, TimeProvider clock)
 {
     /// <summary>Returns the text of /metrics.</summary>
-    /// <param name="state">The state of the HSM.</param>
     /// <param name="cluster">The cluster. Null if there is none yet.</param>
     /// <param name="identity">The identity of the HSM. Null while the HSM is sealed.</param>
     /// <param name="receivers">The receivers of the audit log. Null without a cluster.</param>

@@ -43,8 +43,6 @@ internal sealed class DataListener : IAsyncDisposable
     /// <param name="endPoint">The HSM's own address.</param>
     /// <param name="certificate">The cluster's certificate, with its private key in libcrypto.</param>
     /// <param name="chain">The intermediate certificates of the customer's CA, if there are any.</param>
-    /// <param name="hsm">The HSM that serves the connections.</param>
-    /// <param name="loggers">Creates the logs.</param>
     /// <param name="clock">The clock for time limits.</param>
     /// <exception cref="IOException">The HSM can't listen on the address.</exception>
     public static async Task<DataListener> StartAsync(

@@ -37,7 +37,6 @@ internal sealed class DeferredRequests(
     public Task AllEndedAsync() => _outstanding.AllGivenAsync();
 
     /// <summary>Starts to serve a request.</summary>
-    /// <param name="function">The function that the request calls.</param>
     /// <param name="frame">The request. It is copied.</param>
     /// <param name="replyBytes">The maximum length of the reply in bytes.</param>
     /// <returns>False if the limit on running requests is reached. Then the frame is served later.</returns>

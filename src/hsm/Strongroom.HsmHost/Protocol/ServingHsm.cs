@@ -10,11 +10,9 @@ using Strongroom.Wire;
 namespace Strongroom.HsmHost.Protocol;
 
 /// <summary>An HSM that serves applications. All connections of its listener share this object.</summary>
-/// <param name="Module">The module of the HSM.</param>
 /// <param name="Cluster">The cluster's id, cluster-….</param>
 /// <param name="Hsm">The HSM's id, hsm-….</param>
 /// <param name="RootOfTrust">Returns the type of the root of trust, which can change while the HSM runs.</param>
-/// <param name="Counters">The counters of the listener.</param>
 /// <param name="Vouching">Signs attestations and manages the certificates of the HSM and its cluster.</param>
 /// <param name="Heads">Compares with other HSMs what they have read from the store.</param>
 /// <param name="Disks">The disks to which the HSM writes.</param>

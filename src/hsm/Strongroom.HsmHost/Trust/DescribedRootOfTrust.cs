@@ -26,10 +26,7 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
     /// Prepares a root of trust for a root key: it stores the TPM's part, and checks that the TPM returns it. Nothing uses the result until
     /// <see cref="Install"/> is called. Afterwards, call <see cref="TpmLeftovers.RemoveUnused"/>, whether it was installed or not.
     /// </summary>
-    /// <param name="directory">The state directory.</param>
     /// <param name="hsm">The HSM's id.</param>
-    /// <param name="root">The root key.</param>
-    /// <param name="choice">The root of trust.</param>
     /// <param name="passphrase">The new passphrase in UTF-8. Empty if the type has none.</param>
     /// <param name="head">The store's newest head, which the TPM's counter protects from now on.</param>
     /// <param name="cancel">Cancels the call before anything is written.</param>

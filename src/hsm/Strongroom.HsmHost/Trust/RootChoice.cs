@@ -5,7 +5,6 @@ using Strongroom.HsmHost.Trust.Tpm;
 namespace Strongroom.HsmHost.Trust;
 
 /// <summary>The root of trust that an HSM is to get.</summary>
-/// <param name="Kind">Its type.</param>
 /// <param name="Set">Its shares or recovery shares. Null if the type has none.</param>
 /// <param name="Device">The TPM. Null if the type has none.</param>
 /// <param name="Pcrs">The PCRs to which the key is bound.</param>

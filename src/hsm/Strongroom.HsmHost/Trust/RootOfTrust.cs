@@ -31,7 +31,6 @@ internal abstract class RootOfTrust
 
     /// <summary>Returns the root of trust of a state directory.</summary>
     /// <param name="configured">The type in hsm.json. It applies only if there is no root.json.</param>
-    /// <param name="directory">The state directory.</param>
     /// <param name="hsm">The HSM's id.</param>
     /// <exception cref="StateException">root.json is missing or damaged.</exception>
     public static RootOfTrust Of(RootOfTrustKind configured, string directory, string hsm) =>
@@ -44,8 +43,6 @@ internal abstract class RootOfTrust
         };
 
     /// <summary>Generates the root key of a new HSM, and stores it under a root of trust.</summary>
-    /// <param name="choice">The root of trust.</param>
-    /// <param name="directory">The state directory.</param>
     /// <param name="hsm">The HSM's id.</param>
     /// <param name="passphrase">The passphrase in UTF-8. Empty if the type has none.</param>
     /// <param name="cancel">Cancels the call before anything is written.</param>
@@ -104,7 +101,6 @@ internal abstract class RootOfTrust
     /// <summary>Opens the root of trust of another HSM, to read its backup. Returns null if the secret is wrong.</summary>
     /// <param name="name">The backup's root of trust: "file", "passphrase" or "shares".</param>
     /// <param name="opener">The data from <see cref="Opener"/>.</param>
-    /// <param name="hsm">The id of the other HSM.</param>
     /// <param name="secret">The passphrase in UTF-8, or the combined shares.</param>
     /// <param name="rootKeyFile">The path of a copy of root.key.</param>
     /// <exception cref="StateException">The opener or the file is damaged.</exception>

@@ -2,5 +2,4 @@ namespace Strongroom.Deployment.Apply;
 
 /// <summary>One step of <c>strongroom apply</c>.</summary>
 /// <param name="Text">What the step does, in words for the user.</param>
-/// <param name="RunAsync">Executes the step.</param>
 public sealed record PlannedStep(string Text, Func<CancellationToken, Task> RunAsync);

@@ -9,7 +9,6 @@ public static class BackupHistory
     /// Sorts backups from the oldest to the newest state of the cluster. An automatic backup is newer than all that were listed before it, because it copied
     /// the running cluster. A file that was found in a region's folder can have any age.
     /// </summary>
-    /// <param name="cluster">The cluster.</param>
     /// <param name="listed">Its backups, in the order in which they were made or found.</param>
     public static List<BackupEntry> Sort(ClusterEntry cluster, IEnumerable<BackupEntry> listed)
     {

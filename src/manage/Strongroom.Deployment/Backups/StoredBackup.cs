@@ -7,7 +7,6 @@ namespace Strongroom.Deployment.Backups;
 /// <summary>A backup of the deployment.</summary>
 /// <param name="Cluster">The cluster that it contains.</param>
 /// <param name="Bytes">The size of its file.</param>
-/// <param name="Written">When it was written.</param>
 public sealed record StoredBackup(string Cluster, long Bytes, DateTimeOffset Written)
 {
     private const string Head = "strongroom-backup";

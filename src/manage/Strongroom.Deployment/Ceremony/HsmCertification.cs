@@ -5,8 +5,6 @@ namespace Strongroom.Deployment.Ceremony;
 /// <summary>Certifies the identity key of a running HSM under the roots, and installs the certificates in the HSM.</summary>
 public static class HsmCertification
 {
-    /// <param name="controlSocket">The path of the HSM's control.sock.</param>
-    /// <param name="roots">The ceremony's roots.</param>
     /// <param name="passphrase">The passphrase of the roots' key files; empty if they are not encrypted.</param>
     /// <returns>False if the HSM already had its certificates.</returns>
     public static async Task<bool> RunAsync(string controlSocket, CeremonyRoots roots, ReadOnlyMemory<byte> passphrase, TimeProvider time, CancellationToken cancel)

@@ -17,7 +17,6 @@ internal sealed class UnfinishedRoots : IDisposable
     public static bool AreIn(string folder) => new FileInfo(MarkOf(folder)) is { Exists: true, Length: > 0 };
 
     /// <summary>Prepares to create roots in a folder, and deletes the files that an interrupted run has left there.</summary>
-    /// <param name="folder">The folder of the roots.</param>
     /// <param name="files">The names of the roots' files, without the folder.</param>
     /// <exception cref="DeploymentException">Another command is creating roots there.</exception>
     public static UnfinishedRoots Begin(string folder, IReadOnlyCollection<string> files)

@@ -180,7 +180,6 @@ public sealed class ClusterControl(Layout layout)
     public void KeepTrust(DeployedCluster cluster, string trustAnchor) => PrivateFile.Write(TrustAnchorFile(cluster), trustAnchor, PrivateFile.Everyone);
 
     /// <summary>Returns an HSM of the cluster that serves applications. If none serves, returns the first HSM, whose own answer says why.</summary>
-    /// <param name="cluster">The cluster.</param>
     /// <param name="except">The id of an HSM that must not be returned; null if there is none.</param>
     public async Task<HsmRecord> ServingHsmAsync(DeployedCluster cluster, string? except, CancellationToken cancel)
     {

@@ -40,7 +40,6 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
     public EtcdAccess? ForeignAccess => ForeignEtcd is { } location ? EtcdAccess.Parse(location) : null;
 
     /// <summary>Whether an HSM's records are in an etcd, so that its cluster may have HSMs on other machines.</summary>
-    /// <param name="hsm">The HSM's state directory.</param>
     internal static bool UsesEtcd(string hsm) => ClusterOf(hsm) is not null && StoreOf(hsm)!.StartsWith(EtcdScheme, StringComparison.Ordinal);
 
     // The state directory of an HSM whose hsm.json names such an etcd, and the location in that file.
@@ -57,7 +56,6 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
     private ClusterId Id => ClusterId.Parse(cluster.Cluster);
 
     /// <summary>The cluster whose records an HSM uses.</summary>
-    /// <param name="hsm">The HSM's state directory.</param>
     /// <returns>Null if the HSM's settings are missing or damaged, or name a location that no command has chosen.</returns>
     internal static string? ClusterOf(string hsm)
     {

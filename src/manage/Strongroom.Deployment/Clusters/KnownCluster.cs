@@ -8,7 +8,6 @@ namespace Strongroom.Deployment.Clusters;
 /// Facts about a cluster that the HSMs of this machine have stored in files. With them, programs on this machine can find the cluster's HSMs on other machines,
 /// even while all HSMs of this machine are sealed or stopped.
 /// </summary>
-/// <param name="certificates">The cluster's certificates.</param>
 /// <param name="elsewhere">The cluster's HSMs on other machines.</param>
 internal sealed class KnownCluster(GetCertificatesReply certificates, HsmPlace[] elsewhere)
 {

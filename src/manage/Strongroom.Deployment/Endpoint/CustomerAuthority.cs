@@ -18,7 +18,6 @@ public sealed class CustomerAuthority(string folder)
 
     /// <summary>Creates the CA if there is none.</summary>
     /// <param name="now">The start of the validity.</param>
-    /// <param name="name">The CA's common name.</param>
     /// <param name="passphrase">Encrypts the CA's key (PKCS #8, PBKDF2). If it is empty, the key is not encrypted. Use that only for development.</param>
     public void CreateMissing(DateTimeOffset now, string name, ReadOnlySpan<byte> passphrase = default)
     {

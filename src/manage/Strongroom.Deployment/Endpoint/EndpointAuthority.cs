@@ -58,9 +58,7 @@ internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
     }
 
     /// <summary>Issues the endpoint's certificate (RFC 5280, RFC 9525), and gives clients the CA's certificate. A CA that ends within a year is renewed first.</summary>
-    /// <param name="address">The endpoint's address.</param>
     /// <param name="names">Other DNS names and IP addresses with which clients connect to the endpoint.</param>
-    /// <param name="now">The current time.</param>
     public void Issue(IPAddress address, IEnumerable<string> names, DateTimeOffset now)
     {
         RenewIfEnding(now);

@@ -5,9 +5,7 @@ using System.Text.Json.Serialization;
 namespace Strongroom.Deployment.Endpoint;
 
 /// <summary>endpoint.json: where this deployment serves AWS's APIs.</summary>
-/// <param name="Format">The format of the file.</param>
 /// <param name="Address">The IP address, which belongs to this machine.</param>
-/// <param name="Port">The TCP port.</param>
 /// <param name="Region">The region for which clients sign their requests.</param>
 /// <param name="PlainHttp">Whether the endpoint serves without TLS. This is possible only on a loopback address.</param>
 public sealed record EndpointRecord(int Format, string Address, int Port, string Region, bool PlainHttp)

@@ -18,7 +18,6 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
 
     /// <summary>Creates the endpoint, or returns the existing one. Continues an interrupted run.</summary>
     /// <param name="address">The endpoint's address; null for an unused loopback address.</param>
-    /// <param name="port">The TCP port.</param>
     /// <param name="region">The region's name, in the form that AWS uses.</param>
     /// <param name="plainHttp">Whether to serve without TLS. This is possible only on a loopback address.</param>
     /// <param name="names">Other names and addresses for the certificate, in the form of <see cref="EndpointRecord.Names"/>.</param>

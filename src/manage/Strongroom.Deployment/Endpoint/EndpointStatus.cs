@@ -3,6 +3,5 @@ namespace Strongroom.Deployment.Endpoint;
 /// <summary>The state of the endpoint for AWS's APIs at one moment.</summary>
 /// <param name="Url">The endpoint URL for clients.</param>
 /// <param name="Region">The region for which clients sign their requests.</param>
-/// <param name="IsServing">Whether the endpoint answers.</param>
 /// <param name="Cause">Why it does not answer; empty if it does.</param>
 public sealed record EndpointStatus(string Url, string Region, bool IsServing, string Cause);

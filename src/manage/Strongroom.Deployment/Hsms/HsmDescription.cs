@@ -5,7 +5,6 @@ namespace Strongroom.Deployment.Hsms;
 /// <summary>An HSM as <c>cluster describe</c> shows it.</summary>
 /// <param name="Cause">Why it is not ACTIVE; empty if it is.</param>
 /// <param name="Address">The address at which it serves applications.</param>
-/// <param name="Zone">The availability zone.</param>
 public sealed record HsmDescription(string Hsm, CloudHsmState State, string Cause, string Address, string Zone)
 {
     /// <summary>The cause for an HSM on another machine that waits for its passphrase.</summary>

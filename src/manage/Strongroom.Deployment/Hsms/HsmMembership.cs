@@ -15,7 +15,6 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
 
     /// <summary>Has a member admit a running, certified HSM. The new HSM then opens the cluster's store and serves.</summary>
     /// <param name="cluster">An initialized cluster.</param>
-    /// <param name="hsm">The new HSM.</param>
     /// <param name="ceremony">The folder of the roots that certified both HSMs.</param>
     /// <param name="words">The admins' approvals. None is needed if the cluster's setting auto-join is on.</param>
     public async Task JoinAsync(DeployedCluster cluster, HsmRecord hsm, string ceremony, WireAdminWord[] words, CancellationToken cancel)
@@ -35,8 +34,6 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
     /// Removes an HSM from its cluster. First, another member releases it, which requires the admins' approval. Then the HSM destroys its keys, the other HSMs
     /// delete it from the cluster and begin a new epoch, and its directory is deleted. The HSMs refuse this if no other HSM would have the keys.
     /// </summary>
-    /// <param name="cluster">The HSM's cluster.</param>
-    /// <param name="hsm">The HSM.</param>
     /// <param name="words">The admins' approvals. None is needed if the setting auto-join is on.</param>
     /// <exception cref="HsmRefusedException">An HSM refused. The HSM was not removed.</exception>
     public async Task<Removal> RemoveAsync(DeployedCluster cluster, HsmRecord hsm, WireAdminWord[] words, CancellationToken cancel)
@@ -61,7 +58,6 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
     }
 
     /// <summary>Removes an HSM on another machine from the cluster.</summary>
-    /// <param name="cluster">The HSM's cluster.</param>
     /// <param name="hsm">The HSM's id.</param>
     /// <param name="erase">Makes the HSM destroy its keys, as <see cref="LeaveAsync"/> does on that machine, and returns its receipt. If null, nobody can prove
     /// that the keys are destroyed.</param>

@@ -20,8 +20,6 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
     private static readonly JsonNode Defaults = JsonNode.Parse("""{"mode": "kernel", "capacityMiB": 8192, "segmentMiB": 32, "forward": []}""")!;
 
     /// <summary>Reads the settings of the cluster's HSMs on this machine. If they differ, each member comes from the first HSM in which somebody has set it.</summary>
-    /// <param name="layout">The deployment's paths.</param>
-    /// <param name="cluster">The cluster.</param>
     /// <param name="except">The id of the new HSM.</param>
     /// <exception cref="DeploymentException">The settings of an HSM can't be read.</exception>
     public static InheritedSettings Of(Layout layout, DeployedCluster cluster, string except)

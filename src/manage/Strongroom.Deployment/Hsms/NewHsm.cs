@@ -4,7 +4,6 @@ namespace Strongroom.Deployment.Hsms;
 
 /// <summary>The choices of a client for an HSM that is to be created.</summary>
 /// <param name="RootOfTrust">One of <see cref="RootsOfTrust.All"/>. Null for the same as the cluster's other HSMs.</param>
-/// <param name="Zone">The availability zone.</param>
 /// <param name="Ceremony">The folder of the roots that certify it.</param>
 /// <param name="Address">The address of this machine at which the HSM serves. Null for an unused loopback address.</param>
 /// <param name="Store">Where a new cluster stores its records, in the form that hsm.json uses. Null for DIR, or for the place where the cluster's other HSMs

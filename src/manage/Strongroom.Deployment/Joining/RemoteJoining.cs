@@ -18,9 +18,7 @@ public sealed class RemoteJoining(Layout layout)
     private readonly ClusterControl _clusters = new(layout);
 
     /// <summary>On the new machine: writes the application of a running, blank HSM.</summary>
-    /// <param name="hsm">The HSM.</param>
     /// <param name="isRootChosen">Whether a person chose its root of trust. It may then be weaker than that of the cluster's other HSMs.</param>
-    /// <param name="file">The file to write.</param>
     /// <returns>The SHA-256 of the file.</returns>
     public async Task<string> ApplyAsync(HsmRecord hsm, bool isRootChosen, string file, CancellationToken cancel)
     {

@@ -3,7 +3,6 @@ namespace Strongroom.Deployment.Joining;
 /// <summary>The application of a new HSM. It is sent to a machine of the cluster that the HSM wants to join. Nothing in it is secret.</summary>
 /// <param name="Cluster">The cluster's id.</param>
 /// <param name="Hsm">The new HSM's id.</param>
-/// <param name="Address">The address at which it will serve.</param>
 /// <param name="IdentityRequest">The certificate signing request for its hardware identity, in PEM. The ceremony's roots certify it.</param>
 /// <param name="Application">Its application to a member, signed by its hardware identity.</param>
 public sealed record SentApplication(string Cluster, string Hsm, string Address, string IdentityRequest, byte[] Application)

@@ -34,7 +34,7 @@ public sealed class KmsInBackups(Layout layout)
     /// <summary>Lists the accounts of an endpoint that a restored one has replaced, until the CloudHSM API has reassigned their clusters.</summary>
     internal string ReplacedAccountsFile => Path.Combine(layout.Root, "replaced-accounts");
 
-    // After a failed restore, the folder has only the cluster's id. Earlier releases did not write the id.
+    // After a failed restore, the folder has only the cluster's id. Folders from earlier releases lack the id.
     private bool HasArrived => Directory.Exists(Arrival) && Directory.EnumerateDirectories(Arrival).Any();
 
     private string ClusterFile => Path.Combine(Arrival, "cluster");

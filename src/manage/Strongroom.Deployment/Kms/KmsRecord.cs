@@ -1,7 +1,6 @@
 namespace Strongroom.Deployment.Kms;
 
 /// <summary>kms.json: the cluster that makes and uses the keys of this deployment's KMS, and the KMS's settings.</summary>
-/// <param name="Format">The format of the file.</param>
 /// <param name="Cluster">The cluster's id, cluster-….</param>
 /// <param name="Server">The name by which the cluster's admins know this server.</param>
 /// <param name="TrailGigabytes">The maximum size of the log of calls, in GiB. Null for 16 GiB.</param>

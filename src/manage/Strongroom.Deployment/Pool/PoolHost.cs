@@ -4,7 +4,6 @@ namespace Strongroom.Deployment.Pool;
 
 /// <summary>Another machine with its own deployment. It can have one HSM of each cluster.</summary>
 /// <param name="Address">The address at which applications reach the HSM.</param>
-/// <param name="Zone">The machine's availability zone.</param>
 /// <param name="Reach">The command that runs a shell command on that machine, for example ssh, strongroom@10.0.0.12.</param>
 /// <param name="Directory">DIR of the deployment on that machine.</param>
 /// <param name="EtcdCa">A file on that machine: the CA of etcd's members.</param>

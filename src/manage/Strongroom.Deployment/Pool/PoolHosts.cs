@@ -58,8 +58,6 @@ public sealed class PoolHosts(Layout layout)
 
     /// <summary>The machine that has an HSM or will get it. Null if this is the local machine.</summary>
     /// <param name="hsm">The HSM's id.</param>
-    /// <param name="cluster">The HSM's cluster.</param>
-    /// <param name="zone">The zone for the HSM.</param>
     public PoolHost? Choose(string hsm, string cluster, string zone)
     {
         var record = Read();

@@ -3,5 +3,4 @@ namespace Strongroom.Deployment.Pool;
 /// <summary>An HSM on a machine of the pool.</summary>
 /// <param name="Hsm">The HSM's id.</param>
 /// <param name="Cluster">The cluster's id.</param>
-/// <param name="Host">The machine's address.</param>
 public sealed record PoolHsm(string Hsm, string Cluster, string Host);

@@ -1,8 +1,6 @@
 namespace Strongroom.Deployment.Pool;
 
 /// <summary>hosts.json: the other machines on which the CloudHSM API creates HSMs.</summary>
-/// <param name="Format">The format of the file.</param>
-/// <param name="Hosts">The machines.</param>
 /// <param name="Hsms">The HSMs that were created there or are being created.</param>
 public sealed record PoolRecord(int Format, PoolHost[] Hosts, PoolHsm[] Hsms)
 {

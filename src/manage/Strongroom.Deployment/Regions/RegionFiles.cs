@@ -32,8 +32,6 @@ public sealed class RegionFiles(Layout layout)
     /// The path for a new backup in a region's folder, where the CloudHSM API finds it. The root keys that open the backup are copied now, so that they are
     /// kept even if the HSMs are deleted.
     /// </summary>
-    /// <param name="layout">The deployment's paths.</param>
-    /// <param name="region">The region's name.</param>
     /// <param name="hsms">The cluster's HSMs. One of them writes the backup.</param>
     public static string NewBackup(Layout layout, string region, IEnumerable<HsmRecord> hsms)
     {
@@ -57,8 +55,6 @@ public sealed class RegionFiles(Layout layout)
     }
 
     /// <summary>Sets a region's store. The servers move the backups that are in DIR there. This method moves those in the region's former store.</summary>
-    /// <param name="region">The region's name.</param>
-    /// <param name="record">The store.</param>
     /// <param name="keyFile">The file with the region key: 64 hexadecimal digits, which must be the same in all deployments that share the store. Created if it
     /// does not exist.</param>
     /// <exception cref="DeploymentException">The store can't be used, the file does not contain a region key, or backups were not moved.</exception>

@@ -8,7 +8,6 @@ namespace Strongroom.Deployment.Regions;
 /// <summary>
 /// A file that is stored together with a backup in a region's store. With it, every deployment that shares the store can list and open the backup.
 /// </summary>
-/// <param name="Format">The format of the card.</param>
 /// <param name="Backup">The backup's record in the deployment that made it.</param>
 /// <param name="RootKey">The root key that opens the backup, encrypted under the region's key with AES-256-GCM: nonce, ciphertext, tag. Null if a passphrase
 /// opens the backup.</param>

@@ -11,7 +11,6 @@ public static class OwnCommand
     public static string Program { get; set; } = "strongroom";
 
     /// <summary>Returns a command such as <c>strongroom cluster csr --dir /srv/strongroom --out cluster.csr</c>.</summary>
-    /// <param name="layout">The deployment's directory, DIR.</param>
     /// <param name="command">The command's name, such as <c>cluster csr</c>.</param>
     /// <param name="options">The names and values of options. Values are quoted if a shell needs it.</param>
     public static string In(Layout layout, string command, params IEnumerable<string> options) => Of(command, ["--dir", layout.Root, .. options]);

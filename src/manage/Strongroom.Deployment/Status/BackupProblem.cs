@@ -2,6 +2,5 @@ namespace Strongroom.Deployment.Status;
 
 /// <summary>Something that is wrong with a cluster's backups.</summary>
 /// <param name="Kind">Determines the next step.</param>
-/// <param name="Text">An explanation for people.</param>
 /// <param name="IsFault">False for a warning.</param>
 public sealed record BackupProblem(BackupProblemKind Kind, string Text, bool IsFault);

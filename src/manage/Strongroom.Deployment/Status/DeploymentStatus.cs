@@ -4,7 +4,6 @@ using Strongroom.Deployment.Hsms;
 namespace Strongroom.Deployment.Status;
 
 /// <summary>The state of a deployment at one moment.</summary>
-/// <param name="Directory">The deployment's directory, DIR.</param>
 /// <param name="SupervisorPid">The supervisor's process id; 0 if none runs.</param>
 /// <param name="Hsms">The HSMs, in the order of strongroom.json.</param>
 public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmStatus[] Hsms)

@@ -8,7 +8,6 @@ namespace Strongroom.Deployment.Status;
 /// <param name="IsSupervised">Whether a supervisor reports it.</param>
 /// <param name="Pid">Its process id; 0 if it does not run.</param>
 /// <param name="Starts">How often its supervisor has started it.</param>
-/// <param name="Epoch">The epoch of the cluster's store.</param>
 /// <param name="Sequence">The sequence number of the cluster's store.</param>
 /// <param name="UptimeSeconds">The seconds since its process started.</param>
 /// <param name="Counters">The values that /metrics shows too, by metric name.</param>

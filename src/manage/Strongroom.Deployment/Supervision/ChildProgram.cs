@@ -3,7 +3,6 @@ namespace Strongroom.Deployment.Supervision;
 /// <summary>A program that the supervisor keeps running.</summary>
 /// <param name="Name">The program's name in reports, for example the HSM's id.</param>
 /// <param name="File">The absolute path of the executable, or its name if it is in a folder of PATH in <paramref name="Environment"/>.</param>
-/// <param name="Arguments">The program's arguments.</param>
 /// <param name="Environment">The program's complete environment. It inherits no other variables.</param>
 /// <param name="LogFile">The file to which its standard output and error are appended.</param>
 public sealed record ChildProgram(string Name, string File, IReadOnlyList<string> Arguments, IReadOnlyDictionary<string, string> Environment, string LogFile)

@@ -3,9 +3,7 @@ namespace Strongroom.Deployment.Supervision;
 /// <summary>The state of a program as the supervisor sees it, or of a part of <c>strongroom serve</c> as that process sees it.</summary>
 /// <param name="Name">The HSM's id, the name of a member of etcd, <see cref="ServersProgram.Name"/>, or the name of a part of the servers, such as
 /// <see cref="EndpointName"/>.</param>
-/// <param name="State">The program's state.</param>
 /// <param name="Pid">The process id while it runs, otherwise 0. Always 0 for a part of a process.</param>
-/// <param name="Starts">How often it was started.</param>
 /// <param name="Cause">How it last ended, with the last line that it wrote. Empty if it has never ended.</param>
 public sealed record ChildReport(string Name, ChildState State, int Pid, int Starts, string Cause)
 {

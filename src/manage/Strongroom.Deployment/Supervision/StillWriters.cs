@@ -17,7 +17,6 @@ internal sealed class StillWriters(Layout layout, TimeProvider time, ILogger log
     /// <summary>Checks regularly until it is cancelled.</summary>
     /// <param name="clusters">Returns the clusters that have several HSMs on this machine.</param>
     /// <param name="children">Returns the process ids of the supervisor's HSMs. No other process is ended.</param>
-    /// <param name="stop">Stops the checks.</param>
     public Task RunAsync(Func<IReadOnlyList<ClusterId>> clusters, Func<IReadOnlyCollection<int>> children, CancellationToken stop) =>
         Background.RepeatAfterPauseAsync(
             Interval,

@@ -10,7 +10,6 @@ namespace Strongroom.Deployment.Supervision;
 /// removed. The supervisor itself serves no clients and opens no database. If it is killed, the other processes continue, and the next supervisor takes them
 /// over.
 /// </summary>
-/// <param name="layout">The deployment's paths.</param>
 /// <param name="time">The clock for pauses.</param>
 /// <param name="log">Receives the starts and ends of processes.</param>
 /// <param name="beside">Other work that runs until the supervisor stops; null if there is none.</param>

@@ -46,9 +46,7 @@ public static class UsageFile
         PrivateFile.Write(PathIn(layout), JsonSerializer.Serialize(record, DeploymentJson.Default.UsageRecord) + "\n");
 
     /// <summary>Adds the use since the last measurement to the record, and returns the new record.</summary>
-    /// <param name="before">The previous record.</param>
     /// <param name="now">The current moment, without operations.</param>
-    /// <param name="clusters">The current state of the clusters.</param>
     public static UsageRecord Add(UsageRecord before, UsageMark now, IEnumerable<UsageSnapshot> clusters)
     {
         ArgumentNullException.ThrowIfNull(before);

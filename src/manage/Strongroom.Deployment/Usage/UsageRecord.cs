@@ -1,7 +1,6 @@
 namespace Strongroom.Deployment.Usage;
 
 /// <summary>The content of usage.json.</summary>
-/// <param name="Format">The format of the file.</param>
 /// <param name="Last">The last measurement; null if there was none.</param>
 /// <param name="Months">One entry for each month and cluster, including deleted clusters.</param>
 public sealed record UsageRecord(int Format, UsageMark? Last, UsageMonth[] Months)

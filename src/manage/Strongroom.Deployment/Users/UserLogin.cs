@@ -8,10 +8,6 @@ namespace Strongroom.Deployment.Users;
 /// <summary>Logs in to a cluster of this deployment. Users with a second factor are supported.</summary>
 public static class UserLogin
 {
-    /// <param name="clusters">The clusters of this deployment.</param>
-    /// <param name="cluster">The cluster to log in to.</param>
-    /// <param name="role">The user's role.</param>
-    /// <param name="name">The user's name.</param>
     /// <param name="passwords">The passwords to try, one after the other. If the last one is refused, its error is thrown.</param>
     /// <param name="sign">Signs a challenge. Called if the user has a second factor.</param>
     public static async Task<HsmClient> LoginAsync(

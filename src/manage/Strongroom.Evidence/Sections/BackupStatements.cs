@@ -45,7 +45,7 @@ internal static class BackupStatements
         return remark is null ? statement : statement with { Text = statement.Text + remark, NeedsAttention = true };
     }
 
-    // Earlier releases logged a failed backup with CKR_OK. So the detail decides: "PATH: failed" or "PATH: N records at POSITION".
+    // In logs of earlier releases, a failed backup has CKR_OK. So the detail decides: "PATH: failed" or "PATH: N records at POSITION".
     private static bool IsVerifiedBackup(AuditEntry entry) =>
         entry.Event is { Operation: AuditOperation.BackupEnd, Result: 0, Detail: var detail }
         && detail.Contains(" records at ", StringComparison.Ordinal)

@@ -51,7 +51,6 @@ internal static class KmsStatements
 
     /// <param name="kms">This machine's KMS server, or null.</param>
     /// <param name="folder">Its log of calls.</param>
-    /// <param name="history">The HSMs' logs.</param>
     /// <param name="gaps">Receives the parts of the period that the log of calls does not cover.</param>
     internal static IEnumerable<EvidenceStatement> Calls(KmsRecord? kms, string folder, LogHistory history, List<string> gaps)
     {

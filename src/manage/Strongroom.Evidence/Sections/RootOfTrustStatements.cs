@@ -19,7 +19,6 @@ internal static partial class RootOfTrustStatements
         : "";
 
     /// <summary>Returns one statement for each time in the period in which an HSM had one root of trust.</summary>
-    /// <param name="history">The logs.</param>
     /// <param name="present">The root of trust of each HSM that answers now.</param>
     public static IEnumerable<EvidenceStatement> OfPeriod(LogHistory history, IReadOnlyDictionary<string, string> present)
     {
@@ -95,7 +94,7 @@ internal static partial class RootOfTrustStatements
 
         void Found(string root, AuditEntry? entry)
         {
-            // A change is logged before it is made. Earlier releases also logged it if it was then refused.
+            // A change is logged before it is made. Logs of earlier releases also contain changes that were then refused.
             if (uses is [.., { IsConfirmed: false } change] && !Fits(root, change.Root!))
             {
                 uses.RemoveAt(uses.Count - 1);

@@ -6,7 +6,6 @@ namespace Strongroom.Migration.KmsKeys;
 
 /// <summary>Gives a counterpart the present description, tags, rotation, state and policy of its original.</summary>
 /// <param name="key">The original's metadata.</param>
-/// <param name="copyId">The counterpart's id.</param>
 /// <param name="isNew">Whether this run has created the counterpart. Otherwise each change has its own line in the report.</param>
 /// <param name="mayLoosen">Whether changes may give more access.</param>
 internal sealed class KeySettings(MigrationKms source, MigrationKms target, MigrationReport report, JsonObject key, string copyId, bool isNew, bool mayLoosen)

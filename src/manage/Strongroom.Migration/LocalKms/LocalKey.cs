@@ -10,8 +10,6 @@ using Strongroom.Pkcs11;
 namespace Strongroom.Migration.LocalKms;
 
 /// <summary>A key of a seed file of local-kms.</summary>
-/// <param name="Spec">The KMS's key spec.</param>
-/// <param name="Usage">The KMS's key usage.</param>
 /// <param name="Material">The bytes of a secret key, or a private key in PKCS#8.</param>
 /// <param name="PublicKey">The SubjectPublicKeyInfo. Null for a secret key, and for ML-DSA.</param>
 internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte[]? PublicKey)

@@ -9,7 +9,6 @@ using Strongroom.Files;
 namespace Strongroom.AdminCli.Approvals;
 
 /// <summary>A request for a signature, read from a token file. The file formats are those of CloudHSM's command line.</summary>
-/// <param name="path">The token file.</param>
 /// <param name="value">The 32 bytes that are signed.</param>
 /// <param name="request">The operation that the signature approves. Null if the signature is for a login or for the registration of a key.</param>
 /// <param name="isRegistration">Whether the signature is for the registration of a key. Used only if <paramref name="request"/> is null.</param>

@@ -24,7 +24,6 @@ internal static class RootsOption
     public static Option[] All => [Folder, PassphraseFile];
 
     /// <summary>Returns the absolute path of the folder with the roots. Refuses a folder without roots.</summary>
-    /// <param name="parsed">The command line.</param>
     /// <param name="cluster">The id of the cluster whose roots are needed. Null for a new cluster.</param>
     public static string Find(ParseResult parsed, string? cluster = null)
     {

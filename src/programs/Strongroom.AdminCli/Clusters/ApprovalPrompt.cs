@@ -23,7 +23,6 @@ internal static class ApprovalPrompt
         };
 
     /// <summary>Executes an operation. If it needs approvals, the admins are asked for them first.</summary>
-    /// <param name="parsed">The command line.</param>
     /// <param name="approvals">The approvals for the operation's service, in the login that executes the operation.</param>
     /// <param name="change">What the admins approve.</param>
     /// <param name="operation">Executes the operation.</param>

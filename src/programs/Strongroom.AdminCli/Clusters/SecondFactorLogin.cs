@@ -21,7 +21,6 @@ internal static class SecondFactorLogin
         };
 
     /// <summary>Asks the user to sign a challenge.</summary>
-    /// <param name="parsed">The command line.</param>
     /// <param name="user">The user who signs.</param>
     /// <param name="challenge">The bytes to sign.</param>
     public static async Task<ReadOnlyMemory<byte>> SignAsync(ParseResult parsed, string user, ReadOnlyMemory<byte> challenge, CancellationToken cancel)

@@ -10,7 +10,6 @@ internal static class SignedFile
 {
     /// <summary>Asks for signatures until they are valid.</summary>
     /// <param name="request">Begins the prompt, and says who must sign.</param>
-    /// <param name="file">The file to sign.</param>
     /// <param name="signer">The name of the user who signs, or a placeholder if several users sign.</param>
     /// <param name="missing">Completes the error message "the input ended before …".</param>
     /// <param name="take">Uses the signatures. Throws an exception if they are missing or not valid.</param>

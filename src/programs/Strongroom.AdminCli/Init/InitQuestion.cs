@@ -5,7 +5,6 @@ namespace Strongroom.AdminCli.Init;
 /// <summary>A setting that a person chooses once for a cluster.</summary>
 /// <param name="Member">The setting's name in a file with answers.</param>
 /// <param name="Why">Explains the setting in one or two sentences.</param>
-/// <param name="Prompt">The question.</param>
 /// <param name="Read">Returns the current answer as a person would type it. Returns null if there is no answer yet.</param>
 /// <param name="Write">Adds a typed answer to the answers, and returns the result.</param>
 internal sealed record InitQuestion(string Member, string Why, string Prompt, Func<InitAnswers, string?> Read, Func<InitAnswers, string, InitAnswers> Write)

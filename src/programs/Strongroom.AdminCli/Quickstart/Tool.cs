@@ -18,7 +18,6 @@ internal static class Tool
     /// <param name="command">The words of the command, separated by spaces. A word <c>"$NAME"</c> is replaced by the value of
     /// NAME in <paramref name="environment"/>.</param>
     /// <param name="environment">Variables that are added to those of this process.</param>
-    /// <param name="cancel">Ends the program.</param>
     /// <exception cref="RefusalException">The program is not installed, took too long, or failed. If it failed, the message contains its output.</exception>
     public static async Task<string> ShowAsync(string folder, string command, IReadOnlyDictionary<string, string> environment, CancellationToken cancel)
     {
@@ -31,7 +30,6 @@ internal static class Tool
     /// <param name="command">The words of the command, separated by spaces. A word <c>"$NAME"</c> is replaced by the value of
     /// NAME in <paramref name="environment"/>.</param>
     /// <param name="environment">Variables that are added to those of this process. An empty value removes the variable.</param>
-    /// <param name="cancel">Ends the program.</param>
     /// <param name="program">The absolute path of the program. Then the command contains only its arguments. Null: the
     /// first word of the command is the program.</param>
     public static async Task<string> RunAsync(

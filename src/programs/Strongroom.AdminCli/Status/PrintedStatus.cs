@@ -5,7 +5,6 @@ using Strongroom.Deployment.Status;
 namespace Strongroom.AdminCli.Status;
 
 /// <summary>The document that <c>strongroom status --json</c> prints.</summary>
-/// <param name="Directory">The deployment's directory, DIR.</param>
 /// <param name="SupervisorPid">The supervisor's process id. 0 if no supervisor runs.</param>
 /// <param name="Hsms">The HSMs in the order of strongroom.json.</param>
 /// <param name="Endpoint">The endpoint for AWS clients. Null if there is none.</param>

@@ -128,7 +128,6 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     private static partial void LookFailed(ILogger log, string cause);
 
     /// <param name="Unsealed">Whether the HSM accepted the passphrase.</param>
-    /// <param name="Pid">The HSM's process id.</param>
     /// <param name="Pause">The time until the next attempt.</param>
     /// <param name="Began">When the attempt began, from Environment.TickCount64.</param>
     /// <param name="IsRepeated">Whether the HSM refused an earlier attempt.</param>

@@ -95,7 +95,7 @@ internal static class SupervisorCommands
         return status.Hsms.Any(hsm => hsm.State is HsmRunState.Down or HsmRunState.Failed) ? 1 : 0;
     }
 
-    // Quickstart of older releases did not create an endpoint, so this does. If the endpoint's files are damaged, the HSMs are
+    // Quickstart deployments of older releases have no endpoint, so create one. If the endpoint's files are damaged, the HSMs are
     // started anyway, and the status shows the error.
     private static void CreateEndpoint(Layout layout)
     {

@@ -35,7 +35,6 @@ internal static partial class AdminWordsInput
     public static bool AreGiven(ParseResult parsed) => parsed.GetResult(As) is { Implicit: false } || (parsed.GetValue(AsPasswordFile) ?? []).Length > 0;
 
     /// <summary>Reads the names, passwords and signatures of admins.</summary>
-    /// <param name="parsed">The command line.</param>
     /// <param name="words">Receives them. The caller owns the list, so it can clear the passwords that were read even if a later one can't be read.</param>
     /// <param name="purpose">The end of the prompt, such as "to accept this".</param>
     public static void Read(ParseResult parsed, List<WireAdminWord> words, string purpose)

@@ -17,8 +17,6 @@ internal static class CalledCommand
         : InstalledPrograms.Strongroom;
 
     /// <summary>Returns the command that the user typed, with its options and additional ones.</summary>
-    /// <param name="parsed">The command line.</param>
-    /// <param name="more">The additional options.</param>
     public static string Again(ParseResult parsed, params IEnumerable<string> more)
     {
         var given = parsed.CommandResult.Children.OfType<OptionResult>().Where(option => !option.Implicit && option.Option != CommandLineOptions.Directory);

@@ -8,7 +8,6 @@ namespace Strongroom.AdminCli.Trail;
 /// <summary>The table of <c>trail list</c>. A pipe gets whole ARNs. A terminal gets names, and only what fits its width.</summary>
 internal static class CallTable
 {
-    /// <param name="calls">The calls to show.</param>
     /// <param name="aliases">The current aliases.</param>
     /// <param name="width">The terminal's width. Null for a pipe.</param>
     public static (string[] Headings, Cell[][] Rows) Of(IReadOnlyList<LoggedCall> calls, IReadOnlyList<KeyAliases.KeyAlias> aliases, int? width)

@@ -5,7 +5,6 @@ using Strongroom.CloudHsmCli.Shell;
 namespace Strongroom.CloudHsmCli.Audit;
 
 /// <summary>The log of one HSM in an export, or a copy of a log.</summary>
-/// <param name="Directory">The folder of the log.</param>
 /// <param name="Hsm">The id of the HSM whose log this must be. Null if nothing in the folder names the HSM.</param>
 /// <param name="End">The signed end of the log at the time of the export. Null in a copy of a log.</param>
 /// <param name="CertificateFile">A file with the identity certificates of one or more HSMs. Null: use the certificates in the log's
@@ -13,7 +12,6 @@ namespace Strongroom.CloudHsmCli.Audit;
 internal sealed record ExportedLog(string Directory, string? Hsm, AuditHead? End, string? CertificateFile)
 {
     /// <summary>Returns the logs in a folder.</summary>
-    /// <param name="directory">The folder of the export.</param>
     /// <param name="hsm">The id of an HSM, to return only its log. Null: return all logs.</param>
     /// <param name="certificateFile">See <see cref="CertificateFile"/>.</param>
     /// <exception cref="CommandRefusedException">The folder does not contain a log of this HSM.</exception>

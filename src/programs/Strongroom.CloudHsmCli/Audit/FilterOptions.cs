@@ -58,7 +58,7 @@ internal static class FilterOptions
             call.Get(Until) is { } until ? Time("--until", until) : null
         );
 
-    // A number is a handle, as in the first release. Any other text is a label.
+    // A number is a handle, for scripts written for the first release. Any other text is a label.
     private static async Task<IReadOnlySet<ulong>> KeysAsync(Call call, string key)
     {
         if (TryNumber(key, out var handle))

@@ -9,7 +9,6 @@ namespace Strongroom.CloudHsmCli.Audit;
 /// The log of one HSM while the command follows it. Its events wait here until they can be printed in order with the events of the other
 /// HSMs.
 /// </summary>
-/// <param name="log">The log to follow.</param>
 /// <param name="since">The time of the first event to print. Null: only events that are logged from now on.</param>
 /// <param name="trouble">Why the HSM does not answer. Null if it answers.</param>
 internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? trouble = null) : IDisposable
@@ -52,7 +51,6 @@ internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? tro
 
     /// <summary>Adds the events that have been read to those that are waiting.</summary>
     /// <param name="round">The number of the current round. All logs are read once in each round.</param>
-    /// <param name="filter">Selects the events to print.</param>
     /// <param name="isOnly">Whether this is the only log that the command follows.</param>
     /// <exception cref="HsmUnreachableException">This is the only log, and its HSM does not answer.</exception>
     public void Collect(int round, EntryFilter filter, bool isOnly)

@@ -21,7 +21,6 @@ internal static class EveryHsm
     /// Returns the HSMs of the cluster, and whether they answer. This is for commands that fail without an HSM, so an HSM that is busy or
     /// restarts gets a second, longer attempt.
     /// </summary>
-    /// <param name="cluster">The cluster whose HSMs are asked.</param>
     /// <param name="needed">The id of the only HSM that the command needs. Null if it needs all.</param>
     /// <exception cref="CommandRefusedException">No HSM answers.</exception>
     public static async Task<IReadOnlyList<HsmAnswer<string>>> FindAsync(ClusterLink cluster, string? needed, CancellationToken cancel)
@@ -53,7 +52,6 @@ internal static class EveryHsm
     }
 
     /// <summary>Returns the answers, in the order of the HSM ids. An HSM that is down delays them by <see cref="Within"/>.</summary>
-    /// <param name="cluster">The cluster whose HSMs are asked.</param>
     /// <param name="ask">Asks one HSM. The client is connected to this HSM and not logged in. The HSM has already described itself.</param>
     /// <exception cref="CommandRefusedException">No HSM answers.</exception>
     public static Task<IReadOnlyList<HsmAnswer<T>>> AskAsync<T>(

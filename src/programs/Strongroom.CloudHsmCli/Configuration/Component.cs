@@ -1,7 +1,6 @@
 namespace Strongroom.CloudHsmCli.Configuration;
 
 /// <summary>A program whose configuration a configure tool writes.</summary>
-/// <param name="Tool">The name of the tool.</param>
 /// <param name="Variable">The environment variable that names the configuration file.</param>
 /// <param name="UsualPath">The configuration file if the variable is not set.</param>
 /// <param name="UsualLogType">Where the program logs by default: "file" or "term".</param>

@@ -76,7 +76,6 @@ internal sealed class ConfigurationFile
     /// Changes settings of the log. If the file has none, the defaults are added. The file that DIR/env names has log settings in its own
     /// format. They are replaced only when a setting is changed.
     /// </summary>
-    /// <param name="component">The component whose log this is.</param>
     /// <param name="changes">The settings to change, with their new values.</param>
     public void ChangeLog(Component component, IReadOnlyDictionary<string, string> changes)
     {

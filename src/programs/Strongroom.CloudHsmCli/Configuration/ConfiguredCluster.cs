@@ -12,7 +12,6 @@ namespace Strongroom.CloudHsmCli.Configuration;
 /// <param name="KeySha256">The SHA-256 of the key in the certificate that the HSM presented. The certificate is valid under the customer's
 /// CA.</param>
 /// <param name="CaFile">The file with the customer's CA.</param>
-/// <param name="Hsms">The addresses of the HSMs.</param>
 internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaFile, HostAndPort[] Hsms)
 {
     /// <summary>Whether the options contain an address or a cluster id.</summary>
@@ -20,7 +19,6 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         parsed.GetValue(ConfigureOptions.Addresses) is { Length: > 0 } || parsed.GetValue(ConfigureOptions.ClusterId) is not null;
 
     /// <summary>Asks the HSMs that the options describe.</summary>
-    /// <param name="parsed">The options.</param>
     /// <param name="present">The existing configuration of the cluster, or null. Its CA and client certificate are used if the options do
     /// not contain others.</param>
     /// <exception cref="CommandRefusedException">The HSM belongs to another cluster than the one in the options.</exception>

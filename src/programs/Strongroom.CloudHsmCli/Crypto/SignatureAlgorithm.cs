@@ -5,7 +5,6 @@ using Strongroom.Wire;
 namespace Strongroom.CloudHsmCli.Crypto;
 
 /// <summary>A signature algorithm of `crypto sign` and `crypto verify`.</summary>
-/// <param name="Name">The name of the subcommand.</param>
 /// <param name="Description">The text for --help.</param>
 /// <param name="Options">The options in addition to key and data.</param>
 /// <param name="Plan">Reads the options.</param>

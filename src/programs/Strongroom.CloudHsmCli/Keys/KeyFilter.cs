@@ -58,8 +58,6 @@ internal sealed class KeyFilter
 
     /// <summary>Returns the keys that match, in the order of their references.</summary>
     /// <param name="session">The session of the user who searches.</param>
-    /// <param name="skip">How many keys to skip.</param>
-    /// <param name="count">The maximum number of keys to return.</param>
     /// <param name="types">The attributes to read from each key.</param>
     /// <returns>How many keys match in total, and the requested keys.</returns>
     public async Task<(long Total, IReadOnlyList<WireFoundKey> Keys)> FindAsync(

@@ -10,7 +10,6 @@ namespace Strongroom.CloudHsmCli.Keys;
 /// </summary>
 internal static class KeyReferencePem
 {
-    /// <param name="handle">The handle of the private key.</param>
     /// <param name="publicKeyInfo">The key's SubjectPublicKeyInfo (RFC 5280, 4.1) in DER.</param>
     public static string Write(ulong handle, ReadOnlySpan<byte> publicKeyInfo)
     {

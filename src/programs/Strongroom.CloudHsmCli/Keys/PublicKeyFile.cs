@@ -16,7 +16,6 @@ internal static class PublicKeyFile
     private const string EcAlgorithm = "1.2.840.10045.2.1";
 
     /// <summary>Returns the PKCS#11 attributes of the key in a file.</summary>
-    /// <param name="path">The path of the file.</param>
     /// <param name="isWanted">Whether the command accepts keys with this CKK_ number.</param>
     /// <param name="what">The kind of key that the command accepts, for error messages.</param>
     public static WireAttribute[] Read(string path, Func<ulong, bool> isWanted, string what)

@@ -15,7 +15,6 @@ internal static class ReferencePem
     private const string Ec = "1.2.840.10045.2.1";
     private const int HandleOffset = 24;
 
-    /// <param name="handle">The handle of the private key.</param>
     /// <param name="publicKeyInfo">The key's SubjectPublicKeyInfo (RFC 5280, 4.1) in DER.</param>
     /// <returns>An RSA PRIVATE KEY (RFC 8017, A.1.2) or an EC PRIVATE KEY (RFC 5915). Null for other types of keys.</returns>
     public static string? Write(ulong handle, ReadOnlyMemory<byte> publicKeyInfo)

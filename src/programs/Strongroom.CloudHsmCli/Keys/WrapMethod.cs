@@ -7,7 +7,6 @@ using Strongroom.Wire;
 namespace Strongroom.CloudHsmCli.Keys;
 
 /// <summary>A method to wrap keys. Each is a subcommand of `key wrap` and of `key unwrap`.</summary>
-/// <param name="Name">The name of the subcommands.</param>
 /// <param name="Description">The text for --help.</param>
 /// <param name="Options">The additional options of both subcommands.</param>
 /// <param name="Mechanism">Returns the mechanism for wrapping and unwrapping.</param>

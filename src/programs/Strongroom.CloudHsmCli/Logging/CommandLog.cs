@@ -14,8 +14,6 @@ internal static class CommandLog
     private const int Incomplete = 2;
 
     /// <param name="settings">The file and the level of the log.</param>
-    /// <param name="command">The command that was run.</param>
-    /// <param name="status">The exit status of the command.</param>
     /// <param name="refusal">Why the command failed, or null.</param>
     /// <param name="took">How long the command ran.</param>
     public static void Write(LogSettings settings, ParseResult command, int status, string? refusal, TimeSpan took)

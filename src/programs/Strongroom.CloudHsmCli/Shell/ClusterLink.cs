@@ -25,7 +25,6 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
     public Identity? Login { get; private set; }
 
     /// <summary>Creates a client that connects to only one of the cluster's HSMs.</summary>
-    /// <param name="hsm">The address of the HSM.</param>
     /// <param name="reachWithin">The time limit for connecting. Null: the same as for the cluster.</param>
     public HsmClient Single(HostAndPort hsm, TimeSpan? reachWithin = null) =>
         new(Options(Configuration, [hsm]) with { FollowCluster = false, ReachWithin = reachWithin ?? ReachWithin });
@@ -57,7 +56,7 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
     // Closing the connection also ends the session and the login.
     public ValueTask DisposeAsync() => _client.DisposeAsync();
 
-    // New passwords are stored in one Unicode form, so this is tried first. Earlier releases stored them as they were typed.
+    // New passwords are stored in one Unicode form, so this is tried first. Passwords from earlier releases have the form in which they were typed.
     private static async Task InOneFormAsync(Credentials credentials, Func<ReadOnlyMemory<byte>, Task> login)
     {
         var composed = TypedText.Normalize(credentials.Password.Span);

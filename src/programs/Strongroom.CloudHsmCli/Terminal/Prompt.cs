@@ -9,8 +9,6 @@ namespace Strongroom.CloudHsmCli.Terminal;
 /// are written to standard error, so that standard output contains only JSON.
 /// </summary>
 /// <param name="input">The input if it is not typed on a terminal.</param>
-/// <param name="questions">The output for questions.</param>
-/// <param name="isTerminal">Whether a user types the input.</param>
 internal sealed class Prompt(TextReader input, TextWriter questions, bool isTerminal)
 {
     private const int MaxLength = 4096;

@@ -23,7 +23,6 @@ public sealed class ConsoleApi : IAwsApi
     /// <param name="name">The operation's name, which is also the name of its permission.</param>
     /// <param name="members">The members' names, separated by spaces. Optional members end with a question mark.</param>
     /// <param name="resource">Returns the ARN that the caller's policies must allow. Null if every caller may use the operation.</param>
-    /// <param name="answer">Runs the operation.</param>
     public ConsoleApi With(string name, string members, Func<AwsCall, string>? resource, Func<AwsCall, CancellationToken, Task<JsonObject>> answer)
     {
         var names = members.Split(' ', StringSplitOptions.RemoveEmptyEntries);

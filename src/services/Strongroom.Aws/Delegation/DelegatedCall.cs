@@ -7,7 +7,6 @@ namespace Strongroom.Aws.Delegation;
 /// <param name="SessionName">The name of a role's session. Null for a user.</param>
 /// <param name="Began">When the person logged in.</param>
 /// <param name="Api">The prefix of the API's actions, such as kms.</param>
-/// <param name="Operation">Name of the operation.</param>
 /// <param name="Input">The input as a client would send it.</param>
 public sealed record DelegatedCall(string PrincipalId, string? SessionName, DateTimeOffset Began, string Api, string Operation, JsonObject Input)
 {
@@ -45,10 +44,8 @@ public enum DelegatedKind
 }
 
 /// <summary>How an act of the console has ended.</summary>
-/// <param name="Operation">The event's name.</param>
 /// <param name="Details">Texts that the event adds to the call's input.</param>
 /// <param name="Code">The error's code. Null if the act has succeeded.</param>
-/// <param name="Message">The error's message.</param>
 public sealed record ActOutcome(string Operation, JsonObject Details, string? Code = null, string Message = "")
 {
     /// <summary>The code of an act that was interrupted. It may have had its effect.</summary>
@@ -56,7 +53,5 @@ public sealed record ActOutcome(string Operation, JsonObject Details, string? Co
 }
 
 /// <param name="Output">The operation's output. Null if the call was refused.</param>
-/// <param name="Code">The error's code.</param>
-/// <param name="Message">The error's message.</param>
 /// <param name="Request">The request's id.</param>
 public sealed record DelegatedAnswer(JsonObject? Output, string Code = "", string Message = "", string Request = "");

@@ -7,7 +7,6 @@ namespace Strongroom.Aws.Iam;
 /// <summary>
 /// The operations on the users, groups and roles of the caller's account. Permissions and resources have the names that they have in AWS IAM.
 /// </summary>
-/// <param name="identities">The identities of all accounts.</param>
 /// <param name="changed">Called after each change.</param>
 /// <param name="time">The clock for dates of creation.</param>
 public sealed class IamOperations(IdentityStore identities, Action changed, TimeProvider time)

@@ -5,7 +5,6 @@ namespace Strongroom.Aws.Identities;
 /// <summary>A program signs its requests with an access key.</summary>
 /// <param name="Id">AKIA and 16 letters or digits</param>
 /// <param name="Secret">40 characters</param>
-/// <param name="Created">when</param>
 /// <param name="IsDisabled">whether its requests, and those of sessions that began with it, are refused for the time being</param>
 public sealed record AccessKey(
     string Id,

@@ -21,7 +21,6 @@ public sealed class AccessKeyUses : IDisposable
     // Set by requests, cleared by the timer.
     private volatile bool _hasNew;
 
-    /// <param name="folder">the folder of the identities</param>
     /// <param name="time">for the times of uses</param>
     public AccessKeyUses(string folder, TimeProvider time)
     {

@@ -20,7 +20,6 @@ public static partial class IdentityChanges
         : record.Accounts.Contains(named) ? named
         : throw new IdentityException($"There is no account {named}. The accounts are: {string.Join(", ", record.Accounts)}.");
 
-    /// <param name="record">The identities.</param>
     /// <param name="account">The randomly chosen number of the new account.</param>
     public static IdentityRecord WithAccount(this IdentityRecord record, out string account)
     {
@@ -31,7 +30,6 @@ public static partial class IdentityChanges
         return record.WithAccount(account);
     }
 
-    /// <param name="record">The identities.</param>
     /// <param name="account">Number of the new account, 12 digits.</param>
     public static IdentityRecord WithAccount(this IdentityRecord record, string account) =>
         !IsAccount(account) ? throw new IdentityException($"'{account}' is not an account number, which has 12 digits.")
@@ -102,7 +100,6 @@ public static partial class IdentityChanges
 
     /// <summary>Adds a policy to those of a user, role or group, or replaces the one with the same name. The policy is checked first.</summary>
     /// <param name="policies">The existing policies.</param>
-    /// <param name="policy">The new policy.</param>
     /// <param name="owner">Name of the user, role or group, for messages.</param>
     public static UserPolicy[] Add(UserPolicy[] policies, UserPolicy policy, string owner)
     {

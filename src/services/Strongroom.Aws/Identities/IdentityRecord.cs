@@ -1,7 +1,6 @@
 namespace Strongroom.Aws.Identities;
 
 /// <summary>All accounts, users, roles and groups of a deployment. Immutable: each change returns a new record.</summary>
-/// <param name="Format">Number of the file format.</param>
 /// <param name="Accounts">12 digits each. The first account is used by commands that name none.</param>
 /// <param name="Users">The users of all accounts.</param>
 /// <param name="Roles">The roles of all accounts. Null if there are none yet.</param>

@@ -17,7 +17,6 @@ public static class RoleChanges
     public static Group[] AllGroups(this IdentityRecord record) => record.Groups ?? [];
 
     /// <summary>Whether a principal in a policy exists.</summary>
-    /// <param name="record">The identities.</param>
     /// <param name="name">An account, its root, or the ARN of a user, a role or a role's session.</param>
     public static bool HasPrincipal(this IdentityRecord record, string name) =>
         record.Accounts.Any(account => name == account || Partitions.Stored(name) == $"arn:aws:iam::{account}:root") || record.IdOf(name) is not null;
@@ -26,7 +25,6 @@ public static class RoleChanges
     /// Returns the unique id that callers have as a user, a role or a role's session. Returns null if it does not exist or is an account.
     /// Every session name is accepted if its role exists.
     /// </summary>
-    /// <param name="record">The identities.</param>
     /// <param name="arn">ARN of the user, role or session.</param>
     public static string? IdOf(this IdentityRecord record, string arn)
     {
@@ -53,12 +51,8 @@ public static class RoleChanges
         Array.Find(record.AllGroups(), group => group.Account == account && group.Name == name)
         ?? throw new IdentityException($"The group with name {name} cannot be found in account {account}.");
 
-    /// <param name="record">The identities.</param>
-    /// <param name="account">The role's account.</param>
-    /// <param name="name">The role's name.</param>
     /// <param name="trust">The trust policy. It has principals.</param>
     /// <param name="longestSession">Maximum duration of a session, in seconds.</param>
-    /// <param name="now">The current time.</param>
     /// <param name="path">The path in the role's ARN, such as /service-role/.</param>
     public static IdentityRecord WithRole(
         this IdentityRecord record,
@@ -92,8 +86,6 @@ public static class RoleChanges
     }
 
     /// <summary>Changes a role's trust policy and the maximum duration of its sessions. Existing sessions continue.</summary>
-    /// <param name="record">The identities.</param>
-    /// <param name="role">The role to change.</param>
     /// <param name="trust">The new trust policy. Null leaves it unchanged.</param>
     /// <param name="longestSession">In seconds. Null leaves it unchanged.</param>
     public static IdentityRecord WithTrust(this IdentityRecord record, Role role, string? trust, int? longestSession)
@@ -104,7 +96,6 @@ public static class RoleChanges
     }
 
     /// <summary>Returns a policy with principals as it is shown to users. Deleted users and roles are shown by their unique id.</summary>
-    /// <param name="record">The identities.</param>
     /// <param name="policy">The policy in JSON, as it was given.</param>
     /// <param name="ids">The unique ids when the policy was set, by ARN.</param>
     /// <param name="region">The region of the client that reads the policy. An account's number is shown as the ARN of its root there.</param>

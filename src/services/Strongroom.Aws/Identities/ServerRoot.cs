@@ -62,7 +62,6 @@ public sealed class ServerRoot : IDisposable
 
     /// <summary>Encrypts data. Returns version, salt, nonce, ciphertext and tag.</summary>
     /// <param name="purpose">Describes the data. The same value is needed to decrypt it.</param>
-    /// <param name="plaintext">The data.</param>
     public byte[] Seal(string purpose, ReadOnlySpan<byte> plaintext)
     {
         var content = new byte[HeaderSize + plaintext.Length + TagSize];

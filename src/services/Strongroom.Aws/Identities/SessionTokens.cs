@@ -22,7 +22,6 @@ internal sealed class SessionTokens(ServerRoot root)
     /// <param name="Secret">The secret access key of the session.</param>
     /// <param name="ParentKeyId">The access key that requested the session. If another session requested it, the access key that began that
     /// session.</param>
-    /// <param name="Expires">When the session ends.</param>
     /// <param name="RoleId">Unique id of the session's role. Null if it is a session of the user itself.</param>
     /// <param name="Name">The session name that the caller of AssumeRole chose.</param>
     /// <param name="TakenOnBy">See <see cref="Caller.TakenOnBy"/>.</param>

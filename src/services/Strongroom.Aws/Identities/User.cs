@@ -6,7 +6,6 @@ namespace Strongroom.Aws.Identities;
 /// <param name="Account">12 digits.</param>
 /// <param name="Name">Unique in its account.</param>
 /// <param name="Id">AIDA and 16 letters or digits. A later user with the same name has another id.</param>
-/// <param name="Created">When the user was created.</param>
 /// <param name="Keys">At most <see cref="MostKeys"/>.</param>
 /// <param name="Policies">At most <see cref="MostPolicies"/>.</param>
 public sealed record User(string Account, string Name, string Id, DateTimeOffset Created, AccessKey[] Keys, UserPolicy[] Policies)

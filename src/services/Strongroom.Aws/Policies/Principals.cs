@@ -18,7 +18,6 @@ internal sealed record Principals(string[] Names, bool Except)
         Caller,
     }
 
-    /// <param name="caller">The caller.</param>
     /// <param name="isDenial">Whether this is a Deny statement.</param>
     public Match Find(Caller caller, bool isDenial)
     {

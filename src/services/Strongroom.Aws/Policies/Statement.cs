@@ -23,7 +23,7 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
 
     /// <summary>
     /// Checks the statements of a new policy. AWS compares a variable as plain text if the policy has no current version. Stored policies
-    /// rely on earlier releases, which always replaced variables. So new policies are refused if the two rules would differ.
+    /// from earlier releases need their variables replaced in every version. So new policies are refused if the two rules would differ.
     /// </summary>
     /// <exception cref="PolicyException">A statement has a variable that AWS would not replace.</exception>
     public static void RequireVersion(Statement[] statements)
@@ -41,7 +41,7 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
             return false;
         }
 
-        // Earlier releases had the partition aws in every region. Policies with such ARNs must still apply.
+        // Policies stored by earlier releases have ARNs with the partition aws in every region. They must still apply.
         var variables = HasVariables ? request.Context : null;
         var isNamed =
             Matches(Resources, request.Resource, variables)

@@ -25,11 +25,9 @@ public sealed class ApiServer : IAsyncDisposable
     public Uri Url { get; }
 
     /// <summary>Starts to accept connections.</summary>
-    /// <param name="endPoint">The address to listen on.</param>
     /// <param name="certificate">Includes the private key. Null: plain HTTP, which is allowed only on a loopback address.</param>
     /// <param name="identities">The principals that may call the APIs.</param>
     /// <param name="apis">The APIs to serve in addition to STS.</param>
-    /// <param name="loggers">Creates the loggers.</param>
     /// <param name="time">The clock for signatures and sessions.</param>
     /// <param name="calls">Counts the calls. Null if nobody reads the counters.</param>
     /// <param name="origins">Returns the origins of the web pages that may call the APIs, see <see cref="WebOrigins"/>. Null if there are none.</param>

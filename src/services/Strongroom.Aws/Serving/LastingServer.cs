@@ -16,8 +16,6 @@ public static class LastingServer
     /// <summary>Runs until it is cancelled. Failures do not end it.</summary>
     /// <param name="what">Name of the server, for the log.</param>
     /// <param name="serve">Serves until the settings change, then returns true. Returns false if there is nothing to serve.</param>
-    /// <param name="log">Receives the failures.</param>
-    /// <param name="stop">Stops the server.</param>
     /// <param name="state">Receives the server's state, for other threads. May be null.</param>
     public static async Task RunAsync(string what, Func<CancellationToken, Task<bool>> serve, ILogger log, CancellationToken stop, ServingState? state = null)
     {
@@ -62,7 +60,6 @@ public static class LastingServer
     /// <param name="what">Name and address of the server, for the log.</param>
     /// <param name="isSame">Whether the file's settings are unchanged.</param>
     /// <param name="log">Receives the start.</param>
-    /// <param name="stop">Stops the server.</param>
     /// <param name="state">Receives the server's state, for other threads. May be null.</param>
     public static async Task ServeAsync(
         WebApplication application,

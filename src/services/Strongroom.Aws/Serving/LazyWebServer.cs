@@ -21,10 +21,8 @@ public sealed class LazyWebServer : IAsyncDisposable
     public IPEndPoint EndPoint => _first.EndPoint;
 
     /// <summary>Takes connections from now on.</summary>
-    /// <param name="endPoint">where</param>
     /// <param name="certificate">with its private key; null: plain HTTP</param>
     /// <param name="answer">each request</param>
-    /// <param name="loggers">where to log</param>
     /// <exception cref="System.Net.Sockets.SocketException">The address can't be bound.</exception>
     public static LazyWebServer Start(IPEndPoint endPoint, X509Certificate2? certificate, RequestDelegate answer, ILoggerFactory loggers)
     {

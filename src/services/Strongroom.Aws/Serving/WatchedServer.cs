@@ -5,7 +5,6 @@ namespace Strongroom.Aws.Serving;
 
 /// <summary>Wraps a server: counts its calls, and tells load balancers at <see cref="HealthPath"/> whether it works.</summary>
 /// <param name="api">of its calls, see <see cref="ServedCall.Api"/></param>
-/// <param name="calls">where they are counted</param>
 /// <param name="health">null as a result: the server can do its work</param>
 /// <param name="answer">all other requests</param>
 public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Trouble?> health, Func<HttpContext, ServedCall, Task> answer)

@@ -17,10 +17,7 @@ namespace Strongroom.Aws.Serving;
 /// <summary>Creates ASP.NET's web server with the limits that apply to all of Strongroom's APIs.</summary>
 public static class WebServer
 {
-    /// <param name="endPoint">The address to listen on.</param>
     /// <param name="tls">Sets the certificate. Null: plain HTTP.</param>
-    /// <param name="answer">Handles each request.</param>
-    /// <param name="loggers">Creates the loggers.</param>
     /// <param name="socket">A socket that is already bound to <paramref name="endPoint"/>. Null: the server binds its own.</param>
     /// <param name="connections">Sees each connection before HTTP does, for a server with its own TLS. Null: none.</param>
     public static WebApplication Create(

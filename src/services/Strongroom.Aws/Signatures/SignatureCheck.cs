@@ -35,7 +35,6 @@ internal static partial class SignatureCheck
     /// <param name="request">The signed request.</param>
     /// <param name="authorization">The description of the request's signature.</param>
     /// <param name="service">The service that the request must be signed for.</param>
-    /// <param name="now">The current time.</param>
     /// <param name="mayOmitHeaders">Whether AWS's own headers may be unsigned, because the service ignores them.</param>
     public static void CheckScope(SignedRequest request, Authorization authorization, string service, DateTimeOffset now, bool mayOmitHeaders)
     {

@@ -28,8 +28,6 @@ internal sealed partial class RoleSessions(SessionTokens sessions, TimeProvider 
         "ProvidedContexts.member.1.ProviderArn",
     ];
 
-    /// <param name="caller">The caller.</param>
-    /// <param name="parameters">The request's parameters.</param>
     /// <param name="rights">What the caller's own policies allow, with the request's condition keys.</param>
     /// <returns>The session, its token, and the role as a caller.</returns>
     /// <exception cref="StsException">The caller is not authorised, or the request is not valid.</exception>

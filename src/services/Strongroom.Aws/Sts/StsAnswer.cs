@@ -13,10 +13,7 @@ internal static class StsAnswer
     private const string Json = "application/json";
     private static readonly XNamespace Space = $"https://sts.amazonaws.com/doc/{StsProtocol.Version}/";
 
-    /// <param name="http">The request.</param>
-    /// <param name="action">The operation.</param>
     /// <param name="result">Contains only objects, texts and times. A time is a number of seconds since 1970.</param>
-    /// <param name="requestId">The id of the request.</param>
     public static Task WriteAsync(HttpContext http, string action, JsonObject result, string requestId)
     {
         var (name, members) = (

@@ -47,7 +47,7 @@ internal static class SharedBackups
         return BackupOperations.Require(shared ?? record.OwnBackup(call, OwnId(call, idOrArn)), BackupState.Ready);
     }
 
-    // An older version accepted a few policies that are refused today, for example one with an action that does not name its service. Such a policy shares the
+    // A policy stored by an older version can be invalid, for example with an action that does not name its service. Such a policy shares the
     // backup with nobody.
     private static ResourcePolicy? FindPolicy(string document)
     {

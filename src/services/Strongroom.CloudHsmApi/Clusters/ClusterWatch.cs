@@ -9,10 +9,7 @@ namespace Strongroom.CloudHsmApi.Clusters;
 /// <summary>
 /// Updates the API's records after changes that are made outside the API: people activate clusters, and create and delete them with commands.
 /// </summary>
-/// <param name="records">The API's records.</param>
-/// <param name="fleet">The HSMs.</param>
 /// <param name="account">The account that owns clusters created by commands.</param>
-/// <param name="region">The region of these clusters.</param>
 /// <param name="time">The wall clock.</param>
 internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string account, string region, TimeProvider time)
 {

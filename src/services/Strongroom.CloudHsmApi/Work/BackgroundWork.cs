@@ -23,7 +23,6 @@ internal sealed class BackgroundWork(Troubles troubles, TimeProvider time, ILogg
 
     /// <summary>Works until it is stopped. The next process repeats steps that are interrupted.</summary>
     /// <param name="due">Returns all steps that are due now.</param>
-    /// <param name="stop">Stops the work.</param>
     public async Task RunAsync(Func<IEnumerable<Step>> due, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)

@@ -10,10 +10,7 @@ using Strongroom.Wire;
 namespace Strongroom.CloudHsmApi.Work;
 
 /// <summary>Creates and deletes HSMs, and deletes clusters, as the API's record requires.</summary>
-/// <param name="records">The API's records.</param>
-/// <param name="fleet">The HSMs.</param>
 /// <param name="watch">Follows the state of the clusters.</param>
-/// <param name="backups">Makes the backups.</param>
 /// <param name="dead">Replaces HSMs that no longer start; null if people do that.</param>
 /// <param name="log">Receives what is done.</param>
 internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatch watch, BackupSteps backups, DeadHsms? dead, ILogger log)

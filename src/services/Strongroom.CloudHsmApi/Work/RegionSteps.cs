@@ -7,10 +7,8 @@ using Strongroom.Deployment.Api.Records;
 namespace Strongroom.CloudHsmApi.Work;
 
 /// <summary>Moves backups to their region's store, and adds the backups that other deployments have put there to the API's records.</summary>
-/// <param name="records">The API's records.</param>
 /// <param name="files">Moves and finds the backups.</param>
 /// <param name="account">The account that owns backups of other deployments.</param>
-/// <param name="time">The clock.</param>
 /// <param name="log">Receives why a backup can't be used.</param>
 internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string account, TimeProvider time, ILogger log)
 {

@@ -19,7 +19,6 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     /// <summary>Returns the key that the request's member KeyId names, for the request's own operation.</summary>
     public KnownKey Require(AwsCall call, EncryptionContext? context = null) => Require(call, call.Operation, call.Input.Text("KeyId"), context);
 
-    /// <param name="call">The request.</param>
     /// <param name="operation">The name of an operation in <see cref="OperationRule"/>.</param>
     /// <param name="name">The key's name in the request.</param>
     /// <param name="context">The encryption context of the operation's data; null if the operation has none.</param>
@@ -48,9 +47,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     public KnownKey? Find(AwsCall call, string name) => Find(KmsKeyReference.Parse(name, call, takesAlias: true), call.Region);
 
     /// <summary>Checks whether the caller has permission for an operation on a key.</summary>
-    /// <param name="call">The request.</param>
     /// <param name="operation">The name of an operation in <see cref="OperationRule"/>.</param>
-    /// <param name="key">The key.</param>
     /// <param name="context">The encryption context of the operation's data; null if the operation has none.</param>
     /// <param name="alias">The alias by which the request names the key; null if it names the key by id.</param>
     /// <exception cref="AwsException">AccessDeniedException: the caller has no permission.</exception>

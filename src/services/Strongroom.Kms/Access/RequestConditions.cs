@@ -82,7 +82,6 @@ internal static class RequestConditions
     }
 
     /// <summary>Sets the values that depend only on the request.</summary>
-    /// <param name="call">The request.</param>
     /// <param name="operation">The operation's name in permissions. ReEncrypt has two such names.</param>
     public static void AddRequest(AwsCall call, string operation)
     {

@@ -7,7 +7,6 @@ namespace Strongroom.Kms.Fleet;
 /// Asks the HSMs whether this server is still enrolled: before every change, and once a second. The HSMs can't enforce this themselves,
 /// because the KMS writes its records and uses custom key stores without them.
 /// </summary>
-/// <param name="fleet">The HSMs.</param>
 /// <param name="isShared">Whether other servers read this server's records.</param>
 internal sealed class Enrolment(KeyFleet fleet, bool isShared)
 {

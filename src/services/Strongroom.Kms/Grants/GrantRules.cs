@@ -9,8 +9,6 @@ namespace Strongroom.Kms.Grants;
 internal static class GrantRules
 {
     /// <summary>Whether a grant allows the caller an operation.</summary>
-    /// <param name="grants">The key's grants.</param>
-    /// <param name="call">The request.</param>
     /// <param name="operation">The operation's name in grants.</param>
     /// <param name="context">The encryption context of the data. Null if the operation has none; then constraints have no effect.</param>
     /// <param name="own">The decision of the caller's own policies. A grant to a whole account takes effect only if they allow the operation too.</param>
@@ -22,9 +20,6 @@ internal static class GrantRules
     /// A caller whose right to create grants comes only from a grant can pass on only what that grant lets it do itself, under
     /// constraints that are the same or stricter.
     /// </summary>
-    /// <param name="grants">The key's grants.</param>
-    /// <param name="key">The key.</param>
-    /// <param name="call">The request.</param>
     /// <param name="wanted">The new grant.</param>
     /// <exception cref="AwsException">AccessDeniedException: the new grant allows more than that.</exception>
     public static void CheckDelegation(KeyGrants grants, KnownKey key, AwsCall call, GrantRecord wanted)

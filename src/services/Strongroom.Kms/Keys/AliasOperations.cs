@@ -16,7 +16,7 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
         var (name, arn) = ReadName(call);
-        // Earlier releases created such aliases. They can still be used, changed and deleted.
+        // Records from earlier releases can contain such aliases. They can still be used, changed and deleted.
         if (name.Contains(':', StringComparison.Ordinal))
         {
             throw KmsErrors.Invalid($"{name} contains invalid characters for an alias");

@@ -18,7 +18,6 @@ internal sealed class KeyChange(RecordStore records, KeyAccess access)
     }
 
     /// <summary>Changes a key. If it is a multi-Region key, the properties that all its regions share change in all of them at once.</summary>
-    /// <param name="name">The name of the key.</param>
     /// <param name="need">The state that the key must still have.</param>
     /// <param name="change">Returns the key with the changes.</param>
     public Task<KeyRecord> ChangeAsync(KeyName name, KeyNeed need, Func<KeyRecord, KeyRecord> change, CancellationToken cancel) =>

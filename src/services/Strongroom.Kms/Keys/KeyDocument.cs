@@ -7,7 +7,6 @@ namespace Strongroom.Kms.Keys;
 /// <summary>A key in the format of DescribeKey's answer.</summary>
 internal static class KeyDocument
 {
-    /// <param name="key">The key.</param>
     /// <param name="state">The records, which include the key's custom key store if it has one.</param>
     public static JsonObject Of(KeyRecord key, KmsState state)
     {

@@ -41,7 +41,6 @@ internal enum KeyNeed
 /// <summary>Determines and checks the state of keys.</summary>
 internal static class KeyStates
 {
-    /// <param name="key">The key.</param>
     /// <param name="isAvailable">Whether the key store that has the key is connected.</param>
     public static KeyState Of(KeyRecord key, bool isAvailable = true) =>
         key.IsUnmade ? KeyState.Creating

@@ -11,7 +11,6 @@ namespace Strongroom.Kms.Records;
 /// cluster's admins for approval, and stores the approval beside that file. Then the KMS continues without these records. It
 /// remembers their names, so that they can be restored from a backup.
 /// </summary>
-/// <param name="folder">The folder of the KMS.</param>
 public sealed class DamagedRecords(string folder)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;

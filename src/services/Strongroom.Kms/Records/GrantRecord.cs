@@ -3,7 +3,6 @@ using System.Text.Json.Serialization;
 namespace Strongroom.Kms.Records;
 
 /// <summary>Allows a principal to use a key even if no policy allows it.</summary>
-/// <param name="Region">The key's region.</param>
 /// <param name="Key">The key's id.</param>
 /// <param name="Id">The grant's id: 64 hexadecimal digits.</param>
 /// <param name="Grantee">The ARN of the principal that can use the key.</param>

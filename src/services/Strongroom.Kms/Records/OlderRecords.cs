@@ -9,7 +9,6 @@ namespace Strongroom.Kms.Records;
 /// Records of a KMS that are older than its anchor, or that have no usable anchor. The KMS does not serve them, and describes them in a
 /// file. The operator asks the cluster's admins for approval, and stores the approval beside that file. Then the KMS serves them.
 /// </summary>
-/// <param name="folder">The folder of the KMS.</param>
 public sealed class OlderRecords(string folder)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;

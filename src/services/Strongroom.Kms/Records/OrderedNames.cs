@@ -35,7 +35,6 @@ internal sealed class OrderedNames
 
     /// <summary>Returns the names that follow a name. That name itself need not exist any more.</summary>
     /// <param name="after">The name; empty returns the first names.</param>
-    /// <param name="most">The maximum number of names.</param>
     public string[] Next(string after, int most)
     {
         lock (_lock)

@@ -12,7 +12,6 @@ namespace Strongroom.Kms.Records;
 /// <param name="folder">The absolute path of the records' folder.</param>
 /// <param name="shared">Where the records are, if they are not in the folder.</param>
 /// <param name="keys">The key that seals the records.</param>
-/// <param name="anchorKey">The key of the anchor.</param>
 /// <param name="time">The wall clock.</param>
 internal sealed class RecordOpening(string folder, SharedRecords? shared, ClusterKeys keys, SecretBuffer anchorKey, TimeProvider time)
 {

@@ -35,7 +35,6 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
     /// <exception cref="AwsException">The store is not connected, or can't be reached.</exception>
     public Task<IKeyStore> OfAsync(KeyRecord key, CancellationToken cancel) => OfAsync(new KeyName(key.Region, key.Store!), key.Arn, cancel);
 
-    /// <param name="store">The name of the store.</param>
     /// <param name="subject">The object that can't be used without the store, for the error message.</param>
     public async Task<IKeyStore> OfAsync(KeyName store, string subject, CancellationToken cancel)
     {

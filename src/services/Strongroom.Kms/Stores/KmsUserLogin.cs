@@ -20,8 +20,6 @@ internal static class KmsUserLogin
         new(Client(hsms), ClusterKeyStore.User, Encoding.UTF8.GetBytes(password)) { UsesOwnKeysOnly = true };
 
     /// <summary>Gives kmsuser a new password. If an earlier change was interrupted, this method completes it.</summary>
-    /// <param name="clusters">Finds clusters.</param>
-    /// <param name="settings">The settings of the store.</param>
     /// <param name="keep">Stores the new password before kmsuser gets it. The password is durable when this completes.</param>
     /// <returns>The settings with the current password of kmsuser.</returns>
     /// <exception cref="KeyStoreFailure">The store can't be connected.</exception>

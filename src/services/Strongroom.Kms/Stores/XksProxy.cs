@@ -50,7 +50,6 @@ internal sealed class XksProxy : IDisposable
     /// <summary>Sends a request about one key.</summary>
     /// <param name="key">The id of the external key.</param>
     /// <param name="operation">The operation: metadata, encrypt or decrypt.</param>
-    /// <param name="body">The content of the request.</param>
     /// <exception cref="ProxyRefusal">The proxy refuses, or does not give a valid answer.</exception>
     public Task<JsonObject> AskAsync(string key, string operation, JsonObject body, CancellationToken cancel) =>
         AskAsync($"keys/{key}/{operation}", body, cancel);

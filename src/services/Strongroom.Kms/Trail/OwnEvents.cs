@@ -15,8 +15,6 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
     private const int LongestEvent = 2048;
 
     /// <summary>Changes a key and logs the change. The change does not begin if there is no room for its event.</summary>
-    /// <param name="name">The event's name.</param>
-    /// <param name="key">The key.</param>
     /// <param name="change">Returns the event's details. Returns null if nothing has changed, for example because another server was faster.</param>
     /// <exception cref="IOException">The log can't be written.</exception>
     public async Task RunAsync(string name, KeyRecord key, Func<Task<JsonObject?>> change)

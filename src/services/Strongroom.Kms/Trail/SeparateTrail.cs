@@ -12,7 +12,6 @@ public sealed class SeparateTrail(string folder, TimeProvider time) : IDisposabl
     private TrailLog? _log;
 
     /// <summary>Runs a call and logs it. The call does not begin if there is no room for its event.</summary>
-    /// <param name="logged">The event.</param>
     /// <param name="call">Adds its outcome to the event.</param>
     /// <exception cref="IOException">The log can't be written.</exception>
     public async Task<T> RunAsync<T>(JsonObject logged, Func<Task<T>> call)

@@ -40,7 +40,6 @@ internal sealed class TrailChain
 
     /// <summary>Writes the next line, with its value and its line feed.</summary>
     /// <param name="text">The line up to <see cref="Separator"/>.</param>
-    /// <param name="lines">Receives the line.</param>
     public void WriteNext(ReadOnlySpan<byte> text, ArrayBufferWriter<byte> lines)
     {
         Advance(text);

@@ -234,8 +234,6 @@ internal static class TrailEvent
         json.WriteEndArray();
     }
 
-    /// <param name="Model">The operation.</param>
-    /// <param name="IsReadOnly">Whether it changes nothing.</param>
     /// <param name="Algorithms">Its members that name an encryption algorithm. The event has them even if the request omits them.</param>
     private sealed record Operation(ServiceOperation Model, bool IsReadOnly, (string Member, JsonEncodedText Name)[] Algorithms);
 }

@@ -5,7 +5,6 @@ using Strongroom.Files;
 namespace Strongroom.Kms.Trail;
 
 /// <summary>Compresses the finished parts of the log. Deletes the oldest parts while all parts together need too much space.</summary>
-/// <param name="folder">The folder of the log.</param>
 /// <param name="mostBytes">The maximum size of all parts together.</param>
 /// <param name="log">Logs which parts were deleted.</param>
 internal sealed class TrailKeeping(string folder, long mostBytes, ILogger log)

@@ -11,9 +11,7 @@ internal static class TrailMembers
     private static readonly string[] NotRepeated = ["Description", "GrantToken", "Policy", "ReplicaPolicy", "ReplicaTags"];
 
     /// <summary>Writes the members into the current object. Their names begin with a small letter, as in CloudTrail.</summary>
-    /// <param name="json">The event.</param>
     /// <param name="members">A structure.</param>
-    /// <param name="shape">Its type.</param>
     /// <param name="isResponse">Whether it belongs to a response. In requests, the names at deeper levels are spelled as in the API.</param>
     public static void Write(Utf8JsonWriter json, JsonObject members, Shape shape, bool isResponse)
     {

@@ -7,7 +7,6 @@ using Strongroom.Kms.Records;
 namespace Strongroom.Kms.Use;
 
 /// <summary>A ciphertext and the key that decrypts it. Decrypt and ReEncrypt begin with this.</summary>
-/// <param name="Key">The key.</param>
 /// <param name="Material">The key's material; null for an asymmetric key.</param>
 /// <param name="Algorithm">The algorithm with which the data was encrypted. Empty if the caller only checks its permissions. Then nothing is decrypted.</param>
 /// <param name="Context">The encryption context to which the ciphertext is bound.</param>
@@ -20,9 +19,6 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
     public KeyFleet.Sealed Sealed(AwsCall call) => new(call, Key.Record, Material ?? Key.Record.Current!);
 
     /// <summary>Returns the key with which a request decrypts, for conditions that compare keys; null if the key can't be found.</summary>
-    /// <param name="access">Checks the permission.</param>
-    /// <param name="state">The records.</param>
-    /// <param name="call">The request.</param>
     /// <param name="prefix">The beginning of the members' names: empty or Source.</param>
     public static KnownKey? KeyOf(KeyAccess access, KmsState state, AwsCall call, string prefix) =>
         call.Input.OptionalText($"{prefix}KeyId") is { } named ? access.Find(call, named)
@@ -30,9 +26,6 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
         : null;
 
     /// <summary>Finds the key and checks that the caller can decrypt with it.</summary>
-    /// <param name="access">Checks the permission.</param>
-    /// <param name="state">The records.</param>
-    /// <param name="call">The request.</param>
     /// <param name="operation">Decrypt or ReEncryptFrom.</param>
     /// <param name="prefix">The beginning of the members' names: empty or Source.</param>
     public static Decryption Begin(KeyAccess access, KmsState state, AwsCall call, string operation, string prefix)

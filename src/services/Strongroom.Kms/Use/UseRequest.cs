@@ -21,8 +21,6 @@ internal static class UseRequest
     }
 
     /// <summary>Returns the algorithm that a request names, if the key supports it.</summary>
-    /// <param name="call">The request.</param>
-    /// <param name="key">The key.</param>
     /// <param name="member">The member that names the algorithm. If the request does not have it, the algorithm is SYMMETRIC_DEFAULT.</param>
     public static string AlgorithmOf(AwsCall call, KnownKey key, string member)
     {

@@ -3,10 +3,7 @@ using System.Globalization;
 namespace Strongroom.WebConsole.Activity;
 
 /// <summary>An event of a log of calls or of an HSM's audit log.</summary>
-/// <param name="Time">When it happened.</param>
-/// <param name="Source">The API or the HSM.</param>
 /// <param name="User">An IAM principal's ARN, or a cluster's user.</param>
-/// <param name="Action">The operation.</param>
 /// <param name="Target">The key, user or cluster that it concerns.</param>
 /// <param name="Error">Empty if it succeeded.</param>
 /// <param name="Logged">The whole event as its log has it.</param>

@@ -33,7 +33,6 @@ internal sealed record ShownCluster(JsonNode Details)
     public static async Task<ShownCluster[]> ListAsync(Visit visit) =>
         [.. (await ListAllAsync(visit, "Clusters", null)).Select(found => new ShownCluster(found)).Where(cluster => cluster.State != "DELETED")];
 
-    /// <param name="visit">The request.</param>
     /// <param name="what">Clusters or Backups.</param>
     /// <param name="region">Null for the session's region.</param>
     public static async Task<List<JsonNode>> ListAllAsync(Visit visit, string what, string? region)

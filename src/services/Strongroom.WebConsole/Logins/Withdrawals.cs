@@ -12,8 +12,6 @@ internal static class Withdrawals
     private static readonly TimeSpan SweepWithin = TimeSpan.FromSeconds(5);
 
     /// <summary>Checks one session before it is used, and returns whether it continues.</summary>
-    /// <param name="site">The running console.</param>
-    /// <param name="session">The session.</param>
     /// <param name="calls">Those of the person's present request. Null if the session is checked for another reason.</param>
     /// <exception cref="RefusedException">The server of the APIs does not answer, so a permission can't be checked.</exception>
     public static async Task<bool> CheckAsync(Site site, BrowserSession session, PersonCalls? calls, CancellationToken cancel)

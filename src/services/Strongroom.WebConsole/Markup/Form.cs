@@ -5,11 +5,9 @@ internal static class Form
 {
     /// <param name="action">The address that receives the form.</param>
     /// <param name="buttons">From <see cref="Submit"/>.</param>
-    /// <param name="fields">The form's content.</param>
     public static Html Of(string action, Html buttons, params Html?[] fields) =>
         $"""<form method="post" action="{action}">{fields}<div class="actions">{buttons}</div></form><div class="result" aria-live="polite"></div>""";
 
-    /// <param name="text">The button's text.</param>
     /// <param name="style">primary, danger or empty.</param>
     /// <param name="action">Another address than the form's. Null for the form's own.</param>
     public static Html Submit(string text, string style = "primary", string? action = null) =>

@@ -98,7 +98,6 @@ internal static class Parts
     public static Html Badge(string text, string tone) => $"""<span class="badge {tone}">{text}</span>""";
 
     /// <param name="tone">good, warn, bad or quiet.</param>
-    /// <param name="body">The message.</param>
     public static Html Notice(string tone, Html body) => $"""<div class="notice {tone}">{body}</div>""";
 
     public static Html Refusal(RefusedException refusal, string tone = "bad") =>

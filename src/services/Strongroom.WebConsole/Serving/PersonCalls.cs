@@ -4,8 +4,6 @@ using Strongroom.WebConsole.Logins;
 namespace Strongroom.WebConsole.Serving;
 
 /// <summary>Sends a person's calls to the server of the APIs, which checks the person's permissions.</summary>
-/// <param name="site">The running console.</param>
-/// <param name="session">The person's session.</param>
 /// <param name="address">The browser's IP address.</param>
 /// <param name="userAgent">The browser's header User-Agent.</param>
 internal sealed class PersonCalls(Site site, BrowserSession session, string address, string? userAgent)

@@ -4,8 +4,6 @@ namespace Strongroom.WebConsole.Serving;
 internal abstract record Reply;
 
 /// <param name="Section">The entry of the menu to which the page belongs. Empty for a page without a menu.</param>
-/// <param name="Title">The page's heading.</param>
-/// <param name="Body">The page's content.</param>
 internal sealed record Page(string Section, string Title, Html Body) : Reply
 {
     public (string Name, string Address)? Parent { get; init; }

@@ -7,12 +7,10 @@ using Strongroom.WebConsole.Logins;
 namespace Strongroom.WebConsole.Serving;
 
 /// <summary>The objects that all requests to a running console share.</summary>
-/// <param name="Layout">The deployment's paths.</param>
 /// <param name="Settings">The console's settings. The console starts again when they change.</param>
 /// <param name="Identities">Only for logins. Pages get users and roles from the API, which checks the person's rights.</param>
 /// <param name="Region">The region in which sessions begin.</param>
 /// <param name="Time">The clock for sessions and codes.</param>
-/// <param name="Log">The log of the process.</param>
 internal sealed record Site(Layout Layout, ConsoleSettings Settings, IdentityStore Identities, string Region, TimeProvider Time, ILogger Log)
 {
     public ConsoleFiles Files { get; } = new(Layout);

@@ -6,7 +6,6 @@ namespace Strongroom.Audit.Following;
 /// Reads a log from a given event on, and continues while the log grows from segment to segment. It also works while segments are
 /// compressed or deleted.
 /// </summary>
-/// <param name="feed">The log.</param>
 /// <param name="segment">The first segment to read.</param>
 /// <param name="after">Number of the last event that the caller already knows.</param>
 public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : IDisposable
@@ -24,7 +23,6 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
     public ulong Last { get; private set; } = after;
 
     /// <summary>Returns the next items, in order.</summary>
-    /// <param name="most">The maximum number of items.</param>
     /// <returns>The items; empty if there are no more for now.</returns>
     /// <exception cref="AuditFormatException">The log is damaged at this place. The next call continues with the next segment.</exception>
     public async ValueTask<IReadOnlyList<FollowedItem>> NextAsync(int most, CancellationToken cancel)

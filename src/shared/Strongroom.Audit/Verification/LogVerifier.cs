@@ -31,7 +31,6 @@ public sealed class LogVerifier
     }
 
     /// <summary>Verifies the segments of an HSM's log.</summary>
-    /// <param name="directory">The folder with the segments.</param>
     /// <param name="certificates">The HSM's identity certificates. A head is valid if one of them has signed it.</param>
     /// <param name="anchors">Heads from other places. Each must itself be signed.</param>
     public static VerificationReport Verify(string directory, IReadOnlyList<X509Certificate2> certificates, params IReadOnlyList<AuditHead> anchors)

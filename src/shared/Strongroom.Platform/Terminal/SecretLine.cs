@@ -27,7 +27,7 @@ public sealed class SecretLine : IDisposable
     public Memory<byte> Text { get; }
 
     /// <summary>
-    /// The bytes of the file up to the first line feed. The first release used them as the password, including the mark and the zero bytes
+    /// The bytes of the file up to the first line feed. A password set with the first release consists of these bytes, including the mark and the zero bytes
     /// of UTF-16. If data was encrypted with such a password, try these bytes after <see cref="Text"/>.
     /// </summary>
     public Memory<byte> SavedBytes { get; }

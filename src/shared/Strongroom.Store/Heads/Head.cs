@@ -8,7 +8,6 @@ namespace Strongroom.Store.Heads;
 /// (32 bytes, little-endian), number of records].
 /// </summary>
 /// <param name="Sum">Sum of the tags of all existing records except the head.</param>
-/// <param name="Records">Number of these records.</param>
 public sealed record Head(HeadPosition Position, HeadHash Previous, CommitId Commit, ContentSum Sum, ulong Records)
 {
     /// <summary>The path of the head in the store.</summary>

@@ -14,8 +14,6 @@ internal static class SqliteErrors
     private const int FailedDirectorySync = 1290; // SQLITE_IOERR_DIR_FSYNC
 
     /// <summary>Returns the store's exception for a failed read or write; null if SQLite did not cause the failure.</summary>
-    /// <param name="failed">The caught exception.</param>
-    /// <param name="files">The files of the database.</param>
     /// <param name="systemError">The errno of an I/O error (sqlite3_system_errno); 0 if it is unknown. SQLite reports a full disk as
     /// SQLITE_FULL, but an exceeded quota as an I/O error.</param>
     public static StoreException? Translate(Exception failed, SqliteFiles files, int systemError = 0) =>

@@ -11,7 +11,6 @@ namespace Strongroom.Store.Sqlite;
 /// <param name="turns">The writers' queue.</param>
 /// <param name="reader">Disposed together with this object.</param>
 /// <param name="first">The revision of the store when it was opened.</param>
-/// <param name="options">Options of the store.</param>
 internal sealed class SqlitePoller(Action checkFiles, TurnLock turns, SqliteReader reader, Revision first, SqliteStoreOptions options) : IAsyncDisposable
 {
     private static readonly TimeSpan NoteInterval = TimeSpan.FromSeconds(1);

@@ -22,7 +22,6 @@ internal sealed class GcmDecryption : Operation
 
     /// <param name="key">this operation keeps a reference to it</param>
     /// <param name="iv">null if it is at the beginning of the ciphertext</param>
-    /// <param name="associated">associated data</param>
     /// <param name="tagSize">bytes</param>
     /// <param name="whole">decrypts input that was short enough to be buffered completely</param>
     public GcmDecryption(SecretKey key, ReadOnlyMemory<byte>? iv, ReadOnlyMemory<byte> associated, int tagSize, HeldBackOperation.Work whole)

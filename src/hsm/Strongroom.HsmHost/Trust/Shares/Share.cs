@@ -9,7 +9,6 @@ namespace Strongroom.HsmHost.Trust.Shares;
 /// One holder's share. Its text is one line: <c>share1-SET-NUMBER-VALUE-CHECKSUM</c>. The number has two decimal digits; the rest is
 /// hexadecimal. The checksum is the first 4 bytes of the SHA-256 of the bytes before it, and detects typing errors.
 /// </summary>
-/// <param name="set">The id of the share's set.</param>
 /// <param name="number">The share's number in the set, from 1.</param>
 /// <param name="value">The secret part. This object disposes it.</param>
 internal sealed class Share(string set, int number, SecretBuffer value) : IDisposable

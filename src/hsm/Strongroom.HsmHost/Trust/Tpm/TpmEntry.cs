@@ -19,9 +19,6 @@ internal sealed record TpmEntry(uint Handle, byte[] Name)
     public bool IsSameAs(TpmEntry other) => Handle == other.Handle && Name.AsSpan().SequenceEqual(other.Name);
 
     /// <summary>Stores an entry at a random free handle, because other HSMs and programs use the same TPM.</summary>
-    /// <param name="tpm">The TPM.</param>
-    /// <param name="first">The first handle of the range.</param>
-    /// <param name="count">The size of the range.</param>
     /// <param name="store">Stores the entry at a handle, and returns the TPM's response code.</param>
     public static uint StoreAnywhere(TpmConnection tpm, uint first, uint count, Func<uint, uint> store)
     {

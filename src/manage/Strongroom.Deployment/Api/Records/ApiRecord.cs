@@ -6,7 +6,6 @@ namespace Strongroom.Deployment.Api.Records;
 /// <summary>
 /// The data that the CloudHSM API stores in addition to strongroom.json and the HSMs' own stores: owners, subnets, tags, backups, and unfinished steps.
 /// </summary>
-/// <param name="Format">The format of the file.</param>
 /// <param name="Clusters">The clusters, including those that were deleted recently or still have backups.</param>
 /// <param name="Backups">The backups of all regions, in the order in which they were made or found. Their dates may come from a wrong clock.</param>
 public sealed record ApiRecord(int Format, ClusterEntry[] Clusters, BackupEntry[] Backups)

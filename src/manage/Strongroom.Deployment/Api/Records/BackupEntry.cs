@@ -6,10 +6,7 @@ namespace Strongroom.Deployment.Api.Records;
 /// <summary>A backup in the API's records. Its file is named after its id.</summary>
 /// <param name="Backup">The backup's id.</param>
 /// <param name="Account">The account that owns it.</param>
-/// <param name="Region">The region that it is in.</param>
 /// <param name="Content">The id of the cluster whose users and keys it contains.</param>
-/// <param name="HsmType">The HSM type of that cluster.</param>
-/// <param name="Mode">The mode of that cluster.</param>
 /// <param name="State">Determines what can be done with it.</param>
 /// <param name="Created">When its content was written, UTC.</param>
 public sealed record BackupEntry(

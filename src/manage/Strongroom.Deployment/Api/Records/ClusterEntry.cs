@@ -5,7 +5,6 @@ namespace Strongroom.Deployment.Api.Records;
 /// <summary>A cluster in the API's records.</summary>
 /// <param name="Cluster">The cluster's id.</param>
 /// <param name="Account">The account that owns it.</param>
-/// <param name="Region">The region that it is in.</param>
 /// <param name="HsmType">hsm1.medium or hsm2m.medium. This is only a name.</param>
 /// <param name="Mode">FIPS or NON_FIPS.</param>
 /// <param name="Created">When it was created, UTC.</param>
