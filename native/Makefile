@@ -55,7 +55,7 @@ include glibc/glibc.mk
 $(LIBRARY): $(OBJECTS) $(if $(SAN),,$(OLD_GLIBC)) pkcs11/exports.map
 	$(CC) $(SANITIZE) $(LINK) -o $@ $(OBJECTS) $(ARCHIVES) $(LINK_OLD_GLIBC) -ldl -lpthread
 
-$(OUT)/core.o: $(filter-out $(OUT)/usual_config.o,$(OBJECTS))
+$(OUT)/core.o: $(filter-out $(OUT)/default_config.o,$(OBJECTS))
 	$(CC) -r -nostdlib -o $@ $^ $(ARCHIVES)
 	$(OBJCOPY) --wildcard $(CORE_NAMES:%=--keep-global-symbol='%') $@
 

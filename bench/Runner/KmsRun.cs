@@ -80,7 +80,7 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
     }
 
     // As in AWS, an account can have 100,000 keys in a region. The other keys are in further regions and are not used.
-    private const int MostOfRegion = 100_000;
+    private const int MaxOfRegion = 100_000;
 
     // Keys that the other measurements have already created.
     private const int Others = 100;
@@ -98,7 +98,7 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
             var more = size - there;
             for (var region = 0; more > 0; region++)
             {
-                var here = region == 0 ? Math.Min(more, MostOfRegion - keys.Count - Others) : Math.Min(more, MostOfRegion);
+                var here = region == 0 ? Math.Min(more, MaxOfRegion - keys.Count - Others) : Math.Min(more, MaxOfRegion);
                 var made = MakeKeys(region == 0 ? kms : In($"xx-{(region % 2 == 0 ? "east" : "west")}-{(region + 1) / 2}"), here, new JsonObject());
                 keys.AddRange(region == 0 ? made : []);
                 more -= here;

@@ -18,7 +18,7 @@ namespace Strongroom.Bench;
 internal sealed record Population(int Keys, Measurement Find, double P99Class, double Within50, double Ready, double BytesAKey, double? SoftHsmPerSecond)
 {
     // With this many keys, a search already takes SoftHSM2 milliseconds, and creating the keys takes minutes.
-    private const int MostForSoftHsm = 1_000;
+    private const int MaxForSoftHsm = 1_000;
     private const string Filler = "filler";
     private const string FillerPassword = "fills-the-cluster-1";
 
@@ -56,7 +56,7 @@ internal sealed record Population(int Keys, Measurement Find, double P99Class, d
             P99 = Results.Median(rounds.Select(r => r.P99)),
             Max = rounds.Max(r => r.Max),
         };
-        double? soft = softHsm is not null && keys <= MostForSoftHsm ? load.Measure(softHsm.Subject, search with { Keys = keys }, plan).PerSecond : null;
+        double? soft = softHsm is not null && keys <= MaxForSoftHsm ? load.Measure(softHsm.Subject, search with { Keys = keys }, plan).PerSecond : null;
         return new Population(
             keys,
             find,

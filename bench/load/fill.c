@@ -81,10 +81,10 @@ void fill(const struct module *m, const struct options *o) {
   }
   if (first == o->keys) return;
   // An interrupted run may have left gaps, because its threads created the last keys in any order.
-  f.unsure = first + 2 * FILL_MOST_MAKERS;
-  f.next = first > 2 * FILL_MOST_MAKERS ? first - 2 * FILL_MOST_MAKERS : 0;
+  f.unsure = first + 2 * FILL_MAX_MAKERS;
+  f.next = first > 2 * FILL_MAX_MAKERS ? first - 2 * FILL_MAX_MAKERS : 0;
   unsigned long wanted = o->keys - f.next;
-  pthread_t threads[FILL_MOST_MAKERS];
+  pthread_t threads[FILL_MAX_MAKERS];
   unsigned count = 0;
   while (count < o->makers && pthread_create(&threads[count], NULL, make_some, &f) == 0) count++;
   if (count > 0) report_progress(&f, wanted);

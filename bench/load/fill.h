@@ -5,7 +5,7 @@
 #include "work.h"
 
 // Enough threads to fill the HSM's group commits. (SoftHSM2 supports only one.)
-enum { FILL_MOST_MAKERS = 64 };
+enum { FILL_MAX_MAKERS = 64 };
 
 // Creates those of the o->keys keys that do not exist yet, with o->makers threads, and reports its progress on stderr.
 // The keys are kept for the next run, because creating them takes longer than all measurements.

@@ -163,7 +163,7 @@ static int usage(void) {
 
 int main(int argc, char **argv) {
   struct options o = {
-      .threads = 1, .seconds = 2, .size = 0, .keys = 1000, .prefix = "load-find", .makers = FILL_MOST_MAKERS};
+      .threads = 1, .seconds = 2, .size = 0, .keys = 1000, .prefix = "load-find", .makers = FILL_MAX_MAKERS};
   for (int i = 1; i + 1 < argc; i += 2) {
     const char *name = argv[i], *value = argv[i + 1];
     if (strcmp(name, "--module") == 0) o.module = value;
@@ -183,7 +183,7 @@ int main(int argc, char **argv) {
   const struct work *work = o.work != NULL ? work_find(o.work) : NULL;
   if (argc % 2 == 0 || o.module == NULL || o.label == NULL || o.pin == NULL || work == NULL || o.threads == 0 ||
       o.threads > 1024 || o.seconds <= 0 || o.size > 1 << 20 || o.keys == 0 || o.makers == 0 ||
-      o.makers > FILL_MOST_MAKERS || o.pause >= 1000000 || strlen(o.prefix) > 32)
+      o.makers > FILL_MAX_MAKERS || o.pause >= 1000000 || strlen(o.prefix) > 32)
     return usage();
   struct module m;
   module_open(&m, o.module, o.label, o.pin);

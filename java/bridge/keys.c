@@ -4,7 +4,7 @@
 #include "call.h"
 
 // The longest attribute that Java reads is the public key of ML-DSA-87.
-enum { LONGEST_ATTRIBUTE = 4 << 10, LONGEST_WRAPPED_KEY = 32 << 10 };
+enum { MAX_ATTRIBUTE = 4 << 10, MAX_WRAPPED_KEY = 32 << 10 };
 
 static jlongArray end_with_handles(struct call *call, CK_RV rv, const CK_OBJECT_HANDLE *handles, CK_ULONG count) {
   JNIEnv *env = call->env;
@@ -64,7 +64,7 @@ BRIDGE(jlong, derive, jlong library, jlong session, jobject mechanism, jlong bas
 BRIDGE(jbyteArray, wrap, jlong library, jlong session, jobject mechanism, jlong wrapping, jlong key) {
   struct call call = call_begin(env, library);
   CK_MECHANISM how = call_mechanism(&call, mechanism);
-  struct bytes out = {call_memory(&call, LONGEST_WRAPPED_KEY), LONGEST_WRAPPED_KEY};
+  struct bytes out = {call_memory(&call, MAX_WRAPPED_KEY), MAX_WRAPPED_KEY};
   CK_RV rv = RUN(call, C_WrapKey, session, &how, wrapping, key, out.data, &out.size);
   return call_end_with(&call, rv, out);
 }
@@ -116,7 +116,7 @@ BRIDGE(void, read, jlong library, jlong session, jlong key, jlongArray types, jo
   struct call call = call_begin(env, library);
   struct template t = call_template(&call, types, values);
   for (CK_ULONG i = 0; t.attributes != NULL && i < t.count; i++)
-    t.attributes[i] = (CK_ATTRIBUTE){t.attributes[i].type, call_memory(&call, LONGEST_ATTRIBUTE), LONGEST_ATTRIBUTE};
+    t.attributes[i] = (CK_ATTRIBUTE){t.attributes[i].type, call_memory(&call, MAX_ATTRIBUTE), MAX_ATTRIBUTE};
   CK_RV rv = RUN(call, C_GetAttributeValue, session, key, t.attributes, t.count);
   if (rv == CKR_ATTRIBUTE_TYPE_INVALID || rv == CKR_ATTRIBUTE_SENSITIVE) rv = CKR_OK;
   for (CK_ULONG i = 0; rv == CKR_OK && i < t.count && !(*env)->ExceptionCheck(env); i++) {

@@ -16,7 +16,7 @@
 #include "pbkdf2.h"
 
 enum { REFUSALS = 64, HASH_ROUNDS = 1000 };
-enum { AGAIN_AFTER = 60, PATIENCE = 15 };  // seconds
+enum { AGAIN_AFTER = 60, TIMEOUT = 15 };  // seconds
 
 // The format's version is part of the file's name, because programs of different releases can run at the same time.
 static const char file_format[] = "/dev/shm/strongroom-logins-1-%lu";
@@ -73,12 +73,12 @@ bool attempts_prepare(void) {
 }
 
 static bool has_ended(uint64_t turn) {
-  return (turn >> 32) + PATIENCE <= now() || (kill((pid_t)(uint32_t)turn, 0) != 0 && errno == ESRCH);
+  return (turn >> 32) + TIMEOUT <= now() || (kill((pid_t)(uint32_t)turn, 0) != 0 && errno == ESRCH);
 }
 
 static bool take_turn(struct attempt *attempt) {
   static const struct timespec moment = {.tv_nsec = 5000000};
-  for (uint64_t until = now() + PATIENCE; now() < until; nanosleep(&moment, NULL)) {
+  for (uint64_t until = now() + TIMEOUT; now() < until; nanosleep(&moment, NULL)) {
     uint64_t other = atomic_load(&shared->turn);
     attempt->turn = now() << 32 | (uint32_t)getpid();
     if ((other == 0 || has_ended(other)) && atomic_compare_exchange_strong(&shared->turn, &other, attempt->turn))

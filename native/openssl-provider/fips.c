@@ -3,17 +3,17 @@
 #include <pthread.h>
 #include <stdio.h>
 
-enum { OPERATIONS = OSSL_OP_STORE + 1, MOST_ALGORITHMS = 8 };
+enum { OPERATIONS = OSSL_OP_STORE + 1, MAX_ALGORITHMS = 8 };
 
 // OpenSSL keeps pointers into a list, so each is written once, under the lock.
 static struct list {
-  OSSL_ALGORITHM algorithms[MOST_ALGORITHMS + 1];
-  char properties[MOST_ALGORITHMS][96];
+  OSSL_ALGORITHM algorithms[MAX_ALGORITHMS + 1];
+  char properties[MAX_ALGORITHMS][96];
 } lists[OPERATIONS];
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
 static void fill(struct list *list, const OSSL_ALGORITHM *algorithms) {
-  for (int i = 0; i < MOST_ALGORITHMS && algorithms[i].algorithm_names != NULL; i++) {
+  for (int i = 0; i < MAX_ALGORITHMS && algorithms[i].algorithm_names != NULL; i++) {
     snprintf(list->properties[i], sizeof list->properties[i], "%s,fips=yes", algorithms[i].property_definition);
     list->algorithms[i] = algorithms[i];
     list->algorithms[i].property_definition = list->properties[i];

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { LINE = 1024, LONGEST = 64 << 10 };
+enum { LINE = 1024, MAX_LENGTH = 64 << 10 };
 
 static const char begin[] = "-----BEGIN ", end[] = "-----END ";
 
@@ -16,7 +16,7 @@ static bool is_wanted(const char *line, const char *const labels[]) {
 
 static bool append(char *text, size_t *size, const char *line) {
   size_t more = strlen(line);
-  if (*size + more > LONGEST) return false;
+  if (*size + more > MAX_LENGTH) return false;
   memcpy(text + *size, line, more);
   *size += more;
   return true;
@@ -28,7 +28,7 @@ bool pem_read(OSSL_CORE_BIO *in, const char *const labels[], struct pem_block *o
   do {
     if (host_input.gets(in, line, sizeof line) <= 0) return false;
   } while (strncmp(line, begin, sizeof begin - 1) != 0);
-  char *text = is_wanted(line, labels) ? malloc(LONGEST) : NULL;
+  char *text = is_wanted(line, labels) ? malloc(MAX_LENGTH) : NULL;
   if (text == NULL) return false;
   size_t size = 0;
   bool more = append(text, &size, line);

@@ -9,10 +9,10 @@
 
 // Whether CKM_GENERIC_SECRET_KEY_GEN can generate the template's key: a generic secret, or a key for one HMAC.
 static bool asks_for_generic_secret(CK_ATTRIBUTE_PTR template, CK_ULONG count) {
-  enum { MOST = 128 };                  // longer templates are refused later, and their count may be invalid
+  enum { MAX_COUNT = 128 };                  // longer templates are refused later, and their count may be invalid
   enum { DRAFT_SHA3_224_HMAC = 0x33 };  // first SHA-3 key type in the PKCS#11 draft's numbering
   CK_KEY_TYPE type = CKK_AES;
-  for (CK_ULONG i = 0; template != NULL && count <= MOST && i < count; i++)
+  for (CK_ULONG i = 0; template != NULL && count <= MAX_COUNT && i < count; i++)
     if (template[i].type == CKA_KEY_TYPE && template[i].pValue != NULL && template[i].ulValueLen == sizeof type)
       memcpy(&type, template[i].pValue, sizeof type);
   return type == CKK_GENERIC_SECRET || (type >= CKK_MD5_HMAC && type <= CKK_SHA224_HMAC) ||

@@ -4,7 +4,7 @@
 #include "instance.h"
 #include "log.h"
 
-enum { LONGEST = 65536 };
+enum { MAX_LENGTH = 65536 };
 
 static CK_RV keep(struct sr_session *s, const CK_BYTE *signature, CK_ULONG size) {
   struct sr_operation *o = &s->operations[SR_USE_VERIFY];
@@ -24,8 +24,8 @@ CK_RV C_VerifySignatureInit(CK_SESSION_HANDLE hSession, CK_MECHANISM_PTR pMechan
   CK_RV rv = sr_enter_session(__func__, hSession, &s);
   if (rv != CKR_OK) return rv;
   if (pMechanism != NULL && pSignature == NULL) rv = sr_refuse(CKR_ARGUMENTS_BAD, "pSignature is NULL");
-  else if (pMechanism != NULL && ulSignatureLen > LONGEST)
-    rv = sr_refuse(CKR_SIGNATURE_LEN_RANGE, "a signature has at most %d bytes", LONGEST);
+  else if (pMechanism != NULL && ulSignatureLen > MAX_LENGTH)
+    rv = sr_refuse(CKR_SIGNATURE_LEN_RANGE, "a signature has at most %d bytes", MAX_LENGTH);
   else rv = sr_operation_start(s, SR_USE_VERIFY, SR_SIGNATURE_FIRST, pMechanism, hKey);
   if (rv == CKR_OK && pMechanism != NULL) rv = keep(s, pSignature, ulSignatureLen);
   return sr_leave_session(s, rv);

@@ -87,14 +87,14 @@ static unsigned next_turn(struct sr_cluster *cluster) {
 // the next one. The kernel then keeps them on one core, and seldom has to wake a thread on another core.
 // New threads take the links in turn. If one link gets most of the calls, one thread moves in each round of calls.
 static unsigned shared_link(struct sr_cluster *cluster) {
-  enum { ROUND = 256, MOST = ROUND * 5 / 8 };
+  enum { ROUND = 256, MAX_COUNT = ROUND * 5 / 8 };
   _Static_assert(SR_SHARED_LINKS == 2, "a thread moves to the other link");
   static _Thread_local unsigned own = SR_SHARED_LINKS;  // none yet
   if (own == SR_SHARED_LINKS) own = next_turn(cluster) % SR_SHARED_LINKS;
   if (own == 1) atomic_fetch_add_explicit(&cluster->second_link_calls, 1, memory_order_relaxed);
   if (atomic_fetch_add_explicit(&cluster->shared_calls, 1, memory_order_relaxed) % ROUND == ROUND - 1) {
     unsigned second = atomic_exchange_explicit(&cluster->second_link_calls, 0, memory_order_relaxed);
-    if (own == 1 ? second > MOST : second < ROUND - MOST) own = 1 - own;
+    if (own == 1 ? second > MAX_COUNT : second < ROUND - MAX_COUNT) own = 1 - own;
   }
   return own;
 }

@@ -51,7 +51,7 @@ struct sr_cluster {
   bool is_settled;         // the cluster has sent its list of HSMs at least once
   uint64_t answered_at;    // sr_now() when a silent HSM last proved that it still answers
   uint64_t slowest_hello;  // the longest recent time of an HSM to answer a Hello on a new connection, in milliseconds
-  uint64_t slowest_hello_at;  // sr_now() when that was measured; see sr_patience
+  uint64_t slowest_hello_at;  // sr_now() when that was measured; see sr_hello_timeout
   uint64_t down_since;  // sr_now() of the first failed attempt to connect since the last successful one; 0: the cluster
                         // is reachable
   uint64_t hsms_read_at;  // sr_now() when the configuration was last read again

@@ -11,7 +11,7 @@
 const char *sr_config_path(const struct sr_config *before) {
   const char *named = getenv("STRONGROOM_PKCS11_CONFIG");
   if (named != NULL && named[0] != '\0') return named;
-  return before != NULL ? before->path : sr_usual_config;
+  return before != NULL ? before->path : sr_default_config;
 }
 
 static bool copy_text(char *out, size_t room, const char *text) {

@@ -9,7 +9,7 @@
 #include "protocol.g.h"
 #include "version.h"
 
-enum { CONNECT_PATIENCE = 5000 };  // milliseconds
+enum { CONNECT_TIMEOUT = 5000 };  // milliseconds
 
 struct sr_tls_context *sr_cluster_tls(struct sr_cluster *cluster, char *error, size_t error_size) {
   pthread_mutex_lock(&cluster->lock);
@@ -165,7 +165,7 @@ static void expect_silence(struct sr_link *link, uint64_t now, uint64_t silence)
 
 enum sr_outcome sr_connect(struct sr_cluster *cluster, struct sr_link *link, const struct sr_hsm_address *to,
                            uint64_t silence, char id[33], char *error, size_t error_size) {
-  uint64_t now = sr_now(), deadline = now + CONNECT_PATIENCE;
+  uint64_t now = sr_now(), deadline = now + CONNECT_TIMEOUT;
   struct sr_call hello;
   sr_hello_reply reply;
   expect_silence(link, now, silence);
@@ -185,7 +185,7 @@ bool sr_answers_hello(struct sr_cluster *cluster, struct sr_link *link, const st
   struct sr_call hello;
   sr_hello_reply reply;
   expect_silence(link, now, silence);
-  if (greet(cluster, link, to, now + CONNECT_PATIENCE, &hello, &reply, error, error_size) != SR_ANSWERED) return false;
+  if (greet(cluster, link, to, now + CONNECT_TIMEOUT, &hello, &reply, error, error_size) != SR_ANSWERED) return false;
   sr_call_end(&hello);
   sr_connection_close(&link->connection, false);
   return true;

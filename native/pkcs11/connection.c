@@ -24,7 +24,7 @@ enum {
   INBOX_KEPT = 128 << 10,  // a larger inbox is freed after use
   INBOX_LIMIT = 4 << 20,   // maximum data that is read ahead
   TICK = 200,              // milliseconds after which a waiting thread checks the time and whether C_Finalize has begun
-  LONGEST_SILENCE = 1000,  // milliseconds after which a waiting thread checks again whether the HSM still answers
+  MAX_SILENCE = 1000,  // milliseconds after which a waiting thread checks again whether the HSM still answers
   WATCH = 100000,          // nanoseconds in which a thread polls for a reply before it sleeps
   YIELDED = 20000,         // nanoseconds; if a yield took longer, another thread was running
   WATCH_RESTS = 6,         // after this many failures in a row, only every 2^6th reply is polled for
@@ -65,7 +65,7 @@ static bool was_silent_too_long(struct sr_connection *c, uint64_t now) {
   if (c->silence == 0 || now - c->silent_since < c->silence) return false;
   if (c->wait_on == NULL || !c->wait_on(c->owner)) return true;
   c->silent_since = sr_now();
-  c->silence = c->silence * 2 < LONGEST_SILENCE ? c->silence * 2 : LONGEST_SILENCE;
+  c->silence = c->silence * 2 < MAX_SILENCE ? c->silence * 2 : MAX_SILENCE;
   return false;
 }
 

@@ -7,10 +7,10 @@
 
 enum {
   LIST_INTERVAL = 30000,  // milliseconds between two requests for the cluster's list of HSMs
-  LIST_PATIENCE = 5000,   // milliseconds to wait for the list
+  LIST_TIMEOUT = 5000,   // milliseconds to wait for the list
   SLOWER = 4,             // a Hello may take this many times as long as the slowest recent one
   HALF_LIFE = 10000,      // milliseconds after which the time of a slow Hello counts only half
-  LONGEST_PATIENCE = 4000,
+  MAX_TIMEOUT = 4000,
 };
 
 uint64_t sr_cluster_home(const struct sr_cluster *cluster) { return atomic_load(&cluster->home_count); }
@@ -54,12 +54,12 @@ static uint64_t slowest_hello(const struct sr_cluster *cluster, uint64_t now) {
   return half_lives < 64 ? cluster->slowest_hello >> half_lives : 0;
 }
 
-uint64_t sr_patience(struct sr_cluster *cluster, uint64_t least) {
+uint64_t sr_hello_timeout(struct sr_cluster *cluster, uint64_t least) {
   uint64_t now = sr_now();
   pthread_mutex_lock(&cluster->lock);
   uint64_t patience = SLOWER * slowest_hello(cluster, now);
   pthread_mutex_unlock(&cluster->lock);
-  if (patience > LONGEST_PATIENCE) patience = LONGEST_PATIENCE;
+  if (patience > MAX_TIMEOUT) patience = MAX_TIMEOUT;
   return patience > least ? patience : least;
 }
 
@@ -106,7 +106,7 @@ static bool does_another_answer(struct sr_cluster *cluster, const struct sr_link
 // Whether to keep the connections of a silent HSM.
 static bool is_kept(struct sr_cluster *cluster, const struct sr_link *link, const struct sr_hsm_address *address) {
   char error[192] = "";
-  uint64_t now = sr_now(), patience = sr_patience(cluster, SR_SILENCE);
+  uint64_t now = sr_now(), patience = sr_hello_timeout(cluster, SR_SILENCE);
   if (answers_hello(cluster, link, address, patience, error, sizeof error)) {
     pthread_mutex_lock(&cluster->lock);
     cluster->answered_at = now;
@@ -116,7 +116,7 @@ static bool is_kept(struct sr_cluster *cluster, const struct sr_link *link, cons
   if (!does_another_answer(cluster, link, patience)) return true;
   // If the other HSM was slow too, ask this one again later and give it more time. Also keep it if its reply has
   // arrived meanwhile.
-  if (sr_patience(cluster, SR_SILENCE) >= 2 * patience || sr_connection_has_input(&link->connection)) return true;
+  if (sr_hello_timeout(cluster, SR_SILENCE) >= 2 * patience || sr_connection_has_input(&link->connection)) return true;
   sr_lose(cluster, link->hsm, error);
   return false;
 }
@@ -161,7 +161,7 @@ bool sr_cluster_ask_for_hsms(struct sr_cluster *cluster, struct sr_link *link, u
   sr_list_hsms_reply reply;
   sr_call_begin(&call, cluster, SR_LANE_FAST, SR_RETRY_ALWAYS);
   sr_write_list_hsms(&call.frame, call.id, call.epoch, call.sequence, &request);
-  enum sr_io io = call.frame.failed ? SR_IO_MEMORY : sr_link_direct(link, &call, now + LIST_PATIENCE);
+  enum sr_io io = call.frame.failed ? SR_IO_MEMORY : sr_link_direct(link, &call, now + LIST_TIMEOUT);
   if (io != SR_IO_OK) atomic_store(&cluster->list_at, now);  // the next connection requests the list
   else if (call.rv == CKR_OK && sr_read_list_hsms(&call.reader, &call.arena, &reply)) take_list(cluster, &reply);
   sr_call_end(&call);

@@ -27,7 +27,7 @@ void sr_lose(struct sr_cluster *cluster, uint64_t number, const char *cause);
 
 // Returns how long an HSM may be silent while it is checked or connected to, in milliseconds: `least`, or longer if
 // HSMs were slow recently.
-uint64_t sr_patience(struct sr_cluster *cluster, uint64_t least);
+uint64_t sr_hello_timeout(struct sr_cluster *cluster, uint64_t least);
 // Records that an HSM has answered a Hello on a connection that was started at `begun`.
 void sr_note_hello(struct sr_cluster *cluster, uint64_t begun);
 

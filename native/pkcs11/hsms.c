@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-enum { FIRST_ABSENCE = 1000, LONGEST_ABSENCE = 60000 };  // milliseconds
+enum { FIRST_ABSENCE = 1000, MAX_ABSENCE = 60000 };  // milliseconds
 
 static bool same_address(const struct sr_hsm_address *a, const struct sr_hsm_address *b) {
   return a->port == b->port && strcmp(a->host, b->host) == 0;
@@ -179,7 +179,7 @@ struct sr_hsm *sr_hsms_next(struct sr_hsms *hsms, const uint64_t *tried, unsigne
 void sr_hsms_lose(struct sr_hsms *hsms, uint64_t number, uint64_t now) {
   struct sr_hsm *hsm = sr_hsms_find(hsms, number);
   if (hsm != NULL && !is_lost(hsm, now)) {
-    uint64_t absence = hsm->losses < 6 ? (uint64_t)FIRST_ABSENCE << hsm->losses : LONGEST_ABSENCE;
+    uint64_t absence = hsm->losses < 6 ? (uint64_t)FIRST_ABSENCE << hsm->losses : MAX_ABSENCE;
     hsm->lost_until = now + absence;
     hsm->losses++;
   }

@@ -4,7 +4,7 @@
 
 #include "log.h"
 
-enum { MOST = 24 };  // maximum length of a row, including its end
+enum { MAX_COUNT = 24 };  // maximum length of a row, including its end
 
 // Values that any function may return (sections 5.1.1 to 5.1.3). CKR_ARGUMENTS_BAD and CKR_OPERATION_ACTIVE are missing
 // only in a few of the standard's lists. CKR_FUNCTION_REJECTED means that the use or management of a key needs
@@ -57,7 +57,7 @@ static const CK_RV anywhere[] = {CKR_HOST_MEMORY,
 // Further values that each function may return. 0 ends a row.
 static const struct {
   const char *function;
-  CK_RV values[MOST];
+  CK_RV values[MAX_COUNT];
 } rows[] = {
     {"C_Initialize", {CKR_CRYPTOKI_ALREADY_INITIALIZED, CKR_CANT_LOCK, CKR_NEED_TO_CREATE_THREADS}},
     {"C_GetSlotList", {CKR_BUFFER_TOO_SMALL}},

@@ -12,7 +12,7 @@
 enum {
   REREAD_INTERVAL = 1000,  // milliseconds between two checks of the configuration
   CONNECT_SILENCE = 400,   // milliseconds that an HSM may be silent during connecting if there are others to try
-  CLOSE_PATIENCE = 5000,   // milliseconds to wait for the reply to CloseAllSessions
+  CLOSE_TIMEOUT = 5000,   // milliseconds to wait for the reply to CloseAllSessions
 };
 
 // A former home may still have sessions of this instance, and a login that has since ended elsewhere. Closing all
@@ -25,7 +25,7 @@ static enum sr_outcome return_to(struct sr_cluster *cluster, struct sr_link *lin
   sr_close_all_sessions_request request = {0};
   sr_call_begin(&call, cluster, SR_LANE_FAST, SR_RETRY_ALWAYS);
   sr_write_close_all_sessions(&call.frame, call.id, call.epoch, call.sequence, &request);
-  enum sr_io io = call.frame.failed ? SR_IO_MEMORY : sr_link_direct(link, &call, sr_now() + CLOSE_PATIENCE);
+  enum sr_io io = call.frame.failed ? SR_IO_MEMORY : sr_link_direct(link, &call, sr_now() + CLOSE_TIMEOUT);
   bool done = io == SR_IO_OK && call.rv == CKR_OK;
   if (!done) snprintf(error, error_size, "closing the old sessions: %s", call.cause);
   sr_call_end(&call);
@@ -119,7 +119,7 @@ static enum sr_outcome search(struct sr_cluster *cluster, struct sr_link *link, 
       tried = refused;
       continue;
     }
-    uint64_t begun = sr_now(), silence = has_other && !is_patient ? sr_patience(cluster, CONNECT_SILENCE) : 0;
+    uint64_t begun = sr_now(), silence = has_other && !is_patient ? sr_hello_timeout(cluster, CONNECT_SILENCE) : 0;
     uint64_t home_count = sr_cluster_home(cluster);
     outcome = connect_to(cluster, link, &to, silence, error, error_size);
     if (outcome == SR_ANSWERED && arrive(cluster, link, &tried, home_count)) return outcome;

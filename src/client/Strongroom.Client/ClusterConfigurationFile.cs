@@ -17,7 +17,7 @@ namespace Strongroom.Client;
 internal static class ClusterConfigurationFile
 {
     private const int MaxSize = 1 << 20;
-    private const int UsualPort = 2223;
+    private const int DefaultPort = 2223;
 
     public static HsmClientOptions Read(string path, string? cluster)
     {
@@ -91,7 +91,7 @@ internal static class ClusterConfigurationFile
     }
 
     // Some tools write the port as a string.
-    private static int Port(JsonNode? port) => port is null ? UsualPort : int.Parse(port.ToString(), NumberStyles.None, CultureInfo.InvariantCulture);
+    private static int Port(JsonNode? port) => port is null ? DefaultPort : int.Parse(port.ToString(), NumberStyles.None, CultureInfo.InvariantCulture);
 
     private static SslStreamCertificateContext ReadCertificate(string certificate, string? key)
     {

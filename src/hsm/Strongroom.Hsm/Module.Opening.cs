@@ -82,12 +82,12 @@ public sealed partial class Module
     /// </summary>
     /// <remarks>Nothing is written, so wrong passwords are not counted. The caller must limit the number of attempts.</remarks>
     /// <param name="openStore">See <see cref="OpenAsync"/>. The store is closed before this method returns.</param>
-    /// <param name="words">The admins' credentials.</param>
+    /// <param name="credentials">The admins' credentials.</param>
     /// <param name="statement">The statement in one line. A second factor signs its SHA-256.</param>
     /// <param name="clock">The wall clock.</param>
     public static async Task<Outcome> ProveAdminsAsync(
         OpenStore openStore,
-        IReadOnlyList<AdminWord> words,
+        IReadOnlyList<AdminCredential> credentials,
         string statement,
         TimeProvider clock,
         CancellationToken cancel
@@ -102,15 +102,15 @@ public sealed partial class Module
             byte[] said = new byte[SignerKey.ValueSize];
             Digest.Compute(DigestAlgorithm.Sha256, Encoding.UTF8.GetBytes(statement), said);
             var admins = new HashSet<string>(StringComparer.Ordinal);
-            foreach (AdminWord word in words)
+            foreach (AdminCredential credential in credentials)
             {
-                Outcome<string> normal = UserNames.Normalize(word.Name);
+                Outcome<string> normal = UserNames.Normalize(credential.Name);
                 if (!normal.IsOk || state.Users.Find(Role.Admin, normal.Value) is not { Locked: false } admin)
                 {
                     return Refusals.NoSuchAdmin;
                 }
 
-                SecondFactor factor = word.Signature.IsEmpty ? SecondFactor.NotShown : SecondFactor.Of(said, word.Signature);
+                SecondFactor factor = credential.Signature.IsEmpty ? SecondFactor.NotShown : SecondFactor.Of(said, credential.Signature);
                 if (factor.Refusal(admin) is { } refusal)
                 {
                     return refusal == Refusals.MfaNeeded
@@ -118,7 +118,7 @@ public sealed partial class Module
                         : refusal;
                 }
 
-                if (!await PasswordHash.VerifyAsync(word.Password, admin.PasswordHash, cancel) || !factor.Holds(admin))
+                if (!await PasswordHash.VerifyAsync(credential.Password, admin.PasswordHash, cancel) || !factor.Holds(admin))
                 {
                     return Refusals.NoSuchAdmin;
                 }

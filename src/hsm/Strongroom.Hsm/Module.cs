@@ -63,9 +63,9 @@ public sealed partial class Module : IAsyncDisposable
             parts.Quorum
         );
         Mtls = new MtlsRequests(parts.State, parts.Journal, parts.Logins, parts.Gate, parts.Mtls);
-        Renewals = new RenewalRequests(parts.Options.Cluster, parts.AdminWords, parts.Mtls, parts.Journal);
+        Renewals = new RenewalRequests(parts.Options.Cluster, parts.AdminCredentials, parts.Mtls, parts.Journal);
         Audit = new AuditRequests(parts.Mode, parts.State, parts.Log, parts.Journal, parts.Logins);
-        Membership = new MembershipRequests(parts.Options, parts.State, parts.Committer, parts.AdminWords, parts.Journal);
+        Membership = new MembershipRequests(parts.Options, parts.State, parts.Committer, parts.AdminCredentials, parts.Journal);
         Zeroization = new ZeroizationRequests(parts.Options, parts.Committer, parts.Journal, parts.Gate, Membership);
         KeyPartners = new KeyPartnerRequests(
             parts.State,
@@ -95,7 +95,7 @@ public sealed partial class Module : IAsyncDisposable
             parts.Committer,
             parts.Logins,
             parts.Journal,
-            parts.AdminWords,
+            parts.AdminCredentials,
             parts.Gate,
             parts.KeyTokenSecrets,
             parts.TokenEpochs,

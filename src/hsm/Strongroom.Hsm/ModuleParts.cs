@@ -46,7 +46,7 @@ internal sealed class ModuleParts : IDisposable
         Accounts = new Accounts(state, committer, Mode, options.Passwords, clock);
         Handover = new KeyHandover(state, committer, Accounts);
         var passwords = new PasswordCheck(state, committer, Mode, options.Passwords, clock);
-        AdminWords = new AdminWords(passwords, state);
+        AdminCredentials = new AdminCredentials(passwords, state);
         Attempts = new LoginAttempts(keys);
         LoginService = new LoginService(Logins, Accounts, passwords, new LoginThrottle(options.BootClock, wall), Attempts, state.Users, Gate, Tickets, clock);
         Keeper = new ObjectKeeper(state.Objects, state.Recent, Handles, Ring, Logins, committer, live, clock);
@@ -116,7 +116,7 @@ internal sealed class ModuleParts : IDisposable
 
     public KeyHandover Handover { get; }
 
-    public AdminWords AdminWords { get; }
+    public AdminCredentials AdminCredentials { get; }
 
     public LoginService LoginService { get; }
 

@@ -9,7 +9,7 @@ namespace Strongroom.Deployment;
 public sealed class ChangeTurn : IDisposable
 {
     // A command may wait for a passphrase that a person types.
-    private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(10);
     private readonly FileStream _held;
 
     private ChangeTurn(FileStream held) => _held = held;
@@ -21,7 +21,7 @@ public sealed class ChangeTurn : IDisposable
     {
         ArgumentNullException.ThrowIfNull(layout);
         Directory.CreateDirectory(layout.Root);
-        for (var poll = new PollTimer(LongestWait, time); ; await poll.PauseAsync(cancel))
+        for (var poll = new PollTimer(MaxWait, time); ; await poll.PauseAsync(cancel))
         {
             if (TryTake(layout) is { } turn)
             {
@@ -33,7 +33,7 @@ public sealed class ChangeTurn : IDisposable
             if (poll.IsOver)
             {
                 throw new DeploymentException(
-                    $"Another command has been changing the HSMs of {layout.Root} for {LongestWait.TotalMinutes:0} minutes. Wait until it has ended, or stop it. Then repeat this command."
+                    $"Another command has been changing the HSMs of {layout.Root} for {MaxWait.TotalMinutes:0} minutes. Wait until it has ended, or stop it. Then repeat this command."
                 );
             }
         }

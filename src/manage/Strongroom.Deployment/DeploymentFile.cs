@@ -9,7 +9,7 @@ namespace Strongroom.Deployment;
 /// </summary>
 public static class DeploymentFile
 {
-    private const long LargestFile = 16 << 20;
+    private const long MaxFileLength = 16 << 20;
 
     /// <summary>Reads the record. It is empty if DIR does not have the file yet.</summary>
     public static DeploymentRecord Read(Layout layout)
@@ -19,9 +19,9 @@ public static class DeploymentFile
             return DeploymentRecord.Empty;
         }
 
-        if (new FileInfo(layout.DeploymentFile).Length > LargestFile)
+        if (new FileInfo(layout.DeploymentFile).Length > MaxFileLength)
         {
-            throw new DeploymentException($"{layout.DeploymentFile} is larger than {LargestFile} bytes; it was not written by strongroom.");
+            throw new DeploymentException($"{layout.DeploymentFile} is larger than {MaxFileLength} bytes; it was not written by strongroom.");
         }
 
         try

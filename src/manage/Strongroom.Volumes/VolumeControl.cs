@@ -13,13 +13,13 @@ public sealed class VolumeControl(VolumeKeys kms)
     private const int KeySize = 64;
 
     /// <summary>The smallest volume. LUKS2 itself needs 16 MiB.</summary>
-    public const long Smallest = 64L << 20;
+    public const long MinSize = 64L << 20;
 
     /// <summary>
     /// The kind of volume that this machine can mount. The device mapper is either in the kernel, or in a module that is loaded when it is
     /// needed.
     /// </summary>
-    public static VolumeKind UsualKind =>
+    public static VolumeKind DefaultKind =>
         Has("/proc/misc", "device-mapper") || Has($"/lib/modules/{File.ReadAllText("/proc/sys/kernel/osrelease").Trim()}/modules.dep", "/dm-mod.ko")
             ? VolumeKind.Luks2
             : VolumeKind.Ext4;
@@ -47,9 +47,9 @@ public sealed class VolumeControl(VolumeKeys kms)
             throw new VolumeException($"{path} contains data.", $"To lose them: wipefs --all {path} && dd if=/dev/zero of={path} bs=1M count=1");
         }
 
-        if (!isDevice && size < Smallest)
+        if (!isDevice && size < MinSize)
         {
-            throw new VolumeException($"A volume must have at least {Smallest >> 20} MiB.");
+            throw new VolumeException($"A volume must have at least {MinSize >> 20} MiB.");
         }
 
         using var draft = isDevice ? null : new DraftFile(path, size);

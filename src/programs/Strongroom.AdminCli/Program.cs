@@ -107,7 +107,7 @@ catch (IdentityException refusal)
 }
 catch (HsmRefusedException refused)
 {
-    Screen.Error($"The HSM refused: {refused.Message}", AdminWordsInput.NextStepAfter(refused, parsed));
+    Screen.Error($"The HSM refused: {refused.Message}", AdminCredentialsInput.NextStepAfter(refused, parsed));
 }
 catch (Exception error) when (error is HsmUnreachableException or HsmNotTrustedException or IOException or UnauthorizedAccessException or SocketException or DllNotFoundException)
 {

@@ -6,7 +6,7 @@ namespace Strongroom.Aws;
 /// </summary>
 public static class Partitions
 {
-    private const string Usual = "arn:aws:";
+    private const string Default = "arn:aws:";
 
     /// <summary>Returns the partition of a region.</summary>
     public static string Of(string region) =>
@@ -24,8 +24,8 @@ public static class Partitions
 
     /// <summary>Returns an ARN with the partition aws. Other texts are returned unchanged.</summary>
     public static string Stored(string arn) =>
-        arn.StartsWith("arn:aws-", StringComparison.Ordinal) && arn.IndexOf(':', Usual.Length) is > 0 and var end
-            ? string.Concat(Usual, arn.AsSpan(end + 1))
+        arn.StartsWith("arn:aws-", StringComparison.Ordinal) && arn.IndexOf(':', Default.Length) is > 0 and var end
+            ? string.Concat(Default, arn.AsSpan(end + 1))
             : arn;
 
     /// <summary>
@@ -36,5 +36,5 @@ public static class Partitions
 
     /// <summary>Returns a stored ARN as clients in a region see it. Other texts are returned unchanged.</summary>
     public static string Shown(string arn, string region) =>
-        Of(region) is not "aws" and var partition && arn.StartsWith(Usual, StringComparison.Ordinal) ? $"arn:{partition}:{arn[Usual.Length..]}" : arn;
+        Of(region) is not "aws" and var partition && arn.StartsWith(Default, StringComparison.Ordinal) ? $"arn:{partition}:{arn[Default.Length..]}" : arn;
 }

@@ -109,7 +109,7 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
     /// <param name="log">Receives what is done in the background.</param>
     /// <exception cref="DeploymentException">Another process has the API open, or its records can't be read.</exception>
     public static CloudHsmService OpenUnserved(Layout layout, TimeProvider time, ILogger log) =>
-        Open(ApiFile.Open(layout), layout, Ownership.Nobody, EndpointRecord.UsualRegion, time, log);
+        Open(ApiFile.Open(layout), layout, Ownership.Nobody, EndpointRecord.DefaultRegion, time, log);
 
     /// <summary>Does what the operations have promised, and makes backups. Starts with the steps that another process left unfinished.</summary>
     /// <param name="stop">Stops the work. The next process repeats interrupted steps.</param>

@@ -195,7 +195,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         var rotating = new Rotating(changes, fleet, events, time);
         var check = new KeyCheck(known.Folder);
         var (ends, renewal) = (
-            new KeyEnds(state, changes, fleet, passed, time),
+            new ScheduledDeletions(state, changes, fleet, passed, time),
             new KeyTokenRenewal(records, state, fleet, check, new DamagedRecords(known.Folder), passed, time, log)
         );
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -212,7 +212,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
             events,
             passed,
             time,
-            new TrailKeeping(known.Trail, known.TrailMost, log),
+            new TrailKeeping(known.Trail, known.MaxTrailBytes, log),
             log
         );
         var working = Task.WhenAll(

@@ -20,7 +20,7 @@ public sealed record KmsSetup(string Folder, HsmClientOptions Hsms)
     public ReadOnlyMemory<byte>? FirstInstanceKey { get; init; }
 
     /// <summary>How to reach external key store proxies.</summary>
-    public ProxyNetwork Proxies { get; init; } = ProxyNetwork.Usual;
+    public ProxyNetwork Proxies { get; init; } = ProxyNetwork.Default;
 
     /// <summary>The PEM file with the CAs that certify the hardware of attested programs. Null if no answers are encrypted for such programs.</summary>
     public string? AttestationAuthorities { get; init; }
@@ -35,7 +35,7 @@ public sealed record KmsSetup(string Folder, HsmClientOptions Hsms)
     public long TrailPart { get; init; } = 256L << 20;
 
     /// <summary>How many bytes the log of calls can use before its oldest files are deleted.</summary>
-    public long TrailMost { get; init; } = 16L << 30;
+    public long MaxTrailBytes { get; init; } = 16L << 30;
 
     /// <summary>Measures waiting periods; see <see cref="PassedTime"/>.</summary>
     public BootClock BootClock { get; init; } = BootClock.System;

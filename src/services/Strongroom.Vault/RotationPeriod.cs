@@ -11,8 +11,8 @@ internal static partial class RotationPeriod
     public const int SecondsOfDay = 86_400;
 
     // The limits of EnableKeyRotation.
-    private const int FewestDays = 90,
-        MostDays = 2560;
+    private const int MinDays = 90,
+        MaxDays = 2560;
 
     /// <returns>the days; 0 turns rotation off; null if the request has no such parameter</returns>
     /// <exception cref="VaultRefusal">The KMS can't rotate keys with this period.</exception>
@@ -25,9 +25,9 @@ internal static partial class RotationPeriod
 
         var parts = Duration().Match(text);
         var seconds = (Part("d") * SecondsOfDay) + (Part("h") * 3600) + (Part("m") * 60) + Part("s");
-        return parts.Success && seconds % SecondsOfDay == 0 && seconds / SecondsOfDay is 0 or (>= FewestDays and <= MostDays)
+        return parts.Success && seconds % SecondsOfDay == 0 && seconds / SecondsOfDay is 0 or (>= MinDays and <= MaxDays)
             ? (int)(seconds / SecondsOfDay)
-            : throw Parameters.Invalid($"{Name} must be 0, or {FewestDays} to {MostDays} whole days here");
+            : throw Parameters.Invalid($"{Name} must be 0, or {MinDays} to {MaxDays} whole days here");
 
         long Part(string unit) => parts.Groups[unit] is { Success: true } part ? long.Parse(part.ValueSpan, CultureInfo.InvariantCulture) : 0;
     }

@@ -13,7 +13,7 @@ namespace Strongroom.Vault;
 internal sealed record SealedValue(byte[] Key, byte[] Content)
 {
     /// <summary>Maximum number of bytes that the KMS encrypts directly.</summary>
-    public const int LongestDirect = 4096;
+    public const int MaxDirectLength = 4096;
 
     // No ciphertext of the KMS starts with this byte.
     private const byte Format = 0x80;

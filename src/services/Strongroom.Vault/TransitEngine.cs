@@ -85,9 +85,9 @@ internal sealed class TransitEngine(TransitKeys keys)
     private async Task<JsonObject> CreateAndEncryptAsync(TransitKeyName key, JsonObject item)
     {
         var plaintext = item["plaintext"] is null ? throw Parameters.Invalid("missing plaintext to encrypt") : item.Base64("plaintext") ?? [];
-        if (plaintext.Length > VaultBody.LongestValue)
+        if (plaintext.Length > VaultBody.MaxValueLength)
         {
-            throw Parameters.Invalid($"plaintext has more than {VaultBody.LongestValue >> 20} MiB");
+            throw Parameters.Invalid($"plaintext has more than {VaultBody.MaxValueLength >> 20} MiB");
         }
 
         try
@@ -108,7 +108,7 @@ internal sealed class TransitEngine(TransitKeys keys)
     private async Task<JsonObject> EncryptAsync(TransitKeyName key, JsonObject item, byte[] plaintext)
     {
         var context = ContextBinding.Of(item).Current;
-        if (plaintext.Length is > 0 and <= SealedValue.LongestDirect)
+        if (plaintext.Length is > 0 and <= SealedValue.MaxDirectLength)
         {
             var input = new JsonObject { ["Plaintext"] = Convert.ToBase64String(plaintext), ["EncryptionContext"] = context };
             return Encrypted(await keys.UseAsync(key, "Encrypt", input, item), null, item);

@@ -14,14 +14,14 @@ namespace Strongroom.Vault;
 internal sealed class VaultBody(HttpContext http) : IDisposable
 {
     /// <summary>Maximum size of one value to encrypt, in bytes.</summary>
-    public const int LongestValue = 32 << 20;
+    public const int MaxValueLength = 32 << 20;
 
     // The ciphertext of the longest value in base64, with room for a context.
-    private const int LongestBody = (LongestValue / 3 * 4) + (1 << 20);
+    private const int MaxBodyLength = (MaxValueLength / 3 * 4) + (1 << 20);
     private const int Depth = 8;
 
     // Each token becomes an object of about 100 bytes. No body of RequestBody.Limit bytes has more tokens.
-    private const int MostTokens = RequestBody.Limit;
+    private const int MaxTokens = RequestBody.Limit;
 
     // For waiting and receiving together. Vault's own limit for a request is the same.
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(90);
@@ -34,7 +34,7 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
     private static VaultRefusal TooLarge =>
         new(
             StatusCodes.Status413PayloadTooLarge,
-            $"http: request body too large: a value has at most {LongestValue >> 20} MiB, and a body at most {MostTokens} JSON tokens"
+            $"http: request body too large: a value has at most {MaxValueLength >> 20} MiB, and a body at most {MaxTokens} JSON tokens"
         );
 
     /// <exception cref="VaultRefusal">The body is too large, or other large requests take too long.</exception>
@@ -58,13 +58,13 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
 
     private static JsonObject Parse(ReadOnlySpan<byte> body)
     {
-        if (body.Length > MostTokens)
+        if (body.Length > MaxTokens)
         {
             var reader = new Utf8JsonReader(body, new JsonReaderOptions { MaxDepth = Depth });
             var tokens = 0;
             while (reader.Read())
             {
-                if (++tokens > MostTokens)
+                if (++tokens > MaxTokens)
                 {
                     throw TooLarge;
                 }
@@ -79,7 +79,7 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
     private async Task<ReadOnlyMemory<byte>> ReadLargeAsync()
     {
         // A body that is slightly too large is read to its end. Otherwise most clients would see a broken connection instead of the refusal.
-        http.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = 2L * LongestBody;
+        http.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = 2L * MaxBodyLength;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
         deadline.CancelAfter(Within);
         var (body, length) = (new ArrayBufferWriter<byte>(), 0L);
@@ -89,7 +89,7 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
             {
                 var read = await http.Request.BodyReader.ReadAsync(deadline.Token);
                 length += read.Buffer.Length;
-                if (length <= LongestBody)
+                if (length <= MaxBodyLength)
                 {
                     read.Buffer.CopyTo(body.GetSpan((int)read.Buffer.Length));
                     body.Advance((int)read.Buffer.Length);
@@ -103,7 +103,7 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
 
                 if (read.IsCompleted)
                 {
-                    return length <= LongestBody ? body.WrittenMemory : throw TooLarge;
+                    return length <= MaxBodyLength ? body.WrittenMemory : throw TooLarge;
                 }
             }
         }

@@ -21,11 +21,11 @@ public sealed class ConsoleFiles(Layout layout)
     public bool Exist => File.Exists(_settings);
 
     /// <summary>The settings of a new console. It listens only on this machine.</summary>
-    public static ConsoleSettings Usual(EndpointRecord endpoint)
+    public static ConsoleSettings Default(EndpointRecord endpoint)
     {
         var address = IPAddress.Parse(endpoint.Address);
-        var listen = new IPEndPoint(IPAddress.IsLoopback(address) ? address : IPAddress.Loopback, ConsoleSettings.UsualPort);
-        return new ConsoleSettings(ConsoleSettings.CurrentFormat, listen.ToString(), ConsoleSettings.UsualIdleMinutes, []);
+        var listen = new IPEndPoint(IPAddress.IsLoopback(address) ? address : IPAddress.Loopback, ConsoleSettings.DefaultPort);
+        return new ConsoleSettings(ConsoleSettings.CurrentFormat, listen.ToString(), ConsoleSettings.DefaultIdleMinutes, []);
     }
 
     /// <returns>Null if the console is off.</returns>

@@ -10,10 +10,10 @@ namespace Strongroom.WebConsole;
 public sealed record ConsoleSettings(int Format, string Listen, int IdleMinutes, string[] Proxies)
 {
     public const int CurrentFormat = 1,
-        UsualPort = 2280,
-        UsualIdleMinutes = 30,
-        LeastIdleMinutes = 5,
-        MostIdleMinutes = 720;
+        DefaultPort = 2280,
+        DefaultIdleMinutes = 30,
+        MinIdleMinutes = 5,
+        MaxIdleMinutes = 720;
 
     /// <summary>The address that people open, if it differs from <see cref="Listen"/>. It may have a path.</summary>
     public string? PublicUrl { get; init; }
@@ -36,8 +36,8 @@ public sealed record ConsoleSettings(int Format, string Listen, int IdleMinutes,
 
     /// <summary>Returns what is wrong with the settings, or null.</summary>
     public string? FindFault() =>
-        !IPEndPoint.TryParse(Listen ?? "", out var listen) || listen.Port == 0 ? $"'{Listen}' is not an IP address with a port, such as 127.0.0.1:{UsualPort}."
-        : IdleMinutes is < LeastIdleMinutes or > MostIdleMinutes ? $"The idle time must be {LeastIdleMinutes} to {MostIdleMinutes} minutes."
+        !IPEndPoint.TryParse(Listen ?? "", out var listen) || listen.Port == 0 ? $"'{Listen}' is not an IP address with a port, such as 127.0.0.1:{DefaultPort}."
+        : IdleMinutes is < MinIdleMinutes or > MaxIdleMinutes ? $"The idle time must be {MinIdleMinutes} to {MaxIdleMinutes} minutes."
         : Proxies is null || !Proxies.All(proxy => IPAddress.TryParse(proxy, out var parsed) && parsed.ToString() == proxy)
             ? "Each proxy must be an IP address."
         : (Certificate is null) != (Key is null) ? "A certificate and its private key must be given together."

@@ -28,7 +28,7 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
         var endpoint = new EndpointFiles(layout).Read()
             ?? throw new RefusalException($"The console needs an endpoint, and {layout.Root} has none yet.", OwnCommand.In(layout, "endpoint create"));
         var present = new ConsoleFiles(layout).Read();
-        var settings = change(present ?? ConsoleFiles.Usual(endpoint));
+        var settings = change(present ?? ConsoleFiles.Default(endpoint));
         if (settings.FindFault() is { } fault)
         {
             throw new RefusalException(fault);

@@ -19,7 +19,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         TagBits = 128;
     private const int IvSize = 12,
         TagSize = 16,
-        LongestMetadata = 20;
+        MaxMetadataLength = 20;
     private static readonly byte[] No = [0],
         Yes = [1];
 
@@ -89,7 +89,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
             request.Bytes("authenticationTag", isRequired: true)
         );
         var (associated, metadata) = (request.Bytes("additionalAuthenticatedData", isRequired: false), request.Bytes("ciphertextMetadata", isRequired: false));
-        return iv.Length == IvSize && tag.Length == TagSize && metadata.Length <= LongestMetadata
+        return iv.Length == IvSize && tag.Length == TagSize && metadata.Length <= MaxMetadataLength
             ? new JsonObject
             {
                 ["plaintext"] = Text(await UseAsync(request, Use.Decrypt, key, Bound(associated, metadata), (byte[])[.. iv, .. ciphertext, .. tag], cancel)),

@@ -7,7 +7,7 @@ namespace Strongroom.Xks;
 internal sealed class XksRequest
 {
     // The limit for plaintext, ciphertext and additional data. The specification requires 4300 and 8192.
-    private const int MostBytes = 16 * 1024;
+    private const int MaxBytes = 16 * 1024;
     private const int Depth = 8;
     private readonly JsonObject _members;
     private readonly JsonObject _metadata;
@@ -55,7 +55,7 @@ internal sealed class XksRequest
         var text = Text(name) ?? throw XksRefusal.Invalid($"{name} is missing or not a text.");
         var bytes = new byte[text.Length];
         return !Convert.TryFromBase64String(text, bytes, out var length) ? throw XksRefusal.Invalid($"{name} is not valid base64.")
-            : length > MostBytes ? throw new XksRefusal(501, "UnsupportedOperationException", $"{name} has more than {MostBytes} bytes.")
+            : length > MaxBytes ? throw new XksRefusal(501, "UnsupportedOperationException", $"{name} has more than {MaxBytes} bytes.")
             : bytes[..length];
     }
 

@@ -15,7 +15,7 @@ namespace Strongroom.Audit;
 /// <param name="Signature">ECDSA with SHA-384 in DER, by the HSM's identity key.</param>
 public sealed record AuditHead(string Cluster, string Hsm, uint Reboot, ulong Sequence, AuditDigest Chain, DateTimeOffset Time, ReadOnlyMemory<byte> Signature)
 {
-    private const int LongestText = 4096;
+    private const int MaxTextLength = 4096;
 
     /// <summary>
     /// Returns the signed data: a fixed text, 0, cluster, 0, HSM, 0, reboot (4 bytes), sequence (8), time in microseconds (8), big-endian,
@@ -64,7 +64,7 @@ public sealed record AuditHead(string Cluster, string Hsm, uint Reboot, ulong Se
     /// <exception cref="AuditFormatException">The text was not written by <see cref="ToJson"/>.</exception>
     public static AuditHead FromJson(string json)
     {
-        if (json.Length > LongestText)
+        if (json.Length > MaxTextLength)
         {
             throw new AuditFormatException("the text is too long for a head of an audit log");
         }

@@ -5,7 +5,7 @@ namespace Strongroom.Audit;
 /// <summary>Converts the records of a segment to entries. It does not verify the hash chain; see <see cref="Verification.LogVerifier"/>.</summary>
 public sealed class SegmentEntries
 {
-    private const int MostSubjects = 1 << 20;
+    private const int MaxSubjects = 1 << 20;
     private readonly Dictionary<uint, SubjectRecord> _subjects = [];
 
     /// <summary>The first record of the segment; null until it was read.</summary>
@@ -21,7 +21,7 @@ public sealed class SegmentEntries
             case OpeningRecord opening when Opening is null:
                 Opening = opening;
                 return null;
-            case SubjectRecord subject when _subjects.Count < MostSubjects:
+            case SubjectRecord subject when _subjects.Count < MaxSubjects:
                 _subjects[subject.Number] = subject;
                 return null;
             case EventRecord e:

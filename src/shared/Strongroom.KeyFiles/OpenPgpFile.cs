@@ -14,7 +14,7 @@ internal static class OpenPgpFile
     private const string Ed25519 = "1.3.6.1.4.1.11591.15.1",
         X25519 = "1.3.6.1.4.1.3029.1.5.1";
 
-    private const int MostKeys = 1000;
+    private const int MaxKeys = 1000;
 
     private static ReadOnlySpan<byte> Armor => "-----BEGIN PGP PRIVATE KEY BLOCK"u8;
 
@@ -107,9 +107,9 @@ internal static class OpenPgpFile
         while (packets.ReadPacket() is { } packet)
         {
             keys.AddRange(packet is SecretKeyPacket key ? [key] : []);
-            if (keys.Count > MostKeys || packet is InputStreamPacket)
+            if (keys.Count > MaxKeys || packet is InputStreamPacket)
             {
-                throw new CryptographicException($"it contains a message, or more than {MostKeys} keys");
+                throw new CryptographicException($"it contains a message, or more than {MaxKeys} keys");
             }
         }
     }

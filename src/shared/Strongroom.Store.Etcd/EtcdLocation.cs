@@ -12,7 +12,7 @@ internal sealed record EtcdLocation(IReadOnlyList<string> Members, string Name, 
 {
     public const string Scheme = "etcd://";
 
-    private const int LongestName = 64;
+    private const int MaxNameLength = 64;
     private const string Form = "etcd://HOST:2379,HOST:2379,HOST:2379/NAME?ca=FILE&cert=FILE&key=FILE";
 
     /// <exception cref="StoreException">The location is not valid. The message explains what is wrong and shows the correct form.</exception>
@@ -26,9 +26,9 @@ internal sealed record EtcdLocation(IReadOnlyList<string> Members, string Name, 
         var address = location[Scheme.Length..(question < 0 ? location.Length : question)];
         var slash = address.IndexOf('/', StringComparison.Ordinal);
         var name = slash < 0 ? "" : address[(slash + 1)..];
-        if (name.Length is 0 or > LongestName || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.'))
+        if (name.Length is 0 or > MaxNameLength || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.'))
         {
-            throw Wrong($"the name behind the addresses takes 1 to {LongestName} letters, digits, '-', '_' and '.'");
+            throw Wrong($"the name behind the addresses takes 1 to {MaxNameLength} letters, digits, '-', '_' and '.'");
         }
         var members = address[..slash].Split(',');
         if (members.FirstOrDefault(member => !IsAddress(member)) is { } wrong)

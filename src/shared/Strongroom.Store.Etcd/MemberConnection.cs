@@ -14,7 +14,7 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
     /// The maximum length of an answer, in bytes. A longer page is requested again in smaller pieces. The fragments of a
     /// watch are never longer than two transactions.
     /// </summary>
-    public const int LongestAnswer = 8 << 20;
+    public const int MaxAnswerLength = 8 << 20;
 
     private readonly Lock _lock = new();
 
@@ -59,7 +59,7 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
                     // refuse calls for up to two minutes after failures.
                     HttpClient = new(Handler()) { Timeout = Timeout.InfiniteTimeSpan },
                     DisposeHttpClient = true,
-                    MaxReceiveMessageSize = LongestAnswer,
+                    MaxReceiveMessageSize = MaxAnswerLength,
                     ThrowOperationCanceledOnCancellation = true,
                 }
             );

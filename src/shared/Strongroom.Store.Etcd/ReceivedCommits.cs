@@ -10,7 +10,7 @@ internal sealed record ReceivedCommit(Revision Revision, IReadOnlyList<StoreChan
 internal sealed class ReceivedCommits(Revision after)
 {
     /// <summary>If this many bytes are waiting, nothing more is read from the stream, and etcd keeps the rest.</summary>
-    private const long MostBytes = 8 << 20;
+    private const long MaxBytes = 8 << 20;
 
     /// <summary>The number of changes that are reported at once. It can be exceeded by one commit.</summary>
     private const int ChangesAtOnce = 4096;
@@ -75,7 +75,7 @@ internal sealed class ReceivedCommits(Revision after)
         });
 
     /// <summary>Waits until there is room for more commits.</summary>
-    public Task ForRoomAsync(CancellationToken cancel) => UntilAsync<bool>(() => _bytes < MostBytes ? true : null, cancel);
+    public Task ForRoomAsync(CancellationToken cancel) => UntilAsync<bool>(() => _bytes < MaxBytes ? true : null, cancel);
 
     /// <summary>Waits until there is something to report.</summary>
     /// <returns>The revision of the first commit to report. None if the next commits were compacted.</returns>
@@ -90,7 +90,7 @@ internal sealed class ReceivedCommits(Revision after)
 
     /// <summary>Waits until all commits up to a revision have arrived, or so many that a part must be reported first.</summary>
     public Task ForAllAsync(Revision upTo, CancellationToken cancel) =>
-        UntilAsync<bool>(() => _received >= upTo || _compacted || _bytes >= MostBytes ? true : null, cancel);
+        UntilAsync<bool>(() => _received >= upTo || _compacted || _bytes >= MaxBytes ? true : null, cancel);
 
     /// <summary>Takes the next changes. All changes of a commit are taken together.</summary>
     /// <param name="newest">The cluster's newest commit, and etcd's revision when it was read.</param>

@@ -8,12 +8,12 @@ namespace Strongroom.Store.Etcd;
 /// The queue of writers in different processes. Each writer has a key in etcd, and they take turns in the order in which the keys were created. Without the
 /// queue, writers whose commits conflict would disturb each other again and again.
 /// The queue only saves work. The compares of the transactions protect the records. So a writer that has died or is slow blocks nobody: the writer behind it
-/// removes its place after <see cref="LongestTurn"/>.
+/// removes its place after <see cref="MaxTurn"/>.
 /// Only the process's current turn uses this object.
 /// </summary>
 internal sealed class WriterQueue(EtcdStore store) : IDisposable
 {
-    private static readonly TimeSpan LongestTurn = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MaxTurn = TimeSpan.FromMilliseconds(100);
 
     // A watch of the queue. It stays open from one turn to the next as long as other processes write. A new watch that starts at an earlier revision would have
     // to wait, because etcd serves such watches only every 100 ms.
@@ -34,7 +34,7 @@ internal sealed class WriterQueue(EtcdStore store) : IDisposable
         var before = Before(own, queue);
         if (before.Count == 0)
         {
-            if (store.Clock.GetElapsedTime(_met) > LongestTurn)
+            if (store.Clock.GetElapsedTime(_met) > MaxTurn)
             {
                 Leave();
             }
@@ -60,7 +60,7 @@ internal sealed class WriterQueue(EtcdStore store) : IDisposable
 
     public async Task RemoveAsync(ByteString place)
     {
-        using var deadline = new CancellationTokenSource(LongestTurn);
+        using var deadline = new CancellationTokenSource(MaxTurn);
         try
         {
             await store.Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.GiveUp(place), options), deadline.Token);
@@ -90,7 +90,7 @@ internal sealed class WriterQueue(EtcdStore store) : IDisposable
     private async Task FollowAsync(CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(LongestTurn);
+        deadline.CancelAfter(MaxTurn);
         _stream = store.Etcd.Watch(CancellationToken.None).Stream;
         await _stream.RequestStream.SendAsync(
             new()
@@ -105,7 +105,7 @@ internal sealed class WriterQueue(EtcdStore store) : IDisposable
 
     private async Task WaitAsync(List<ByteString> before, long at, CancellationToken cancel)
     {
-        var turn = Task.Delay(LongestTurn, cancel);
+        var turn = Task.Delay(MaxTurn, cancel);
         while (before.Count > 0)
         {
             var first = before[0];
@@ -131,7 +131,7 @@ internal sealed class WriterQueue(EtcdStore store) : IDisposable
             }
             if (before.Count > 0 && before[0] != first)
             {
-                turn = Task.Delay(LongestTurn, cancel);
+                turn = Task.Delay(MaxTurn, cancel);
             }
         }
     }

@@ -10,7 +10,7 @@ public static class Frames
     public const int PrefixSize = 4;
 
     // The array header and [id, function, epoch, sequence] need at least one byte each.
-    private const int SmallestFrame = 5;
+    private const int MinFrameLength = 5;
 
     /// <summary>Removes the first frame from the received bytes.</summary>
     /// <param name="received">all unread bytes; advanced past the frame if it is complete</param>
@@ -32,9 +32,9 @@ public static class Frames
             throw new WireFormatException($"a frame of {length} bytes is announced, at most {limit} are taken");
         }
 
-        if (length < SmallestFrame)
+        if (length < MinFrameLength)
         {
-            throw new WireFormatException($"a frame of {length} bytes is announced, the shortest has {SmallestFrame}");
+            throw new WireFormatException($"a frame of {length} bytes is announced, the shortest has {MinFrameLength}");
         }
 
         if (received.Length < PrefixSize + length)

@@ -7,7 +7,7 @@ namespace Strongroom.EndToEnd.Tests.Machine;
 public static class Programs
 {
     // This limit is only for programs that hang. While the other suites run, a step of one minute may take five.
-    private static readonly TimeSpan Usual = TimeSpan.FromMinutes(8);
+    private static readonly TimeSpan Default = TimeSpan.FromMinutes(8);
 
     /// <summary>The repository: where ./strongroom is.</summary>
     public static string Repository => Strongroom.Tests.Repository.Folder;
@@ -49,10 +49,10 @@ public static class Programs
             // The program ended without reading all its input. Its exit code and output show why.
         }
 
-        if (!process.WaitForExit(within ?? Usual))
+        if (!process.WaitForExit(within ?? Default))
         {
             process.Kill(entireProcessTree: true);
-            Assert.Fail($"not ended after {(within ?? Usual).TotalSeconds} s: {command}\n{Text(output)}\n{Text(errors)}");
+            Assert.Fail($"not ended after {(within ?? Default).TotalSeconds} s: {command}\n{Text(output)}\n{Text(errors)}");
         }
 
         return new Finished(command, process.ExitCode, Text(output), Text(errors));

@@ -6,7 +6,7 @@ namespace Strongroom.EndToEnd.Tests.Wycheproof;
 public sealed class AesTests(QuickstartDeployment deployment) : Suite(deployment)
 {
     // The longest IV that libcrypto takes. The HSM refuses a longer one.
-    private const int LongestIv = 128;
+    private const int MaxIv = 128;
     private const ulong ParameterInvalid = 0x71;
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class AesTests(QuickstartDeployment deployment) : Suite(deployment
             var key = Secret(Ck.Aes, vector.Bytes("key"), Cka.Encrypt, Cka.Decrypt);
             byte[] sealedBytes = [.. vector.Bytes("ct"), .. vector.Bytes("tag")];
             var (rv, output) = Token.Decrypt(mechanism(vector), key, sealedBytes);
-            if (vector.Bytes("iv").Length > LongestIv)
+            if (vector.Bytes("iv").Length > MaxIv)
             {
                 tally.ExpectRefusal(vector, rv == ParameterInvalid, $"decrypting gave 0x{rv:X}");
                 continue;

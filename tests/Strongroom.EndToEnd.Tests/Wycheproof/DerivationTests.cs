@@ -6,7 +6,7 @@ namespace Strongroom.EndToEnd.Tests.Wycheproof;
 public sealed class DerivationTests(QuickstartDeployment deployment) : Suite(deployment)
 {
     // The longest generic secret, the same as CloudHSM's.
-    private const int LongestSecret = 800;
+    private const int MaxSecretLength = 800;
     private const ulong KeySizeRange = 0x62;
 
     [Theory]
@@ -22,7 +22,7 @@ public sealed class DerivationTests(QuickstartDeployment deployment) : Suite(dep
             var key = Secret(Ck.GenericSecret, vector.Bytes("ikm"), Cka.Derive);
             var size = vector.Json.GetProperty("size").GetInt32();
             var (rv, derived) = Token.Derive(Mechanism.Hkdf(hash, vector.Bytes("salt"), vector.Bytes("info")), key, Readable(size));
-            if (size > LongestSecret)
+            if (size > MaxSecretLength)
             {
                 tally.ExpectRefusal(vector, rv == KeySizeRange, $"deriving gave 0x{rv:X}");
                 continue;

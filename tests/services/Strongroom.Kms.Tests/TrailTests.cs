@@ -7,7 +7,7 @@ namespace Strongroom.Kms.Tests;
 /// <summary>The files of the log of calls: their parts, their chain, and what happens to old ones.</summary>
 public sealed class TrailTests : IDisposable
 {
-    private const int LongestPart = 1000;
+    private const int MaxPart = 1000;
     private readonly string _folder = Directory.CreateTempSubdirectory("trail-").FullName;
     private readonly TestClock _time = new(new DateTimeOffset(2026, 3, 1, 23, 0, 0, TimeSpan.Zero));
 
@@ -44,7 +44,7 @@ public sealed class TrailTests : IDisposable
     [Fact]
     public void Calls_fail_until_the_next_part_can_be_created()
     {
-        using (var log = new TrailLog(_folder, LongestPart, _time))
+        using (var log = new TrailLog(_folder, MaxPart, _time))
         {
             Append(log, Event(0));
             _time.Advance(TimeSpan.FromDays(1));
@@ -187,7 +187,7 @@ public sealed class TrailTests : IDisposable
     [Fact]
     public void Event_with_reserved_space_is_written_when_others_cannot_be()
     {
-        using (var log = new TrailLog(_folder, LongestPart, _time))
+        using (var log = new TrailLog(_folder, MaxPart, _time))
         {
             Append(log, Event(0));
             using var place = log.Promise(100);
@@ -237,7 +237,7 @@ public sealed class TrailTests : IDisposable
     // Reopens the log each time, as a restarted server does.
     private void Write(int first, int count)
     {
-        using var log = new TrailLog(_folder, LongestPart, _time);
+        using var log = new TrailLog(_folder, MaxPart, _time);
         foreach (var number in Enumerable.Range(first, count))
         {
             Append(log, Event(number));

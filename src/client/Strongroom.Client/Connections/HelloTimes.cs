@@ -3,13 +3,13 @@ namespace Strongroom.Client.Connections;
 /// <summary>
 /// Remembers how long HSMs recently took to answer a Hello on a new connection. On a busy machine all HSMs are slow, and changing to
 /// another one would not help. So an HSM is considered lost only after several times the longest recent answer time. The PKCS#11 library
-/// uses the same rule (sr_patience in native/pkcs11/failover.c).
+/// uses the same rule (sr_hello_timeout in native/pkcs11/failover.c).
 /// </summary>
 internal sealed class HelloTimes(TimeProvider clock)
 {
     private const int Slower = 4;
     private static readonly TimeSpan HalfLife = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Longest = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(4);
 
     // Guards both fields.
     private readonly Lock _lock = new();
@@ -22,7 +22,7 @@ internal sealed class HelloTimes(TimeProvider clock)
         lock (_lock)
         {
             var patience = Slower * Slowest;
-            patience = patience < Longest ? patience : Longest;
+            patience = patience < MaxTimeout ? patience : MaxTimeout;
             return patience > least ? patience : least;
         }
     }

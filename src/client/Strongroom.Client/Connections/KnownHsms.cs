@@ -12,7 +12,7 @@ namespace Strongroom.Client.Connections;
 internal sealed class KnownHsms
 {
     private static readonly TimeSpan FirstAbsence = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LongestAbsence = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxAbsence = TimeSpan.FromMinutes(1);
 
     private readonly TimeProvider _clock;
     private readonly long _start;
@@ -104,7 +104,7 @@ internal sealed class KnownHsms
             if (!IsLost(lost))
             {
                 var absence = FirstAbsence * Math.Pow(2, Math.Min(lost.Losses, 6));
-                lost.LostUntil = Now + (absence < LongestAbsence ? absence : LongestAbsence);
+                lost.LostUntil = Now + (absence < MaxAbsence ? absence : MaxAbsence);
                 lost.Losses++;
             }
 

@@ -13,7 +13,7 @@ namespace Strongroom.Client.Keys;
 /// </summary>
 public sealed class HsmKeyStore : IAsyncDisposable
 {
-    private static readonly byte[] UsualExponent = [1, 0, 1];
+    private static readonly byte[] DefaultExponent = [1, 0, 1];
     private readonly StandingLogin _login;
     private readonly LabelledKeys _labelled;
 
@@ -78,7 +78,7 @@ public sealed class HsmKeyStore : IAsyncDisposable
             Flag(Cka.Verify),
             Flag(Cka.Encrypt),
             new(Cka.ModulusBits, BitConverter.GetBytes((ulong)keySize)),
-            new(Cka.PublicExponent, UsualExponent),
+            new(Cka.PublicExponent, DefaultExponent),
         ];
         return await RsaAsync(
                 await CreatePairAsync(label, Ckm.RsaPkcsKeyPairGen, Ckk.Rsa, publicKey, [Cka.Sign, Cka.Decrypt], cancel).ConfigureAwait(false),

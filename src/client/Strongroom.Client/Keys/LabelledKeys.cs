@@ -12,8 +12,8 @@ namespace Strongroom.Client.Keys;
 internal sealed class LabelledKeys(StandingLogin login)
 {
     private const int Attempts = 6,
-        ShortestPause = 10,
-        LongestPause = 250;
+        MinPause = 10,
+        MaxPause = 250;
 
     /// <summary>Returns the only key with a type and label.</summary>
     /// <exception cref="KeyNotFoundException">There is none.</exception>
@@ -68,7 +68,7 @@ internal sealed class LabelledKeys(StandingLogin login)
                 await DoAsync(session => session.DestroyObjectAsync(handle, cancel), cancel).ConfigureAwait(false);
             }
 
-            await Task.Delay(RandomNumberGenerator.GetInt32(ShortestPause, LongestPause), cancel).ConfigureAwait(false);
+            await Task.Delay(RandomNumberGenerator.GetInt32(MinPause, MaxPause), cancel).ConfigureAwait(false);
         }
 
         throw new CryptographicException(

@@ -16,7 +16,7 @@ namespace Strongroom.Hsm.Audit;
 public sealed class AuditLog : IAsyncDisposable
 {
     // Lower than the threshold of the first alarm in RoomAlarms and in the rules of monitoring/.
-    private const double MostTaken = 0.75;
+    private const double MaxTaken = 0.75;
 
     private readonly AuditOptions _options;
     private readonly SegmentDirectory _directory;
@@ -324,7 +324,7 @@ public sealed class AuditLog : IAsyncDisposable
             return;
         }
 
-        var tooMuch = _writer.ReadUsage().Used - (long)(_options.Capacity * MostTaken);
+        var tooMuch = _writer.ReadUsage().Used - (long)(_options.Capacity * MaxTaken);
         if (tooMuch > 0 && _directory.Oldest(tooMuch, _options.Forwarded(), _options.Clock.GetUtcNow()) is { } read)
         {
             await CutAsync(read);

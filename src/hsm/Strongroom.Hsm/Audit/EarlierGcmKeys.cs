@@ -7,7 +7,7 @@ namespace Strongroom.Hsm.Audit;
 // earlier releases used them as the IV. The log contains the keys but not the IVs.
 internal static class EarlierGcmKeys
 {
-    private const int Most = 10_000;
+    private const int MaxKeys = 10_000;
 
     /// <summary>
     /// Returns the keys that encrypted or wrapped data with CKM_AES_GCM, each with the time of the last use. It reads the log up to the
@@ -26,7 +26,7 @@ internal static class EarlierGcmKeys
 
             if (
                 e is { Mechanism: (uint)Ckm.AesGcm, Result: 0, Key: { } key, Operation: AuditOperation.Encrypt or AuditOperation.WrapKey }
-                && (keys.Count < Most || keys.ContainsKey(key))
+                && (keys.Count < MaxKeys || keys.ContainsKey(key))
             )
             {
                 keys[key] = e.Time;

@@ -9,7 +9,7 @@ namespace Strongroom.Hsm.Audit;
 // is the first half of this value. Not thread-safe.
 internal sealed class LogChain(AuditDigest start)
 {
-    private readonly byte[] _input = new byte[AuditDigest.Size + RecordLayout.Largest];
+    private readonly byte[] _input = new byte[AuditDigest.Size + RecordLayout.MaxSize];
     private AuditDigest _value = start;
 
     public AuditDigest Value => _value;
@@ -42,7 +42,7 @@ internal sealed class LogChain(AuditDigest start)
     /// <summary>Advances past a record if its tag is correct.</summary>
     public bool TryFollow(ReadOnlySpan<byte> record)
     {
-        Span<byte> copy = stackalloc byte[RecordLayout.Largest];
+        Span<byte> copy = stackalloc byte[RecordLayout.MaxSize];
         record.CopyTo(copy);
         copy = copy[..record.Length];
         var before = _value;

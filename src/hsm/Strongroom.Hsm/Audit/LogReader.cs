@@ -8,7 +8,7 @@ namespace Strongroom.Hsm.Audit;
 internal sealed class LogReader(string directory, LogWriter writer)
 {
     private const int SegmentsPerPage = 256;
-    private const int LargestPart = 256 << 10;
+    private const int MaxPart = 256 << 10;
     private const int Attempts = 100; // a segment may be compressed between listing and opening it
 
     /// <summary>Lists the segments.</summary>
@@ -48,7 +48,7 @@ internal sealed class LogReader(string directory, LogWriter writer)
                 FileShare.ReadWrite | FileShare.Delete
             );
             var end = number == current ? written : RandomAccess.GetLength(file);
-            var part = new byte[Math.Clamp(end - offset, 0, LargestPart)];
+            var part = new byte[Math.Clamp(end - offset, 0, MaxPart)];
             var read = RandomAccess.Read(file, part, offset);
             return new AuditPart(part.AsMemory(0, read), number < current);
         }

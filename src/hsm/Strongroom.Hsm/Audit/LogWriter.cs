@@ -321,7 +321,7 @@ internal sealed class LogWriter : IDisposable
             return false;
         }
 
-        var record = new byte[RecordLayout.Largest];
+        var record = new byte[RecordLayout.MaxSize];
         var closing = record.AsSpan(0, RecordWriter.Closing(record, new ClosingRecord(Stopped: false, _options.Clock.GetUtcNow())));
         var chain = new LogChain(_chain.Value);
         chain.Extend(closing);
@@ -335,7 +335,7 @@ internal sealed class LogWriter : IDisposable
     // Call it with both locks held. Writes the first bytes of a segment.
     private void Open(AuditDigest before)
     {
-        var bytes = new byte[RecordLayout.Magic.Length + RecordLayout.Largest];
+        var bytes = new byte[RecordLayout.Magic.Length + RecordLayout.MaxSize];
         RecordLayout.Magic.CopyTo(bytes);
         var opening = new OpeningRecord(
             RecordLayout.Version,

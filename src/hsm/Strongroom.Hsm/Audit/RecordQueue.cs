@@ -33,7 +33,7 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
     public bool IsEmpty => _length == 0;
 
     /// <summary>Whether there is space for an event and for the definition of its subject. Guarded by <see cref="Gate"/>.</summary>
-    public bool HasRoom => _length + (2 * RecordLayout.Largest) <= BufferSize && Room.HasRoom;
+    public bool HasRoom => _length + (2 * RecordLayout.MaxSize) <= BufferSize && Room.HasRoom;
 
     /// <summary>Number of the last event.</summary>
     public ulong LastSequence

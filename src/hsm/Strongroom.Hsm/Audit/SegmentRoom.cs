@@ -20,7 +20,7 @@ internal sealed class SegmentRoom(long segmentBytes)
     public bool IsLow => Taken >= _soft && !IsFull;
 
     /// <summary>Whether there is space for one more record and for the one that ends the segment.</summary>
-    public bool HasRoom => Taken + RecordLayout.Largest + ClosingRoom <= _room;
+    public bool HasRoom => Taken + RecordLayout.MaxSize + ClosingRoom <= _room;
 
     /// <summary>How much of the space before the reserve is used.</summary>
     public double Fraction => _room <= LogSegment.MarginOf(segmentBytes) ? 1 : (double)Taken / (_room - LogSegment.MarginOf(segmentBytes));

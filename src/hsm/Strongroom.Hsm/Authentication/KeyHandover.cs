@@ -13,8 +13,8 @@ namespace Strongroom.Hsm.Authentication;
 internal sealed class KeyHandover(ClusterView state, Committer committer, Accounts accounts)
 {
     // One change of the transaction is left for the user's own record, and some bytes for the overhead of encrypting the records.
-    private const int MostObjectsAtOnce = Committer.ChangesPerProposal - 1;
-    private const int MostBytesAtOnce = StoreLimits.TransactionBytes / 2;
+    private const int MaxObjectsAtOnce = Committer.ChangesPerProposal - 1;
+    private const int MaxBytesAtOnce = StoreLimits.TransactionBytes / 2;
 
     private readonly UserTable _users = state.Users;
     private readonly TokenObjects _objects = state.Objects;
@@ -112,7 +112,7 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
 
             byte[] record = ObjectRecord.Write(given.Value);
             bytes += record.Length;
-            if (changes.Count == MostObjectsAtOnce || (changes.Count > 0 && bytes > MostBytesAtOnce))
+            if (changes.Count == MaxObjectsAtOnce || (changes.Count > 0 && bytes > MaxBytesAtOnce))
             {
                 break;
             }

@@ -48,7 +48,7 @@ internal sealed class Lockout(UserTable users, Clock clock)
             : user with
             {
                 Failures = user.Failures + 1,
-                Attempts = attempt == 0 ? user.Attempts : [.. user.Attempts.TakeLast(UserRecord.MostAttempts - 1), attempt],
+                Attempts = attempt == 0 ? user.Attempts : [.. user.Attempts.TakeLast(UserRecord.MaxAttempts - 1), attempt],
             };
         if (!right && counted.Failures >= LoginLimits.WrongPasswords)
         {
@@ -85,6 +85,6 @@ internal sealed class Lockout(UserTable users, Clock clock)
     private static TimeSpan DelayAfter(int failures)
     {
         TimeSpan delay = LoginLimits.FirstWaitOfLastAdmin * Math.Pow(2, Math.Min(failures - LoginLimits.WrongPasswords, 10));
-        return delay < LoginLimits.LongestWaitOfLastAdmin ? delay : LoginLimits.LongestWaitOfLastAdmin;
+        return delay < LoginLimits.MaxWaitOfLastAdmin ? delay : LoginLimits.MaxWaitOfLastAdmin;
     }
 }

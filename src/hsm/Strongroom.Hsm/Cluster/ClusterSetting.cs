@@ -16,8 +16,8 @@ internal sealed record ClusterSetting(
 {
     private const string On = "on";
     private const string Off = "off";
-    private const int MostDays = 3650;
-    private static readonly TimeSpan LongestRevocation = TimeSpan.FromDays(1);
+    private const int MaxDays = 3650;
+    private static readonly TimeSpan MaxRevocation = TimeSpan.FromDays(1);
 
     public static IReadOnlyList<ClusterSetting> All { get; } =
     [
@@ -43,7 +43,7 @@ internal sealed record ClusterSetting(
         new(
             "revocation-within",
             settings => Words(settings.RevocationWithin),
-            (settings, value) => Span(value) is { } span && span <= LongestRevocation ? settings with { RevocationWithin = span } : null,
+            (settings, value) => Span(value) is { } span && span <= MaxRevocation ? settings with { RevocationWithin = span } : null,
             IsOpen: true
         ),
         new(
@@ -104,7 +104,7 @@ internal sealed record ClusterSetting(
             unit != 0
             && int.TryParse(value.AsSpan(0, value.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out int count)
             && count > 0
-            && count <= MostDays * TimeSpan.TicksPerDay / unit
+            && count <= MaxDays * TimeSpan.TicksPerDay / unit
             ? new TimeSpan(count * unit)
             : null;
     }

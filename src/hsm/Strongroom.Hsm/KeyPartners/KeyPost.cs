@@ -23,7 +23,7 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
     // Used instead of a key id when the private key of an address is encrypted.
     private const string AddressName = "key address";
     private const int LengthSize = sizeof(int),
-        LongestSecret = 64 << 10;
+        MaxSecretLength = 64 << 10;
 
     private static readonly TimeSpan AddressLives = TimeSpan.FromDays(7);
 
@@ -139,7 +139,7 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
     // Returns the decrypted tokens one after the other, each with its length in front.
     private Outcome<SecretBuffer> Gather(CallingInstance caller, KmsKeyId id, IReadOnlyList<ReadOnlyMemory<byte>> tokens)
     {
-        using SecretBuffer gathered = SecretBuffer.Allocate(LongestSecret);
+        using SecretBuffer gathered = SecretBuffer.Allocate(MaxSecretLength);
         int length = 0;
         foreach (ReadOnlyMemory<byte> token in tokens)
         {
@@ -151,7 +151,7 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
 
             using SecretBuffer encoded = opened.Value.Encode();
             opened.Value.Release();
-            if (length + LengthSize + encoded.Length > LongestSecret)
+            if (length + LengthSize + encoded.Length > MaxSecretLength)
             {
                 return Refusals.TooLong;
             }

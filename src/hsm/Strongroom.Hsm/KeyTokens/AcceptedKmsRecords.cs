@@ -20,7 +20,7 @@ internal static class AcceptedKmsRecords
 
         // The store is at least as new as its newest epoch.
         DateTimeOffset copied = kms.Epochs.Values.Max(epoch => epoch.Begun) ?? DateTimeOffset.MinValue;
-        DateTimeOffset end = now + KeyTokenRing.LongestWait;
+        DateTimeOffset end = now + KeyTokenRing.MaxWait;
         await Task.WhenAll([
             .. kms.Epochs.Keys.Select(number =>
                 RewriteAsync(KmsRecords.PathOfEpoch(number), () =>
@@ -29,14 +29,14 @@ internal static class AcceptedKmsRecords
             ),
             .. kms.Ends.Keys.Select(key =>
                 RewriteAsync(KmsRecords.PathOfEnd(key), () =>
-                    kms.LastWords.GetValueOrDefault(key) is { IsCancelled: false } word && word.At > copied && word.At < end
-                        ? Write(word with { At = end })
+                    kms.Deletions.GetValueOrDefault(key) is { IsCancelled: false } deletion && deletion.At > copied && deletion.At < end
+                        ? Write(deletion with { At = end })
                         : null
                 )
             ),
         ]);
 
-        byte[] Write(KeyEnd word) => state.Membership.WrittenForm >= KmsRecords.FormOfOrderedEnds ? KmsRecords.Write(word) : KmsRecords.WriteUnordered(word);
+        byte[] Write(ScheduledDeletion deletion) => state.Membership.WrittenForm >= KmsRecords.FormOfOrderedEnds ? KmsRecords.Write(deletion) : KmsRecords.WriteUnordered(deletion);
 
         async Task RewriteAsync(string path, Func<byte[]?> content) =>
             await committer.CommitAsync(

@@ -21,7 +21,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
     private const int Capacity = 4096;
 
     /// <summary>The longest waiting period before a key is deleted.</summary>
-    public static readonly TimeSpan LongestWait = TimeSpan.FromDays(30);
+    public static readonly TimeSpan MaxWait = TimeSpan.FromDays(30);
 
     private readonly OpenedCache<SealedName, KeyToken> _live = new(Capacity);
     private readonly ConcurrentDictionary<ulong, bool> _used = new();
@@ -99,7 +99,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
     public bool HasEnded(KmsKeyId id) => EndOf(id) is { } end && HasEnded(end);
 
     /// <summary>Whether a key with this deletion time is permanently deleted.</summary>
-    public bool HasEnded(DateTimeOffset end) => passed.IsOver(end, LongestWait);
+    public bool HasEnded(DateTimeOffset end) => passed.IsOver(end, MaxWait);
 
     /// <summary>Key pairs for use outside the HSM.</summary>
     public PairPool Pairs { get; } = new();

@@ -22,8 +22,8 @@ namespace Strongroom.Hsm.KeyTokens;
 internal sealed class TokenEpochs : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5),
-        ShortestEpoch = TimeSpan.FromDays(1),
-        LongestEpoch = TimeSpan.FromDays(30),
+        MinEpoch = TimeSpan.FromDays(1),
+        MaxEpoch = TimeSpan.FromDays(30),
         UseNoted = TimeSpan.FromDays(1),
         KeysArrive = TimeSpan.FromMinutes(10),
         LateMessages = TimeSpan.FromDays(1);
@@ -249,9 +249,9 @@ internal sealed class TokenEpochs : IDisposable
         || (
             newest.Begun is { } begun
             && _passed.Look().Since(begun) is var age
-            && age >= ShortestEpoch
+            && age >= MinEpoch
             && (
-                age >= LongestEpoch
+                age >= MaxEpoch
                 || _view.Ends.Values.Any(end => end > begun && _ring.HasEnded(end))
                 || _state.Membership.Removed.Any(removed => removed.At > begun)
             )
@@ -312,7 +312,7 @@ internal sealed class TokenEpochs : IDisposable
             :
             [
                 .. _view
-                    .Ends.Where(end => end.Value + ShortestEpoch < oldest && now.Since(end.Value) > now.Since(oldest) + ShortestEpoch)
+                    .Ends.Where(end => end.Value + MinEpoch < oldest && now.Since(end.Value) > now.Since(oldest) + MinEpoch)
                     .Take(Committer.ChangesPerProposal)
                     .Select(end => KmsRecords.PathOfEnd(end.Key)),
             ];
@@ -320,7 +320,7 @@ internal sealed class TokenEpochs : IDisposable
         [
             .. gone,
             .. _view
-                .LastWords.Values.Where(word => word.IsCancelled && now.Since(word.At) > LateMessages)
+                .Deletions.Values.Where(word => word.IsCancelled && now.Since(word.At) > LateMessages)
                 .Take(Committer.ChangesPerProposal - gone.Length)
                 .Select(word => KmsRecords.PathOfEnd(word.Key)),
         ];

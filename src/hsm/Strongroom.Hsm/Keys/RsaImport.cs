@@ -11,7 +11,7 @@ namespace Strongroom.Hsm.Keys;
 // computed if they are missing, because signing without them would be four times slower.
 internal static class RsaImport
 {
-    private const int LongestNumber = 1024;
+    private const int MaxNumberLength = 1024;
 
     // Modulus, public exponent and private exponent.
     private const int Required = 3;
@@ -26,7 +26,7 @@ internal static class RsaImport
         objectClass == ObjectClass.PublicKey && mode != ClusterMode.Fips && bits >= Mechanisms.KeySizes.OldRsa.Min && bits < Mechanisms.KeySizes.Rsa.Min;
 
     /// <summary>The smallest exponent that a generated key can have. In FIPS mode this is the limit for all keys (FIPS 186-5 A.1.1).</summary>
-    public const ulong SmallestApprovedExponent = 65537;
+    public const ulong MinApprovedExponent = 65537;
 
     /// <summary>
     /// Whether an exponent is odd and has at most 8 bytes. (FIPS 186-5 allows 256 bits. Such exponents are not used in practice and make
@@ -50,7 +50,7 @@ internal static class RsaImport
     {
         using var exponent = key.ReadNumber("e");
         exponent.Span.Reverse();
-        return IsSizeAllowed(key.Bits) && IsExponentAllowed(exponent.Span, Smallest(mode));
+        return IsSizeAllowed(key.Bits) && IsExponentAllowed(exponent.Span, MinExponentIn(mode));
     }
 
     public static Outcome<KeyMaterial> FromTemplate(ObjectClass objectClass, ReadOnlySpan<RawAttribute> template, ClusterMode mode)
@@ -72,7 +72,7 @@ internal static class RsaImport
                 }
 
                 var significant = value.TrimStart((byte)0);
-                if (significant.IsEmpty || significant.Length > LongestNumber)
+                if (significant.IsEmpty || significant.Length > MaxNumberLength)
                 {
                     return KeyRefusals.ComponentInvalid.On(attribute);
                 }
@@ -92,7 +92,7 @@ internal static class RsaImport
     private static Outcome<KeyMaterial> Open(ObjectClass objectClass, ReadOnlySpan<RawAttribute> template, SecretBuffer[] numbers, ClusterMode mode)
     {
         template.TryFind(AttributeType.PublicExponent, out var exponent);
-        if (!IsExponentAllowed(exponent, Smallest(mode)))
+        if (!IsExponentAllowed(exponent, MinExponentIn(mode)))
         {
             return KeyRefusals.ComponentInvalid.On(AttributeType.PublicExponent);
         }
@@ -171,5 +171,5 @@ internal static class RsaImport
         return isSame;
     }
 
-    private static ulong Smallest(ClusterMode mode) => mode == ClusterMode.Fips ? SmallestApprovedExponent : 3;
+    private static ulong MinExponentIn(ClusterMode mode) => mode == ClusterMode.Fips ? MinApprovedExponent : 3;
 }

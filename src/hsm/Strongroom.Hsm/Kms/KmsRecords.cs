@@ -75,9 +75,9 @@ internal static class KmsRecords
     public static byte[] Write(KmsSecret secret) => Write(Format, writer => writer.WriteByteString(secret.Sealed.Span));
 
     /// <summary>The format before <see cref="FormOfOrderedEnds"/>.</summary>
-    public static byte[] WriteUnordered(KeyEnd end) => Write(Format, writer => writer.WriteInt64(end.At.ToUnixTimeSeconds()));
+    public static byte[] WriteUnordered(ScheduledDeletion end) => Write(Format, writer => writer.WriteInt64(end.At.ToUnixTimeSeconds()));
 
-    public static byte[] Write(KeyEnd end) =>
+    public static byte[] Write(ScheduledDeletion end) =>
         Write(
             FormatOfOrderedEnds,
             writer => writer.WriteInt64(end.At.ToUnixTimeSeconds()),
@@ -124,8 +124,8 @@ internal static class KmsRecords
                 (2, Format) when path == Secret => new KmsSecret(0, reader.ReadByteString()),
                 (2, Format) when IsServer(path) => new EnrolledKmsServer(NameIn(path), new InstanceKey(reader.ReadByteString())),
                 (2, Format) when IsPartner(path) => new KeyPartner(NameIn(path), reader.ReadByteString()),
-                (4, FormatOfOrderedEnds) when IsEnd(path) => new KeyEnd(NameIn(path), Time(reader.ReadInt64()), reader.ReadUInt64(), reader.ReadBoolean()),
-                (2, Format) when IsEnd(path) => new KeyEnd(NameIn(path), Time(reader.ReadInt64())),
+                (4, FormatOfOrderedEnds) when IsEnd(path) => new ScheduledDeletion(NameIn(path), Time(reader.ReadInt64()), reader.ReadUInt64(), reader.ReadBoolean()),
+                (2, Format) when IsEnd(path) => new ScheduledDeletion(NameIn(path), Time(reader.ReadInt64())),
                 (2, Format) when IsRenewal(path) => new Renewal(NameIn(path), reader.ReadUInt64()),
                 _ => throw new FormatException($"{path} is a record that this version does not know."),
             };

@@ -28,7 +28,7 @@ internal sealed class KmsView
     public ConcurrentDictionary<string, DateTimeOffset> Ends { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The newest message about the deletion of each key, even if it was cancelled, by key id.</summary>
-    public ConcurrentDictionary<string, KeyEnd> LastWords { get; } = new(StringComparer.Ordinal);
+    public ConcurrentDictionary<string, ScheduledDeletion> Deletions { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Clusters with which multi-Region keys can be exchanged, by name.</summary>
     public ConcurrentDictionary<string, KeyPartner> Partners { get; } = new(StringComparer.Ordinal);
@@ -70,8 +70,8 @@ internal sealed class KmsView
             case KeyPartner partner:
                 Partners[partner.Name] = partner;
                 return true;
-            case KeyEnd end:
-                LastWords[end.Key] = end;
+            case ScheduledDeletion end:
+                Deletions[end.Key] = end;
                 if (end.IsCancelled)
                 {
                     Ends.TryRemove(end.Key, out _);
@@ -104,7 +104,7 @@ internal sealed class KmsView
         else if (KmsRecords.IsEnd(path))
         {
             Ends.TryRemove(name, out _);
-            LastWords.TryRemove(name, out _);
+            Deletions.TryRemove(name, out _);
         }
         else if (KmsRecords.IsPartner(path))
         {

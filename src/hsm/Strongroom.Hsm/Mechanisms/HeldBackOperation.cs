@@ -9,8 +9,8 @@ namespace Strongroom.Hsm.Mechanisms;
 // end. It can have up to 1 MiB and a tag.
 internal sealed class HeldBackOperation : Operation
 {
-    private const int Longest = 1 << 20;
-    private const int LongestTag = 16;
+    private const int MaxLength = 1 << 20;
+    private const int MaxTagLength = 16;
 
     private readonly Use _use;
     private readonly Work _work;
@@ -30,7 +30,7 @@ internal sealed class HeldBackOperation : Operation
 
     public override Outcome Update(ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
-        if (data.Length > (_use == Use.Decrypt ? Longest + LongestTag : Longest) - _held.Written.Length)
+        if (data.Length > (_use == Use.Decrypt ? MaxLength + MaxTagLength : MaxLength) - _held.Written.Length)
         {
             return _use == Use.Decrypt ? MechanismRefusals.TooMuchCiphertextInParts : MechanismRefusals.TooMuchInParts;
         }

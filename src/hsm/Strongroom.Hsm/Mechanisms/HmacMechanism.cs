@@ -42,5 +42,5 @@ public sealed class HmacMechanism(ulong number, string name, DigestAlgorithm has
         };
 
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
-        mode == ClusterMode.Fips && use == Use.Sign && key.Bits < FewestApprovedBits ? MechanismRefusals.KeySize : base.CheckCall(use, call, key, mode);
+        mode == ClusterMode.Fips && use == Use.Sign && key.Bits < MinApprovedBits ? MechanismRefusals.KeySize : base.CheckCall(use, call, key, mode);
 }

@@ -14,8 +14,8 @@ namespace Strongroom.Hsm.Mechanisms;
 /// </summary>
 public abstract class MacMechanism : Mechanism
 {
-    private const ulong ShortestApproved = 4;
-    private const int LongestCode = 64;
+    private const ulong MinApprovedLength = 4;
+    private const int MaxCodeLength = 64;
 
     public sealed override MechanismFlags Flags => MechanismFlags.Sign | MechanismFlags.Verify;
 
@@ -33,7 +33,7 @@ public abstract class MacMechanism : Mechanism
     protected abstract MacStream Start(SecretKey key);
 
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
-        !IsGeneral || (call.Bits is { } size && size >= (mode == ClusterMode.Fips ? ShortestApproved : 1) && size <= (ulong)FullSize)
+        !IsGeneral || (call.Bits is { } size && size >= (mode == ClusterMode.Fips ? MinApprovedLength : 1) && size <= (ulong)FullSize)
             ? Outcome.Ok
             : MechanismRefusals.MacLength;
 
@@ -60,7 +60,7 @@ public abstract class MacMechanism : Mechanism
 
     private static Outcome Deliver(Use use, MacStream mac, int size, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
     {
-        Span<byte> whole = stackalloc byte[LongestCode];
+        Span<byte> whole = stackalloc byte[MaxCodeLength];
         mac.Finish(whole);
         var code = whole[..size];
         if (use == Use.Sign)

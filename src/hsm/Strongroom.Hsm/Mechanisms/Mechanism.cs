@@ -15,7 +15,7 @@ namespace Strongroom.Hsm.Mechanisms;
 public abstract class Mechanism : MechanismDescription
 {
     /// <summary>The minimum number of bits of a secret that is used to produce new output in FIPS mode (SP 800-131A).</summary>
-    protected const int FewestApprovedBits = 112;
+    protected const int MinApprovedBits = 112;
 
     /// <summary>Checks an operation before it starts, and returns how long its output will be.</summary>
     /// <param name="call">The mechanism with its parameter.</param>
@@ -48,7 +48,7 @@ public abstract class Mechanism : MechanismDescription
         }
 
         var judged = Accepts(use, key.Class, key.Type, key.Bits);
-        if (judged.IsOk && use == Use.Derive && mode == ClusterMode.Fips && key.Class == ObjectClass.SecretKey && key.Bits < FewestApprovedBits)
+        if (judged.IsOk && use == Use.Derive && mode == ClusterMode.Fips && key.Class == ObjectClass.SecretKey && key.Bits < MinApprovedBits)
         {
             judged = MechanismRefusals.WeakSecret; // a derived key can't be stronger than its base key
         }

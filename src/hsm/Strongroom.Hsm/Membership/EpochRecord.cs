@@ -13,7 +13,7 @@ internal static class EpochRecord
     public const string Prefix = "epochs/";
 
     private const int Format = 1;
-    private const int MostMembers = 64;
+    private const int MaxMembers = 64;
 
     public static string PathOf(ulong epoch) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{epoch:d20}");
 
@@ -44,7 +44,7 @@ internal static class EpochRecord
             (ulong epoch, string drawnBy, bool endsTickets) = (reader.ReadUInt64(), reader.ReadTextString(), reader.ReadBoolean());
             var envelopes = new Dictionary<string, ReadOnlyMemory<byte>>(StringComparer.Ordinal);
             int count = (reader.ReadStartArray() ?? 0) / 2;
-            for (int i = 0; i < Math.Min(count, MostMembers); i++)
+            for (int i = 0; i < Math.Min(count, MaxMembers); i++)
             {
                 envelopes[reader.ReadTextString()] = reader.ReadByteString();
             }

@@ -11,8 +11,8 @@ namespace Strongroom.Hsm.Quorum;
 internal sealed class QuorumKeeper(ClusterView state, Committer committer)
 {
     private const int MaxValue = 8;
-    private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Longest = TimeSpan.FromHours(24);
+    private static readonly TimeSpan MinTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxTimeout = TimeSpan.FromHours(24);
 
     /// <summary>Sets how many approvals a service needs; 1: none.</summary>
     public ValueTask<Outcome> SetValueAsync(Mandate mandate, QuorumService service, int value, CancellationToken cancel)
@@ -50,7 +50,7 @@ internal sealed class QuorumKeeper(ClusterView state, Committer committer)
                 cancel
             );
 
-    private static bool IsOdd(TimeSpan? timeout) => timeout is { } given && (given < Shortest || given > Longest);
+    private static bool IsOdd(TimeSpan? timeout) => timeout is { } given && (given < MinTimeout || given > MaxTimeout);
 
     private static Proposal<Outcome> Write(QuorumSettings settings) => Proposal.Write(Outcome.Ok, Change.Put(QuorumRecord.Path, QuorumRecord.Write(settings)));
 }

@@ -16,13 +16,13 @@ namespace Strongroom.Hsm.Quorum;
 internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, BootClock clock)
 {
     /// <summary>Maximum number of tokens of one HSM. This is CloudHSM's limit.</summary>
-    public const int Most = 1024;
+    public const int MaxTokens = 1024;
 
     /// <summary>
     /// Maximum number of attempts with one token. Only one operation can succeed with it. The limit restricts what failed attempts reveal, for
     /// example about a padding.
     /// </summary>
-    public const int MostTries = 5;
+    public const int MaxTries = 5;
 
     // The second format also names the operation.
     private const int Format = 1;
@@ -58,7 +58,7 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
                 return Refusals.QuorumTokenThere;
             }
 
-            if (_tokens.Count >= Most)
+            if (_tokens.Count >= MaxTokens)
             {
                 return Refusals.TooManyQuorumTokens;
             }
@@ -145,7 +145,7 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
     {
         lock (_lock)
         {
-            if (deletions == _deletions && ++token.Failures < MostTries)
+            if (deletions == _deletions && ++token.Failures < MaxTries)
             {
                 _tokens.Add(TokenName.Of(token.ApprovalData), token);
             }

@@ -13,7 +13,7 @@ namespace Strongroom.Hsm.Requests;
 /// <summary>The HSM's audit log: events of the HSM itself, and reading the log. The other classes of requests log their own events.</summary>
 public sealed class AuditRequests
 {
-    private static readonly TimeSpan LongestSearch = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxSearch = TimeSpan.FromSeconds(2);
 
     private readonly ClusterMode _mode;
     private readonly TokenObjects _objects;
@@ -100,7 +100,7 @@ public sealed class AuditRequests
 
         try
         {
-            IReadOnlyDictionary<ulong, DateTimeOffset> keys = await _log.FindEarlierGcmKeysAsync().WaitAsync(LongestSearch, cancel);
+            IReadOnlyDictionary<ulong, DateTimeOffset> keys = await _log.FindEarlierGcmKeysAsync().WaitAsync(MaxSearch, cancel);
             DateTimeOffset[] present = [.. keys.Where(key => _objects.TryGet(new ObjectHandle(key.Key), out _)).Select(key => key.Value)];
             return new EarlierGcmUse(true, present.Length, present.DefaultIfEmpty().Max());
         }

@@ -12,8 +12,8 @@ namespace Strongroom.Hsm.Requests;
 // Scheduling and cancelling the deletion of KMS keys.
 public sealed partial class KeyTokenRequests
 {
-    private const int ShortestWait = 7,
-        LongestWait = 30;
+    private const int MinWait = 7,
+        MaxWait = 30;
 
     /// <summary>
     /// Schedules or cancels the deletion of a key. While it is scheduled, the key's tokens are refused; after the given days they are
@@ -25,7 +25,7 @@ public sealed partial class KeyTokenRequests
     /// <param name="version">Version of the message; null for a server of an earlier release, whose messages have no version.</param>
     public async ValueTask<Outcome> SetEndAsync(CallingInstance caller, KmsCall call, int days, ulong? version, CancellationToken cancel)
     {
-        Outcome done = days is not 0 and (< ShortestWait or > LongestWait) ? Refusals.KmsWait : _ring.Admit(caller);
+        Outcome done = days is not 0 and (< MinWait or > MaxWait) ? Refusals.KmsWait : _ring.Admit(caller);
         if (done.IsOk)
         {
             done = await _committer.TryAsync(view => Judge(view, call.Key, days, version), cancel);
@@ -54,10 +54,10 @@ public sealed partial class KeyTokenRequests
         Outcome permitted = _ring.Admit(caller);
         return permitted.IsOk
             ? _state
-                .Kms.LastWords.Values.Where(word => string.CompareOrdinal(word.Key, after) > 0)
-                .OrderBy(word => word.Key, StringComparer.Ordinal)
+                .Kms.Deletions.Values.Where(deletion => string.CompareOrdinal(deletion.Key, after) > 0)
+                .OrderBy(deletion => deletion.Key, StringComparer.Ordinal)
                 .Take(most)
-                .Select(word => (word.Key, !word.IsCancelled, word.Version))
+                .Select(deletion => (deletion.Key, !deletion.IsCancelled, deletion.Version))
                 .ToArray()
             : permitted.Cause;
     }
@@ -65,7 +65,7 @@ public sealed partial class KeyTokenRequests
     private Proposal<Outcome> Judge(ISealedView view, KmsKeyId key, int days, ulong? version)
     {
         string path = KmsRecords.PathOfEnd(key.ToString());
-        KeyEnd? known = view.Version(path) is null ? null : _state.Kms.LastWords.GetValueOrDefault(key.ToString());
+        ScheduledDeletion? known = view.Version(path) is null ? null : _state.Kms.Deletions.GetValueOrDefault(key.ToString());
         bool isEnding = known is { IsCancelled: false };
         if (version is null ? isEnding == days > 0 : version <= known?.Version)
         {
@@ -77,9 +77,9 @@ public sealed partial class KeyTokenRequests
             return Proposal.Refuse<Outcome>(days == 0 ? Refusals.KmsKeyEnded : Outcome.Ok);
         }
 
-        var word = new KeyEnd(key.ToString(), _ring.EndIn(TimeSpan.FromDays(days)), version ?? known?.Version ?? 0, IsCancelled: days == 0);
-        return _state.Membership.WrittenForm >= KmsRecords.FormOfOrderedEnds ? Proposal.Write(Outcome.Ok, Change.Put(path, KmsRecords.Write(word)))
+        var deletion = new ScheduledDeletion(key.ToString(), _ring.EndIn(TimeSpan.FromDays(days)), version ?? known?.Version ?? 0, IsCancelled: days == 0);
+        return _state.Membership.WrittenForm >= KmsRecords.FormOfOrderedEnds ? Proposal.Write(Outcome.Ok, Change.Put(path, KmsRecords.Write(deletion)))
             : isEnding == days > 0 ? Proposal.Refuse(Outcome.Ok)
-            : Proposal.Write(Outcome.Ok, days == 0 ? Change.Delete(path) : Change.Put(path, KmsRecords.WriteUnordered(word)));
+            : Proposal.Write(Outcome.Ok, days == 0 ? Change.Delete(path) : Change.Put(path, KmsRecords.WriteUnordered(deletion)));
     }
 }

@@ -26,7 +26,7 @@ namespace Strongroom.Hsm.Requests;
 /// </summary>
 public sealed partial class KeyTokenRequests
 {
-    private const int LongestDraw = 1024;
+    private const int MaxRandomBytes = 1024;
 
     private static readonly TokenUse Sealing = new(AuditOperation.SealData, Mechanisms.Use.Encrypt, KeyAlgorithm.Symmetric),
         Opening = new(AuditOperation.OpenData, Mechanisms.Use.Decrypt, KeyAlgorithm.Symmetric);
@@ -115,7 +115,7 @@ public sealed partial class KeyTokenRequests
                 return (ReadOnlyMemory<byte>)KmsCiphertext.Seal(key, context.Span, given.Span);
             }
 
-            if (draw is < 1 or > LongestDraw)
+            if (draw is < 1 or > MaxRandomBytes)
             {
                 return Refusals.TooLong;
             }

@@ -23,7 +23,7 @@ public sealed class KmsServerRequests
     private readonly Committer _committer;
     private readonly Logins _logins;
     private readonly Journal _journal;
-    private readonly AdminWords _words;
+    private readonly AdminCredentials _words;
     private readonly KeyTokenRequests _tokens;
     private readonly Enrolments _enrolments;
     private readonly KeyTokenSecrets _secrets;
@@ -34,7 +34,7 @@ public sealed class KmsServerRequests
         Committer committer,
         Logins logins,
         Journal journal,
-        AdminWords adminWords,
+        AdminCredentials adminCredentials,
         QuorumGate gate,
         KeyTokenSecrets tokenSecrets,
         TokenEpochs tokenEpochs,
@@ -45,7 +45,7 @@ public sealed class KmsServerRequests
             committer,
             logins,
             journal,
-            adminWords,
+            adminCredentials,
             tokens,
             new Enrolments(gate, journal),
             tokenSecrets,
@@ -115,7 +115,7 @@ public sealed class KmsServerRequests
     /// <param name="statement">What is approved, in one line.</param>
     /// <param name="words">The admins' credentials.</param>
     /// <returns>The proof of the approval for the KMS.</returns>
-    public async ValueTask<Outcome<ReadOnlyMemory<byte>>> ApproveRepairAsync(string statement, IReadOnlyList<AdminWord> words, CancellationToken cancel)
+    public async ValueTask<Outcome<ReadOnlyMemory<byte>>> ApproveRepairAsync(string statement, IReadOnlyList<AdminCredential> words, CancellationToken cancel)
     {
         using ClusterKeys? keys = _tokens.OwnRecordKeys();
         if (keys is null)
@@ -128,7 +128,7 @@ public sealed class KmsServerRequests
         // Nothing is written, but the permission must be valid in the newest state.
         Outcome done = permitted.IsOk ? await _committer.TryAsync(permitted.Value, _ => Proposal.Refuse(Outcome.Ok), cancel) : permitted.Cause;
         string admins = string.Join(", ", words.Select(word => _state.Users.NameForAudit(word.Name, Role.Admin) ?? "?").Distinct());
-        foreach (string part in $"{statement}, by {admins}".Chunk(RecordLayout.LongestText).Select(part => new string(part)))
+        foreach (string part in $"{statement}, by {admins}".Chunk(RecordLayout.MaxTextLength).Select(part => new string(part)))
         {
             // A long statement is split into several events, because the text of an event has a maximum length.
             await _journal.RecordAsync(AuditOperation.ApproveRepair, part, done.Rv);

@@ -17,7 +17,7 @@ public sealed partial class MembershipRequests
     /// several removals run at the same time, there is always one HSM that keeps the cluster's keys.
     /// </summary>
     /// <param name="words">The admins' credentials.</param>
-    public async ValueTask<Outcome> ReleaseAsync(string hsm, IReadOnlyList<AdminWord> words, CancellationToken cancel)
+    public async ValueTask<Outcome> ReleaseAsync(string hsm, IReadOnlyList<AdminCredential> words, CancellationToken cancel)
     {
         if (IsGone(hsm))
         {
@@ -74,7 +74,7 @@ public sealed partial class MembershipRequests
     public async ValueTask<Outcome> WithdrawAsync(
         string hsm,
         bool isErased,
-        IReadOnlyList<AdminWord> words,
+        IReadOnlyList<AdminCredential> words,
         Func<IEnumerable<Member>, EpochKey> nextEpoch,
         CancellationToken cancel
     )

@@ -24,16 +24,16 @@ public sealed partial class MembershipRequests
     private readonly ClusterView _state;
     private readonly MembershipView _membership;
     private readonly Committer _committer;
-    private readonly AdminWords _words;
+    private readonly AdminCredentials _credentials;
     private readonly Journal _journal;
 
-    internal MembershipRequests(ModuleOptions options, ClusterView state, Committer committer, AdminWords adminWords, Journal journal)
+    internal MembershipRequests(ModuleOptions options, ClusterView state, Committer committer, AdminCredentials adminCredentials, Journal journal)
     {
         _options = options;
         _state = state;
         _membership = state.Membership;
         _committer = committer;
-        _words = adminWords;
+        _credentials = adminCredentials;
         _journal = journal;
     }
 
@@ -95,11 +95,11 @@ public sealed partial class MembershipRequests
     /// so that an interrupted joining can continue.
     /// </summary>
     /// <param name="wanted">The HSM. Its identity must be verified.</param>
-    /// <param name="words">The admins' credentials.</param>
-    public async ValueTask<Outcome> AdmitAsync(Member wanted, IReadOnlyList<AdminWord> words, CancellationToken cancel)
+    /// <param name="credentials">The admins' credentials.</param>
+    public async ValueTask<Outcome> AdmitAsync(Member wanted, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel)
     {
         string identity = Convert.ToHexStringLower(SHA256.HashData(wanted.IdentityKey.Span));
-        Outcome<Mandate> allowed = await PermitAsync(words, isSilent: true, $"admit {wanted.Hsm} with the identity {identity} to {_options.Cluster}", cancel);
+        Outcome<Mandate> allowed = await PermitAsync(credentials, isSilent: true, $"admit {wanted.Hsm} with the identity {identity} to {_options.Cluster}", cancel);
         Outcome done = !allowed.IsOk
             ? allowed.Cause
             : await DecideAsync(
@@ -110,7 +110,7 @@ public sealed partial class MembershipRequests
                     : Proposal.Write(Outcome.Ok, Put(wanted)),
                 cancel
             );
-        await RecordAsync(AuditOperation.AdmitHsm, wanted.Hsm, words, done);
+        await RecordAsync(AuditOperation.AdmitHsm, wanted.Hsm, credentials, done);
         return done;
     }
 
@@ -140,18 +140,18 @@ public sealed partial class MembershipRequests
         await _committer.TryLookAsync(cancel) is { IsOk: false } away ? away : await _committer.TryAsync(mandate, change, cancel);
 
     // Checks the admins' approvals. Needs none if they are optional and the setting auto-join is on.
-    private async ValueTask<Outcome<Mandate>> PermitAsync(IReadOnlyList<AdminWord> words, bool isSilent, string statement, CancellationToken cancel) =>
-        isSilent && words.Count == 0 && _state.Settings.AutoJoin
+    private async ValueTask<Outcome<Mandate>> PermitAsync(IReadOnlyList<AdminCredential> credentials, bool isSilent, string statement, CancellationToken cancel) =>
+        isSilent && credentials.Count == 0 && _state.Settings.AutoJoin
             ? new Mandate(view =>
             {
                 view.Version(ClusterSettings.Path);
                 return _state.Settings.AutoJoin ? null : Refusals.AdminsDecide;
             })
-            : await _words.ProveAsync(words, statement, cancel);
+            : await _credentials.ProveAsync(credentials, statement, cancel);
 
-    private async ValueTask RecordAsync(AuditOperation operation, string hsm, IReadOnlyList<AdminWord> words, Outcome done)
+    private async ValueTask RecordAsync(AuditOperation operation, string hsm, IReadOnlyList<AdminCredential> credentials, Outcome done)
     {
-        string by = words.Count == 0 ? "auto-join" : _words.NamesForAudit(words);
+        string by = credentials.Count == 0 ? "auto-join" : _credentials.NamesForAudit(credentials);
         await _journal.RecordAsync(operation, $"{hsm}, by {by}", done.Rv);
     }
 

@@ -16,49 +16,49 @@ namespace Strongroom.Hsm.Requests;
 public sealed class RenewalRequests
 {
     private readonly string _cluster;
-    private readonly AdminWords _words;
+    private readonly AdminCredentials _credentials;
     private readonly MtlsKeeper _mtls;
     private readonly Journal _journal;
 
-    internal RenewalRequests(string cluster, AdminWords words, MtlsKeeper mtls, Journal journal) =>
-        (_cluster, _words, _mtls, _journal) = (cluster, words, mtls, journal);
+    internal RenewalRequests(string cluster, AdminCredentials credentials, MtlsKeeper mtls, Journal journal) =>
+        (_cluster, _credentials, _mtls, _journal) = (cluster, credentials, mtls, journal);
 
     /// <summary>Replaces the cluster's certificate.</summary>
     /// <param name="certificates">The new certificate and its CA in PEM. The admins approve this text.</param>
-    /// <param name="words">The admins' credentials.</param>
+    /// <param name="credentials">The admins' credentials.</param>
     /// <param name="renew">Checks the certificates and writes the change with the permission.</param>
     public async ValueTask<Outcome> RenewCertificateAsync(
         string certificates,
-        IReadOnlyList<AdminWord> words,
+        IReadOnlyList<AdminCredential> credentials,
         Func<Mandate, ValueTask<Outcome>> renew,
         CancellationToken cancel
     )
     {
-        Outcome<Mandate> allowed = await _words.ProveAsync(words, $"install the certificate {Sha256(certificates)} in {_cluster}", cancel);
+        Outcome<Mandate> allowed = await _credentials.ProveAsync(credentials, $"install the certificate {Sha256(certificates)} in {_cluster}", cancel);
         Outcome done = allowed.IsOk ? await renew(allowed.Value) : allowed.Cause;
-        await _journal.RecordAsync(AuditOperation.RenewCertificate, $"by {_words.NamesForAudit(words)}", done.Rv);
+        await _journal.RecordAsync(AuditOperation.RenewCertificate, $"by {_credentials.NamesForAudit(credentials)}", done.Rv);
         return done;
     }
 
     /// <summary>Registers a CA for client certificates.</summary>
     /// <param name="certificates">The CA in PEM. The caller must have checked it.</param>
     /// <param name="replaced">The reference of the trust anchor that it replaces. Null: none.</param>
-    /// <param name="words">The admins' credentials.</param>
+    /// <param name="credentials">The admins' credentials.</param>
     public async ValueTask<Outcome<ClientTrustAnchor>> RenewTrustAnchorAsync(
         string certificates,
         int? replaced,
-        IReadOnlyList<AdminWord> words,
+        IReadOnlyList<AdminCredential> credentials,
         CancellationToken cancel
     )
     {
         string statement = $"register the trust anchor {Sha256(certificates)} in {_cluster}{(replaced is null ? "" : $" in place of anchor {replaced}")}";
-        Outcome<Mandate> allowed = await _words.ProveAsync(words, statement, cancel);
+        Outcome<Mandate> allowed = await _credentials.ProveAsync(credentials, statement, cancel);
         Outcome<ClientTrustAnchor> done =
             !allowed.IsOk ? allowed.Cause
             : replaced is { } reference ? await _mtls.ReplaceAsync(allowed.Value, new ClientTrustAnchor(reference, certificates), cancel)
             : await _mtls.RegisterAsync(allowed.Value, certificates, cancel);
         string anchor = done.IsOk ? $"anchor {done.Value.Reference}{(replaced is null ? "" : " replaced")}, " : "";
-        await _journal.RecordAsync(AuditOperation.RegisterTrustAnchor, $"{anchor}by {_words.NamesForAudit(words)}", done.Rv);
+        await _journal.RecordAsync(AuditOperation.RegisterTrustAnchor, $"{anchor}by {_credentials.NamesForAudit(credentials)}", done.Rv);
         return done;
     }
 

@@ -10,7 +10,7 @@ namespace Strongroom.Hsm.Sessions;
 /// </summary>
 internal sealed class Challenges
 {
-    private const int Most = 4;
+    private const int MaxChallenges = 4;
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
 
     // Guards the list. Held only for accesses to the list.
@@ -28,7 +28,7 @@ internal sealed class Challenges
         lock (_lock)
         {
             _open.RemoveAll(challenge => challenge.Expires <= now);
-            if (_open.Count >= Most)
+            if (_open.Count >= MaxChallenges)
             {
                 _open.RemoveAt(0);
             }

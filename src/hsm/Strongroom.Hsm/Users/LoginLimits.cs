@@ -18,7 +18,7 @@ internal static class LoginLimits
     public static readonly TimeSpan FirstWaitOfLastAdmin = TimeSpan.FromSeconds(30);
 
     /// <summary>The maximum of this waiting time.</summary>
-    public static readonly TimeSpan LongestWaitOfLastAdmin = TimeSpan.FromMinutes(15);
+    public static readonly TimeSpan MaxWaitOfLastAdmin = TimeSpan.FromMinutes(15);
 
     /// <summary>The time of a user's last login is written at most this often, so that a correct password rarely needs a commit.</summary>
     public static readonly TimeSpan LastLoginWithin = TimeSpan.FromMinutes(1);
@@ -29,7 +29,7 @@ internal static class LoginLimits
     public static readonly TimeSpan FirstDelayOfAddress = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The maximum of this delay.</summary>
-    public static readonly TimeSpan LongestDelayOfAddress = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan MaxDelayOfAddress = TimeSpan.FromSeconds(30);
 
     /// <summary>If an address has sent no wrong password for this long, its count starts again.</summary>
     public static readonly TimeSpan AddressForgottenAfter = TimeSpan.FromMinutes(15);

@@ -98,7 +98,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
             source.Wrong[counted] = source.Wrong.GetValueOrDefault(counted) + 1;
             int before = source.Wrong.Values.Sum() - 1;
             TimeSpan wait = before == 0 ? TimeSpan.Zero : LoginLimits.FirstDelayOfAddress * Math.Pow(2, Math.Min(before - 1, 10));
-            return wait < LoginLimits.LongestDelayOfAddress ? wait : LoginLimits.LongestDelayOfAddress;
+            return wait < LoginLimits.MaxDelayOfAddress ? wait : LoginLimits.MaxDelayOfAddress;
         }
     }
 

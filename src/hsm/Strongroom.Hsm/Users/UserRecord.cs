@@ -16,7 +16,7 @@ internal sealed record UserRecord(UserId Id, string Name, Role Role, ReadOnlyMem
     public const string Prefix = "users/";
 
     /// <summary>Maximum number of stored tags of wrong passwords.</summary>
-    public const int MostAttempts = 8;
+    public const int MaxAttempts = 8;
 
     private const int Format = 4;
     private const int Fields = 16;
@@ -134,7 +134,7 @@ internal sealed record UserRecord(UserId Id, string Name, Role Role, ReadOnlyMem
 
             if (hasAttempts)
             {
-                ulong[] attempts = new ulong[Math.Min(reader.ReadStartArray() ?? 0, MostAttempts)];
+                ulong[] attempts = new ulong[Math.Min(reader.ReadStartArray() ?? 0, MaxAttempts)];
                 for (int i = 0; i < attempts.Length; i++)
                 {
                     attempts[i] = reader.ReadUInt64();

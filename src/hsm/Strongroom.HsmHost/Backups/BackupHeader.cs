@@ -16,7 +16,7 @@ namespace Strongroom.HsmHost.Backups;
 internal sealed record BackupHeader(string Cluster, string Hsm, string Mode, string RootOfTrust, DateTimeOffset Made)
 {
     /// <summary>The maximum length of the line in bytes.</summary>
-    public const int Longest = 256;
+    public const int MaxLength = 256;
 
     private const string Name = "strongroom-backup";
     private const int FirstForm = 1,

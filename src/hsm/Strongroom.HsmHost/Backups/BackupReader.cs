@@ -32,7 +32,7 @@ internal sealed class BackupReader : IDisposable
     public const string TokenKeys = "kms-keys";
 
     // The longest frame contains 512 KiB of records and then a record of 1.5 MB, plus the overhead of CBOR.
-    private const int LongestFrame = 4 << 20;
+    private const int MaxFrameLength = 4 << 20;
 
     private readonly FileStream _file;
     private readonly string _path;
@@ -175,7 +175,7 @@ internal sealed class BackupReader : IDisposable
 
     private ReadOnlySpan<byte> Line()
     {
-        var line = new byte[BackupHeader.Longest];
+        var line = new byte[BackupHeader.MaxLength];
         for (var length = 0; length < line.Length; length++)
         {
             var next = _file.ReadByte();
@@ -199,7 +199,7 @@ internal sealed class BackupReader : IDisposable
         }
 
         var length = BinaryPrimitives.ReadInt32BigEndian(prefix);
-        if (length is < 0 or > LongestFrame)
+        if (length is < 0 or > MaxFrameLength)
         {
             throw Damaged("a length in it was changed");
         }

@@ -26,12 +26,12 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
     /// Checks whether enough admins accept the store. Their records are in this store, although the anchor does not match it. Nothing is
     /// written.
     /// </summary>
-    public async Task<Outcome> ProveAdminsAsync(Acceptance asked, IReadOnlyList<AdminWord> words, TimeProvider clock, CancellationToken cancel)
+    public async Task<Outcome> ProveAdminsAsync(Acceptance asked, IReadOnlyList<AdminCredential> credentials, TimeProvider clock, CancellationToken cancel)
     {
         using var identity = ClusterIdentity.Open(state, root);
         return await Module.ProveAdminsAsync(
             (consumer, token) => AnchoredStore.OpenAsync(state, root, identity, consumer, asked, (_, _) => Task.CompletedTask, token),
-            words,
+            credentials,
             asked.Statement(identity.Cluster),
             clock,
             cancel

@@ -10,7 +10,7 @@ namespace Strongroom.HsmHost.CommandLine;
 /// </summary>
 internal static class PassphraseInput
 {
-    private const int Longest = 1024;
+    private const int MaxLength = 1024;
 
     /// <summary>
     /// Asks for a new passphrase twice, because a mistyped passphrase can't be recovered. Or reads the first line of standard input.
@@ -79,7 +79,7 @@ internal static class PassphraseInput
     private static Memory<byte>[] FromPipe(bool isNew)
     {
         using var input = Console.OpenStandardInput();
-        using var line = SecretLine.Read(input, Longest) ?? throw new PassphraseException($"a passphrase can have at most {Longest} bytes");
+        using var line = SecretLine.Read(input, MaxLength) ?? throw new PassphraseException($"a passphrase can have at most {MaxLength} bytes");
         return line.Text.IsEmpty ? throw new PassphraseException("no passphrase was given")
             : isNew && SavedText.FaultOf(line.SavedBytes.Span) is { } fault ? throw new PassphraseException($"the passphrase can't be read: {fault}")
             : line.Text.Span.SequenceEqual(line.SavedBytes.Span) ? Forms(line.Text.Span)
@@ -108,9 +108,9 @@ internal static class PassphraseInput
             throw new PassphraseException($"there is no terminal to ask for {what}; give it on standard input with --passphrase-stdin");
         }
 
-        var bytes = GC.AllocateArray<byte>(Longest + 4, pinned: true);
+        var bytes = GC.AllocateArray<byte>(MaxLength + 4, pinned: true);
         var length = FromTerminal(bytes, prompt);
-        return length <= Longest ? bytes.AsMemory(0, length) : throw new PassphraseException($"a passphrase can have at most {Longest} bytes");
+        return length <= MaxLength ? bytes.AsMemory(0, length) : throw new PassphraseException($"a passphrase can have at most {MaxLength} bytes");
     }
 
     private static Memory<byte> FromTerminal(string prompt) =>
@@ -122,7 +122,7 @@ internal static class PassphraseInput
         var length = 0;
         var starts = new Stack<int>();
         Span<char> character = stackalloc char[1];
-        while (length <= Longest)
+        while (length <= MaxLength)
         {
             var key = Console.ReadKey(intercept: true);
             if (key.Key == ConsoleKey.Enter)

@@ -8,14 +8,14 @@ namespace Strongroom.HsmHost.CommandLine;
 /// <summary>Reads shares from the terminal without showing them, or from a pipe. In a pipe, empty lines and lines with # are skipped.</summary>
 internal static class ShareInput
 {
-    private const int Longest = 1024;
+    private const int MaxLength = 1024;
 
     /// <summary>Reads the text of the next share, which can have several lines. The caller must dispose it.</summary>
     /// <returns>Null if the pipe has ended, or the person has only pressed Enter.</returns>
     public static SecretBuffer? Read(bool fromPipe, string prompt)
     {
         var text = ReadLine(fromPipe, prompt);
-        while (text is { Length: < Longest } && Share.IsUnfinished(text.Span))
+        while (text is { Length: < MaxLength } && Share.IsUnfinished(text.Span))
         {
             using var rest = ReadLine(fromPipe, "The rest of this share, or Enter if there is no more: ");
             if (rest is null)
@@ -45,7 +45,7 @@ internal static class ShareInput
         using var input = Console.OpenStandardInput();
         while (true)
         {
-            using var line = SecretLine.Read(input, Longest) ?? throw new ShareException("this is not a share: its line is too long");
+            using var line = SecretLine.Read(input, MaxLength) ?? throw new ShareException("this is not a share: its line is too long");
             if (line.IsEndOfInput)
             {
                 return null;

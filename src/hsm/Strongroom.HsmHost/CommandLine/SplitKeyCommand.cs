@@ -17,9 +17,9 @@ internal static class SplitKeyCommand
         Restart.WithCleanEnvironment();
         ClosedStart.Require();
         var holders = arguments["--holders"].Split(',', StringSplitOptions.TrimEntries).Select(ParseHolder).ToArray();
-        if (holders.Length > ShareSet.MostHolders || holders.DistinctBy(holder => holder.Name, StringComparer.OrdinalIgnoreCase).Count() < holders.Length)
+        if (holders.Length > ShareSet.MaxHolders || holders.DistinctBy(holder => holder.Name, StringComparer.OrdinalIgnoreCase).Count() < holders.Length)
         {
-            throw new ShareException($"--holders takes up to {ShareSet.MostHolders} different names");
+            throw new ShareException($"--holders takes up to {ShareSet.MaxHolders} different names");
         }
 
         var keys = holders.Select(holder => holder.Card?.Sha256 ?? holder.Protection).Where(key => key is not (null or ShareFiles.ByPassword));

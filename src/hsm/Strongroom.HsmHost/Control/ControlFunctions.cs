@@ -143,5 +143,5 @@ internal static class ControlFunctions
     /// <summary>Returns the function with this number, or null.</summary>
     public static ControlFunction? Find(Function number) => All.GetValueOrDefault(number);
 
-    private static AdminWord[] Words(WireAdminWord[] words) => [.. words.Select(word => new AdminWord(word.User, word.Password, word.Signature))];
+    private static AdminCredential[] Words(WireAdminWord[] credentials) => [.. credentials.Select(credential => new AdminCredential(credential.User, credential.Password, credential.Signature))];
 }

@@ -21,8 +21,8 @@ namespace Strongroom.HsmHost.Control;
 /// </summary>
 internal sealed class ControlListener : IAsyncDisposable
 {
-    private const int MostConnections = 16;
-    private const int LargestRequest = 65536;
+    private const int MaxConnections = 16;
+    private const int MaxRequestLength = 65536;
     private static readonly Cause Unknown = new(Rv.FunctionNotSupported, "the control socket does not serve the function");
 
     private readonly UnixSocketServer _socket;
@@ -36,7 +36,7 @@ internal sealed class ControlListener : IAsyncDisposable
         _socket = socket;
         _hsm = hsm;
         _logger = logger;
-        _serving = Task.Run(() => socket.ServeAsync(ServeAsync, MostConnections, LogFailure, _stopping.Token));
+        _serving = Task.Run(() => socket.ServeAsync(ServeAsync, MaxConnections, LogFailure, _stopping.Token));
     }
 
     /// <summary>
@@ -55,7 +55,7 @@ internal sealed class ControlListener : IAsyncDisposable
 
         try
         {
-            return new ControlListener(new UnixSocketServer(path, MostConnections), hsm, logger);
+            return new ControlListener(new UnixSocketServer(path, MaxConnections), hsm, logger);
         }
         catch (Exception e) when (e is SocketException or IOException or UnauthorizedAccessException)
         {
@@ -83,7 +83,7 @@ internal sealed class ControlListener : IAsyncDisposable
     private async Task ServeAsync(Socket connection, CancellationToken stopping)
     {
         await using var stream = new NetworkStream(connection);
-        var input = PipeReader.Create(stream, new StreamPipeReaderOptions(CleanBlocks.Pool, CleanBlocks.Smallest, leaveOpen: true));
+        var input = PipeReader.Create(stream, new StreamPipeReaderOptions(CleanBlocks.Pool, CleanBlocks.MinSize, leaveOpen: true));
         var reader = new FrameReader();
         var writer = new FrameWriter();
         var output = new FrameBuffer();
@@ -91,7 +91,7 @@ internal sealed class ControlListener : IAsyncDisposable
         {
             var result = await input.ReadAsync(stopping);
             var received = result.Buffer;
-            while (Frames.TryTake(ref received, out var frame, LargestRequest))
+            while (Frames.TryTake(ref received, out var frame, MaxRequestLength))
             {
                 var copy = GC.AllocateUninitializedArray<byte>((int)frame.Length, pinned: true);
                 frame.CopyTo(copy);

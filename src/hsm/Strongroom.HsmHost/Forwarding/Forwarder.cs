@@ -18,7 +18,7 @@ internal sealed class Forwarder : IAsyncDisposable
     private const int Batch = 500;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan SaveEvery = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
     private readonly string _name;
     private readonly IReceiver _receiver;
@@ -97,7 +97,7 @@ internal sealed class Forwarder : IAsyncDisposable
             catch (Exception e)
             {
                 Log.ForwardingStopped(_logger, _name, e.Message);
-                await Task.Delay(LongestWait, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await Task.Delay(MaxWait, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 #pragma warning restore CA1031
         }
@@ -116,7 +116,7 @@ internal sealed class Forwarder : IAsyncDisposable
     // Retries until the receiver has the items. Only the first of several consecutive failures is logged.
     private async Task SendAsync(IReadOnlyList<FollowedItem> items)
     {
-        var wait = new RetryPause(TimeSpan.FromSeconds(1), LongestWait);
+        var wait = new RetryPause(TimeSpan.FromSeconds(1), MaxWait);
         for (var attempt = 0; ; attempt++)
         {
             try

@@ -23,7 +23,7 @@ internal sealed record CertificateExpiry(string Name, string Subject, DateTimeOf
             yield break;
         }
 
-        foreach (var certificate in Pem.Certificates(pem, name, CustomerCa.MostCertificates))
+        foreach (var certificate in Pem.Certificates(pem, name, CustomerCa.MaxCertificates))
         {
             using (certificate)
             {

@@ -187,7 +187,7 @@ internal sealed partial class ClusterIdentity
 
         using var renewal = state.ReadSealed(root, RenewalItem);
         var rest = renewal.Span;
-        var certificates = Pem.Certificates(NextText(ref rest), RenewalItem, 1 + CustomerCa.MostCertificates);
+        var certificates = Pem.Certificates(NextText(ref rest), RenewalItem, 1 + CustomerCa.MaxCertificates);
         var hasKey = rest.Length > 0;
         if (hasKey)
         {

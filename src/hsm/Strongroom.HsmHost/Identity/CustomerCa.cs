@@ -12,9 +12,9 @@ namespace Strongroom.HsmHost.Identity;
 internal static class CustomerCa
 {
     /// <summary>The maximum number of certificates, including the root.</summary>
-    public const int MostCertificates = 4;
+    public const int MaxCertificates = 4;
 
-    private const int MostBytes = 16384;
+    private const int MaxBytes = 16384;
 
     private static readonly HashSet<string> SignatureAlgorithms =
     [
@@ -35,12 +35,12 @@ internal static class CustomerCa
     /// <exception cref="IdentityException">It breaks a rule, which the message names.</exception>
     public static X509Certificate2Collection Read(string pem)
     {
-        if (Encoding.UTF8.GetByteCount(pem) > MostBytes)
+        if (Encoding.UTF8.GetByteCount(pem) > MaxBytes)
         {
-            throw new IdentityException($"the trust anchor has more than {MostBytes} bytes");
+            throw new IdentityException($"the trust anchor has more than {MaxBytes} bytes");
         }
 
-        var anchors = Pem.Certificates(pem, "the trust anchor", MostCertificates);
+        var anchors = Pem.Certificates(pem, "the trust anchor", MaxCertificates);
         for (var i = 0; i < anchors.Count; i++)
         {
             CheckAuthority(anchors[i], isLast: i == anchors.Count - 1);

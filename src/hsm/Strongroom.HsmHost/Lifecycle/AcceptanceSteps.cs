@@ -24,7 +24,7 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
     /// </summary>
     /// <param name="words">The names, passwords and signatures of the admins.</param>
     /// <returns>Null if a name, a password or a second factor is wrong.</returns>
-    public Task<AcceptStoreReply?> AcceptStoreAsync(IReadOnlyList<AdminWord> words, CancellationToken cancel) =>
+    public Task<AcceptStoreReply?> AcceptStoreAsync(IReadOnlyList<AdminCredential> words, CancellationToken cancel) =>
         steps.RunAsync<AcceptStoreReply?>(
             async () =>
             {
@@ -53,7 +53,7 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
         );
 
     // Returns false if a name, a password or a second factor is wrong.
-    private async Task<bool> TryAcceptAsync(Acceptance asked, RootKey root, IReadOnlyList<AdminWord> words, CancellationToken cancel)
+    private async Task<bool> TryAcceptAsync(Acceptance asked, RootKey root, IReadOnlyList<AdminCredential> words, CancellationToken cancel)
     {
         var acceptance = new StoreAcceptance(state, root);
         try

@@ -41,12 +41,12 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
     /// <param name="issued">The hardware certificates of the other HSM in PEM, if they were issued after it applied. Null: they are in the
     /// application.</param>
     /// <param name="roots">The two roots of the hardware ceremony in PEM.</param>
-    /// <param name="words">The names, passwords and signatures of admins. Empty if the setting auto-join is on.</param>
+    /// <param name="credentials">The names, passwords and signatures of admins. Empty if the setting auto-join is on.</param>
     public Task<Outcome<byte[]>> AdmitAsync(
         ReadOnlyMemory<byte> bytes,
         (string Owner, string Manufacturer)? issued,
         (string Owner, string Manufacturer) roots,
-        IReadOnlyList<AdminWord> words,
+        IReadOnlyList<AdminCredential> credentials,
         CancellationToken cancel
     ) =>
         steps.RunAsync(
@@ -61,7 +61,7 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
 
                 var member = application.ToMember(key, state.Hsm.Hsm, clock.GetUtcNow());
                 member = member with { Endorsement = identity.AuditSigner.Sign(member.Statement(application.Cluster)) };
-                var admitted = await cluster.Module.Membership.AdmitAsync(member, words, cancel);
+                var admitted = await cluster.Module.Membership.AdmitAsync(member, credentials, cancel);
                 if (!admitted.IsOk)
                 {
                     return admitted.Cause;
@@ -120,22 +120,22 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
         );
 
     /// <summary>Lets another HSM leave the cluster. It can then destroy its keys.</summary>
-    public Task<Outcome> ReleaseAsync(string hsm, IReadOnlyList<AdminWord> words, CancellationToken cancel) =>
+    public Task<Outcome> ReleaseAsync(string hsm, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel) =>
         steps.RunAsync(
             async () =>
-                hsm == state.Hsm.Hsm ? throw new NotNowException(LeavesByAnother) : await running.Serving().Cluster.Module.Membership.ReleaseAsync(hsm, words, cancel),
+                hsm == state.Hsm.Hsm ? throw new NotNowException(LeavesByAnother) : await running.Serving().Cluster.Module.Membership.ReleaseAsync(hsm, credentials, cancel),
             cancel
         );
 
     /// <summary>Lets admins approve a repair of the KMS.</summary>
     /// <returns>The proof of the approval for the KMS.</returns>
-    public Task<Outcome<ReadOnlyMemory<byte>>> ApproveRepairAsync(string statement, IReadOnlyList<AdminWord> words, CancellationToken cancel) =>
-        steps.RunAsync(async () => await running.Serving().Cluster.Module.KmsServers.ApproveRepairAsync(statement, words, cancel), cancel);
+    public Task<Outcome<ReadOnlyMemory<byte>>> ApproveRepairAsync(string statement, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel) =>
+        steps.RunAsync(async () => await running.Serving().Cluster.Module.KmsServers.ApproveRepairAsync(statement, credentials, cancel), cancel);
 
     /// <summary>Removes another HSM from the cluster.</summary>
     /// <param name="receipt">The HSM's proof that it was erased. Null: it may still have its keys, so earlier login tickets end.</param>
     /// <returns>The cluster's epoch after the removal.</returns>
-    public Task<Outcome<ulong>> WithdrawAsync(string hsm, ReadOnlyMemory<byte>? receipt, IReadOnlyList<AdminWord> words, CancellationToken cancel) =>
+    public Task<Outcome<ulong>> WithdrawAsync(string hsm, ReadOnlyMemory<byte>? receipt, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel) =>
         steps.RunAsync(
             async () =>
             {
@@ -157,7 +157,7 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
                     return cluster.EpochKeys.Write(cluster.Identity.Keys.CurrentEpoch + 1, key.Span, staying, endsTickets: receipt is null);
                 }
 
-                var withdrawn = await membership.WithdrawAsync(hsm, isErased: receipt is not null, words, NextEpoch, cancel);
+                var withdrawn = await membership.WithdrawAsync(hsm, isErased: receipt is not null, credentials, NextEpoch, cancel);
                 if (!withdrawn.IsOk)
                 {
                     return withdrawn.Cause;

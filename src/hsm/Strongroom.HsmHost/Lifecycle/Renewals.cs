@@ -16,18 +16,18 @@ namespace Strongroom.HsmHost.Lifecycle;
 internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, Vouching vouching, TimeProvider clock)
 {
     /// <summary>Installs a new certificate of the cluster.</summary>
-    public async Task<Outcome<RenewCertificateReply>> OfClusterAsync(RenewCertificateRequest request, AdminWord[] words, CancellationToken cancel) =>
+    public async Task<Outcome<RenewCertificateReply>> OfClusterAsync(RenewCertificateRequest request, AdminCredential[] credentials, CancellationToken cancel) =>
         (
             await cluster.Module.Renewals.RenewCertificateAsync(
                 request.Certificate + request.TrustAnchor,
-                words,
+                credentials,
                 mandate => Certificates.RenewAsync(vouching, mandate, request.Certificate, request.TrustAnchor, cancel),
                 cancel
             )
         ).With(new RenewCertificateReply());
 
     /// <summary>Registers a CA for client certificates, or replaces one.</summary>
-    public async Task<Outcome<RenewTrustAnchorReply>> OfTrustAnchorAsync(RenewTrustAnchorRequest request, AdminWord[] words, CancellationToken cancel)
+    public async Task<Outcome<RenewTrustAnchorReply>> OfTrustAnchorAsync(RenewTrustAnchorRequest request, AdminCredential[] credentials, CancellationToken cancel)
     {
         var certificates = Mtls.Read(request.Certificates);
         if (!certificates.IsOk)
@@ -36,7 +36,7 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
         }
 
         var replaced = request.Replaces == 0 ? (int?)null : (int)Math.Min(request.Replaces, int.MaxValue);
-        var anchor = await cluster.Module.Renewals.RenewTrustAnchorAsync(certificates.Value, replaced, words, cancel);
+        var anchor = await cluster.Module.Renewals.RenewTrustAnchorAsync(certificates.Value, replaced, credentials, cancel);
         return anchor.IsOk ? new RenewTrustAnchorReply((ulong)anchor.Value.Reference) : anchor.Cause;
     }
 

@@ -6,7 +6,7 @@ namespace Strongroom.HsmHost.Lifecycle;
 /// </summary>
 internal sealed class SlowedGuesses(TimeProvider clock)
 {
-    private static readonly TimeSpan Longest = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(30);
 
     /// <summary>The number of wrong guesses since the last correct one.</summary>
     public int Wrong { get; private set; }
@@ -16,7 +16,7 @@ internal sealed class SlowedGuesses(TimeProvider clock)
     {
         Wrong++;
         var wait = TimeSpan.FromSeconds(Math.Pow(2, Math.Min(Wrong - 1, 10)));
-        return Task.Delay(wait < Longest ? wait : Longest, clock, cancel);
+        return Task.Delay(wait < MaxDelay ? wait : MaxDelay, clock, cancel);
     }
 
     /// <summary>Resets the delay after a correct guess.</summary>

@@ -19,7 +19,7 @@ internal sealed class HeadComparison : IAsyncDisposable
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
 
     // The maximum number of attempts for HSMs that do not answer. More are not needed, because an HSM that was down asks the others itself when it starts.
-    private const int MostTries = 3;
+    private const int MaxTries = 3;
 
     private readonly string _hsm;
     private readonly HardwareIdentity _identity;
@@ -111,7 +111,7 @@ internal sealed class HeadComparison : IAsyncDisposable
     private async Task CompareWithAllAsync()
     {
         Member[] silent = [.. _module.Membership.Members.Where(member => member.Hsm != _hsm)];
-        for (var tries = 0; tries < MostTries && silent.Length > 0; tries++)
+        for (var tries = 0; tries < MaxTries && silent.Length > 0; tries++)
         {
             var answered = await Task.WhenAll(silent.Select(CompareAsync));
             silent = [.. silent.Where((_, index) => !answered[index])];

@@ -9,7 +9,7 @@ namespace Strongroom.HsmHost.Protocol;
 /// <summary>Functions for attestations of keys, and for the cluster's certificate.</summary>
 internal static class Certificates
 {
-    private const int LongestCause = 250;
+    private const int MaxCauseLength = 250;
 
     public static ValueTask<Outcome<AttestKeyReply>> AttestAsync(Exchange exchange, AttestKeyRequest request, CancellationToken cancel)
     {
@@ -69,7 +69,7 @@ internal static class Certificates
         }
         catch (IdentityException e)
         {
-            return new Cause(Rv.ArgumentsBad, e.Message.Length <= LongestCause ? e.Message : e.Message[..LongestCause]);
+            return new Cause(Rv.ArgumentsBad, e.Message.Length <= MaxCauseLength ? e.Message : e.Message[..MaxCauseLength]);
         }
         catch (StateException e) when (e.IsFullDisk)
         {

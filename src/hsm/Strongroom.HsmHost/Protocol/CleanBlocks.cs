@@ -13,16 +13,16 @@ namespace Strongroom.HsmHost.Protocol;
 internal sealed class CleanBlocks : MemoryPool<byte>
 {
     /// <summary>The size of the smallest block in bytes.</summary>
-    public const int Smallest = 1 << SmallestBits;
+    public const int MinSize = 1 << MinBits;
 
-    private const int SmallestBits = 12;
-    private const int LargestBits = 21;
+    private const int MinBits = 12;
+    private const int MaxBits = 21;
     private const int KeptBytes = 8 << 20; // The maximum size of the free blocks, for each block size.
 
     // The free blocks of each size, and how many there are. They are counted separately, because counting a queue is slow.
     private static readonly ConcurrentQueue<byte[]>[] Free =
     [
-        .. Enumerable.Range(SmallestBits, LargestBits - SmallestBits + 1).Select(_ => new ConcurrentQueue<byte[]>()),
+        .. Enumerable.Range(MinBits, MaxBits - MinBits + 1).Select(_ => new ConcurrentQueue<byte[]>()),
     ];
     private static readonly int[] Kept = new int[Free.Length];
 
@@ -31,12 +31,12 @@ internal sealed class CleanBlocks : MemoryPool<byte>
     /// <summary>The only instance in the process.</summary>
     public static CleanBlocks Pool { get; } = new();
 
-    public override int MaxBufferSize => 1 << LargestBits;
+    public override int MaxBufferSize => 1 << MaxBits;
 
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(minBufferSize, MaxBufferSize);
-        var bits = minBufferSize <= Smallest ? SmallestBits : BitOperations.Log2((uint)minBufferSize - 1) + 1;
+        var bits = minBufferSize <= MinSize ? MinBits : BitOperations.Log2((uint)minBufferSize - 1) + 1;
         return new Block(bits);
     }
 
@@ -50,9 +50,9 @@ internal sealed class CleanBlocks : MemoryPool<byte>
         public Block(int bits)
         {
             _bits = bits;
-            if (Free[bits - SmallestBits].TryDequeue(out _bytes))
+            if (Free[bits - MinBits].TryDequeue(out _bytes))
             {
-                Interlocked.Decrement(ref Kept[bits - SmallestBits]);
+                Interlocked.Decrement(ref Kept[bits - MinBits]);
             }
             else
             {
@@ -70,10 +70,10 @@ internal sealed class CleanBlocks : MemoryPool<byte>
             }
 
             CryptographicOperations.ZeroMemory(bytes);
-            ref var kept = ref Kept[_bits - SmallestBits];
+            ref var kept = ref Kept[_bits - MinBits];
             if ((long)Interlocked.Increment(ref kept) << _bits <= KeptBytes)
             {
-                Free[_bits - SmallestBits].Enqueue(bytes);
+                Free[_bits - MinBits].Enqueue(bytes);
             }
             else
             {

@@ -49,7 +49,7 @@ internal static class Functions
         Immediate<UpdateRequest, UpdateReply>(Operations.Update),
         Immediate<FinishRequest, FinishReply>(Operations.Finish),
         Immediate<CancelRequest, CancelReply>(Operations.Cancel),
-        Roomy<GenerateRandomRequest, GenerateRandomReply>(Operations.GenerateRandom, request => (int)Math.Min(request.Length, Operations.MostRandomBytes)),
+        Roomy<GenerateRandomRequest, GenerateRandomReply>(Operations.GenerateRandom, request => (int)Math.Min(request.Length, Operations.MaxRandomBytes)),
         Immediate<SeedRandomRequest, SeedRandomReply>(Operations.SeedRandom),
         Deferred<ActivateRequest, ActivateReply>(Users.ActivateAsync),
         Deferred<CreateUserRequest, CreateUserReply>(Users.CreateAsync),

@@ -8,9 +8,9 @@ namespace Strongroom.HsmHost.Protocol;
 /// <summary>Functions for the health of this HSM, and for the list of the cluster's HSMs.</summary>
 internal static class Health
 {
-    private const int MostUnerased = 64;
-    private const int MostMembers = 64;
-    private const int LongestName = 64;
+    private const int MaxUnerased = 64;
+    private const int MaxMembers = 64;
+    private const int MaxNameLength = 64;
 
     public static Outcome<GetHealthReply> Get(Exchange exchange, GetHealthRequest request)
     {
@@ -78,8 +78,8 @@ internal static class Health
         _ = exchange.Caller;
         return new GetStoreMembersReply([
             .. exchange
-                .Module.StoreMembers.Take(MostMembers)
-                .Select(member => new WireStoreMember(member.Name.Length > LongestName ? member.Name[..LongestName] : member.Name, member.Trouble is null)),
+                .Module.StoreMembers.Take(MaxMembers)
+                .Select(member => new WireStoreMember(member.Name.Length > MaxNameLength ? member.Name[..MaxNameLength] : member.Name, member.Trouble is null)),
         ]);
     }
 
@@ -97,7 +97,7 @@ internal static class Health
         var isAway = await exchange.Module.FindStoreTroubleAsync(cancel) is not null;
         return new GetClusterHealthReply(
             isAway,
-            [.. exchange.Module.Membership.Unerased.TakeLast(MostUnerased).Select(lost => new WireRemovedHsm(lost.Hsm, (ulong)lost.At.ToUnixTimeSeconds()))],
+            [.. exchange.Module.Membership.Unerased.TakeLast(MaxUnerased).Select(lost => new WireRemovedHsm(lost.Hsm, (ulong)lost.At.ToUnixTimeSeconds()))],
             [.. exchange.Module.Cluster.ListOpenSettings().Select(setting => new WireSetting(setting.Name, setting.Value))],
             (ulong)Member.NewestForm,
             (ulong)exchange.Module.Membership.WrittenForm

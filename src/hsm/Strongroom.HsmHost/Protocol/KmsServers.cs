@@ -8,8 +8,8 @@ namespace Strongroom.HsmHost.Protocol;
 /// <summary>Functions that manage which KMS servers can use key tokens on this cluster.</summary>
 internal static class KmsServers
 {
-    private const int MostEpochs = 128,
-        LongestNames = 1024;
+    private const int MaxEpochs = 128,
+        MaxNames = 1024;
     private static readonly Cause KeyLength = new(Rv.ArgumentsBad, "a KMS server's public key has 32 bytes");
 
     public static async ValueTask<Outcome<EnrolKmsServerReply>> EnrolAsync(Exchange exchange, EnrolKmsServerRequest request, CancellationToken cancel) =>
@@ -44,12 +44,12 @@ internal static class KmsServers
                 (Outcome<ListTokenEpochsReply>)
                     new ListTokenEpochsReply([
                         .. epochs
-                            .TakeLast(MostEpochs)
+                            .TakeLast(MaxEpochs)
                             .Select(epoch => new WireTokenEpoch(epoch.Number, Seconds(epoch.Begun), Seconds(epoch.Ends), Names(epoch.WaitsFor))),
                     ])
             );
 
     private static ulong Seconds(DateTimeOffset? time) => (ulong)(time?.ToUnixTimeSeconds() ?? 0);
 
-    private static string Names(IReadOnlyList<string> names) => string.Join(", ", names) is var all && all.Length > LongestNames ? all[..LongestNames] : all;
+    private static string Names(IReadOnlyList<string> names) => string.Join(", ", names) is var all && all.Length > MaxNames ? all[..MaxNames] : all;
 }

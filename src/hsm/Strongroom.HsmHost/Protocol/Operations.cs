@@ -8,7 +8,7 @@ namespace Strongroom.HsmHost.Protocol;
 internal static class Operations
 {
     /// <summary>The maximum number of random bytes in one request.</summary>
-    public const ulong MostRandomBytes = ProtocolLimits.Data;
+    public const ulong MaxRandomBytes = ProtocolLimits.Data;
 
     private static readonly Cause UnknownUse = new(Rv.ArgumentsBad, "there is no such use of a key");
     private static readonly Cause NoRequestId = new(Rv.ArgumentsBad, "the request's id is not a UUID");
@@ -137,7 +137,7 @@ internal static class Operations
             : UnknownUse;
 
     public static Outcome<GenerateRandomReply> GenerateRandom(Exchange exchange, GenerateRandomRequest request) =>
-        request.Length <= MostRandomBytes
+        request.Length <= MaxRandomBytes
             ? exchange
                 .Module.Crypto.GenerateRandom(exchange.Caller, (int)request.Length, exchange.Scratch)
                 .With(new GenerateRandomReply(exchange.Scratch.Written))

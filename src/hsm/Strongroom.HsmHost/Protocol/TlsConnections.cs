@@ -28,8 +28,8 @@ internal sealed class TlsConnections(Func<SslServerAuthenticationOptions> option
 
             var stream = new WipedStream(tls, records);
             var pipe = new Pipe(
-                PipeReader.Create(stream, new StreamPipeReaderOptions(CleanBlocks.Pool, CleanBlocks.Smallest, leaveOpen: true, useZeroByteReads: true)),
-                PipeWriter.Create(stream, new StreamPipeWriterOptions(CleanBlocks.Pool, CleanBlocks.Smallest, leaveOpen: true))
+                PipeReader.Create(stream, new StreamPipeReaderOptions(CleanBlocks.Pool, CleanBlocks.MinSize, leaveOpen: true, useZeroByteReads: true)),
+                PipeWriter.Create(stream, new StreamPipeWriterOptions(CleanBlocks.Pool, CleanBlocks.MinSize, leaveOpen: true))
             );
             connection.Transport = pipe;
             try

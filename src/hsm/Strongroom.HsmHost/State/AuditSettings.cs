@@ -10,7 +10,7 @@ namespace Strongroom.HsmHost.State;
 internal sealed record AuditSettings
 {
     private const int MiB = 1 << 20;
-    private const int MostReceivers = 8;
+    private const int MaxReceivers = 8;
 
     /// <summary>
     /// When an operation is acknowledged. kernel: when its event has been passed to the kernel. durable: when its event is safely on disk.
@@ -50,7 +50,7 @@ internal sealed record AuditSettings
             { KeepDays: < 1 or > 36_500 } => "audit.keepDays must be 1 to 36500, or left out",
             _ when !Enum.IsDefined(Mode) || (WhenFull is { } full && !Enum.IsDefined(full)) =>
                 "audit.mode must be kernel or durable; audit.whenFull must be refuse, continue or removeOldest",
-            { Forward: null or { Count: > MostReceivers } } => $"audit.forward can have at most {MostReceivers} receivers",
+            { Forward: null or { Count: > MaxReceivers } } => $"audit.forward can have at most {MaxReceivers} receivers",
             _ when Forward.DistinctBy(f => f?.Name).Count() < Forward.Count => "audit.forward: two receivers have the same name",
             _ => Forward.Select(f => f is null ? "audit.forward: a receiver is missing" : f.Check()).FirstOrDefault(cause => cause is not null),
         };

@@ -23,7 +23,7 @@ internal sealed partial record HsmFile(
     [property: JsonPropertyName("store")] string Store
 )
 {
-    private const int LargestFile = 65536;
+    private const int MaxFileLength = 65536;
 
     /// <summary>The settings of the audit log.</summary>
     [JsonPropertyName("audit")]
@@ -57,9 +57,9 @@ internal sealed partial record HsmFile(
     {
         try
         {
-            if (new FileInfo(path) is { Exists: true, Length: > LargestFile })
+            if (new FileInfo(path) is { Exists: true, Length: > MaxFileLength })
             {
-                throw new StateException($"{path} has more than {LargestFile} bytes");
+                throw new StateException($"{path} has more than {MaxFileLength} bytes");
             }
 
             var file = SavedJson.Read(path, HsmJson.Default.HsmFile) ?? throw new StateException($"{path} is empty");

@@ -13,7 +13,7 @@ namespace Strongroom.HsmHost.State;
 internal sealed partial class StateDirectory : IDisposable
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
-    private const int LargestItem = 1 << 20;
+    private const int MaxItemLength = 1 << 20;
     private readonly FileStream _lock;
 
     private StateDirectory(string path, HsmFile hsm, FileStream gate)
@@ -125,8 +125,8 @@ internal sealed partial class StateDirectory : IDisposable
     {
         try
         {
-            return new FileInfo(File(item)) is { Exists: true, Length: > LargestItem }
-                ? throw new StateException($"{File(item)} has more than {LargestItem} bytes")
+            return new FileInfo(File(item)) is { Exists: true, Length: > MaxItemLength }
+                ? throw new StateException($"{File(item)} has more than {MaxItemLength} bytes")
                 : System.IO.File.ReadAllBytes(File(item));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -14,7 +14,7 @@ internal sealed class PassphraseRootOfTrust(string directory, string hsm) : Root
     /// The minimum length of a passphrase in bytes. There must be a minimum, because anybody who steals the directory can try passphrases
     /// offline.
     /// </summary>
-    public const int ShortestPassphrase = 12;
+    public const int MinPassphraseLength = 12;
 
     public const string Item = "root.sealed";
     private readonly string _path = Path.Combine(directory, Item);
@@ -24,9 +24,9 @@ internal sealed class PassphraseRootOfTrust(string directory, string hsm) : Root
     /// <summary>Checks a new passphrase, and returns new parameters for it.</summary>
     /// <exception cref="StateException">The passphrase is too short.</exception>
     public static PasswordParameters NewParameters(ReadOnlyMemory<byte> passphrase) =>
-        passphrase.Length < ShortestPassphrase
+        passphrase.Length < MinPassphraseLength
             ? throw new StateException(
-                $"the passphrase has {passphrase.Length} bytes; at least {ShortestPassphrase} are needed, because a thief of the directory can guess without limit"
+                $"the passphrase has {passphrase.Length} bytes; at least {MinPassphraseLength} are needed, because a thief of the directory can guess without limit"
             )
             : PasswordParameters.Draw(PasswordCost.RootOfTrust, fips: SelfTests.FipsProvider);
 

@@ -43,8 +43,8 @@ internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? D
             ? new(
                 kind,
                 set,
-                device ?? existing?.Tpm?.Device ?? TpmConnection.UsualDevice,
-                TpmSlot.ParsePcrs(pcrs ?? existing?.Tpm?.PcrList ?? TpmSlot.UsualPcrs)
+                device ?? existing?.Tpm?.Device ?? TpmConnection.DefaultDevice,
+                TpmSlot.ParsePcrs(pcrs ?? existing?.Tpm?.PcrList ?? TpmSlot.DefaultPcrs)
             )
             : new(kind, set, null, []);
     }

@@ -24,7 +24,7 @@ namespace Strongroom.HsmHost.Trust;
 internal sealed record RootFile(int Format, string RootOfTrust, ShareSlot? Shares, TpmSlot? Tpm, byte[]? Passphrase, byte[]? SealedKey, byte[] Tag)
 {
     public const string Item = "root.json";
-    private const int LargestFile = 65536;
+    private const int MaxFileLength = 65536;
 
     [JsonIgnore]
     public RootOfTrustKind Kind => RootOfTrustKinds.Find(RootOfTrust)!.Value;
@@ -50,7 +50,7 @@ internal sealed record RootFile(int Format, string RootOfTrust, ShareSlot? Share
                 return null;
             }
 
-            var file = new FileInfo(path).Length > LargestFile ? null : SavedJson.Read(path, RootJson.Default.RootFile);
+            var file = new FileInfo(path).Length > MaxFileLength ? null : SavedJson.Read(path, RootJson.Default.RootFile);
             _ = file?.Passphrase is { } parameters ? PasswordParameters.Parse(parameters) : default;
             return file switch
             {

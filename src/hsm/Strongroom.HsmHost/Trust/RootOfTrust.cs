@@ -26,7 +26,7 @@ internal abstract class RootOfTrust
     public string AddTo(string version)
     {
         var root = $"; root of trust {Name}{(Described?.Tpm is { } tpm ? $", PCRs {tpm.PcrList}" : "")}";
-        return version[..Math.Min(version.Length, RecordLayout.LongestText - "version ".Length - root.Length)] + root;
+        return version[..Math.Min(version.Length, RecordLayout.MaxTextLength - "version ".Length - root.Length)] + root;
     }
 
     /// <summary>Returns the root of trust of a state directory.</summary>

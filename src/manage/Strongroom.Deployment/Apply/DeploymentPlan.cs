@@ -19,9 +19,9 @@ namespace Strongroom.Deployment.Apply;
 
 /// <summary>Finds the steps that make a deployment match its file, in the order in which they are executed.</summary>
 /// <param name="folder">The file's folder. Relative paths in the file start there.</param>
-/// <param name="words">Names and passwords of the admins who approve changes of the cluster's HSMs. Not needed if
+/// <param name="credentials">Names and passwords of the admins who approve changes of the cluster's HSMs. Not needed if
 /// the cluster's setting auto-join is on.</param>
-public sealed class DeploymentPlan(Layout layout, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time, string folder, IReadOnlyCollection<WireAdminWord> words)
+public sealed class DeploymentPlan(Layout layout, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time, string folder, IReadOnlyCollection<WireAdminWord> credentials)
 {
     private readonly HsmProvisioner _provisioner = new(layout, commands, progress, time);
 
@@ -174,7 +174,7 @@ public sealed class DeploymentPlan(Layout layout, IHsmCommands commands, IProgre
         {
             yield return new PlannedStep(
                 $"destroy the keys of {hsm.Hsm} in zone {hsm.Zone} and take it out of {cluster.Cluster}; the others keep everything",
-                cancel => new HsmMembership(layout, time).RemoveAsync(cluster, hsm, [.. words], cancel)
+                cancel => new HsmMembership(layout, time).RemoveAsync(cluster, hsm, [.. credentials], cancel)
             );
         }
     }
@@ -204,7 +204,7 @@ public sealed class DeploymentPlan(Layout layout, IHsmCommands commands, IProgre
         }
 
         var again = OwnCommand.In(layout, "hsm add", "--cluster", cluster.Cluster);
-        await _provisioner.AddAsync(cluster, New(wanted, ceremony), default, [.. words], again, cancel);
+        await _provisioner.AddAsync(cluster, New(wanted, ceremony), default, [.. credentials], again, cancel);
     }
 
     private static NewHsm New(WantedHsm wanted, string ceremony) =>

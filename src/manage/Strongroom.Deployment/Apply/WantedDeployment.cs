@@ -55,12 +55,12 @@ public sealed record WantedDeployment
 /// <summary>The endpoint for AWS clients.</summary>
 public sealed record WantedEndpoint
 {
-    public string Region { get; set; } = EndpointRecord.UsualRegion;
+    public string Region { get; set; } = EndpointRecord.DefaultRegion;
 
     /// <summary>An IP address of this machine. Null: the endpoint gets its own loopback address.</summary>
     public string? Address { get; init; }
 
-    public int Port { get; set; } = EndpointRecord.UsualPort;
+    public int Port { get; set; } = EndpointRecord.DefaultPort;
 }
 
 /// <summary>The deployment's cluster.</summary>

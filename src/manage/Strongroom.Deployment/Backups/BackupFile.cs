@@ -14,7 +14,7 @@ namespace Strongroom.Deployment.Backups;
 public sealed record BackupFile(string Cluster, string Hsm, string Mode, string RootOfTrust)
 {
     internal const string WithKms = "3";
-    private const int LongestLine = 256;
+    private const int MaxLineLength = 256;
 
     /// <summary>Whether the backup contains the KMS whose keys the cluster makes.</summary>
     public bool HasKms { get; init; }
@@ -41,7 +41,7 @@ public sealed record BackupFile(string Cluster, string Hsm, string Mode, string 
     /// <exception cref="DeploymentException">The file can't be read, or is not a backup.</exception>
     public static BackupFile Read(string path)
     {
-        var buffer = new byte[LongestLine];
+        var buffer = new byte[MaxLineLength];
         int length;
         try
         {

@@ -45,7 +45,7 @@ public sealed partial class StoreAcceptance(Layout layout, DeployedCluster clust
             await KmsReturn.AwaitAsync(
                 layout,
                 statement =>
-                    _clusters.ApproveRepairAsync(cluster, statement, [.. askAdmins().Select(word => isDecided ? word with { Signature = null } : word)], cancel),
+                    _clusters.ApproveRepairAsync(cluster, statement, [.. askAdmins().Select(credential => isDecided ? credential with { Signature = null } : credential)], cancel),
                 progress,
                 time,
                 cancel
@@ -94,14 +94,14 @@ public sealed partial class StoreAcceptance(Layout layout, DeployedCluster clust
 
     private async Task AcceptAtAsync(string id, CancellationToken cancel)
     {
-        var words = askAdmins();
+        var credentials = askAdmins();
 
         // The KMS opens its records as soon as an HSM serves, so it must be told first.
         KmsReturn.Announce(layout, cluster);
         var hsm = _clusters.Hsms(cluster).First(one => one.Hsm == id);
         try
         {
-            var accepted = await _clusters.AcceptStoreAsync(hsm, words, cancel);
+            var accepted = await _clusters.AcceptStoreAsync(hsm, credentials, cancel);
             progress.Done($"accepted as it was at epoch {accepted.Epoch}, sequence {accepted.Sequence}; epoch {accepted.NewEpoch} has begun, and {id} serves");
         }
         catch (HsmRefusedException)

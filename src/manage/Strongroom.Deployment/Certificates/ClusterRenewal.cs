@@ -25,9 +25,9 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
     }
 
     /// <summary>Installs the cluster's new certificate, and gives its CA to the clients of this machine.</summary>
-    public async Task RenewCertificateAsync(string certificate, string trustAnchor, WireAdminWord[] words, CancellationToken cancel)
+    public async Task RenewCertificateAsync(string certificate, string trustAnchor, WireAdminWord[] credentials, CancellationToken cancel)
     {
-        await AskServingAsync(hsm => hsm.RenewCertificateAsync(certificate, trustAnchor, words, cancel), cancel);
+        await AskServingAsync(hsm => hsm.RenewCertificateAsync(certificate, trustAnchor, credentials, cancel), cancel);
         var installed = await _clusters.GetCertificatesAsync(cluster, cancel);
         _clusters.KeepTrust(cluster, installed.TrustAnchor);
         ClientFiles.FollowAuthority(layout, cluster, installed.TrustAnchor);
@@ -36,11 +36,11 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
     /// <summary>Registers a CA for client certificates, and returns its reference.</summary>
     /// <param name="certificates">The CA in PEM.</param>
     /// <param name="replaces">The reference of the trust anchor that it replaces, or 0.</param>
-    /// <param name="words">The admins' approvals.</param>
-    public async Task<ulong> RenewClientAuthorityAsync(string certificates, ulong replaces, WireAdminWord[] words, CancellationToken cancel)
+    /// <param name="credentials">The admins' approvals.</param>
+    public async Task<ulong> RenewClientAuthorityAsync(string certificates, ulong replaces, WireAdminWord[] credentials, CancellationToken cancel)
     {
         var reference = 0UL;
-        await AskServingAsync(async hsm => reference = await hsm.RenewTrustAnchorAsync(certificates, replaces, words, cancel), cancel);
+        await AskServingAsync(async hsm => reference = await hsm.RenewTrustAnchorAsync(certificates, replaces, credentials, cancel), cancel);
         return reference;
     }
 

@@ -92,17 +92,17 @@ public sealed class ClusterControl(Layout layout)
     }
 
     /// <summary>Sends the admins' decision about a store to an HSM that does not serve this store.</summary>
-    public async Task<AcceptStoreReply> AcceptStoreAsync(HsmRecord hsm, WireAdminWord[] words, CancellationToken cancel)
+    public async Task<AcceptStoreReply> AcceptStoreAsync(HsmRecord hsm, WireAdminWord[] credentials, CancellationToken cancel)
     {
         await using var control = Control(hsm);
-        return await control.AcceptStoreAsync(words, cancel);
+        return await control.AcceptStoreAsync(credentials, cancel);
     }
 
     /// <summary>Sends the admins' approval of a repair of the cluster's KMS to any HSM that serves. Returns what proves the approval to the KMS.</summary>
-    public async Task<ReadOnlyMemory<byte>> ApproveRepairAsync(DeployedCluster cluster, string statement, WireAdminWord[] words, CancellationToken cancel)
+    public async Task<ReadOnlyMemory<byte>> ApproveRepairAsync(DeployedCluster cluster, string statement, WireAdminWord[] credentials, CancellationToken cancel)
     {
         await using var control = Control(await ServingHsmAsync(cluster, except: null, cancel));
-        return await control.ApproveRepairAsync(statement, words, cancel);
+        return await control.ApproveRepairAsync(statement, credentials, cancel);
     }
 
     public async Task<DescribeHsmReply> DescribeHsmAsync(HsmRecord hsm, CancellationToken cancel)

@@ -23,7 +23,7 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
 
         if (!RegionName.IsValid(region))
         {
-            throw new RefusalException($"'{region}' is not a valid region. Use a name like those of AWS, such as {EndpointRecord.UsualRegion}.");
+            throw new RefusalException($"'{region}' is not a valid region. Use a name like those of AWS, such as {EndpointRecord.DefaultRegion}.");
         }
 
         if (port is < 1 or > ushort.MaxValue)

@@ -33,10 +33,10 @@ public sealed record EndpointRecord(int Format, string Address, int Port, string
     /// <summary>
     /// A region that AWS does not have. A client that does not know this deployment's endpoint finds no server for this region, so it sends nothing to AWS.
     /// </summary>
-    public const string UsualRegion = "xx-central-1";
+    public const string DefaultRegion = "xx-central-1";
 
     /// <summary>The port after CloudHSM's ports, 2223 to 2225.</summary>
-    public const int UsualPort = 2226;
+    public const int DefaultPort = 2226;
 
     /// <summary>The port for metrics, on the same address. It is the port after the metrics port of HSMs.</summary>
     public const int MetricsPort = 9224;

@@ -23,8 +23,8 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
     /// <param name="names">Other names and addresses for the certificate, in the form of <see cref="EndpointRecord.Names"/>.</param>
     public EndpointRecord Run(
         IPAddress? address = null,
-        int port = EndpointRecord.UsualPort,
-        string region = EndpointRecord.UsualRegion,
+        int port = EndpointRecord.DefaultPort,
+        string region = EndpointRecord.DefaultRegion,
         bool plainHttp = false,
         string? names = null
     )
@@ -104,8 +104,8 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         {
             return Make(
                 address,
-                record?.Port ?? EndpointRecord.UsualPort,
-                record?.Region ?? EndpointRecord.UsualRegion,
+                record?.Port ?? EndpointRecord.DefaultPort,
+                record?.Region ?? EndpointRecord.DefaultRegion,
                 record?.PlainHttp ?? false,
                 record?.Names,
                 record?.Origins

@@ -16,8 +16,8 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
     /// <summary>Has a member admit a running, certified HSM. The new HSM then opens the cluster's store and serves.</summary>
     /// <param name="cluster">An initialized cluster.</param>
     /// <param name="ceremony">The folder of the roots that certified both HSMs.</param>
-    /// <param name="words">The admins' approvals. None is needed if the cluster's setting auto-join is on.</param>
-    public async Task JoinAsync(DeployedCluster cluster, HsmRecord hsm, string ceremony, WireAdminWord[] words, CancellationToken cancel)
+    /// <param name="credentials">The admins' approvals. None is needed if the cluster's setting auto-join is on.</param>
+    public async Task JoinAsync(DeployedCluster cluster, HsmRecord hsm, string ceremony, WireAdminWord[] credentials, CancellationToken cancel)
     {
         var member = await _clusters.ServingHsmAsync(cluster, except: hsm.Hsm, cancel);
         await using var joining = new ControlClient(_clusters.ControlSocket(hsm));
@@ -25,7 +25,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         InheritedSettings.Of(layout, cluster, except: hsm.Hsm).GiveTo(layout, HsmId.Parse(hsm.Hsm));
         var application = await joining.RequestMembershipAsync(cluster.Cluster, cancel);
         var roots = new CeremonyRoots(ceremony);
-        var admission = await admitting.AdmitHsmAsync(application, roots.Certificate(RootKind.Owner), roots.Certificate(RootKind.Manufacturer), words, cancel);
+        var admission = await admitting.AdmitHsmAsync(application, roots.Certificate(RootKind.Owner), roots.Certificate(RootKind.Manufacturer), credentials, cancel);
         await joining.JoinAsync(admission, cancel);
         ClientFiles.FollowHsms(layout, cluster);
     }
@@ -34,9 +34,9 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
     /// Removes an HSM from its cluster. First, another member releases it, which requires the admins' approval. Then the HSM destroys its keys, the other HSMs
     /// delete it from the cluster and begin a new epoch, and its directory is deleted. The HSMs refuse this if no other HSM would have the keys.
     /// </summary>
-    /// <param name="words">The admins' approvals. None is needed if the setting auto-join is on.</param>
+    /// <param name="credentials">The admins' approvals. None is needed if the setting auto-join is on.</param>
     /// <exception cref="HsmRefusedException">An HSM refused. The HSM was not removed.</exception>
-    public async Task<Removal> RemoveAsync(DeployedCluster cluster, HsmRecord hsm, WireAdminWord[] words, CancellationToken cancel)
+    public async Task<Removal> RemoveAsync(DeployedCluster cluster, HsmRecord hsm, WireAdminWord[] credentials, CancellationToken cancel)
     {
         if (_clusters.Hsms(cluster).All(known => known.Hsm == hsm.Hsm))
         {
@@ -44,7 +44,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         }
 
         await using var remaining = await RemainingAsync(cluster, hsm.Hsm, cancel);
-        if (!await ReleaseAsync(remaining, cluster, hsm.Hsm, words, cancel))
+        if (!await ReleaseAsync(remaining, cluster, hsm.Hsm, credentials, cancel))
         {
             await ForgetAsync(cluster, hsm.Hsm, cancel);
             return Removal.NeverJoined;
@@ -52,7 +52,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
 
         new RootKeyCopies(layout).KeepUsed([hsm]);
         var receipt = await EraseAsync(hsm, cancel);
-        await remaining.WithdrawHsmAsync(hsm.Hsm, receipt, words, cancel);
+        await remaining.WithdrawHsmAsync(hsm.Hsm, receipt, credentials, cancel);
         await ForgetAsync(cluster, hsm.Hsm, cancel);
         return receipt is null ? Removal.Lost : Removal.Erased;
     }
@@ -61,21 +61,21 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
     /// <param name="hsm">The HSM's id.</param>
     /// <param name="erase">Makes the HSM destroy its keys, as <see cref="LeaveAsync"/> does on that machine, and returns its receipt. If null, nobody can prove
     /// that the keys are destroyed.</param>
-    /// <param name="words">The admins' approvals.</param>
+    /// <param name="credentials">The admins' approvals.</param>
     public async Task RemoveRemoteAsync(
         DeployedCluster cluster,
         string hsm,
         Func<Task<ReadOnlyMemory<byte>>>? erase,
-        WireAdminWord[] words,
+        WireAdminWord[] credentials,
         CancellationToken cancel
     )
     {
         await using var remaining = await RemainingAsync(cluster, hsm, cancel);
         // If the HSM was on this machine and its removal was interrupted, its folder is still here.
         var isLeftHere = Directory.Exists(layout.Hsm(HsmId.Parse(hsm)));
-        if (await ReleaseAsync(remaining, cluster, hsm, words, cancel))
+        if (await ReleaseAsync(remaining, cluster, hsm, credentials, cancel))
         {
-            await remaining.WithdrawHsmAsync(hsm, erase is null ? (ReadOnlyMemory<byte>?)null : await erase(), words, cancel);
+            await remaining.WithdrawHsmAsync(hsm, erase is null ? (ReadOnlyMemory<byte>?)null : await erase(), credentials, cancel);
         }
         else if (!isLeftHere)
         {
@@ -129,11 +129,11 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
     }
 
     // Returns whether the cluster knows the HSM. It may not know an HSM whose creation was interrupted.
-    private async Task<bool> ReleaseAsync(ControlClient remaining, DeployedCluster cluster, string hsm, WireAdminWord[] words, CancellationToken cancel)
+    private async Task<bool> ReleaseAsync(ControlClient remaining, DeployedCluster cluster, string hsm, WireAdminWord[] credentials, CancellationToken cancel)
     {
         try
         {
-            await remaining.ReleaseHsmAsync(hsm, words, cancel);
+            await remaining.ReleaseHsmAsync(hsm, credentials, cancel);
             return true;
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.ArgumentsBad)

@@ -16,8 +16,8 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
     private const string NotErased = "so it may still have the old keys. Logins go on, but programs that connect again must log in again";
 
     /// <param name="receiptFile">For an HSM on another machine: its proof that it has destroyed its keys.</param>
-    /// <param name="words">The admins who approve this, at least one.</param>
-    public async Task RunAsync(string? clusterId, string id, string? receiptFile, WireAdminWord[] words, CancellationToken cancel)
+    /// <param name="credentials">The admins who approve this, at least one.</param>
+    public async Task RunAsync(string? clusterId, string id, string? receiptFile, WireAdminWord[] credentials, CancellationToken cancel)
     {
         using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var clusters = new ClusterControl(layout);
@@ -25,11 +25,11 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
         var epoch = await EpochAsync(cluster, cancel);
         if (clusters.Hsms(cluster).FirstOrDefault(known => known.Hsm == id) is not { } hsm)
         {
-            await RemoveRemoteAsync(cluster, id, receiptFile, epoch, words, cancel);
+            await RemoveRemoteAsync(cluster, id, receiptFile, epoch, credentials, cancel);
             return;
         }
 
-        var removal = await new HsmMembership(layout, time).RemoveAsync(cluster, hsm, words, cancel);
+        var removal = await new HsmMembership(layout, time).RemoveAsync(cluster, hsm, credentials, cancel);
         progress.Done(
             removal switch
             {
@@ -45,7 +45,7 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
         }
     }
 
-    private async Task RemoveRemoteAsync(DeployedCluster cluster, string id, string? receiptFile, ulong epoch, WireAdminWord[] words, CancellationToken cancel)
+    private async Task RemoveRemoteAsync(DeployedCluster cluster, string id, string? receiptFile, ulong epoch, WireAdminWord[] credentials, CancellationToken cancel)
     {
         var receipt = receiptFile is null ? null : await File.ReadAllBytesAsync(receiptFile, cancel);
         var wasMember = (await new ClusterControl(layout).DescribeAsync(cluster, cancel)).Hsms.Any(hsm => hsm.Hsm == id);
@@ -53,7 +53,7 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
             cluster,
             id,
             receipt is null ? null : () => Task.FromResult<ReadOnlyMemory<byte>>(receipt),
-            words,
+            credentials,
             cancel
         );
         if (!wasMember)
@@ -65,7 +65,7 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
         progress.Done(receipt is null ? $"{id} is removed; it is on another machine, {NotErased}" : $"{id} has destroyed its keys and is removed");
         await ReportEpochAsync(cluster, epoch, cancel);
         progress.Line("On the HSM's machine, run `strongroom cluster delete` to delete its files. Its audit log is kept there.");
-        await LeftKmsServers.ReportAsync(layout, cluster, id, words[0], progress, cancel);
+        await LeftKmsServers.ReportAsync(layout, cluster, id, credentials[0], progress, cancel);
     }
 
     private async Task ReportEpochAsync(DeployedCluster cluster, ulong before, CancellationToken cancel) =>

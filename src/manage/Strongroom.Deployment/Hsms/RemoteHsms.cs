@@ -13,7 +13,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     private static readonly TimeSpan ListWithin = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan MetricsWithin = TimeSpan.FromSeconds(1);
-    private const int LongestMetrics = 1 << 20;
+    private const int MaxMetricsLength = 1 << 20;
 
     /// <param name="local">The ids of this machine's HSMs, which are not included.</param>
     /// <exception cref="DeploymentException">No HSM of the cluster reports which other HSMs exist.</exception>
@@ -54,7 +54,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     private static async Task<bool> IsSealedAsync(HsmPlace place, CancellationToken cancel)
     {
         using var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
-        using var http = new HttpClient(handler) { Timeout = MetricsWithin, MaxResponseContentBufferSize = LongestMetrics };
+        using var http = new HttpClient(handler) { Timeout = MetricsWithin, MaxResponseContentBufferSize = MaxMetricsLength };
         try
         {
             var metrics = new UriBuilder(Uri.UriSchemeHttp, place.Address, HsmAddress.MetricsPort, "metrics").Uri;

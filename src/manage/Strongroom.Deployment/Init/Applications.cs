@@ -27,7 +27,7 @@ public sealed class Applications(Layout layout)
                 $"""
                 # Written by strongroom for the application {name}, whose PIN it has.
                 . {ShellEnvironment.Quote(Path.Combine(layout.Client, "env"))}
-                {PinLine}{name}:{DrawnPassword.Draw()}
+                {PinLine}{name}:{RandomPassword.Draw()}
                 export CLOUDHSM_PIN="$STRONGROOM_PIN"
                 export CLOUDHSM_ROLE=crypto-user
 

@@ -37,7 +37,7 @@ internal sealed class ClusterAdmins(ClusterControl clusters, DeployedCluster clu
         );
 
     /// <summary>Returns the names and passwords of as many admins as must approve a new HSM.</summary>
-    public async Task<WireAdminWord[]> WordsAsync(HsmClient client, CancellationToken cancel)
+    public async Task<WireAdminWord[]> CredentialsAsync(HsmClient client, CancellationToken cancel)
     {
         var needed = (int)Math.Max(1, (await client.GetQuorumSettingsAsync(cancel)).Cluster);
         return [.. answers.Admins!.Take(needed).Select(admin => new WireAdminWord(admin, Password(admin, isNew: false), null))];

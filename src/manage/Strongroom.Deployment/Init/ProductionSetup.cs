@@ -120,7 +120,7 @@ public sealed class ProductionSetup(Layout layout, IHsmCommands commands, IProgr
 
     private async Task StoreBackupsAsync(CancellationToken cancel)
     {
-        var region = new EndpointFiles(layout).Read()?.Region ?? EndpointRecord.UsualRegion;
+        var region = new EndpointFiles(layout).Read()?.Region ?? EndpointRecord.DefaultRegion;
         if (answers.Backups == InitAnswers.None)
         {
             return;
@@ -233,7 +233,7 @@ public sealed class ProductionSetup(Layout layout, IHsmCommands commands, IProgr
                 cluster,
                 new NewHsm(answers.RootOfTrust, ((char)('a' + (at % 3))).ToString(), answers.Ceremony!, Address(answers.Hsms[at])),
                 CeremonyPassphrase(isNew: false),
-                await admins.WordsAsync(admin, cancel),
+                await admins.CredentialsAsync(admin, cancel),
                 _again,
                 cancel
             );

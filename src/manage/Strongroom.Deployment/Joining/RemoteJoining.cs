@@ -43,14 +43,14 @@ public sealed class RemoteJoining(Layout layout)
     /// <param name="application">The application of the new HSM.</param>
     /// <param name="ceremony">The folder of the roots that certified the cluster's HSMs.</param>
     /// <param name="passphrase">The passphrase of the roots' keys; empty if they are not encrypted.</param>
-    /// <param name="words">The admins' approvals. None is needed if the cluster's setting auto-join is on.</param>
+    /// <param name="credentials">The admins' approvals. None is needed if the cluster's setting auto-join is on.</param>
     /// <param name="file">The file for the admission.</param>
     /// <returns>The SHA-256 of the file.</returns>
     public async Task<string> AdmitAsync(
         SentApplication application,
         string ceremony,
         ReadOnlyMemory<byte> passphrase,
-        WireAdminWord[] words,
+        WireAdminWord[] credentials,
         string file,
         CancellationToken cancel
     )
@@ -66,7 +66,7 @@ public sealed class RemoteJoining(Layout layout)
             issued.Manufacturer,
             roots.Certificate(RootKind.Owner),
             roots.Certificate(RootKind.Manufacturer),
-            words,
+            credentials,
             cancel
         );
         return SentFile.Write(

@@ -10,7 +10,7 @@ namespace Strongroom.Deployment.Joining;
 /// </summary>
 internal static class SentFile
 {
-    private const long LargestFile = 1 << 20;
+    private const long MaxFileLength = 1 << 20;
 
     /// <returns>The SHA-256 of the file in hex, as sha256sum prints it.</returns>
     public static string Write<T>(string path, T content, JsonTypeInfo<T> type)
@@ -31,7 +31,7 @@ internal static class SentFile
     public static T Read<T>(string path, string sha256, JsonTypeInfo<T> type)
         where T : class
     {
-        if (!File.Exists(path) || new FileInfo(path).Length > LargestFile)
+        if (!File.Exists(path) || new FileInfo(path).Length > MaxFileLength)
         {
             throw new DeploymentException(
                 File.Exists(path) ? $"{path} is too large to be the file that the other machine wrote." : $"There is no file {path}."

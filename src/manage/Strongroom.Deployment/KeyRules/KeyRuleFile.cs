@@ -11,7 +11,7 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
     /// <summary>The name of the rule for all clusters or accounts that have no rule of their own.</summary>
     public const string Others = "*";
 
-    private const int LongestRotation = 36_500;
+    private const int MaxRotation = 36_500;
 
     public static KeyRuleFile None { get; } = new(new Dictionary<string, KeyRule>(), new Dictionary<string, KeyRule>());
 
@@ -55,9 +55,9 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
             {
                 KeyRule.RotationName => rule with
                 {
-                    RotateWithinDays = Value<int>(value) is int days and >= 1 and <= LongestRotation
+                    RotateWithinDays = Value<int>(value) is int days and >= 1 and <= MaxRotation
                         ? days
-                        : throw new JsonException($"{place}.{name} must be a whole number from 1 to {LongestRotation}"),
+                        : throw new JsonException($"{place}.{name} must be a whole number from 1 to {MaxRotation}"),
                 },
                 KeyRule.NonExtractableName => rule with { NonExtractable = Flag(value, $"{place}.{name}") },
                 KeyRule.SecondApproverName when isOfCluster => rule with { SecondApprover = Flag(value, $"{place}.{name}") },

@@ -17,7 +17,7 @@ public sealed class KmsFiles(Layout layout)
 {
     private const string Purpose = "kms instance key";
     private const int KeySize = 32;
-    private const int LongestProxyTimeout = 60_000;
+    private const int MaxProxyTimeout = 60_000;
 
     public string Folder { get; } = Path.Combine(layout.Root, "kms");
 
@@ -52,8 +52,8 @@ public sealed class KmsFiles(Layout layout)
                 ? null
                 : SavedJson.Read(RecordFile, DeploymentJson.Default.KmsRecord) switch
                 {
-                    { Format: KmsRecord.CurrentFormat, ProxyTimeoutMs: < 1 or > LongestProxyTimeout } record => throw new DeploymentException(
-                        $"{RecordFile}: proxy_timeout_ms must be between 1 and {LongestProxyTimeout}, not {record.ProxyTimeoutMs}."
+                    { Format: KmsRecord.CurrentFormat, ProxyTimeoutMs: < 1 or > MaxProxyTimeout } record => throw new DeploymentException(
+                        $"{RecordFile}: proxy_timeout_ms must be between 1 and {MaxProxyTimeout}, not {record.ProxyTimeoutMs}."
                     ),
                     { Format: KmsRecord.CurrentFormat, Cluster: not null, Server: not null } record => record,
                     { Format: > KmsRecord.CurrentFormat } record => throw new DeploymentException(

@@ -21,7 +21,7 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
     /// <summary>Creates an HSM, which another HSM on this machine admits.</summary>
     /// <param name="passphrase">The passphrase of the roots' keys.</param>
     /// <param name="rootsOptions">The options that name the roots, for the command that continues this one.</param>
-    public async Task AddAsync(string? clusterId, NewHsm wanted, ReadOnlyMemory<byte> passphrase, WireAdminWord[] words, string[] rootsOptions, CancellationToken cancel)
+    public async Task AddAsync(string? clusterId, NewHsm wanted, ReadOnlyMemory<byte> passphrase, WireAdminWord[] credentials, string[] rootsOptions, CancellationToken cancel)
     {
         using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var clusters = new ClusterControl(layout);
@@ -36,9 +36,9 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         var again = OwnCommand.In(layout, "hsm add", ["--cluster", cluster.Cluster, .. rootsOptions]);
         try
         {
-            await _provisioner.AddAsync(cluster, wanted, passphrase, words, again, cancel);
+            await _provisioner.AddAsync(cluster, wanted, passphrase, credentials, again, cancel);
         }
-        catch (HsmRefusedException refusal) when (words.Length == 0 && refusal.Rv == Ckr.FunctionRejected)
+        catch (HsmRefusedException refusal) when (credentials.Length == 0 && refusal.Rv == Ckr.FunctionRejected)
         {
             throw new RefusalException(
                 $"The new HSM waits to be admitted: {refusal.Message}",

@@ -107,23 +107,23 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
     }
 
     /// <summary>Adds an HSM to an active cluster. If an interrupted run has already created one, this continues with that HSM.</summary>
-    /// <param name="words">The admins who approve this. Empty if the cluster's setting auto-join is on.</param>
-    public async Task AddAsync(DeployedCluster cluster, NewHsm wanted, ReadOnlyMemory<byte> passphrase, WireAdminWord[] words, string again, CancellationToken cancel)
+    /// <param name="credentials">The admins who approve this. Empty if the cluster's setting auto-join is on.</param>
+    public async Task AddAsync(DeployedCluster cluster, NewHsm wanted, ReadOnlyMemory<byte> passphrase, WireAdminWord[] credentials, string again, CancellationToken cancel)
     {
         var hsm = await FindUnjoinedAsync(cluster, cancel) ?? await CreateAsync(cluster, wanted, cancel);
         await StartAsync(hsm, again, cancel, PipedSecret.Unseals);
-        await JoinAsync(cluster, hsm, wanted.Ceremony, passphrase, words, cancel);
+        await JoinAsync(cluster, hsm, wanted.Ceremony, passphrase, credentials, cancel);
     }
 
     /// <summary>Certifies a running, blank HSM and joins it to its cluster.</summary>
-    public Task JoinAsync(DeployedCluster cluster, HsmRecord hsm, string ceremony, ReadOnlyMemory<byte> passphrase, WireAdminWord[] words, CancellationToken cancel) =>
+    public Task JoinAsync(DeployedCluster cluster, HsmRecord hsm, string ceremony, ReadOnlyMemory<byte> passphrase, WireAdminWord[] credentials, CancellationToken cancel) =>
         progress.StepAsync(
             time,
             $"{hsm.Hsm} joins {cluster.Cluster}",
             async () =>
             {
                 await CertifyAsync(hsm, ceremony, passphrase, cancel);
-                await new HsmMembership(layout, time).JoinAsync(cluster, hsm, ceremony, words, cancel);
+                await new HsmMembership(layout, time).JoinAsync(cluster, hsm, ceremony, credentials, cancel);
                 return hsm;
             },
             joined => $"{joined.Hsm} has joined {cluster.Cluster}; it runs on {joined.Address} in zone {joined.Zone}"

@@ -51,7 +51,7 @@ public sealed class RegionFiles(Layout layout)
         ArgumentNullException.ThrowIfNull(cluster);
         return ApiFile.ReadFrom(layout).Find(cluster.Cluster) is { Deleted: null, Account: not Ownership.Nobody } entry
             ? entry.Region
-            : new EndpointFiles(layout).Read()?.Region ?? EndpointRecord.UsualRegion;
+            : new EndpointFiles(layout).Read()?.Region ?? EndpointRecord.DefaultRegion;
     }
 
     /// <summary>Sets a region's store. The servers move the backups that are in DIR there. This method moves those in the region's former store.</summary>

@@ -20,7 +20,7 @@ namespace Strongroom.Deployment.Servers;
 /// <summary>Sets up the server for Vault's clients, and manages its tokens and secrets.</summary>
 public sealed partial class VaultSetup(Layout layout, TimeProvider time)
 {
-    private const int MostTokens = 1000;
+    private const int MaxTokens = 1000;
 
     public static VaultFile FileOf(Layout layout) => new(Path.Combine(layout.Root, "vault"));
 
@@ -54,7 +54,7 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
     {
         var token = "hvs." + RandomNumberGenerator.GetString("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789", 43);
         Change(vault => vault.Tokens.Any(other => other.Name == name) ? throw new RefusalException($"There is a token {name} already.")
-            : vault.Tokens.Length >= MostTokens ? throw new RefusalException($"There are {MostTokens} tokens, which is the maximum.")
+            : vault.Tokens.Length >= MaxTokens ? throw new RefusalException($"There are {MaxTokens} tokens, which is the maximum.")
             : vault with
             {
                 Tokens =

@@ -9,7 +9,7 @@ public sealed record ClockStatus(TimeSpan Late, DateTimeOffset? Jumped)
 {
     // Jumps are shown for 30 days, because most waiting periods are over by then.
     private static readonly TimeSpan Told = TimeSpan.FromDays(30),
-        Least = TimeSpan.FromHours(1);
+        MinJump = TimeSpan.FromHours(1);
 
     /// <summary>An explanation for people.</summary>
     public string Text
@@ -39,6 +39,6 @@ public sealed record ClockStatus(TimeSpan Late, DateTimeOffset? Jumped)
         // A waiting period that began before a jump has an end date by the clock of that time.
         var lately = time.Jumps.Where((_, i) => i == time.Jumps.Length - 1 || time.Counted - time.Jumps[i + 1].At < Told).ToArray();
         var ahead = lately[^1].Ahead - lately.Min(jump => jump.Ahead);
-        return ahead + time.Owed < Least ? null : new ClockStatus(ahead + time.Owed, ahead < Least ? null : lately[^1].At + lately[^2].Ahead);
+        return ahead + time.Owed < MinJump ? null : new ClockStatus(ahead + time.Owed, ahead < MinJump ? null : lately[^1].At + lately[^2].Ahead);
     }
 }

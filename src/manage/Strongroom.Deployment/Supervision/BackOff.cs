@@ -9,7 +9,7 @@ namespace Strongroom.Deployment.Supervision;
 public sealed class BackOff
 {
     public static readonly TimeSpan First = TimeSpan.FromMilliseconds(500);
-    public static readonly TimeSpan Longest = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(30);
 
     /// <summary>A program that has run this long is healthy. Its next end counts as the first one.</summary>
     public static readonly TimeSpan Healthy = TimeSpan.FromSeconds(30);
@@ -21,7 +21,7 @@ public sealed class BackOff
     public TimeSpan After(TimeSpan lifetime)
     {
         var pause = lifetime >= Healthy ? null : _next;
-        _next = pause?.Next ?? new RetryPause(First, Longest);
+        _next = pause?.Next ?? new RetryPause(First, MaxPause);
         return pause?.Length ?? TimeSpan.Zero;
     }
 }

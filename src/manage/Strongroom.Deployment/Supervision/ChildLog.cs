@@ -5,9 +5,9 @@ namespace Strongroom.Deployment.Supervision;
 /// </summary>
 internal sealed class ChildLog(string path)
 {
-    private const long LargestFile = 16 << 20;
-    private const int LongestLine = 512;
-    private const int MostRead = 64 * 1024;
+    private const long MaxFileLength = 16 << 20;
+    private const int MaxLineLength = 512;
+    private const int MaxRead = 64 * 1024;
 
     // Where the output of the current process begins. Two threads use this field, but never at the same time.
     private long _start;
@@ -25,11 +25,11 @@ internal sealed class ChildLog(string path)
         {
             using var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             var start = stream.Length < _start ? 0 : _start;
-            stream.Seek(Math.Max(start, stream.Length - MostRead), SeekOrigin.Begin);
+            stream.Seek(Math.Max(start, stream.Length - MaxRead), SeekOrigin.Begin);
             using var reader = new StreamReader(stream);
             var lines = reader.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
             var last = Array.FindLast(lines, line => !char.IsWhiteSpace(line[0])) ?? "";
-            return last.Length > LongestLine ? last[..LongestLine] : last;
+            return last.Length > MaxLineLength ? last[..MaxLineLength] : last;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -46,7 +46,7 @@ internal sealed class ChildLog(string path)
         var draft = path + ".1.new";
         try
         {
-            if (new FileInfo(path) is not { Exists: true, Length: >= LargestFile })
+            if (new FileInfo(path) is not { Exists: true, Length: >= MaxFileLength })
             {
                 return;
             }

@@ -5,7 +5,7 @@ namespace Strongroom.Deployment.Supervision;
 /// <summary>Reads the last lines of a log without reading the whole file.</summary>
 public static class LogTail
 {
-    private const int MostBytes = 1 << 20;
+    private const int MaxBytes = 1 << 20;
 
     /// <summary>Returns at most <paramref name="lines"/> lines from the last MiB. Empty if the file does not exist.</summary>
     public static string[] Read(string path, int lines)
@@ -16,9 +16,9 @@ public static class LogTail
         }
 
         using var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        stream.Seek(-Math.Min(stream.Length, MostBytes), SeekOrigin.End);
-        var buffer = new byte[MostBytes];
-        var text = Encoding.UTF8.GetString(buffer, 0, stream.ReadAtLeast(buffer, MostBytes, throwOnEndOfStream: false));
+        stream.Seek(-Math.Min(stream.Length, MaxBytes), SeekOrigin.End);
+        var buffer = new byte[MaxBytes];
+        var text = Encoding.UTF8.GetString(buffer, 0, stream.ReadAtLeast(buffer, MaxBytes, throwOnEndOfStream: false));
         var all = text.TrimEnd('\n').Split('\n');
         return text.Length == 0 ? [] : all[^Math.Min(lines, all.Length)..];
     }

@@ -8,7 +8,7 @@ namespace Strongroom.Deployment.Trail;
 public sealed class KeyAliases(Layout layout)
 {
     // Each page is a call, which the log records too.
-    private const int MostPages = 10,
+    private const int MaxPages = 10,
         PageSize = 100;
 
     private List<KeyAlias>? _found;
@@ -28,7 +28,7 @@ public sealed class KeyAliases(Layout layout)
         {
             using var kms = new KmsConnection(KmsAccess.Read(EndpointEnvironment.Variables(layout).GetValueOrDefault));
             var request = new JsonObject { ["Limit"] = PageSize };
-            for (var pages = 0; pages < MostPages; pages++)
+            for (var pages = 0; pages < MaxPages; pages++)
             {
                 var page = JsonNode.Parse(await kms.CallAsync("ListAliases", request, cancel))!;
                 _found.AddRange(

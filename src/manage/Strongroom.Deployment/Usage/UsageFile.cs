@@ -11,7 +11,7 @@ public static class UsageFile
         BytesOfGib = 1 << 30;
 
     // While the machine is off, only its clock measures the time, and somebody may have set the clock. So at most this time is counted.
-    private static readonly TimeSpan LongestOff = TimeSpan.FromDays(31);
+    private static readonly TimeSpan MaxDowntime = TimeSpan.FromDays(31);
 
     public static string PathIn(Layout layout) => Path.Combine(layout.Root, "usage.json");
 
@@ -90,5 +90,5 @@ public static class UsageFile
     }
 
     private static double Seconds(UsageMark before, UsageMark now) =>
-        before.Boot == now.Boot ? Math.Max(0, now.Uptime - before.Uptime) : Math.Clamp((now.Time - before.Time).TotalSeconds, 0, LongestOff.TotalSeconds);
+        before.Boot == now.Boot ? Math.Max(0, now.Uptime - before.Uptime) : Math.Clamp((now.Time - before.Time).TotalSeconds, 0, MaxDowntime.TotalSeconds);
 }

@@ -9,7 +9,7 @@ namespace Strongroom.Deployment.Users;
 /// <summary>The private keys of users, in PEM files as openssl writes them.</summary>
 public static class ApprovalKeyFile
 {
-    private const int Largest = 65536;
+    private const int MaxSize = 65536;
     private static readonly PbeParameters KeyProtection = new(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 600_000);
 
     /// <summary>Creates a key on the curve P-256.</summary>
@@ -27,7 +27,7 @@ public static class ApprovalKeyFile
     /// passphrases did not open the key. The returned arrays are cleared.</param>
     public static ApprovalKey Open(string path, params Func<byte[][]>[] passphrases)
     {
-        if (new FileInfo(path) is not { Exists: true, Length: <= Largest })
+        if (new FileInfo(path) is not { Exists: true, Length: <= MaxSize })
         {
             throw new RefusalException(File.Exists(path) ? $"{path} is too large for a private key." : $"There is no file {path}.");
         }

@@ -11,7 +11,7 @@ internal sealed class LogHistory
     private const int KmsServerRole = 5;
 
     // Threads read the clock before their events get a number. So the times of neighbouring events can be slightly out of order.
-    private static readonly TimeSpan SmallestClockStep = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MinClockStep = TimeSpan.FromSeconds(5);
 
     private readonly List<(Topic Topic, AuditEntry Entry)> _kept = [];
     private readonly Dictionary<ulong, AuditEntry> _creations = [];
@@ -102,7 +102,7 @@ internal sealed class LogHistory
             {
                 FirstEntries[log.Hsm] = entry;
             }
-            else if (!log.IsRestoreTest && previous.Event.Time - entry.Event.Time >= SmallestClockStep && (isInPeriod || Period.Contains(previous.Event.Time)))
+            else if (!log.IsRestoreTest && previous.Event.Time - entry.Event.Time >= MinClockStep && (isInPeriod || Period.Contains(previous.Event.Time)))
             {
                 ClockSteps.Add((previous, entry));
             }

@@ -8,8 +8,8 @@ namespace Strongroom.Evidence.Output;
 internal static class EvidencePage
 {
     // Browsers become slow with longer tables. evidence.json has everything.
-    private const int MostRows = 2000;
-    private const int MostEntries = 10;
+    private const int MaxRows = 2000;
+    private const int MaxEntries = 10;
 
     private const string Head = """
         <!doctype html>
@@ -89,18 +89,18 @@ internal static class EvidencePage
             return;
         }
 
-        if (section.Statements.Count > MostRows)
+        if (section.Statements.Count > MaxRows)
         {
             page.WriteLine(
-                $"<p><strong>This table shows only {MostRows} of {section.Statements.Count} statements</strong>, and prefers those that need attention. evidence.json has all of them.</p>"
+                $"<p><strong>This table shows only {MaxRows} of {section.Statements.Count} statements</strong>, and prefers those that need attention. evidence.json has all of them.</p>"
             );
         }
 
         page.WriteLine("<table><thead><tr><th>No.<th>Statement<th>Basis<th>Log entries</thead>");
-        foreach (var (index, statement) in section.Statements.Index().OrderBy(row => !row.Item.NeedsAttention).Take(MostRows).OrderBy(row => row.Index))
+        foreach (var (index, statement) in section.Statements.Index().OrderBy(row => !row.Item.NeedsAttention).Take(MaxRows).OrderBy(row => row.Index))
         {
-            var entries = statement.Entries.Take(MostEntries).Select(entry => $"<code>{Escape(EvidenceStatement.NameOf(entry))}</code>");
-            var more = statement.Entries.Count > MostEntries ? $"<br>and {statement.Entries.Count - MostEntries} more" : "";
+            var entries = statement.Entries.Take(MaxEntries).Select(entry => $"<code>{Escape(EvidenceStatement.NameOf(entry))}</code>");
+            var more = statement.Entries.Count > MaxEntries ? $"<br>and {statement.Entries.Count - MaxEntries} more" : "";
             var mark = statement.NeedsAttention ? "<strong>Attention:</strong> " : "";
             page.WriteLine($"<tr><td>{number}.{index + 1}<td>{mark}{Escape(statement.Text)}<td>{statement.Basis}<td>{string.Join("<br>", entries)}{more}");
         }

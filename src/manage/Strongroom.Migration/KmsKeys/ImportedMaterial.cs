@@ -12,10 +12,10 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
 {
     public const string Symmetric = "SYMMETRIC_DEFAULT";
     public const string Imported = "EXTERNAL";
-    private const int Largest = 16 << 10;
+    private const int MaxSize = 16 << 10;
     private readonly byte[] _challenge = Challenge.Create();
 
-    public bool LacksFile => IsImported && (folder is null || new FileInfo(FilePath) is not { Exists: true, Length: > 0 and <= Largest });
+    public bool LacksFile => IsImported && (folder is null || new FileInfo(FilePath) is not { Exists: true, Length: > 0 and <= MaxSize });
 
     private bool IsImported => key.Field("Origin") == Imported;
 

@@ -11,7 +11,7 @@ internal sealed class YamlTree(IParser parser)
     private const string MergeKey = "<<";
 
     // Aliases can make a huge tree from a small file. So the size of the tree is limited: its characters, and a fixed amount for each node.
-    private const int Largest = 32 << 20;
+    private const int MaxSize = 32 << 20;
     private const int SizeOfNode = 128;
 
     private readonly Dictionary<AnchorName, JsonNode?> _anchors = [];
@@ -96,7 +96,7 @@ internal sealed class YamlTree(IParser parser)
     private void Count(JsonNode? node, int depth, Mark place)
     {
         _size += SizeOfNode + (node is JsonValue text ? text.GetValue<string>().Length : 0);
-        if (depth > Deepest || _size > Largest)
+        if (depth > Deepest || _size > MaxSize)
         {
             throw new FormatException($"line {place.Line} {(depth > Deepest ? "is nested too deeply" : "makes the document too large")}");
         }

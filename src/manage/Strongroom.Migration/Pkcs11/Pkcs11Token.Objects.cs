@@ -3,7 +3,7 @@ namespace Strongroom.Migration.Pkcs11;
 internal sealed partial class Pkcs11Token
 {
     private const int HandlesAtOnce = 256;
-    private const ulong LongestValue = 16 << 20;
+    private const ulong MaxValueLength = 16 << 20;
 
     public List<ulong> Find(ObjectAttributes template)
     {
@@ -56,8 +56,8 @@ internal sealed partial class Pkcs11Token
         return NativeArguments.Word(attribute, 2) switch
         {
             ulong.MaxValue => null,
-            <= LongestValue and var length => (int)length,
-            _ => throw new Pkcs11Exception(Ck.Result.CKR_HOST_MEMORY, $"The attribute {name} is longer than {LongestValue >> 20} MiB"),
+            <= MaxValueLength and var length => (int)length,
+            _ => throw new Pkcs11Exception(Ck.Result.CKR_HOST_MEMORY, $"The attribute {name} is longer than {MaxValueLength >> 20} MiB"),
         };
     }
 

@@ -3,7 +3,7 @@ namespace Strongroom.Migration.Pkcs11;
 internal sealed partial class Pkcs11Token
 {
     // More than any wrapped key or signature.
-    private const int LongestOutput = 32 << 10;
+    private const int MaxOutputLength = 32 << 10;
 
     public byte[] Wrap(Pkcs11Mechanism mechanism, ulong wrappingKey, ulong key)
     {
@@ -36,8 +36,8 @@ internal sealed partial class Pkcs11Token
 
     private byte[] Output(Ck.Function function, NativeArguments memory, params ReadOnlySpan<ulong> before)
     {
-        var (room, length) = (memory.Room(LongestOutput), memory.Words(LongestOutput));
+        var (room, length) = (memory.Room(MaxOutputLength), memory.Words(MaxOutputLength));
         Call(function, [_session, .. before, room, length]);
-        return NativeArguments.Read(room, Math.Min(NativeArguments.Word(length), LongestOutput));
+        return NativeArguments.Read(room, Math.Min(NativeArguments.Word(length), MaxOutputLength));
     }
 }

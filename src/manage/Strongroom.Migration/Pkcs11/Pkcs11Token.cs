@@ -9,7 +9,7 @@ namespace Strongroom.Migration.Pkcs11;
 /// <summary>A session with a token of any PKCS#11 module. Only one thread may use it.</summary>
 internal sealed unsafe partial class Pkcs11Token : IDisposable
 {
-    private const int MostSlots = 1024;
+    private const int MaxSlots = 1024;
     private const int SizeOfTokenInfo = 208;
     private const int SizeOfLabel = 32;
     private const ulong SerialReadWriteSession = Ckf.SerialSession | Ckf.RwSession;
@@ -93,10 +93,10 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
     private void OpenSession(string? label)
     {
         using var memory = new NativeArguments();
-        var (slots, count, info) = (memory.Room(MostSlots * sizeof(ulong)), memory.Words(MostSlots), memory.Room(SizeOfTokenInfo));
+        var (slots, count, info) = (memory.Room(MaxSlots * sizeof(ulong)), memory.Words(MaxSlots), memory.Room(SizeOfTokenInfo));
         Call(Ck.Function.C_GetSlotList, 1, slots, count);
         List<(ulong Slot, string Label)> tokens = [];
-        for (var index = 0; index < (int)Math.Min(NativeArguments.Word(count), MostSlots); index++)
+        for (var index = 0; index < (int)Math.Min(NativeArguments.Word(count), MaxSlots); index++)
         {
             // SoftHSM always offers an empty token without a label.
             var slot = NativeArguments.Word(slots, index);
@@ -134,14 +134,14 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
 
     private void Check(Ck.Function function, Ck.Result result)
     {
-        const int LongestCause = 1024;
+        const int MaxCauseLength = 1024;
         if (result == Ck.Result.CKR_OK)
         {
             return;
         }
 
         using var memory = new NativeArguments();
-        var (text, length) = (memory.Room(LongestCause), memory.Words(LongestCause));
+        var (text, length) = (memory.Room(MaxCauseLength), memory.Words(MaxCauseLength));
         var cause =
             _lastCause != 0 && Invoke(_lastCause, text, length) == 0 && NativeArguments.Word(length) > 0
                 ? $" ({Encoding.UTF8.GetString(NativeArguments.Read(text, NativeArguments.Word(length)))})"

@@ -6,7 +6,7 @@ namespace Strongroom.Migration.Tokens;
 /// <summary>Generates a new key with the names, size and uses of a key that can't leave its token.</summary>
 internal static class KeyReplacement
 {
-    private const int FewestRsaBits = 2048;
+    private const int MinRsaBits = 2048;
 
     /// <summary>Returns what the owner must do before the old token can be retired.</summary>
     public static string Duties(ObjectAttributes key) =>
@@ -34,7 +34,7 @@ internal static class KeyReplacement
         var publicKey = PublicHalf.Template(key).Copy(key, EcParameters);
         if (key.KeyType == Ck.KeyType.Rsa)
         {
-            publicKey.Set(ModulusBits, (ulong)Math.Max(key[Modulus].AsSpan().TrimStart((byte)0).Length * 8, FewestRsaBits)).Set(PublicExponent, [1, 0, 1]);
+            publicKey.Set(ModulusBits, (ulong)Math.Max(key[Modulus].AsSpan().TrimStart((byte)0).Length * 8, MinRsaBits)).Set(PublicExponent, [1, 0, 1]);
         }
 
         return target.GeneratePair(generator, publicKey, template).Private;

@@ -15,8 +15,8 @@ internal sealed record TokenObject(Pkcs11Token Owner, ulong Handle, ObjectAttrib
     private static readonly Ck.Attribute[] Templates = [WrapTemplate, UnwrapTemplate, DeriveTemplate, EncapsulateTemplate, DecapsulateTemplate];
 
     // Older tokens refuse templates that mention these attributes. So they are copied only if they differ from the standard's default.
-    private static readonly Ck.Attribute[] UsuallyTrue = [Modifiable, Copyable, Destroyable];
-    private static readonly Ck.Attribute[] UsuallyFalse = [AlwaysAuthenticate, WrapWithTrusted, Encapsulate, Decapsulate];
+    private static readonly Ck.Attribute[] TrueByDefault = [Modifiable, Copyable, Destroyable];
+    private static readonly Ck.Attribute[] FalseByDefault = [AlwaysAuthenticate, WrapWithTrusted, Encapsulate, Decapsulate];
 
     public bool IsKey => Attributes.Class is Ck.Class.PublicKey or Ck.Class.PrivateKey or Ck.Class.SecretKey;
 
@@ -71,7 +71,7 @@ internal sealed record TokenObject(Pkcs11Token Owner, ulong Handle, ObjectAttrib
             Ck.Class.Data => [Application, ObjectId, Value],
             _ => [],
         };
-        return new(token, handle, token.Read(handle, [Class, Private, Label, .. UsuallyTrue, .. names]));
+        return new(token, handle, token.Read(handle, [Class, Private, Label, .. TrueByDefault, .. names]));
     }
 
     /// <summary>The template for the object's copy. Only a security officer can set CKA_TRUSTED, and a wrapped key contains its own numbers.</summary>
@@ -83,8 +83,8 @@ internal sealed record TokenObject(Pkcs11Token Owner, ulong Handle, ObjectAttrib
                 Attributes.Values.Keys.Where(name =>
                     name is not (Trusted or ValueLength)
                     && !(IsSecret && PublicNumbers.Contains(name))
-                    && !(UsuallyTrue.Contains(name) && Attributes.Is(name))
-                    && !(UsuallyFalse.Contains(name) && !Attributes.Is(name))
+                    && !(TrueByDefault.Contains(name) && Attributes.Is(name))
+                    && !(FalseByDefault.Contains(name) && !Attributes.Is(name))
                 )
             );
 

@@ -11,7 +11,7 @@ namespace Strongroom.Migration.Tokens;
 /// <summary>Calls the transit engine of the Vault that the variables of Vault's own client name.</summary>
 internal sealed class TransitClient : IDisposable
 {
-    private const int LongestAnswer = 32 << 20;
+    private const int MaxAnswerLength = 32 << 20;
     private readonly HttpClient _http;
     private readonly CancellationToken _cancel;
 
@@ -26,7 +26,7 @@ internal sealed class TransitClient : IDisposable
 
         var handler = PrivateCa.Handler(variable("VAULT_CACERT") is { Length: > 0 } authorities ? authorities : null);
         handler.AllowAutoRedirect = false; // a redirect would take the token to another server
-        _http = new HttpClient(handler) { BaseAddress = engine, MaxResponseContentBufferSize = LongestAnswer };
+        _http = new HttpClient(handler) { BaseAddress = engine, MaxResponseContentBufferSize = MaxAnswerLength };
         _http.DefaultRequestHeaders.TryAddWithoutValidation("X-Vault-Token", Required("VAULT_TOKEN"));
         if (variable("VAULT_NAMESPACE") is { Length: > 0 } space)
         {

@@ -31,7 +31,7 @@ internal static class StoreCommand
                     "Accept a store that is older than its HSM remembers (after a loss or a restore), or continue without its damaged records. Also accepts older records of the cluster's KMS. Needs an admin, or the cluster's quorum of admins. A new epoch begins, and the audit log records who accepted what. Keys, users and changes that are not in the store are lost. Succeeds only if the HSMs and the KMS then serve.",
                     "strongroom store accept --as admin --as-password-file admin-password",
                     AcceptAsync,
-                    [CommandLineOptions.Directory, ClusterCommand.Cluster, .. AdminWordsInput.Options]
+                    [CommandLineOptions.Directory, ClusterCommand.Cluster, .. AdminCredentialsInput.Options]
                 ),
             },
             "strongroom store accept"
@@ -41,14 +41,14 @@ internal static class StoreCommand
     {
         var layout = parsed.Layout();
         var cluster = new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster));
-        var words = new List<WireAdminWord>();
+        var credentials = new List<WireAdminWord>();
         try
         {
             await new StoreAcceptance(layout, cluster, Words, Screen.Progress, TimeProvider.System).RunAsync(cancel);
         }
         finally
         {
-            AdminWordsInput.Wipe(words);
+            AdminCredentialsInput.Wipe(credentials);
         }
 
         await ShellHint.ShowAsync(layout, cluster, cancel);
@@ -58,12 +58,12 @@ internal static class StoreCommand
         // The admins are asked only once, and only if there is something to accept.
         WireAdminWord[] Words()
         {
-            if (words.Count == 0)
+            if (credentials.Count == 0)
             {
-                AdminWordsInput.Read(parsed, words, "to accept this");
+                AdminCredentialsInput.Read(parsed, credentials, "to accept this");
             }
 
-            return [.. words];
+            return [.. credentials];
         }
     }
 }

@@ -24,7 +24,7 @@ internal static class ApplyCommand
             "Make the deployment match a file that describes its endpoint, HSMs and zones, backup locations and prices. Shows the plan and asks first. Parts that the file does not name are not changed.",
             "strongroom apply deployment.json",
             RunAsync,
-            [CommandLineOptions.Directory, Yes, .. AdminWordsInput.Options]
+            [CommandLineOptions.Directory, Yes, .. AdminCredentialsInput.Options]
         );
         command.Add(Description);
         return command;
@@ -33,12 +33,12 @@ internal static class ApplyCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var (layout, file) = (parsed.Layout(), Path.GetFullPath(parsed.GetValue(Description)!));
-        var words = new List<WireAdminWord>();
+        var credentials = new List<WireAdminWord>();
         var hasDone = false;
         try
         {
             var wanted = WantedDeployment.Read(file);
-            var planner = new DeploymentPlan(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System, Path.GetDirectoryName(file)!, words);
+            var planner = new DeploymentPlan(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System, Path.GetDirectoryName(file)!, credentials);
             var plan = new AgreedPlan(
                 async () => await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel),
                 () => planner.ReadAsync(wanted, cancel),
@@ -56,13 +56,13 @@ internal static class ApplyCommand
 
             return 0;
         }
-        catch (HsmRefusedException refusal) when (words.Count == 0 && refusal.Rv == Ckr.FunctionRejected)
+        catch (HsmRefusedException refusal) when (credentials.Count == 0 && refusal.Rv == Ckr.FunctionRejected)
         {
             throw new RefusalException($"An admin must approve changes of the cluster's HSMs: {refusal.Message}", "Repeat the command with --as admin.");
         }
         finally
         {
-            AdminWordsInput.Wipe(words);
+            AdminCredentialsInput.Wipe(credentials);
         }
 
         void Tell(PlannedStep step)
@@ -84,9 +84,9 @@ internal static class ApplyCommand
                 return false;
             }
 
-            if (words.Count == 0 && AdminWordsInput.AreGiven(parsed))
+            if (credentials.Count == 0 && AdminCredentialsInput.AreGiven(parsed))
             {
-                AdminWordsInput.Read(parsed, words, "to change the cluster's HSMs");
+                AdminCredentialsInput.Read(parsed, credentials, "to change the cluster's HSMs");
             }
 
             return true;

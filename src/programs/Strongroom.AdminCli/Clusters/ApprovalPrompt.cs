@@ -13,7 +13,7 @@ namespace Strongroom.AdminCli.Clusters;
 /// </summary>
 internal static class ApprovalPrompt
 {
-    private const string UsualFile = "approval.token";
+    private const string DefaultFile = "approval.token";
 
     public static Option<string?> File { get; } =
         new("--approval")
@@ -46,7 +46,7 @@ internal static class ApprovalPrompt
         {
             throw new RefusalException(
                 $"{needed} admins must approve this. To get a file for them to sign, run:",
-                CalledCommand.Again(parsed, File.Name, UsualFile)
+                CalledCommand.Again(parsed, File.Name, DefaultFile)
             );
         }
     }

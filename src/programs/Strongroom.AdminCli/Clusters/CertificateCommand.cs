@@ -57,14 +57,14 @@ internal static class CertificateCommand
                 "Install a new certificate of the cluster, from the same or another CA. Needs an admin, or the cluster's quorum of admins.",
                 "strongroom certificate renew-cluster --signed-cert cluster.crt --trust-anchor customerCA.crt --as admin",
                 RenewClusterAsync,
-                [.. common, ClusterCommand.SignedCert, ClusterCommand.TrustAnchor, .. AdminWordsInput.Options]
+                [.. common, ClusterCommand.SignedCert, ClusterCommand.TrustAnchor, .. AdminCredentialsInput.Options]
             ),
             CommandLineOptions.Command(
                 "renew-client-ca",
                 "Replace or add a CA for client certificates (mTLS), even if no client can connect. Needs an admin, or the cluster's quorum of admins.",
                 "strongroom certificate renew-client-ca --trust-anchor clients.crt --replace 1 --as admin",
                 RenewClientAuthorityAsync,
-                [.. common, ClusterCommand.TrustAnchor, Replace, .. AdminWordsInput.Options]
+                [.. common, ClusterCommand.TrustAnchor, Replace, .. AdminCredentialsInput.Options]
             ),
             CommandLineOptions.Command(
                 "renew-hsms",
@@ -233,13 +233,13 @@ internal static class CertificateCommand
         var words = new List<WireAdminWord>();
         try
         {
-            AdminWordsInput.Read(parsed, words, purpose);
+            AdminCredentialsInput.Read(parsed, words, purpose);
             await renew(renewal, [.. words]);
             return 0;
         }
         finally
         {
-            AdminWordsInput.Wipe(words);
+            AdminCredentialsInput.Wipe(words);
         }
     }
 

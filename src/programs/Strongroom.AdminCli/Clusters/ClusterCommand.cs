@@ -243,12 +243,12 @@ internal static class ClusterCommand
 
     public static string ReadPem(string file)
     {
-        const long LongestPem = 20_000;
+        const long MaxPemLength = 20_000;
         if (!File.Exists(file))
         {
             throw new RefusalException($"{file} does not exist.");
         }
 
-        return new FileInfo(file).Length <= LongestPem ? SavedText.ReadPemFile(file) : throw new RefusalException($"{file} is longer than {LongestPem} bytes.");
+        return new FileInfo(file).Length <= MaxPemLength ? SavedText.ReadPemFile(file) : throw new RefusalException($"{file} is longer than {MaxPemLength} bytes.");
     }
 }

@@ -65,7 +65,7 @@ internal static class HostCommand
                 "On a machine of the cluster: certify and admit the new HSM. Needs an admin, unless the cluster's setting auto-join is on.",
                 "strongroom host admit --application hsm-abcdefghijk.application --sha256 HEX --as admin",
                 AdmitAsync,
-                [CommandLineOptions.Directory, Application, Sha256, .. RootsOption.All, .. AdminWordsInput.Options, Out]
+                [CommandLineOptions.Directory, Application, Sha256, .. RootsOption.All, .. AdminCredentialsInput.Options, Out]
             ),
             CommandLineOptions.Command(
                 "join",
@@ -124,16 +124,16 @@ internal static class HostCommand
         var application = RemoteJoining.Read(Path.GetFullPath(parsed.GetValue(Application)!), parsed.GetValue(Sha256)!);
         var ceremony = RootsOption.Find(parsed, new ClusterControl(layout).Find(application.Cluster).Cluster);
         var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
-        var words = new List<WireAdminWord>();
+        var credentials = new List<WireAdminWord>();
         try
         {
-            if (AdminWordsInput.AreGiven(parsed))
+            if (AdminCredentialsInput.AreGiven(parsed))
             {
-                AdminWordsInput.Read(parsed, words, $"to admit {application.Hsm}");
+                AdminCredentialsInput.Read(parsed, credentials, $"to admit {application.Hsm}");
             }
 
             var file = parsed.GetValue(Out) ?? $"{HsmId.Parse(application.Hsm)}.admission";
-            var sha256 = await new RemoteJoining(layout).AdmitAsync(application, ceremony, passphrase, [.. words], Path.GetFullPath(file), cancel);
+            var sha256 = await new RemoteJoining(layout).AdmitAsync(application, ceremony, passphrase, [.. credentials], Path.GetFullPath(file), cancel);
             Screen.Done($"{application.Hsm}, which will serve on {application.Address}, is admitted to {application.Cluster}: {file}");
             Screen.Line("Next, copy that file to the HSM's machine, and there:");
             string[] given = ["--admission", Path.GetFileName(file), "--sha256", sha256];
@@ -144,13 +144,13 @@ internal static class HostCommand
             );
             return 0;
         }
-        catch (HsmRefusedException refusal) when (words.Count == 0 && refusal.Rv == Ckr.FunctionRejected)
+        catch (HsmRefusedException refusal) when (credentials.Count == 0 && refusal.Rv == Ckr.FunctionRejected)
         {
             throw new RefusalException($"{application.Hsm} is not admitted: {refusal.Message}", "Repeat the command with --as admin.");
         }
         finally
         {
-            AdminWordsInput.Wipe(words);
+            AdminCredentialsInput.Wipe(credentials);
             CryptographicOperations.ZeroMemory(passphrase);
         }
     }

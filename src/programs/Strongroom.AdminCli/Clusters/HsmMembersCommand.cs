@@ -58,7 +58,7 @@ internal static class HsmMembersCommand
                     .. NewHsmOptions.All,
                     AddressOption.Address,
                     .. RootsOption.All,
-                    .. AdminWordsInput.Options,
+                    .. AdminCredentialsInput.Options,
                 ]
             ),
             CommandLineOptions.Command(
@@ -66,7 +66,7 @@ internal static class HsmMembersCommand
                 "Remove an HSM from its cluster and destroy its copy of the keys. Needs an admin. The other HSMs keep all users and keys. The cluster changes to a new encryption key, which the removed HSM never gets. Its audit log is kept.",
                 "strongroom hsm remove --hsm hsm-abcdefghijk",
                 RemoveAsync,
-                [CommandLineOptions.Directory, ClusterCommand.Cluster, Hsm, Receipt, .. AdminWordsInput.Options]
+                [CommandLineOptions.Directory, ClusterCommand.Cluster, Hsm, Receipt, .. AdminCredentialsInput.Options]
             ),
             RestartCommand.Create(),
             SetAddressCommand.Create(),
@@ -90,12 +90,12 @@ internal static class HsmMembersCommand
         var layout = parsed.Layout();
         var ceremony = RootsOption.Find(parsed, new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster)).Cluster);
         var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
-        var words = new List<WireAdminWord>();
+        var credentials = new List<WireAdminWord>();
         try
         {
-            if (AdminWordsInput.AreGiven(parsed))
+            if (AdminCredentialsInput.AreGiven(parsed))
             {
-                AdminWordsInput.Read(parsed, words, "to admit the HSM");
+                AdminCredentialsInput.Read(parsed, credentials, "to admit the HSM");
             }
 
             var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, parsed.GetValue(AddressOption.Address))
@@ -103,12 +103,12 @@ internal static class HsmMembersCommand
                 Options = NewHsmOptions.Given(parsed),
             };
             var addition = new HsmAddition(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
-            await addition.AddAsync(parsed.GetValue(ClusterCommand.Cluster), wanted, passphrase, [.. words], [.. RootsOption.Again(parsed)], cancel);
+            await addition.AddAsync(parsed.GetValue(ClusterCommand.Cluster), wanted, passphrase, [.. credentials], [.. RootsOption.Again(parsed)], cancel);
             return 0;
         }
         finally
         {
-            AdminWordsInput.Wipe(words);
+            AdminCredentialsInput.Wipe(credentials);
             CryptographicOperations.ZeroMemory(passphrase);
         }
     }
@@ -118,17 +118,17 @@ internal static class HsmMembersCommand
         var layout = parsed.Layout();
         _ = new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster));
         var id = HsmId.Parse(parsed.GetValue(Hsm)!).Value;
-        var words = new List<WireAdminWord>();
+        var credentials = new List<WireAdminWord>();
         try
         {
-            AdminWordsInput.Read(parsed, words, $"to take out {id}");
+            AdminCredentialsInput.Read(parsed, credentials, $"to take out {id}");
             var removal = new HsmRemoval(layout, Screen.Progress, TimeProvider.System);
-            await removal.RunAsync(parsed.GetValue(ClusterCommand.Cluster), id, parsed.GetValue(Receipt), [.. words], cancel);
+            await removal.RunAsync(parsed.GetValue(ClusterCommand.Cluster), id, parsed.GetValue(Receipt), [.. credentials], cancel);
             return 0;
         }
         finally
         {
-            AdminWordsInput.Wipe(words);
+            AdminCredentialsInput.Wipe(credentials);
         }
     }
 

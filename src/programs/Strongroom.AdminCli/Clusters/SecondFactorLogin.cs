@@ -11,7 +11,7 @@ namespace Strongroom.AdminCli.Clusters;
 /// </summary>
 internal static class SecondFactorLogin
 {
-    private const string UsualFile = "login.token";
+    private const string DefaultFile = "login.token";
 
     public static Option<string?> Token { get; } =
         new("--token")
@@ -27,7 +27,7 @@ internal static class SecondFactorLogin
     {
         if (parsed.GetValue(Token) is not { } file)
         {
-            throw new RefusalException($"{user} has a second factor. To get a file to sign, run:", CalledCommand.Again(parsed, Token.Name, UsualFile));
+            throw new RefusalException($"{user} has a second factor. To get a file to sign, run:", CalledCommand.Again(parsed, Token.Name, DefaultFile));
         }
 
         await QuorumTokenFile.WriteAsync(file, QuorumTokenFile.Unsigned(challenge), cancel);

@@ -14,7 +14,7 @@ namespace Strongroom.AdminCli.Iam;
 internal static class PolicyFile
 {
     // In bytes. White space and comments do not count towards the length of a policy, so the file can be much longer.
-    private const int LargestFile = 1 << 20;
+    private const int MaxFileLength = 1 << 20;
 
     // Letters such as ü are not escaped, because escape sequences would count towards the policy's maximum length.
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, WriteIndented = true };
@@ -27,9 +27,9 @@ internal static class PolicyFile
             throw new RefusalException($"{file} does not exist.");
         }
 
-        if (new FileInfo(file).Length > LargestFile)
+        if (new FileInfo(file).Length > MaxFileLength)
         {
-            throw new RefusalException($"{file} is too long for a policy, which has at most {Policy.LongestDocument} characters.");
+            throw new RefusalException($"{file} is too long for a policy, which has at most {Policy.MaxDocumentLength} characters.");
         }
 
         var text = await SavedText.ReadFileAsync(file, cancel);

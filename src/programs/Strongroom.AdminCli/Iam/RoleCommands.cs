@@ -18,14 +18,14 @@ internal static class RoleCommands
         HelpName = "FILE",
         Required = true,
     };
-    private static readonly Option<int> Longest = new("--longest-session")
+    private static readonly Option<int> MaxSession = new("--longest-session")
     {
         Description = "the maximum duration of a session, in seconds",
         HelpName = "SECONDS",
         DefaultValueFactory = _ => 3600,
     };
     private static readonly Option<string?> NewTrust = new("--trust") { Description = "the new trust policy in JSON. Default: unchanged", HelpName = "FILE" };
-    private static readonly Option<int?> NewLongest = new("--longest-session")
+    private static readonly Option<int?> NewMaxSession = new("--longest-session")
     {
         Description = "the new maximum duration of a session, in seconds. Default: unchanged",
         HelpName = "SECONDS",
@@ -63,7 +63,7 @@ internal static class RoleCommands
                     Role,
                     IamCommand.Path,
                     Trust,
-                    Longest
+                    MaxSession
                 ),
                 CommandLineOptions.Command(
                     "update",
@@ -74,7 +74,7 @@ internal static class RoleCommands
                     IamCommand.Account,
                     Role,
                     NewTrust,
-                    NewLongest
+                    NewMaxSession
                 ),
                 CommandLineOptions.Command(
                     "list",
@@ -100,7 +100,7 @@ internal static class RoleCommands
     private static async Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
         var (name, trust) = (parsed.GetValue(Role)!, await PolicyFile.ReadAsync(parsed.GetValue(Trust)!, cancel));
-        var (account, seconds) = (parsed.GetValue(IamCommand.Account), parsed.GetValue(Longest));
+        var (account, seconds) = (parsed.GetValue(IamCommand.Account), parsed.GetValue(MaxSession));
         var role = Change(parsed, record =>
             record.WithRole(record.Account(account), name, trust, seconds, TimeProvider.System.GetUtcNow(), parsed.GetValue(IamCommand.Path)!)
         );
@@ -110,7 +110,7 @@ internal static class RoleCommands
 
     private static async Task<int> UpdateAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (file, longest) = (parsed.GetValue(NewTrust), parsed.GetValue(NewLongest));
+        var (file, longest) = (parsed.GetValue(NewTrust), parsed.GetValue(NewMaxSession));
         if (file is null && longest is null)
         {
             throw new RefusalException("Nothing would change: give --trust, --longest-session or both.");

@@ -10,7 +10,7 @@ namespace Strongroom.AdminCli.Init;
 internal sealed record InitQuestion(string Member, string Why, string Prompt, Func<InitAnswers, string?> Read, Func<InitAnswers, string, InitAnswers> Write)
 {
     /// <summary>Returns the default answer, which is used if the user only presses Enter. Returns null if there is no default.</summary>
-    public Func<InitAnswers, string?> Usual { get; init; } = _ => null;
+    public Func<InitAnswers, string?> Default { get; init; } = _ => null;
 
     /// <summary>All possible answers. Empty if there are too many to list.</summary>
     public string[] Choices { get; init; } = [];

@@ -30,7 +30,7 @@ internal static partial class InitQuestions
             (answers, text) => answers with { Ceremony = Path.GetFullPath(text) }
         )
         {
-            Usual = _ => "/media/vault/roots",
+            Default = _ => "/media/vault/roots",
         },
         new(
             "ca",
@@ -40,7 +40,7 @@ internal static partial class InitQuestions
             (answers, text) => answers with { Ca = text == InitAnswers.Elsewhere ? text : Path.GetFullPath(text) }
         )
         {
-            Usual = answers => Beside(answers, "ca"),
+            Default = answers => Beside(answers, "ca"),
         },
         new(
             "mode",
@@ -50,7 +50,7 @@ internal static partial class InitQuestions
             (answers, text) => answers with { Mode = text }
         )
         {
-            Usual = _ => "NON_FIPS",
+            Default = _ => "NON_FIPS",
             Choices = ["NON_FIPS", "FIPS"],
         },
         new(
@@ -61,7 +61,7 @@ internal static partial class InitQuestions
             (answers, text) => answers with { RootOfTrust = text }
         )
         {
-            Usual = _ => "passphrase",
+            Default = _ => "passphrase",
             Choices = ["passphrase", "shares", "tpm2", "tpm2+passphrase", "file"],
         },
         new(
@@ -82,7 +82,7 @@ internal static partial class InitQuestions
             (answers, text) => answers with { Hsms = Split(text) }
         )
         {
-            Usual = _ => $"{InitAnswers.Local} {InitAnswers.Local}",
+            Default = _ => $"{InitAnswers.Local} {InitAnswers.Local}",
             Fault = text =>
                 Split(text) is not { Length: >= 1 and <= ClusterLimits.MaxHsms } addresses ? $"A cluster has 1 to {ClusterLimits.MaxHsms} HSMs."
                 : addresses.FirstOrDefault(address => !IsAddress(address)) is { } wrong ? $"{wrong} is neither an IP address nor '{InitAnswers.Local}'."
@@ -96,7 +96,7 @@ internal static partial class InitQuestions
             (answers, text) => answers with { Admins = Split(text) }
         )
         {
-            Usual = _ => $"{InitAnswers.FirstAdmin} alice bob",
+            Default = _ => $"{InitAnswers.FirstAdmin} alice bob",
             Fault = text =>
                 NameFault(text)
                 ?? (
@@ -113,7 +113,7 @@ internal static partial class InitQuestions
             (answers, text) => answers with { AdminKeys = Path.GetFullPath(text) }
         )
         {
-            Usual = answers => Beside(answers, "admins"),
+            Default = answers => Beside(answers, "admins"),
         },
         new(
             "applications",
@@ -123,7 +123,7 @@ internal static partial class InitQuestions
             (answers, text) => answers with { Applications = text == InitAnswers.None ? [] : Split(text) }
         )
         {
-            Usual = _ => "app",
+            Default = _ => "app",
             Fault = text => text == InitAnswers.None ? null : NameFault(text),
         },
         new(
@@ -134,7 +134,7 @@ internal static partial class InitQuestions
             (answers, text) => answers with { Kms = text }
         )
         {
-            Usual = _ => InitAnswers.Local,
+            Default = _ => InitAnswers.Local,
             Fault = text => text == InitAnswers.None || IsAddress(text) ? null : $"{text} is neither an IP address nor 'local' or 'none'.",
         },
         new(
@@ -172,7 +172,7 @@ internal static partial class InitQuestions
         )
         {
             Applies = IsS3,
-            Usual = _ => "amazon",
+            Default = _ => "amazon",
         },
     ];
 

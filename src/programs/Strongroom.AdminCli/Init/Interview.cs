@@ -37,7 +37,7 @@ internal static class Interview
                 );
             }
 
-            answers = question.Write(answers, Ask(question, question.Usual(answers)));
+            answers = question.Write(answers, Ask(question, question.Default(answers)));
             keep(answers);
         }
 

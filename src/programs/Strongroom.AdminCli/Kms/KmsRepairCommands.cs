@@ -44,21 +44,21 @@ internal static class KmsRepairCommands
                 "Replace a key policy that locks everybody out. Needs the cluster's quorum of admins. Each admin sees the new policy first.",
                 "strongroom kms replace-policy --key 1234abcd-12ab-34cd-56ef-1234567890ab --as admin",
                 ReplaceAsync,
-                [CommandLineOptions.Directory, Key, Policy, .. AdminWordsInput.Options]
+                [CommandLineOptions.Directory, Key, Policy, .. AdminCredentialsInput.Options]
             ),
             CommandLineOptions.Command(
                 "set-aside",
                 "Set damaged KMS records aside, so that the KMS serves again. Needs the cluster's quorum of admins.",
                 "strongroom kms set-aside --as admin",
                 SetAsideAsync,
-                [CommandLineOptions.Directory, .. AdminWordsInput.Options]
+                [CommandLineOptions.Directory, .. AdminCredentialsInput.Options]
             ),
             CommandLineOptions.Command(
                 "restore-records",
                 "Restore the records that were set aside from a backup. Needs the cluster's quorum of admins.",
                 "strongroom kms restore-records --from /srv/rescue --as admin",
                 RestoreAsync,
-                [CommandLineOptions.Directory, From, .. AdminWordsInput.Options]
+                [CommandLineOptions.Directory, From, .. AdminCredentialsInput.Options]
             ),
         ];
 
@@ -82,16 +82,16 @@ internal static class KmsRepairCommands
 
     private static async Task<ReadOnlyMemory<byte>> ApproveAsync(ParseResult parsed, KmsRecord made, string statement, string purpose, CancellationToken cancel)
     {
-        var words = new List<WireAdminWord>();
+        var credentials = new List<WireAdminWord>();
         try
         {
-            AdminWordsInput.Read(parsed, words, purpose);
+            AdminCredentialsInput.Read(parsed, credentials, purpose);
             var clusters = new ClusterControl(parsed.Layout());
-            return await clusters.ApproveRepairAsync(clusters.Find(made.Cluster), statement, [.. words], cancel);
+            return await clusters.ApproveRepairAsync(clusters.Find(made.Cluster), statement, [.. credentials], cancel);
         }
         finally
         {
-            AdminWordsInput.Wipe(words);
+            AdminCredentialsInput.Wipe(credentials);
         }
     }
 

@@ -153,7 +153,7 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
     {
         if (!File.Exists(PasswordFile(user)))
         {
-            PrivateFile.Write(PasswordFile(user), DrawnPassword.Draw() + "\n");
+            PrivateFile.Write(PasswordFile(user), RandomPassword.Draw() + "\n");
         }
 
         return Encoding.UTF8.GetBytes(File.ReadAllText(PasswordFile(user)).Trim());

@@ -117,7 +117,7 @@ internal static class QuickstartCommand
         // An existing deployment gets no console that its owner has not asked for.
         if (isNew && !console.Exist)
         {
-            console.Write(ConsoleFiles.Usual(endpoint));
+            console.Write(ConsoleFiles.Default(endpoint));
         }
 
         await customer.EnrolKmsAsync(clusters, cancel);

@@ -30,7 +30,7 @@ internal static class ConsoleCommand
     };
     private static readonly Option<string?> Listen = new("--listen")
     {
-        Description = $"IP address and port; at first a loopback address with port {ConsoleSettings.UsualPort}",
+        Description = $"IP address and port; at first a loopback address with port {ConsoleSettings.DefaultPort}",
         HelpName = "ADDRESS:PORT",
     };
     private static readonly Option<string?> PublicUrl = new("--public-url")
@@ -47,7 +47,7 @@ internal static class ConsoleCommand
     private static readonly Option<string?> Key = new("--certificate-key") { Description = "the certificate's private key (PEM)", HelpName = "FILE" };
     private static readonly Option<int?> Idle = new("--idle-minutes")
     {
-        Description = $"sessions end after this time without activity; at first {ConsoleSettings.UsualIdleMinutes}",
+        Description = $"sessions end after this time without activity; at first {ConsoleSettings.DefaultIdleMinutes}",
         HelpName = "N",
     };
 

@@ -23,13 +23,13 @@ internal static class EndpointCommand
     {
         Description = "TCP port",
         HelpName = "PORT",
-        DefaultValueFactory = _ => EndpointRecord.UsualPort,
+        DefaultValueFactory = _ => EndpointRecord.DefaultPort,
     };
     private static readonly Option<string> Region = new("--region")
     {
         Description = "the region for which clients sign their requests. AWS does not have the default region, so a misdirected client can't reach AWS",
         HelpName = "REGION",
-        DefaultValueFactory = _ => EndpointRecord.UsualRegion,
+        DefaultValueFactory = _ => EndpointRecord.DefaultRegion,
     };
     private static readonly Option<string[]> Names = new("--name")
     {

@@ -26,7 +26,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
 
     // If an HSM has ended this often since the service started, waiting does not help.
     private const int HopelessStarts = 3;
-    private const int LongestCause = 200;
+    private const int MaxCauseLength = 200;
 
     // The last attempt to unseal each HSM. Only RunAsync uses this field.
     private readonly Dictionary<string, Attempt> _attempts = [];
@@ -102,7 +102,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
         {
             { State: HsmRunState.Sealed } when WasRefused(hsm) => $"{hsm.Hsm} is sealed and refused the service's passphrase",
             { State: HsmRunState.Down or HsmRunState.Failed, Cause.Length: > 0 } =>
-                $"{hsm.Hsm} is {hsm.State.ToText()}: {(hsm.Cause.Length > LongestCause ? hsm.Cause[..LongestCause] + "…" : hsm.Cause)}",
+                $"{hsm.Hsm} is {hsm.State.ToText()}: {(hsm.Cause.Length > MaxCauseLength ? hsm.Cause[..MaxCauseLength] + "…" : hsm.Cause)}",
             _ => $"{hsm.Hsm} is {hsm.State.ToText()}",
         };
 

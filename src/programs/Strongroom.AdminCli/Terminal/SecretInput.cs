@@ -11,7 +11,7 @@ namespace Strongroom.AdminCli.Terminal;
 /// </summary>
 internal static class SecretInput
 {
-    private const int LongestSecret = 1024;
+    private const int MaxSecretLength = 1024;
 
     /// <summary>
     /// Reads the first line of <paramref name="file"/>. Without a file, reads a line from the pipe on standard input, or asks the user on a terminal.
@@ -93,8 +93,8 @@ internal static class SecretInput
 
     private static byte[][] FirstLine(Stream stream, string origin, bool isNew)
     {
-        using var line = SecretLine.Read(stream, LongestSecret)
-            ?? throw new RefusalException($"The first line of {origin} is longer than {LongestSecret} bytes.");
+        using var line = SecretLine.Read(stream, MaxSecretLength)
+            ?? throw new RefusalException($"The first line of {origin} is longer than {MaxSecretLength} bytes.");
         if (isNew && SavedText.FaultOf(line.SavedBytes.Span) is { } fault)
         {
             throw new RefusalException($"Cannot read {origin}: {fault}");
@@ -114,7 +114,7 @@ internal static class SecretInput
     private static byte[] Type(string prompt)
     {
         Console.Error.Write(prompt + ": ");
-        var typed = new char[LongestSecret / 4];
+        var typed = new char[MaxSecretLength / 4];
         var length = 0;
         for (var key = Console.ReadKey(intercept: true); key.Key != ConsoleKey.Enter; key = Console.ReadKey(intercept: true))
         {

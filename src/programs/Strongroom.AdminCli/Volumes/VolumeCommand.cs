@@ -105,7 +105,7 @@ internal static class VolumeCommand
     {
         var path = parsed.GetValue(Volume)!;
         using var kms = Kms();
-        var kind = parsed.GetValue(Kind) is { } named ? Enum.Parse<VolumeKind>(named, ignoreCase: true) : VolumeControl.UsualKind;
+        var kind = parsed.GetValue(Kind) is { } named ? Enum.Parse<VolumeKind>(named, ignoreCase: true) : VolumeControl.DefaultKind;
         var (id, grant, hasRoom) = await new VolumeControl(kms).CreateAsync(
             path,
             Bytes(parsed.GetValue(Size), path),

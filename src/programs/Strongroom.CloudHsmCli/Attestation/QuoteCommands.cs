@@ -11,7 +11,7 @@ namespace Strongroom.CloudHsmCli.Attestation;
 /// <summary>cluster quote: gets and verifies the statement of an HSM's TPM on how its machine has booted.</summary>
 internal static class QuoteCommands
 {
-    private const int LongestNonce = 32;
+    private const int MaxNonceLength = 32;
 
     private static readonly Option<string> Folder = CommonOptions.Path("the quote's folder");
     private static readonly Option<string?> Hsm = new("--hsm-id") { Description = "the HSM; needed if the cluster has several", HelpName = "HSM" };
@@ -55,7 +55,7 @@ internal static class QuoteCommands
 
     private static async Task<JsonNode> GetAsync(Call call)
     {
-        var nonce = NonceOf(call) ?? RandomNumberGenerator.GetBytes(LongestNonce);
+        var nonce = NonceOf(call) ?? RandomNumberGenerator.GetBytes(MaxNonceLength);
         var maker = call.Get(TpmCa) is { } file ? new TpmMakerCheck(file) : null;
         var cluster = maker is null ? call.Cluster() : await call.LoggedInAsync();
         var chosen = await EveryHsm.ChooseAsync(cluster, call.Get(Hsm), call.Cancel);
@@ -86,7 +86,7 @@ internal static class QuoteCommands
         );
 
     private static byte[]? NonceOf(Call call) =>
-        (call.Get(Nonce) is { } hex ? AttributeValue.ParseHex("--nonce", hex) : null) is var nonce && nonce is { Length: > LongestNonce }
-            ? throw new CommandRefusedException($"--nonce can have at most {LongestNonce} bytes")
+        (call.Get(Nonce) is { } hex ? AttributeValue.ParseHex("--nonce", hex) : null) is var nonce && nonce is { Length: > MaxNonceLength }
+            ? throw new CommandRefusedException($"--nonce can have at most {MaxNonceLength} bytes")
             : nonce;
 }

@@ -11,7 +11,7 @@ namespace Strongroom.CloudHsmCli.Audit;
 /// <summary>The options that select events. An event must match all given options.</summary>
 internal static class FilterOptions
 {
-    private const int MostKeys = 1000;
+    private const int MaxKeys = 1000;
 
     private static readonly Option<string?> User = new("--user", "--username", "--name")
     {
@@ -67,13 +67,13 @@ internal static class FilterOptions
         }
 
         var link = await call.LoggedInAsync();
-        var (total, keys) = await KeyFilter.Parse(["attr.label=" + key]).FindAsync(await link.SessionAsync(call.Cancel), 0, MostKeys, [], call.Cancel);
+        var (total, keys) = await KeyFilter.Parse(["attr.label=" + key]).FindAsync(await link.SessionAsync(call.Cancel), 0, MaxKeys, [], call.Cancel);
         return total switch
         {
             0 => throw new CommandRefusedException(
                 $"--key: no key has the label {key}. The log names keys by reference. To find the reference of a deleted key, run: audit list --operation DestroyObject"
             ),
-            > MostKeys => throw new CommandRefusedException($"--key: {total} keys have the label {key}. Give a key reference instead; `key list` shows them"),
+            > MaxKeys => throw new CommandRefusedException($"--key: {total} keys have the label {key}. Give a key reference instead; `key list` shows them"),
             _ => keys.Select(found => found.Handle).ToHashSet(),
         };
     }

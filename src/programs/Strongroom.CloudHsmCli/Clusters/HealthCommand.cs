@@ -18,7 +18,7 @@ internal static class HealthCommand
 {
     private const string WrapWithTrusted = "wrap-with-trusted";
     private const string RevocationWithin = "revocation-within";
-    private const string UsualRevocation = "1s";
+    private const string DefaultRevocation = "1s";
     private const string AutoJoin = "auto-join";
 
     // The prefix of certificates that each HSM has for itself. All other certificates belong to the cluster.
@@ -73,9 +73,9 @@ internal static class HealthCommand
             yield return $"An application can export the extractable keys that it owns. If no application needs that, run: cluster setting set --{WrapWithTrusted} on";
         }
 
-        if (hsms > 1 && Value(settings, RevocationWithin) is { } time and not UsualRevocation)
+        if (hsms > 1 && Value(settings, RevocationWithin) is { } time and not DefaultRevocation)
         {
-            yield return $"A deleted key, a changed password or a locked user may still work on some HSMs for {time}. In return, HSMs keep serving that long while the store is unavailable. To go back to the default, run: cluster setting set --{RevocationWithin} {UsualRevocation}";
+            yield return $"A deleted key, a changed password or a locked user may still work on some HSMs for {time}. In return, HSMs keep serving that long while the store is unavailable. To go back to the default, run: cluster setting set --{RevocationWithin} {DefaultRevocation}";
         }
 
         if (Value(settings, AutoJoin) == "on")
@@ -147,7 +147,7 @@ internal static class HealthCommand
         var meanwhile =
             hsms == 1
                 ? "keys are used, but changes are refused until it is back"
-                : $"keys are used for {Value(settings, RevocationWithin) ?? UsualRevocation} after it became unavailable, then everything is refused until it is back";
+                : $"keys are used for {Value(settings, RevocationWithin) ?? DefaultRevocation} after it became unavailable, then everything is refused until it is back";
         return
         [
             .. health.State == (ulong)HsmState.Active ? [] : new[] { $"{health.Hsm}: the cluster is not activated" },

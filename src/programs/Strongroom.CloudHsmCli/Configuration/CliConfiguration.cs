@@ -15,7 +15,7 @@ namespace Strongroom.CloudHsmCli.Configuration;
 internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfiguration> clusters)
 {
     public const string Variable = "STRONGROOM_CLI_CONFIG";
-    public const string UsualPath = "/opt/cloudhsm/etc/cloudhsm-cli.cfg";
+    public const string DefaultPath = "/opt/cloudhsm/etc/cloudhsm-cli.cfg";
     private const int MaxSize = 1 << 20;
     private const int MaxClusters = 64;
     private const int MaxHsms = 64;
@@ -27,7 +27,7 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
 
     public static CliConfiguration Load(Func<string, string?> environment)
     {
-        var path = environment(Variable) is { Length: > 0 } given ? given : UsualPath;
+        var path = environment(Variable) is { Length: > 0 } given ? given : DefaultPath;
         return Load(path);
     }
 
@@ -107,7 +107,7 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
     }
 
     private static HostAndPort ReadAddress(JsonNode hsm, string name) =>
-        new(Text(hsm, name), Port(hsm["port"]) is { } port and > 0 and <= ushort.MaxValue ? port : HostAndPort.UsualPort);
+        new(Text(hsm, name), Port(hsm["port"]) is { } port and > 0 and <= ushort.MaxValue ? port : HostAndPort.DefaultPort);
 
     // The port is a number, but some tools write it as text.
     private static int? Port(JsonNode? port) =>

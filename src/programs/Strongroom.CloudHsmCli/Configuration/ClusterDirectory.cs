@@ -84,7 +84,7 @@ internal static class ClusterDirectory
             .. (cluster["Hsms"]?.AsArray() ?? [])
                 .Select(hsm => (string?)hsm?["EniIp"])
                 .OfType<string>()
-                .Select(ip => new HostAndPort(ip, HostAndPort.UsualPort)),
+                .Select(ip => new HostAndPort(ip, HostAndPort.DefaultPort)),
         ];
         return addresses.Length > 0 ? addresses : throw new CommandRefusedException($"{clusterId} has no HSM with an address");
     }

@@ -2,13 +2,13 @@ namespace Strongroom.CloudHsmCli.Configuration;
 
 /// <summary>A program whose configuration a configure tool writes.</summary>
 /// <param name="Variable">The environment variable that names the configuration file.</param>
-/// <param name="UsualPath">The configuration file if the variable is not set.</param>
-/// <param name="UsualLogType">Where the program logs by default: "file" or "term".</param>
-/// <param name="UsualLog">The default log file.</param>
-internal sealed record Component(string Tool, string Variable, string UsualPath, string UsualLogType, string UsualLog)
+/// <param name="DefaultPath">The configuration file if the variable is not set.</param>
+/// <param name="DefaultLogType">Where the program logs by default: "file" or "term".</param>
+/// <param name="DefaultLog">The default log file.</param>
+internal sealed record Component(string Tool, string Variable, string DefaultPath, string DefaultLogType, string DefaultLog)
 {
     public static Component Cli { get; } =
-        new("configure-cli", CliConfiguration.Variable, CliConfiguration.UsualPath, "file", "/opt/cloudhsm/run/cloudhsm-cli.log");
+        new("configure-cli", CliConfiguration.Variable, CliConfiguration.DefaultPath, "file", "/opt/cloudhsm/run/cloudhsm-cli.log");
 
     public static Component Pkcs11 { get; } =
         new("configure-pkcs11", "STRONGROOM_PKCS11_CONFIG", "/opt/cloudhsm/etc/cloudhsm-pkcs11.cfg", "file", "/opt/cloudhsm/run/cloudhsm-pkcs11.log");

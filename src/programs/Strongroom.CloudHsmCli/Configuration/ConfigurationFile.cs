@@ -90,10 +90,10 @@ internal sealed class ConfigurationFile
             _document["logging"] = logging = new JsonObject
             {
                 ["log_type"] =
-                    own is null ? component.UsualLogType
+                    own is null ? component.DefaultLogType
                     : own["file"] is null ? "term"
                     : "file",
-                ["log_file"] = (string?)own?["file"] ?? component.UsualLog,
+                ["log_file"] = (string?)own?["file"] ?? component.DefaultLog,
                 ["log_level"] = (string?)own?["level"] ?? "info",
                 ["log_interval"] = own is null ? "daily" : "never",
             };

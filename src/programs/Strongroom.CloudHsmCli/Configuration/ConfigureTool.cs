@@ -145,7 +145,7 @@ internal static class ConfigureTool
 
     private static (string Path, ConfigurationFile File) Open(Component component, ParseResult parsed)
     {
-        var named = Environment.GetEnvironmentVariable(component.Variable) is { Length: > 0 } variable ? variable : component.UsualPath;
+        var named = Environment.GetEnvironmentVariable(component.Variable) is { Length: > 0 } variable ? variable : component.DefaultPath;
         var path = Path.GetFullPath(parsed.GetValue(ConfigureOptions.File) ?? named);
         return (path, ConfigurationFile.Open(path));
     }

@@ -29,7 +29,7 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
             ? [.. given.Select(ParseAddress)]
             : await ClusterDirectory.AddressesAsync(wanted!, parsed.GetValue(ConfigureOptions.Region), parsed.GetValue(ConfigureOptions.Endpoint), cancel);
         var caFile = Path.GetFullPath(
-            parsed.GetValue(ConfigureOptions.CaFile) ?? (string?)present?["hsm_ca_file"] ?? (string?)present?["ca_file"] ?? ConfigureOptions.UsualCa
+            parsed.GetValue(ConfigureOptions.CaFile) ?? (string?)present?["hsm_ca_file"] ?? (string?)present?["ca_file"] ?? ConfigureOptions.DefaultCa
         );
         var probe = await ProbeAsync(addresses, new ClusterConfiguration(null, caFile, null, addresses).Trust(), ClientCertificate(parsed, present), cancel);
         return wanted is null || wanted == probe.ClusterId
@@ -95,7 +95,7 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
             [
                 .. ((isOurs ? cluster["hsms"] : cluster["servers"]) as JsonArray ?? []).Select(hsm => new HostAndPort(
                     (string)hsm![isOurs ? "address" : "hostname"]!,
-                    (int?)hsm["port"] ?? HostAndPort.UsualPort
+                    (int?)hsm["port"] ?? HostAndPort.DefaultPort
                 )),
             ];
             _ = await ProbeAsync(
@@ -203,7 +203,7 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
     {
         if (IPAddress.TryParse(text, out _))
         {
-            return new HostAndPort(text, HostAndPort.UsualPort);
+            return new HostAndPort(text, HostAndPort.DefaultPort);
         }
 
         if (IPEndPoint.TryParse(text, out var endpoint))
@@ -217,6 +217,6 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
             && ushort.TryParse(text.AsSpan(colon + 1), System.Globalization.NumberStyles.None, System.Globalization.CultureInfo.InvariantCulture, out var port)
             && port > 0
             ? new HostAndPort(text[..colon], port)
-            : new HostAndPort(text, HostAndPort.UsualPort);
+            : new HostAndPort(text, HostAndPort.DefaultPort);
     }
 }

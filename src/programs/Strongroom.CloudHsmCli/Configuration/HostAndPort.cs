@@ -9,7 +9,7 @@ namespace Strongroom.CloudHsmCli.Configuration;
 /// <param name="Port">The port, 2223 by default.</param>
 internal sealed record HostAndPort(string Host, int Port)
 {
-    public const int UsualPort = 2223;
+    public const int DefaultPort = 2223;
 
     public override string ToString() => $"{Host}:{Port}";
 

@@ -12,7 +12,7 @@ namespace Strongroom.CloudHsmCli.Keys;
 /// <summary>key generate-asymmetric-pair: generates a key pair in the HSM.</summary>
 internal static class GeneratePairCommand
 {
-    private const ulong SmallestExponent = 65537;
+    private const ulong MinExponent = 65537;
 
     private static readonly Option<string> PublicLabel = NewKey.Label("--public-label");
     private static readonly Option<string> PrivateLabel = NewKey.Label("--private-label");
@@ -100,9 +100,9 @@ internal static class GeneratePairCommand
     // CKA_PUBLIC_EXPONENT is a big-endian integer without leading zeros.
     private static byte[] ParseExponent(string text)
     {
-        if (!ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var exponent) || exponent < SmallestExponent || exponent % 2 == 0)
+        if (!ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var exponent) || exponent < MinExponent || exponent % 2 == 0)
         {
-            throw new CommandRefusedException($"--public-exponent must be an odd number of at least {SmallestExponent}, not {text}");
+            throw new CommandRefusedException($"--public-exponent must be an odd number of at least {MinExponent}, not {text}");
         }
 
         return new System.Numerics.BigInteger(exponent).ToByteArray(isUnsigned: true, isBigEndian: true);

@@ -59,7 +59,7 @@ internal static class CommandLog
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
             // Only some users can write to the default log. The user has not chosen it, so do not report this.
-            if (file != Component.Cli.UsualLog)
+            if (file != Component.Cli.DefaultLog)
             {
                 Console.Error.WriteLine($"cloudhsm-cli: cannot write the log {file}: {failed.Message} Choose another: configure-cli --log-file PATH");
             }

@@ -8,13 +8,13 @@ namespace Strongroom.CloudHsmCli.Quorum;
 /// <summary>The files with which a user shows that a key belongs to them: the public key, and a token file with their signature.</summary>
 internal static class ChallengeFiles
 {
-    private const int LongestKey = 65536;
+    private const int MaxKeyLength = 65536;
 
     /// <summary>Reads a public key from a PEM file.</summary>
     /// <returns>The SubjectPublicKeyInfo.</returns>
     public static byte[] PublicKey(string path)
     {
-        if (new FileInfo(path) is { Exists: true, Length: > LongestKey })
+        if (new FileInfo(path) is { Exists: true, Length: > MaxKeyLength })
         {
             throw new CommandRefusedException($"{path} is too large for a public key");
         }

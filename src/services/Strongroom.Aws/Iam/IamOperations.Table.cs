@@ -11,7 +11,7 @@ namespace Strongroom.Aws.Iam;
 /// <param name="time">The clock for dates of creation.</param>
 public sealed class IamOperations(IdentityStore identities, Action changed, TimeProvider time)
 {
-    private const int UsualSession = 3600;
+    private const int DefaultSession = 3600;
 
     private IdentityRecord Record => identities.Read().Record;
 
@@ -47,7 +47,7 @@ public sealed class IamOperations(IdentityStore identities, Action changed, Time
         AddPolicies("Group", GroupArn, (all, call, change) => With(all, call, group => group with { Policies = change(group.Policies) }));
 
         Add("CreateRole", "RoleName PolicyDocument", RoleArn, (all, call) =>
-            all.WithRole(call.Caller.AccountId, call.Input.Text("RoleName"), Document(call), UsualSession, time.GetUtcNow())
+            all.WithRole(call.Caller.AccountId, call.Input.Text("RoleName"), Document(call), DefaultSession, time.GetUtcNow())
         );
         Add("DeleteRole", "RoleName", RoleArn, (all, call) => all.WithoutRole(RoleOf(all, call)));
         Add("UpdateAssumeRolePolicy", "RoleName PolicyDocument", RoleArn, (all, call) => all.WithTrust(RoleOf(all, call), Document(call), null));

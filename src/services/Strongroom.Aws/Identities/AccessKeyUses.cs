@@ -10,7 +10,7 @@ namespace Strongroom.Aws.Identities;
 /// </summary>
 public sealed class AccessKeyUses : IDisposable
 {
-    private const int LargestFile = 16 << 20;
+    private const int MaxFileLength = 16 << 20;
     private static readonly TimeSpan SaveEvery = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Precision = TimeSpan.FromSeconds(1);
     private readonly string _file;
@@ -36,7 +36,7 @@ public sealed class AccessKeyUses : IDisposable
         try
         {
             var file = new FileInfo(FileIn(folder));
-            return file is { Exists: true, Length: <= LargestFile }
+            return file is { Exists: true, Length: <= MaxFileLength }
                 ? JsonSerializer.Deserialize(File.ReadAllBytes(file.FullName), IdentityJson.Default.DictionaryStringAccessKeyUse)!
                 : new Dictionary<string, AccessKeyUse>();
         }

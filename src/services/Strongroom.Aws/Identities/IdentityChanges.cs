@@ -6,8 +6,8 @@ namespace Strongroom.Aws.Identities;
 /// <summary>The changes that administrators can make to accounts and users. Each function returns a changed record.</summary>
 public static partial class IdentityChanges
 {
-    private const int MostAccounts = 1000;
-    private const int MostUsers = 5000;
+    private const int MaxAccounts = 1000;
+    private const int MaxUsers = 5000;
 
     /// <summary>Returns the user, or throws an exception if it does not exist.</summary>
     public static User Find(this IdentityRecord record, string account, string name) =>
@@ -34,7 +34,7 @@ public static partial class IdentityChanges
     public static IdentityRecord WithAccount(this IdentityRecord record, string account) =>
         !IsAccount(account) ? throw new IdentityException($"'{account}' is not an account number, which has 12 digits.")
         : record.Accounts.Contains(account) ? throw new IdentityException($"The account {account} already exists.")
-        : record.Accounts.Length == MostAccounts ? throw new IdentityException($"There are already {MostAccounts} accounts, which is the maximum.")
+        : record.Accounts.Length == MaxAccounts ? throw new IdentityException($"There are already {MaxAccounts} accounts, which is the maximum.")
         : record with { Accounts = [.. record.Accounts, account] };
 
     /// <summary>Whether a text has the form of an account number.</summary>
@@ -43,9 +43,9 @@ public static partial class IdentityChanges
     public static IdentityRecord WithUser(this IdentityRecord record, string account, string name, DateTimeOffset now, string path = "/")
     {
         CheckName(name, "user");
-        if (record.Users.Length == MostUsers)
+        if (record.Users.Length == MaxUsers)
         {
-            throw new IdentityException($"There are already {MostUsers} users, which is the maximum.");
+            throw new IdentityException($"There are already {MaxUsers} users, which is the maximum.");
         }
 
         return record.Users.Any(user => user.Account == account && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
@@ -72,9 +72,9 @@ public static partial class IdentityChanges
         };
 
     public static IdentityRecord WithKey(this IdentityRecord record, User user, AccessKey key) =>
-        user.Keys.Length < User.MostKeys
+        user.Keys.Length < User.MaxKeys
             ? record.Replace(user, user with { Keys = [.. user.Keys, key] })
-            : throw new IdentityException($"{user.Name} already has {User.MostKeys} access keys, which is the maximum. Delete the one that is no longer used.");
+            : throw new IdentityException($"{user.Name} already has {User.MaxKeys} access keys, which is the maximum. Delete the one that is no longer used.");
 
     /// <summary>Disables an access key, or enables it again.</summary>
     public static IdentityRecord WithKeyDisabled(this IdentityRecord record, string id, bool isDisabled)
@@ -118,9 +118,9 @@ public static partial class IdentityChanges
         }
 
         UserPolicy[] changed = [.. policies.Where(other => other.Name != policy.Name), policy];
-        return changed.Length <= User.MostPolicies
+        return changed.Length <= User.MaxPolicies
             ? changed
-            : throw new IdentityException($"{owner} already has {User.MostPolicies} policies, which is the maximum.");
+            : throw new IdentityException($"{owner} already has {User.MaxPolicies} policies, which is the maximum.");
     }
 
     /// <summary>Returns the policies without the one with this name.</summary>

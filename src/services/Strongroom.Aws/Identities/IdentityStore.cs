@@ -11,7 +11,7 @@ namespace Strongroom.Aws.Identities;
 public sealed class IdentityStore(string folder) : IDisposable
 {
     private const string Purpose = "identities";
-    private const int LargestFile = 64 << 20;
+    private const int MaxFileLength = 64 << 20;
     private const int MarkSize = 29; // version, salt and nonce; the last two are random for each encryption
     private const string CommonPurpose = "common identities";
     private readonly string _common = Path.Combine(folder, "identities-common.sealed");
@@ -158,9 +158,9 @@ public sealed class IdentityStore(string folder) : IDisposable
             }
 
             var size = RandomAccess.GetLength(file);
-            if (size > LargestFile)
+            if (size > MaxFileLength)
             {
-                throw new IdentityException($"{_file} is larger than {LargestFile} bytes, so strongroom did not write it.");
+                throw new IdentityException($"{_file} is larger than {MaxFileLength} bytes, so strongroom did not write it.");
             }
 
             var content = new byte[size];

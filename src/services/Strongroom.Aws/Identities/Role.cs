@@ -9,7 +9,7 @@ namespace Strongroom.Aws.Identities;
 /// <param name="Id">AROA and 16 letters or digits. A later role with the same name has another id, so sessions end when their role is
 /// deleted.</param>
 /// <param name="Trust">The trust policy, which lists the principals that may assume the role. JSON, as it was given.</param>
-/// <param name="Policies">What the role allows. At most <see cref="User.MostPolicies"/>.</param>
+/// <param name="Policies">What the role allows. At most <see cref="User.MaxPolicies"/>.</param>
 /// <param name="LongestSession">Maximum duration of a session, in seconds.</param>
 public sealed record Role(string Account, string Name, string Id, DateTimeOffset Created, string Trust, UserPolicy[] Policies, int LongestSession)
 {

@@ -5,10 +5,10 @@ namespace Strongroom.Aws.Identities;
 /// <summary>The changes that administrators can make to roles and groups. Each function returns a changed record.</summary>
 public static class RoleChanges
 {
-    private const int MostRoles = 1000,
-        MostGroups = 300;
-    private const int ShortestSession = 3600,
-        LongestSession = 43200;
+    private const int MaxRoles = 1000,
+        MaxGroups = 300;
+    private const int MinSession = 3600,
+        MaxSession = 43200;
 
     /// <summary>Returns all roles of the deployment.</summary>
     public static Role[] AllRoles(this IdentityRecord record) => record.Roles ?? [];
@@ -52,14 +52,14 @@ public static class RoleChanges
         ?? throw new IdentityException($"The group with name {name} cannot be found in account {account}.");
 
     /// <param name="trust">The trust policy. It has principals.</param>
-    /// <param name="longestSession">Maximum duration of a session, in seconds.</param>
+    /// <param name="maxSession">Maximum duration of a session, in seconds.</param>
     /// <param name="path">The path in the role's ARN, such as /service-role/.</param>
     public static IdentityRecord WithRole(
         this IdentityRecord record,
         string account,
         string name,
         string trust,
-        int longestSession,
+        int maxSession,
         DateTimeOffset now,
         string path = "/"
     )
@@ -70,9 +70,9 @@ public static class RoleChanges
             throw new IdentityException($"Role with name {name} already exists.");
         }
 
-        if (record.AllRoles().Length == MostRoles)
+        if (record.AllRoles().Length == MaxRoles)
         {
-            throw new IdentityException($"There are already {MostRoles} roles, which is the maximum.");
+            throw new IdentityException($"There are already {MaxRoles} roles, which is the maximum.");
         }
 
         return record with
@@ -80,17 +80,17 @@ public static class RoleChanges
             Roles =
             [
                 .. record.AllRoles(),
-                record.Trusting(new Role(account, name, UniqueId.Of("AROA"), now, trust, [], longestSession) { Path = IdentityChanges.CheckPath(path) }),
+                record.Trusting(new Role(account, name, UniqueId.Of("AROA"), now, trust, [], maxSession) { Path = IdentityChanges.CheckPath(path) }),
             ],
         };
     }
 
     /// <summary>Changes a role's trust policy and the maximum duration of its sessions. Existing sessions continue.</summary>
     /// <param name="trust">The new trust policy. Null leaves it unchanged.</param>
-    /// <param name="longestSession">In seconds. Null leaves it unchanged.</param>
-    public static IdentityRecord WithTrust(this IdentityRecord record, Role role, string? trust, int? longestSession)
+    /// <param name="maxSession">In seconds. Null leaves it unchanged.</param>
+    public static IdentityRecord WithTrust(this IdentityRecord record, Role role, string? trust, int? maxSession)
     {
-        var changed = role with { LongestSession = longestSession ?? role.LongestSession };
+        var changed = role with { LongestSession = maxSession ?? role.LongestSession };
         changed = trust is null ? Checked(changed) : record.Trusting(changed with { Trust = trust });
         return record with { Roles = [.. record.AllRoles().Select(other => other == role ? changed : other)] };
     }
@@ -121,7 +121,7 @@ public static class RoleChanges
         IdentityChanges.CheckName(name, "group");
         return record.AllGroups().Any(group => group.Account == account && group.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
                 ? throw new IdentityException($"Group with name {name} already exists.")
-            : record.AllGroups().Length == MostGroups ? throw new IdentityException($"There are already {MostGroups} groups, which is the maximum.")
+            : record.AllGroups().Length == MaxGroups ? throw new IdentityException($"There are already {MaxGroups} groups, which is the maximum.")
             : record with { Groups = [.. record.AllGroups(), new Group(account, name, [], [])] };
     }
 
@@ -152,7 +152,7 @@ public static class RoleChanges
     }
 
     private static Role Checked(Role role) =>
-        role.LongestSession is >= ShortestSession and <= LongestSession
+        role.LongestSession is >= MinSession and <= MaxSession
             ? role
-            : throw new IdentityException($"A role's maximum session duration must be {ShortestSession} to {LongestSession} seconds.");
+            : throw new IdentityException($"A role's maximum session duration must be {MinSession} to {MaxSession} seconds.");
 }

@@ -12,7 +12,7 @@ internal sealed class SessionTokens(ServerRoot root)
 {
     public const string KeyPrefix = "ASIA";
     private const string Purpose = "session";
-    private const int MostKept = 1000;
+    private const int MaxKept = 1000;
 
     // Tokens that were opened, because a session sends the same token with each request. The caller checks each time whether it has ended.
     private readonly ConcurrentDictionary<string, Session> _opened = new(StringComparer.Ordinal);
@@ -70,7 +70,7 @@ internal sealed class SessionTokens(ServerRoot root)
             return null;
         }
 
-        if (_opened.Count >= MostKept)
+        if (_opened.Count >= MaxKept)
         {
             _opened.Clear();
         }

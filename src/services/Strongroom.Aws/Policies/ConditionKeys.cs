@@ -11,7 +11,7 @@ namespace Strongroom.Aws.Policies;
 public static class ConditionKeys
 {
     // Number of keys that have a value in most requests, including those of KMS.
-    private const int MostUsual = 30;
+    private const int ExpectedKeys = 30;
 
     private static readonly FrozenSet<string> Given = Names(
         "aws:CurrentTime",
@@ -143,7 +143,7 @@ public static class ConditionKeys
 
     /// <summary>Returns the values for one request.</summary>
     internal static Dictionary<string, string[]> Of(Caller caller, CallOrigin origin, DateTimeOffset now, string? service = null) =>
-        new(MostUsual, StringComparer.OrdinalIgnoreCase)
+        new(ExpectedKeys, StringComparer.OrdinalIgnoreCase)
         {
             ["aws:CurrentTime"] = [Text(now)],
             ["aws:EpochTime"] = [now.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture)],

@@ -4,7 +4,7 @@ namespace Strongroom.Aws.Policies;
 public sealed class Policy
 {
     /// <summary>Maximum length of a document in characters.</summary>
-    public const int LongestDocument = 6144;
+    public const int MaxDocumentLength = 6144;
 
     private readonly Statement[] _statements;
 
@@ -14,7 +14,7 @@ public sealed class Policy
     internal bool NeedsValues { get; }
 
     /// <exception cref="PolicyException">The document is malformed, or has a rule that this server does not support.</exception>
-    public static Policy Parse(string document) => new(new PolicyReader(LongestDocument, isOfResource: false).Read(document));
+    public static Policy Parse(string document) => new(new PolicyReader(MaxDocumentLength, isOfResource: false).Read(document));
 
     /// <summary>Checks a new policy. Policies that an earlier release has stored need not follow these rules.</summary>
     /// <exception cref="PolicyException">The policy would not mean the same as in AWS.</exception>

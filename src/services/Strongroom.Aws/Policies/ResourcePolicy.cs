@@ -7,7 +7,7 @@ public sealed class ResourcePolicy
     public const int MaxKeyPolicyLength = 32768;
 
     // AWS's limit for a role's trust policy.
-    private const int LongestTrust = 4096;
+    private const int MaxTrustLength = 4096;
     private readonly Statement[] _statements;
 
     private ResourcePolicy(Statement[] statements) => (_statements, NeedsValues) = (statements, Array.Exists(statements, statement => statement.NeedsValues));
@@ -73,7 +73,7 @@ public sealed class ResourcePolicy
     /// <exception cref="PolicyException">The policy is malformed, or has a rule that this server does not support.</exception>
     public static ResourcePolicy ParseTrust(string document)
     {
-        var statements = new PolicyReader(LongestTrust, isOfResource: true).Read(document);
+        var statements = new PolicyReader(MaxTrustLength, isOfResource: true).Read(document);
         return statements.Any(statement => statement.Resources.Length > 0 || statement.ExceptResources)
             ? throw new PolicyException("A statement of a trust policy can't have Resource.")
             : AboutItself(statements);

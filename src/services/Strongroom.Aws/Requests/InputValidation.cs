@@ -116,12 +116,12 @@ internal sealed class InputValidation
         var size = Size(value, shape);
         if (size < shape.Min)
         {
-            (violated ??= []).Add(Least(shape));
+            (violated ??= []).Add(MinText(shape));
         }
 
         if (size > shape.Max)
         {
-            (violated ??= []).Add(Most(shape));
+            (violated ??= []).Add(MaxText(shape));
         }
 
         return violated ?? Nothing;
@@ -134,8 +134,8 @@ internal sealed class InputValidation
             (
                 (string?[])
                     [
-                        shape.Max is null ? null : Most(shape),
-                        shape.Min is null ? null : Least(shape),
+                        shape.Max is null ? null : MaxText(shape),
+                        shape.Min is null ? null : MinText(shape),
                         shape.Pattern is null ? null : Pattern(shape),
                         shape.Values.Count == 0 ? null : Enumeration(shape),
                         shape.Kind == ShapeKind.List ? $"Member must satisfy constraint: [{All(shape.Item!)}]" : null,
@@ -147,10 +147,10 @@ internal sealed class InputValidation
 
     private static string Enumeration(Shape shape) => $"Member must satisfy enum value set: [{string.Join(", ", shape.Values)}]";
 
-    private static string Least(Shape shape) =>
+    private static string MinText(Shape shape) =>
         string.Create(CultureInfo.InvariantCulture, $"Member must have {Measure(shape)} greater than or equal to {shape.Min}");
 
-    private static string Most(Shape shape) =>
+    private static string MaxText(Shape shape) =>
         string.Create(CultureInfo.InvariantCulture, $"Member must have {Measure(shape)} less than or equal to {shape.Max}");
 
     private static string Measure(Shape shape) => shape.Kind is ShapeKind.Integer or ShapeKind.Long or ShapeKind.Float or ShapeKind.Double ? "value" : "length";

@@ -32,14 +32,14 @@ internal sealed record Authorization(
     public const string Algorithm = RequestSigner.Algorithm;
     public const string SignatureParameter = "X-Amz-Signature";
     public const string TimeFormat = RequestSigner.TimeFormat;
-    private const int LongestValidity = 604800;
+    private const int MaxValidity = 604800;
 
     // On the same day, a client's requests have the same header except for its last part, the signature. So the first part is parsed only
     // once and cached.
     private const string LastPart = ", Signature=";
     private const int SignatureLength = 64,
-        LongestKept = 512,
-        MostKept = 1000;
+        MaxKept = 512,
+        MaxKept = 1000;
     private static readonly ConcurrentDictionary<string, Authorization> Kept = new(StringComparer.Ordinal);
 
     /// <exception cref="SignatureException">The request has no signature, or the description of its signature is incomplete.</exception>
@@ -58,7 +58,7 @@ internal sealed record Authorization(
     private static Authorization ReadHeader(string header, IHeaderDictionary headers)
     {
         var end = header.Length - SignatureLength - LastPart.Length;
-        if (end is <= 0 or > LongestKept || !header.AsSpan(end).StartsWith(LastPart) || header.AsSpan(end + LastPart.Length).Contains(','))
+        if (end is <= 0 or > MaxKept || !header.AsSpan(end).StartsWith(LastPart) || header.AsSpan(end + LastPart.Length).Contains(','))
         {
             return ReadAll(header, headers);
         }
@@ -66,7 +66,7 @@ internal sealed record Authorization(
         if (!Kept.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(header.AsSpan(0, end), out var known))
         {
             known = ReadAll(header, headers);
-            if (Kept.Count >= MostKept)
+            if (Kept.Count >= MaxKept)
             {
                 Kept.Clear();
             }
@@ -147,7 +147,7 @@ internal sealed record Authorization(
             throw Incomplete($"Unsupported AWS 'algorithm': '{parts["X-Amz-Algorithm"]}'.");
         }
 
-        return int.TryParse(parts["X-Amz-Expires"], NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds <= LongestValidity
+        return int.TryParse(parts["X-Amz-Expires"], NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds <= MaxValidity
             ? Of(
                 parts["X-Amz-Credential"],
                 parts["X-Amz-SignedHeaders"],
@@ -156,7 +156,7 @@ internal sealed record Authorization(
                 parts.GetValueOrDefault("X-Amz-Security-Token"),
                 TimeSpan.FromSeconds(seconds)
             )
-            : throw Incomplete($"X-Amz-Expires must be a number of seconds from 0 to {LongestValidity}.");
+            : throw Incomplete($"X-Amz-Expires must be a number of seconds from 0 to {MaxValidity}.");
     }
 
     private static Authorization Of(string credential, string signedHeaders, string signature, string time, string? token, TimeSpan? validFor) =>

@@ -3,7 +3,7 @@ namespace Strongroom.Aws.Signatures;
 /// <summary>Parses the parameters of a query string or form, and returns the canonical form for signatures.</summary>
 internal static class QueryParameters
 {
-    private const int MostPairs = 256;
+    private const int MaxPairs = 256;
 
     /// <exception cref="FormatException">There are more than 256 parameters.</exception>
     public static IReadOnlyList<KeyValuePair<string, string>> Parse(string text)
@@ -17,9 +17,9 @@ internal static class QueryParameters
                 continue;
             }
 
-            if (pairs.Count == MostPairs)
+            if (pairs.Count == MaxPairs)
             {
-                throw new FormatException($"There are more than {MostPairs} parameters.");
+                throw new FormatException($"There are more than {MaxPairs} parameters.");
             }
 
             var equals = pair.IndexOf('=', StringComparison.Ordinal);

@@ -11,9 +11,9 @@ namespace Strongroom.Aws.Sts;
 internal sealed partial class RoleSessions(SessionTokens sessions, TimeProvider time)
 {
     private const string Action = "sts:AssumeRole";
-    private const int Shortest = 900,
-        Usual = 3600,
-        LongestOfChain = 3600;
+    private const int MinSeconds = 900,
+        DefaultSeconds = 3600,
+        MaxChainedSeconds = 3600;
 
     // These parameters would change the session, but this server does not support them. So it must refuse them instead of ignoring them.
     private static readonly string[] Unknown =
@@ -102,15 +102,15 @@ internal sealed partial class RoleSessions(SessionTokens sessions, TimeProvider 
     {
         if (!parameters.TryGetValue("DurationSeconds", out var asked))
         {
-            return Usual;
+            return DefaultSeconds;
         }
 
-        return !int.TryParse(asked, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) || seconds < Shortest
+        return !int.TryParse(asked, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) || seconds < MinSeconds
                 ? throw Invalid(
-                    $"1 validation error detected: Value '{asked}' at 'durationSeconds' failed to satisfy constraint: Member must have value greater than or equal to {Shortest}"
+                    $"1 validation error detected: Value '{asked}' at 'durationSeconds' failed to satisfy constraint: Member must have value greater than or equal to {MinSeconds}"
                 )
             : seconds > role.LongestSession ? throw Invalid("The requested DurationSeconds exceeds the MaxSessionDuration set for this role.")
-            : isChained && seconds > LongestOfChain
+            : isChained && seconds > MaxChainedSeconds
                 ? throw Invalid("The requested DurationSeconds exceeds the 1 hour session limit for roles assumed by role chaining.")
             : seconds;
     }

@@ -15,9 +15,9 @@ namespace Strongroom.Aws.Sts;
 internal sealed class StsProtocol(ServedServices services, Authentication authentication, TimeProvider time)
 {
     public const string Version = "2011-06-15";
-    private const int ShortestSession = 900;
-    private const int LongestSession = 129600;
-    private const int UsualSession = 43200;
+    private const int MinSession = 900;
+    private const int MaxSession = 129600;
+    private const int DefaultSession = 43200;
     private static readonly string[] Actions = ["GetCallerIdentity", "GetSessionToken", "AssumeRole"];
     private readonly RoleSessions _roles = new(authentication.Sessions, time);
 
@@ -118,16 +118,16 @@ internal sealed class StsProtocol(ServedServices services, Authentication authen
             throw new StsException("AccessDenied", StatusCodes.Status403Forbidden, "MultiFactorAuthentication failed: this user has no MFA device.");
         }
 
-        var seconds = UsualSession;
+        var seconds = DefaultSession;
         if (
             parameters.TryGetValue("DurationSeconds", out var asked)
-            && (!int.TryParse(asked, NumberStyles.None, CultureInfo.InvariantCulture, out seconds) || seconds is < ShortestSession or > LongestSession)
+            && (!int.TryParse(asked, NumberStyles.None, CultureInfo.InvariantCulture, out seconds) || seconds is < MinSession or > MaxSession)
         )
         {
             throw new StsException(
                 "ValidationError",
                 StatusCodes.Status400BadRequest,
-                $"1 validation error detected: Value '{asked}' at 'durationSeconds' failed to satisfy constraint: Member must have value from {ShortestSession} to {LongestSession}"
+                $"1 validation error detected: Value '{asked}' at 'durationSeconds' failed to satisfy constraint: Member must have value from {MinSession} to {MaxSession}"
             );
         }
 

@@ -11,7 +11,7 @@ namespace Strongroom.CloudHsmApi.Backups;
 /// <summary>The operations on backups. No operation creates a backup: as in AWS, backups are made automatically. See <see cref="Work.BackupSteps"/>.</summary>
 internal sealed class BackupOperations(ApiFile records, BackgroundWork work, TimeProvider time)
 {
-    private const int MostListed = 50;
+    private const int MaxListed = 50;
 
     public Task<JsonObject> DescribeAsync(AwsCall call, CancellationToken cancel)
     {
@@ -29,7 +29,7 @@ internal sealed class BackupOperations(ApiFile records, BackgroundWork work, Tim
             asked,
             backup => ListPage.ByTime(backup.Created, backup.Backup),
             call,
-            MostListed,
+            MaxListed,
             descending: !call.Input.Flag("SortAscending", otherwise: false)
         );
         return Task.FromResult(

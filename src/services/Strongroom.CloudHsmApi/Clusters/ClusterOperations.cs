@@ -14,8 +14,8 @@ namespace Strongroom.CloudHsmApi.Clusters;
 /// <summary>CreateCluster, ModifyCluster and DeleteCluster.</summary>
 internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, ClusterWatch watch, BackgroundWork work, TimeProvider time)
 {
-    private const int ShortestRetention = 7;
-    private const int LongestRetention = 379;
+    private const int MinRetention = 7;
+    private const int MaxRetention = 379;
 
     public Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
@@ -31,7 +31,7 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
         }
 
         var type = HsmTypes.Check(call.Input.Text("HsmType"));
-        var retention = Retention(call.Input) ?? ClusterEntry.UsualRetentionDays;
+        var retention = Retention(call.Input) ?? ClusterEntry.DefaultRetentionDays;
         var tags = TagList.Read(call.Input);
         TagConditions.Require(call, tags, "cluster");
         ClusterEntry? made = null;
@@ -132,8 +132,8 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
         return
             policy.OptionalText("Type") is "DAYS"
             && int.TryParse(policy.OptionalText("Value"), NumberStyles.None, CultureInfo.InvariantCulture, out var days)
-            && days is >= ShortestRetention and <= LongestRetention
+            && days is >= MinRetention and <= MaxRetention
             ? days
-            : throw Refusal.Invalid($"BackupRetentionPolicy must have the type DAYS and a value from {ShortestRetention} to {LongestRetention}.");
+            : throw Refusal.Invalid($"BackupRetentionPolicy must have the type DAYS and a value from {MinRetention} to {MaxRetention}.");
     }
 }

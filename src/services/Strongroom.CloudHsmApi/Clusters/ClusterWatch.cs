@@ -14,7 +14,7 @@ namespace Strongroom.CloudHsmApi.Clusters;
 internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string account, string region, TimeProvider time)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
-    private static readonly string[] UsualZones = ["a", "b", "c"];
+    private static readonly string[] DefaultZones = ["a", "b", "c"];
 
     // When the HSMs of each cluster were last asked.
     private readonly ConcurrentDictionary<string, long> _looked = new(StringComparer.Ordinal);
@@ -98,7 +98,7 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
                 .. deployment
                     .Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)
                     .Select(hsm => hsm.Zone)
-                    .Union(UsualZones)
+                    .Union(DefaultZones)
                     .Order(StringComparer.Ordinal)
                     .Select(zone => ZoneSubnet.Of(account, region, zone)),
             ],

@@ -9,7 +9,7 @@ namespace Strongroom.CloudHsmApi.Clusters;
 /// <summary>The operation DescribeClusters, with its filters and pages.</summary>
 internal sealed class DescribeClusters(ApiFile records, IHsmFleet fleet, ClusterWatch watch, TimeProvider time, Troubles troubles)
 {
-    private const int MostListed = 25;
+    private const int MaxListed = 25;
 
     public async Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel)
     {
@@ -26,7 +26,7 @@ internal sealed class DescribeClusters(ApiFile records, IHsmFleet fleet, Cluster
             seen.Where(one => filters.Admit("states", ClusterDocument.State(one.Cluster, one.Snapshot).State)),
             one => ListPage.ByTime(one.Cluster.Created, one.Cluster.Cluster),
             call,
-            MostListed
+            MaxListed
         );
         var documents = await Task.WhenAll(
             page.Items.Select(async one =>

@@ -8,7 +8,7 @@ namespace Strongroom.CloudHsmApi.Tags;
 /// <summary>TagResource, UntagResource and ListTags, for clusters and backups.</summary>
 internal sealed class ResourceTagOperations(ApiFile records)
 {
-    private const int MostListed = 100;
+    private const int MaxListed = 100;
 
     public Task<JsonObject> TagAsync(AwsCall call, CancellationToken cancel)
     {
@@ -26,7 +26,7 @@ internal sealed class ResourceTagOperations(ApiFile records)
     {
         var id = call.Input.Text("ResourceId");
         var tags = IsBackup(id) ? records.Current.OwnBackup(call, id).Tags : records.Current.OwnCluster(call, id).Tags;
-        var page = ListPage.Of(tags.Index(), item => $"{item.Index:D3}", call, MostListed);
+        var page = ListPage.Of(tags.Index(), item => $"{item.Index:D3}", call, MaxListed);
         return Task.FromResult(
             Members.Compact(new JsonObject { ["TagList"] = TagList.Write(page.Items.Select(item => item.Item)), ["NextToken"] = page.NextToken })
         );

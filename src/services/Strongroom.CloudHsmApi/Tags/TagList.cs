@@ -7,14 +7,14 @@ namespace Strongroom.CloudHsmApi.Tags;
 /// <summary>The rules for tags: a resource has at most 50 tags, each key occurs once, and no key begins with aws:.</summary>
 internal static class TagList
 {
-    private const int Most = 50;
+    private const int MaxTags = 50;
 
     /// <summary>Reads the tags of a request.</summary>
     /// <exception cref="AwsException">The tags break a rule.</exception>
     public static ResourceTag[] Read(JsonObject input, string name = "TagList")
     {
         ResourceTag[] tags = [.. (input[name]?.AsArray() ?? []).Select(tag => new ResourceTag(tag!.AsObject().Text("Key"), tag.AsObject().Text("Value")))];
-        return tags.Length > Most ? throw Refusal.Tag($"A resource has at most {Most} tags.")
+        return tags.Length > MaxTags ? throw Refusal.Tag($"A resource has at most {MaxTags} tags.")
             : tags.FirstOrDefault(tag => tag.Key.StartsWith("aws:", StringComparison.OrdinalIgnoreCase)) is { } reserved
                 ? throw Refusal.Tag($"The tag key {reserved.Key} begins with aws:, which is reserved.")
             : tags.DistinctBy(tag => tag.Key).Count() < tags.Length ? throw Refusal.Tag("A tag key is given twice.")
@@ -26,7 +26,7 @@ internal static class TagList
     public static ResourceTag[] Merge(ResourceTag[] old, ResourceTag[] added)
     {
         ResourceTag[] merged = [.. old.Where(tag => added.All(other => other.Key != tag.Key)), .. added];
-        return merged.Length <= Most ? merged : throw Refusal.Limit($"A resource has at most {Most} tags.");
+        return merged.Length <= MaxTags ? merged : throw Refusal.Limit($"A resource has at most {MaxTags} tags.");
     }
 
     public static JsonArray Write(IEnumerable<ResourceTag> tags) =>

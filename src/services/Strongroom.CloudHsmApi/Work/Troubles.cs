@@ -9,7 +9,7 @@ namespace Strongroom.CloudHsmApi.Work;
 internal sealed class Troubles(TimeProvider time)
 {
     private static readonly TimeSpan First = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(5);
 
     private readonly ConcurrentDictionary<string, (string Cause, TimeSpan Wait, long Since)> _all = new(StringComparer.Ordinal);
 
@@ -23,7 +23,7 @@ internal sealed class Troubles(TimeProvider time)
         _all.AddOrUpdate(
             subject,
             _ => (cause, First, time.GetTimestamp()),
-            (_, last) => (cause, last.Wait * 2 < Longest ? last.Wait * 2 : Longest, time.GetTimestamp())
+            (_, last) => (cause, last.Wait * 2 < MaxPause ? last.Wait * 2 : MaxPause, time.GetTimestamp())
         );
 
     /// <summary>Forgets the failures, after a success or when the owner requests something new.</summary>

@@ -12,7 +12,7 @@ namespace Strongroom.Kms.Access;
 /// </summary>
 internal sealed class EncryptionContext
 {
-    private const int LongestCanonical = 8192;
+    private const int MaxCanonicalLength = 8192;
 
     private EncryptionContext(Dictionary<string, string> entries, byte[] canonical) => (Entries, Canonical) = (entries, canonical);
 
@@ -33,9 +33,9 @@ internal sealed class EncryptionContext
 
         var entries = given.ToDictionary(entry => entry.Key, entry => entry.Value!.GetValue<string>(), StringComparer.Ordinal);
         var encoded = entries.Select(entry => (Name: Encoding.UTF8.GetBytes(entry.Key), Value: Encoding.UTF8.GetBytes(entry.Value))).ToArray();
-        if (encoded.Sum(entry => 4L + entry.Name.Length + entry.Value.Length) + 2 > LongestCanonical)
+        if (encoded.Sum(entry => 4L + entry.Name.Length + entry.Value.Length) + 2 > MaxCanonicalLength)
         {
-            throw KmsErrors.Invalid($"The encryption context has more than {LongestCanonical} bytes.");
+            throw KmsErrors.Invalid($"The encryption context has more than {MaxCanonicalLength} bytes.");
         }
 
         Array.Sort(encoded, (one, other) => one.Name.AsSpan().SequenceCompareTo(other.Name));

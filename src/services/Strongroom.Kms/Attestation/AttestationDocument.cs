@@ -15,9 +15,9 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
 {
     private const int Es384 = -35,
         SignatureSize = 96,
-        MostMeasurements = 32,
-        MostCertificates = 16,
-        SmallestKey = 2048;
+        MaxMeasurements = 32,
+        MaxCertificates = 16,
+        MinKeyLength = 2048;
     private static readonly TimeSpan Fresh = TimeSpan.FromMinutes(5);
 
     /// <summary>Returns the measurements in a document before anything in it is verified. Empty if the document can't be read.</summary>
@@ -97,7 +97,7 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
 
         var read = PublicKey.CreateFromSubjectPublicKeyInfo(key, out _);
         using var rsa = read.GetRSAPublicKey();
-        return rsa?.KeySize >= SmallestKey ? read : throw new AttestationException($"its public key is not an RSA key of {SmallestKey} bits or more");
+        return rsa?.KeySize >= MinKeyLength ? read : throw new AttestationException($"its public key is not an RSA key of {MinKeyLength} bits or more");
     }
 
     private sealed record Content(DateTimeOffset Time, Dictionary<int, byte[]> Measurements, byte[] Certificate, List<byte[]> Bundle, byte[]? PublicKey)
@@ -121,7 +121,7 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
                         time = DateTimeOffset.FromUnixTimeMilliseconds((long)reader.ReadUInt64());
                         break;
                     case "pcrs":
-                        for (reader.ReadStartMap(); reader.PeekState() != CborReaderState.EndMap && measurements.Count < MostMeasurements; )
+                        for (reader.ReadStartMap(); reader.PeekState() != CborReaderState.EndMap && measurements.Count < MaxMeasurements; )
                         {
                             measurements[reader.ReadInt32()] = reader.ReadByteString();
                         }
@@ -132,7 +132,7 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
                         certificate = reader.ReadByteString();
                         break;
                     case "cabundle":
-                        for (reader.ReadStartArray(); reader.PeekState() != CborReaderState.EndArray && bundle.Count < MostCertificates; )
+                        for (reader.ReadStartArray(); reader.PeekState() != CborReaderState.EndArray && bundle.Count < MaxCertificates; )
                         {
                             bundle.Add(reader.ReadByteString());
                         }

@@ -8,8 +8,8 @@ internal static class GrantConstraint
 {
     public const string Equal = "EncryptionContextEquals",
         Subset = "EncryptionContextSubset";
-    private const int MostPairs = 8,
-        LongestValue = 384;
+    private const int MaxPairs = 8,
+        MaxValueLength = 384;
 
     /// <summary>
     /// Returns the request's constraints by name. Old SDKs for Java send both kinds, and leave the unused one empty. The empty one is omitted
@@ -52,9 +52,9 @@ internal static class GrantConstraint
     private static Dictionary<string, string> Pairs(JsonNode constraint)
     {
         var pairs = constraint.AsObject().ToDictionary(pair => pair.Key, pair => pair.Value!.GetValue<string>(), StringComparer.Ordinal);
-        return pairs.Count > MostPairs ? throw KmsErrors.Invalid($"A grant constraint can have at most {MostPairs} encryption context pairs.")
-            : pairs.Values.Any(value => value.Length > LongestValue)
-                ? throw KmsErrors.Invalid($"An encryption context value in a grant constraint can have at most {LongestValue} characters.")
+        return pairs.Count > MaxPairs ? throw KmsErrors.Invalid($"A grant constraint can have at most {MaxPairs} encryption context pairs.")
+            : pairs.Values.Any(value => value.Length > MaxValueLength)
+                ? throw KmsErrors.Invalid($"An encryption context value in a grant constraint can have at most {MaxValueLength} characters.")
             : pairs;
     }
 }

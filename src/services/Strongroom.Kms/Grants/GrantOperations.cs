@@ -11,7 +11,7 @@ namespace Strongroom.Kms.Grants;
 /// <summary>CreateGrant, ListGrants, ListRetirableGrants, RetireGrant and RevokeGrant.</summary>
 internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAccess access, TimeProvider time)
 {
-    private const int MostOfKey = 50_000;
+    private const int MaxPerKey = 50_000;
     private static readonly string[] Everywhere = ["CreateGrant", "RetireGrant", "DescribeKey"];
 
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
@@ -34,9 +34,9 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
                     return there;
                 }
 
-                if (grants.ById.Count >= MostOfKey)
+                if (grants.ById.Count >= MaxPerKey)
                 {
-                    throw KmsErrors.Limit($"A key has at most {MostOfKey} grants.");
+                    throw KmsErrors.Limit($"A key has at most {MaxPerKey} grants.");
                 }
 
                 set.Put(wanted);

@@ -11,7 +11,7 @@ namespace Strongroom.Kms.Keys;
 /// </summary>
 internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAccess access, TimeProvider time)
 {
-    private const int MostOfKey = 50;
+    private const int MaxPerKey = 50;
 
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
@@ -139,9 +139,9 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
             {
                 var alias = change(set);
                 KeyStates.Require(set.Key(key.Name) ?? throw KmsErrors.NotFound($"Key '{key.Arn}' does not exist"), KeyNeed.NotEnding);
-                if (set.State.AliasesOf(key.Name) is { Count: >= MostOfKey } names && !names.Contains(alias.Name))
+                if (set.State.AliasesOf(key.Name) is { Count: >= MaxPerKey } names && !names.Contains(alias.Name))
                 {
-                    throw KmsErrors.Limit($"A key has at most {MostOfKey} aliases.");
+                    throw KmsErrors.Limit($"A key has at most {MaxPerKey} aliases.");
                 }
 
                 set.Put(alias);

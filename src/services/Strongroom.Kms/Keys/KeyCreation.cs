@@ -13,7 +13,7 @@ namespace Strongroom.Kms.Keys;
 /// </summary>
 internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreKeyCreation inStores, KeyFleet fleet, TimeProvider time)
 {
-    private const int MostKeys = 100_000;
+    private const int MaxKeys = 100_000;
 
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
@@ -85,9 +85,9 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
 
     private async Task<KeyRecord> MakeAsync(AwsCall call, KeyRecord key, CancellationToken cancel)
     {
-        if (state.KeysOf(key.Region, key.Account).Count >= MostKeys)
+        if (state.KeysOf(key.Region, key.Account).Count >= MaxKeys)
         {
-            throw KmsErrors.Limit($"An account has at most {MostKeys} keys in a region.");
+            throw KmsErrors.Limit($"An account has at most {MaxKeys} keys in a region.");
         }
 
         if (key.Origin == KeyRecord.FromKms)

@@ -15,17 +15,17 @@ namespace Strongroom.Kms.Keys;
 /// </summary>
 internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange changes, KeyFleet fleet, PassedTime passedTime, TimeProvider time)
 {
-    private const int Shortest = 7,
-        Longest = 30;
+    private const int MinDays = 7,
+        MaxDays = 30;
 
     public async Task<JsonObject> ScheduleAsync(AwsCall call, CancellationToken cancel)
     {
-        var days = call.Input.Number("PendingWindowInDays") ?? Longest;
+        var days = call.Input.Number("PendingWindowInDays") ?? MaxDays;
         var key = access.Require(call).Record;
-        if (days is < Shortest or > Longest)
+        if (days is < MinDays or > MaxDays)
         {
             throw KmsErrors.Invalid(
-                $"1 validation error detected: Value '{days}' at 'pendingWindowInDays' failed to satisfy constraint: Member must have value from {Shortest} to {Longest}"
+                $"1 validation error detected: Value '{days}' at 'pendingWindowInDays' failed to satisfy constraint: Member must have value from {MinDays} to {MaxDays}"
             );
         }
 

@@ -9,7 +9,7 @@ namespace Strongroom.Kms.Keys;
 internal sealed class KeyDetailsFilter(KmsState kmsState, string text, string? keyState)
 {
     // With more matches than this, a walk by name fills a page sooner than the matches can be sorted.
-    private const int MostMatches = 2000;
+    private const int MaxMatches = 2000;
 
     private readonly SearchValues<string> _text = SearchValues.Create([text], StringComparison.OrdinalIgnoreCase);
 
@@ -44,8 +44,8 @@ internal sealed class KeyDetailsFilter(KmsState kmsState, string text, string? k
         var matches = (text.Length == 0 ? byRecord : byRecord.Concat(byAlias))
             .Where(key => HasState(key.Record))
             .DistinctBy(key => key.Record.Id)
-            .Take(MostMatches + 1)
+            .Take(MaxMatches + 1)
             .ToArray();
-        return matches.Length <= MostMatches ? matches : null;
+        return matches.Length <= MaxMatches ? matches : null;
     }
 }

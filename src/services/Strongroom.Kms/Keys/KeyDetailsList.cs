@@ -14,7 +14,7 @@ namespace Strongroom.Kms.Keys;
 /// </summary>
 internal sealed class KeyDetailsList(KmsState kmsState, KeyAccess access, LastUses uses)
 {
-    private const int UsualLimit = 50,
+    private const int DefaultLimit = 50,
         Batch = 1000;
     private const string AliasPrefix = "alias/",
         IdPrefix = "key/";
@@ -24,7 +24,7 @@ internal sealed class KeyDetailsList(KmsState kmsState, KeyAccess access, LastUs
         call.Rights.Require("kms:ListKeys", "*");
         var seesAliases = call.Rights.Decide("kms:ListAliases", "*") == Decision.Allowed;
         var (text, state) = (call.Input.OptionalText("Text") ?? "", call.Input.OptionalText("KeyState"));
-        var limit = call.Input.Number("Limit") ?? UsualLimit;
+        var limit = call.Input.Number("Limit") ?? DefaultLimit;
         var marker = MarkerOf(call);
         var search = new KeyDetailsFilter(kmsState, text, state);
         var keys = search.FewMatches(call.Region, call.Caller.AccountId) is { } few

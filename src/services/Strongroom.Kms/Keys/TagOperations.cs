@@ -24,11 +24,11 @@ internal sealed class TagOperations(KeyAccess access, KeyChange changes)
             Paging.Of(
                 call,
                 "Tags",
-                TagRules.Most,
+                TagRules.MaxTags,
                 access.Require(call).Record.Tags.OrderBy(tag => tag.Key, StringComparer.Ordinal),
                 tag => tag.Key,
                 tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value },
-                TagRules.Most
+                TagRules.MaxTags
             )
         );
 }

@@ -7,7 +7,7 @@ namespace Strongroom.Kms.Keys;
 /// <summary>The rules for tags. A key has at most 50 tags, all with different names. No name begins with aws:.</summary>
 internal static class TagRules
 {
-    public const int Most = 50;
+    public const int MaxTags = 50;
 
     /// <exception cref="AwsException">The request's tags break a rule.</exception>
     public static Tag[] Read(JsonObject input)
@@ -15,7 +15,7 @@ internal static class TagRules
         Tag[] tags = [.. (input["Tags"]?.AsArray() ?? []).Select(tag => new Tag(tag!.AsObject().Text("TagKey"), tag.AsObject().Text("TagValue")))];
         return tags.Any(tag => tag.Key.StartsWith("aws:", StringComparison.OrdinalIgnoreCase)) ? throw KmsErrors.Tag("Tags beginning with aws: are reserved")
             : tags.DistinctBy(tag => tag.Key).Count() < tags.Length ? throw KmsErrors.Tag("Duplicate tag keys")
-            : tags.Length > Most ? throw KmsErrors.Tag("Too many tags")
+            : tags.Length > MaxTags ? throw KmsErrors.Tag("Too many tags")
             : tags;
     }
 
@@ -23,6 +23,6 @@ internal static class TagRules
     public static Tag[] Merge(Tag[] old, Tag[] added)
     {
         Tag[] merged = [.. old.Where(tag => added.All(other => other.Key != tag.Key)), .. added];
-        return merged.Length <= Most ? merged : throw KmsErrors.Tag("Too many tags");
+        return merged.Length <= MaxTags ? merged : throw KmsErrors.Tag("Too many tags");
     }
 }

@@ -12,8 +12,8 @@ namespace Strongroom.Kms.Materials;
 /// </summary>
 internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyChange changes, Rotating rotating, TimeProvider time)
 {
-    private const int UsualDays = 365;
-    private const int MostOnDemand = 25;
+    private const int DefaultDays = 365;
+    private const int MaxOnDemand = 25;
     private static readonly TimeSpan BeforeSchedule = TimeSpan.FromMinutes(20);
 
     public Task<JsonObject> EnableAsync(AwsCall call, CancellationToken cancel)
@@ -22,7 +22,7 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
         return ChangeAsync(
             call,
             key =>
-                (days ?? key.RotationDays ?? UsualDays) is var period && period == key.RotationDays
+                (days ?? key.RotationDays ?? DefaultDays) is var period && period == key.RotationDays
                     ? key
                     : key with
                     {
@@ -61,7 +61,7 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
     public async Task<JsonObject> RotateAsync(AwsCall call, CancellationToken cancel)
     {
         var key = Require(call, imported: true);
-        if (key.Materials.Count(material => material.IsOnDemand) >= MostOnDemand)
+        if (key.Materials.Count(material => material.IsOnDemand) >= MaxOnDemand)
         {
             throw KmsErrors.Limit(
                 $"The on-demand rotations limit has been reached for the given keyId. No more on-demand rotations can be performed for this key: {key.Arn}"

@@ -14,7 +14,7 @@ namespace Strongroom.Kms.Records;
 public sealed class DamagedRecords(string folder)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-    private const int LongestStatement = 900;
+    private const int MaxStatementLength = 900;
 
     private readonly string _found = Path.Combine(folder, "records", "damaged");
     private readonly string _approval = Path.Combine(folder, "records", "damaged.approval");
@@ -35,7 +35,7 @@ public sealed class DamagedRecords(string folder)
     {
         string[] paths = [.. Acceptance.OfDamage(records).DamagedPaths];
         var names = string.Join(", ", paths);
-        var namesOrCount = names.Length <= LongestStatement - 200 ? names : $"{paths.Length} records";
+        var namesOrCount = names.Length <= MaxStatementLength - 200 ? names : $"{paths.Length} records";
         return $"{what} {namesOrCount}, SHA-256 {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(records)))}";
     }
 

@@ -11,8 +11,8 @@ namespace Strongroom.Kms.Records;
 /// </summary>
 internal sealed class RepeatedText : JsonConverter<string>
 {
-    private const int Longest = 2048;
-    private const int Most = 4096;
+    private const int MaxLength = 2048;
+    private const int MaxTexts = 4096;
     private static readonly ConcurrentDictionary<string, string> Known = new(StringComparer.Ordinal);
     private static readonly ConcurrentDictionary<string, string>.AlternateLookup<ReadOnlySpan<char>> ByCharacters = Known.GetAlternateLookup<
         ReadOnlySpan<char>
@@ -20,18 +20,18 @@ internal sealed class RepeatedText : JsonConverter<string>
 
     public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
-        if (reader.TokenType != JsonTokenType.String || reader.HasValueSequence || reader.ValueSpan.Length > Longest)
+        if (reader.TokenType != JsonTokenType.String || reader.HasValueSequence || reader.ValueSpan.Length > MaxLength)
         {
             return reader.GetString();
         }
 
         // In UTF-8, a text has at least as many bytes as characters. So the text fits into the buffer.
-        var buffer = ArrayPool<char>.Shared.Rent(Longest);
+        var buffer = ArrayPool<char>.Shared.Rent(MaxLength);
         var text = buffer.AsSpan(0, reader.CopyString(buffer));
         if (!ByCharacters.TryGetValue(text, out var known))
         {
             known = text.ToString();
-            if (Known.Count < Most)
+            if (Known.Count < MaxTexts)
             {
                 known = Known.GetOrAdd(known, known);
             }

@@ -15,7 +15,7 @@ namespace Strongroom.Kms.Seeds;
 /// <param name="Keys">The keys. Each key is created if it does not exist.</param>
 public sealed record SeedFile(SeedKey[] Keys)
 {
-    private const int MostKeys = 1000;
+    private const int MaxKeys = 1000;
 
     /// <summary>Reads and checks a seed file.</summary>
     /// <exception cref="FormatException">The text is not a valid seed file. The message says what is wrong.</exception>
@@ -31,9 +31,9 @@ public sealed record SeedFile(SeedKey[] Keys)
             throw new FormatException($"It is not a seed file: {malformed.Message}", malformed);
         }
 
-        if (file.Keys is not { Length: > 0 and <= MostKeys })
+        if (file.Keys is not { Length: > 0 and <= MaxKeys })
         {
-            throw new FormatException($"\"keys\" must have 1 to {MostKeys} keys.");
+            throw new FormatException($"\"keys\" must have 1 to {MaxKeys} keys.");
         }
 
         foreach (var key in file.Keys)

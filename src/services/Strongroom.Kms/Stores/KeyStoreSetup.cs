@@ -8,7 +8,7 @@ namespace Strongroom.Kms.Stores;
 /// <summary>CreateCustomKeyStore and UpdateCustomKeyStore. Both check the cluster or proxy before they store anything.</summary>
 internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyStoreConnections connections, TimeProvider time)
 {
-    private const int MostStores = 10;
+    private const int MaxStores = 10;
     private const string InCluster = "AWS_CLOUDHSM";
 
     // Two stores that are created at the same moment must not get the same name, cluster or proxy.
@@ -58,9 +58,9 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
                 }
 
                 CheckUnique(set.State, store);
-                if (set.State.Stores.Count(other => IsBeside(other, store)) >= MostStores)
+                if (set.State.Stores.Count(other => IsBeside(other, store)) >= MaxStores)
                 {
-                    throw KmsErrors.Limit($"An account has at most {MostStores} custom key stores in a region.");
+                    throw KmsErrors.Limit($"An account has at most {MaxStores} custom key stores in a region.");
                 }
 
                 set.Put(store);

@@ -13,7 +13,7 @@ internal static class KmsUserLogin
     private const int PasswordLength = 32;
 
     // HSMs answer within milliseconds. If none answers, clients must get the error before they give up. AWS's clients give up after a minute.
-    private static readonly TimeSpan Longest = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     /// <summary>Returns a login that lasts as long as the store is connected.</summary>
     public static StandingLogin Keep(HsmClientOptions hsms, string password) =>
@@ -89,7 +89,7 @@ internal static class KmsUserLogin
 
     private static HsmClient Client(HsmClientOptions hsms) => new(Options(hsms));
 
-    private static TimeSpan Shorter(TimeSpan time) => time < Longest ? time : Longest;
+    private static TimeSpan Shorter(TimeSpan time) => time < MaxWait ? time : MaxWait;
 
     // Returns false if the cluster refuses the login.
     private static async Task<bool> LogInAsync(HsmClient client, string password, CancellationToken cancel)

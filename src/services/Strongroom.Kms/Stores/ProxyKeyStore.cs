@@ -17,7 +17,7 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
     private const int TagSize = 16;
 
     // An IV has 12 or 16 bytes, and the metadata have at most 20 bytes. So one byte is enough for each length.
-    private const int LongestPart = 20;
+    private const int MaxPart = 20;
 
     // This is also the lifetime of a connection. Afterwards the certificates are read again for the next connection, because they may have been renewed.
     private static readonly TimeSpan Lifetime = TimeSpan.FromHours(1);
@@ -78,7 +78,7 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
             iv.Length is 12 or 16
             && ciphertext.Length == inner.Length
             && tag.Length == TagSize
-            && metadata.Length <= LongestPart
+            && metadata.Length <= MaxPart
             && CryptographicOperations.FixedTimeEquals(whole, Bytes(key, answer, "ciphertextDataIntegrityValue"))
             ? (byte[])
                 [

@@ -10,7 +10,7 @@ namespace Strongroom.Kms.Stores;
 /// <param name="Authorities">The PEM file with the CAs that certify proxies. Null means the CAs of this machine.</param>
 public sealed record ProxyNetwork(IReadOnlyDictionary<string, IPEndPoint> Addresses, string? Authorities)
 {
-    public static ProxyNetwork Usual { get; } = new(new Dictionary<string, IPEndPoint>(), null);
+    public static ProxyNetwork Default { get; } = new(new Dictionary<string, IPEndPoint>(), null);
 
     /// <summary>
     /// The PEM files of the client certificate, with its chain, and of its private key. Proxies get the certificate if they ask for one. Null if there is none.

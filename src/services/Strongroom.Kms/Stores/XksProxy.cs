@@ -13,7 +13,7 @@ namespace Strongroom.Kms.Stores;
 internal sealed class XksProxy : IDisposable
 {
     private const string Service = "kms-xks-proxy";
-    private const int LongestAnswer = 32 * 1024;
+    private const int MaxAnswerLength = 32 * 1024;
 
     private readonly ProxySettings _settings;
     private readonly string _region;
@@ -22,7 +22,7 @@ internal sealed class XksProxy : IDisposable
     public XksProxy(ProxySettings settings, string region, ProxyNetwork network)
     {
         (_settings, _region) = (settings, region);
-        _http = new HttpClient(network.CreateHandler()) { Timeout = network.AnswerWithin, MaxResponseContentBufferSize = LongestAnswer };
+        _http = new HttpClient(network.CreateHandler()) { Timeout = network.AnswerWithin, MaxResponseContentBufferSize = MaxAnswerLength };
     }
 
     /// <exception cref="ProxyRefusal">The proxy is not healthy, or is not what the settings say.</exception>

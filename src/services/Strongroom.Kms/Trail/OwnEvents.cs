@@ -12,14 +12,14 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
     private const string Service = "AWS Internal";
 
     // In bytes. Nothing in an event has a length that clients can choose.
-    private const int LongestEvent = 2048;
+    private const int MaxEventLength = 2048;
 
     /// <summary>Changes a key and logs the change. The change does not begin if there is no room for its event.</summary>
     /// <param name="change">Returns the event's details. Returns null if nothing has changed, for example because another server was faster.</param>
     /// <exception cref="IOException">The log can't be written.</exception>
     public async Task RunAsync(string name, KeyRecord key, Func<Task<JsonObject?>> change)
     {
-        using var place = log.Promise(LongestEvent);
+        using var place = log.Promise(MaxEventLength);
         if (await change() is not { } details)
         {
             return;

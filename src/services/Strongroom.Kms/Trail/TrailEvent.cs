@@ -20,7 +20,7 @@ internal static class TrailEvent
     public const string Version = "1.11";
 
     // CloudTrail's limit.
-    private const int LongestUserAgent = 1024;
+    private const int MaxUserAgentLength = 1024;
 
     // The beginnings of the names of operations that change nothing.
     private static readonly string[] ReadOnly =
@@ -95,7 +95,7 @@ internal static class TrailEvent
         if (call.Rights.Origin is { } origin)
         {
             json.WriteString("sourceIPAddress"u8, origin.Address);
-            json.WriteString("userAgent"u8, origin.UserAgent.AsSpan(0, Math.Min(origin.UserAgent?.Length ?? 0, LongestUserAgent)));
+            json.WriteString("userAgent"u8, origin.UserAgent.AsSpan(0, Math.Min(origin.UserAgent?.Length ?? 0, MaxUserAgentLength)));
         }
 
         if (refusal is not null)

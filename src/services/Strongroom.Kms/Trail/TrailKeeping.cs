@@ -5,9 +5,9 @@ using Strongroom.Files;
 namespace Strongroom.Kms.Trail;
 
 /// <summary>Compresses the finished parts of the log. Deletes the oldest parts while all parts together need too much space.</summary>
-/// <param name="mostBytes">The maximum size of all parts together.</param>
+/// <param name="maxBytes">The maximum size of all parts together.</param>
 /// <param name="log">Logs which parts were deleted.</param>
-internal sealed class TrailKeeping(string folder, long mostBytes, ILogger log)
+internal sealed class TrailKeeping(string folder, long maxBytes, ILogger log)
 {
     /// <exception cref="IOException">A part can't be compressed or deleted. The remaining parts are unchanged.</exception>
     public void Run()
@@ -21,11 +21,11 @@ internal sealed class TrailKeeping(string folder, long mostBytes, ILogger log)
 
         var sizes = TrailFiles.In(folder).Select(part => (Part: part, new FileInfo(part).Length)).ToArray();
         var all = sizes.Sum(one => one.Length);
-        foreach (var (part, length) in sizes.SkipLast(1).TakeWhile(_ => all > mostBytes))
+        foreach (var (part, length) in sizes.SkipLast(1).TakeWhile(_ => all > maxBytes))
         {
             File.Delete(part);
             all -= length;
-            log.TrailDeleted(part, mostBytes >> 30);
+            log.TrailDeleted(part, maxBytes >> 30);
         }
     }
 

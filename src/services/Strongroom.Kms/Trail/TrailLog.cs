@@ -10,7 +10,7 @@ internal sealed class TrailLog : IDisposable
     private const long RoomStep = 1 << 20;
 
     private readonly string _folder;
-    private readonly long _longestPart;
+    private readonly long _maxPart;
     private readonly TimeProvider _time;
     private readonly Lock _lock = new();
     private readonly TrailChain _chain = new();
@@ -24,12 +24,12 @@ internal sealed class TrailLog : IDisposable
     private long _promised;
 
     /// <param name="folder">The folder of the log. It is created if it does not exist.</param>
-    /// <param name="longestPart">The size in bytes after which the next part begins.</param>
+    /// <param name="maxPart">The size in bytes after which the next part begins.</param>
     /// <param name="time">The wall clock.</param>
     /// <exception cref="IOException">The folder can't be used.</exception>
-    public TrailLog(string folder, long longestPart, TimeProvider time)
+    public TrailLog(string folder, long maxPart, TimeProvider time)
     {
-        (_folder, _longestPart, _time) = (folder, longestPart, time);
+        (_folder, _maxPart, _time) = (folder, maxPart, time);
         Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         while (TrailFiles.In(folder) is [.., var newest] && TrailFiles.Parse(newest) is { } known)
         {
@@ -168,7 +168,7 @@ internal sealed class TrailLog : IDisposable
     private void BeginWhenDue()
     {
         var today = DateOnly.FromDateTime(_time.GetUtcNow().UtcDateTime);
-        if (_file is null || today > _day || _file.Position >= _longestPart)
+        if (_file is null || today > _day || _file.Position >= _maxPart)
         {
             Begin(today);
         }

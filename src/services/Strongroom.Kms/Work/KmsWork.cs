@@ -21,7 +21,7 @@ internal sealed class KmsWork(
     Rotating rotating,
     KeyStoreConnections connections,
     LastUses uses,
-    KeyEnds ends,
+    ScheduledDeletions ends,
     KeyTokenRenewal renewal,
     KeyCheck check,
     OwnEvents events,

@@ -13,7 +13,7 @@ namespace Strongroom.ServiceHost.ConsoleApis;
 /// <summary>Searches and verifies the KMS's log of calls together with the console's own log.</summary>
 internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, TimeProvider time)
 {
-    private const int MostEvents = 20_000;
+    private const int MaxEvents = 20_000;
 
     private readonly string _verification = Path.Combine(files.Folder, "verification.json");
 
@@ -24,7 +24,7 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
     /// <summary>Returns the newest matching events of each log. Callers see the calls of their own account, and other accounts' calls about its keys.</summary>
     public Task<JsonObject> LookUpAsync(AwsCall call, CancellationToken cancel)
     {
-        var limit = Math.Min(int.Parse(call.Input.Text("Limit"), CultureInfo.InvariantCulture), MostEvents);
+        var limit = Math.Min(int.Parse(call.Input.Text("Limit"), CultureInfo.InvariantCulture), MaxEvents);
         var (user, key, action, show, account) = (Wanted("User"), Wanted("Key"), Wanted("Action"), Wanted("Show"), call.Caller.AccountId);
         var (from, until) = (Moment("From") ?? DateTimeOffset.MinValue, Moment("Until") ?? DateTimeOffset.MaxValue);
 

@@ -43,7 +43,7 @@ internal sealed class KmsConfiguration(Layout layout, TimeProvider time)
             Quotas = made.Quotas ?? [],
             AttestationAuthorities = made.AttestationAuthorities,
             Proxies = ProxiesOf(made),
-            TrailMost = (long)(made.TrailGigabytes ?? 16) << 30,
+            MaxTrailBytes = (long)(made.TrailGigabytes ?? 16) << 30,
         };
     }
 
@@ -51,7 +51,7 @@ internal sealed class KmsConfiguration(Layout layout, TimeProvider time)
         new((kms.ProxyAddresses ?? []).ToDictionary(host => host.Key, host => System.Net.IPEndPoint.Parse(host.Value)), kms.ProxyAuthorities)
         {
             Client = kms is { ProxyClientCertificate: { } certificate, ProxyClientKey: { } key } ? (certificate, key) : null,
-            AnswerWithin = kms.ProxyTimeoutMs is { } limit ? TimeSpan.FromMilliseconds(limit) : ProxyNetwork.Usual.AnswerWithin,
+            AnswerWithin = kms.ProxyTimeoutMs is { } limit ? TimeSpan.FromMilliseconds(limit) : ProxyNetwork.Default.AnswerWithin,
         };
 
     private SharedRecords Shared(DeployedCluster cluster)

@@ -8,7 +8,7 @@ internal static class ActivityPage
 {
     private const string Section = "Activity";
     private const int PageSize = 50,
-        MostExported = 10_000;
+        MaxExported = 10_000;
 
     private static readonly string[] Filters = ["user", "key", "operation", "show", "from", "until"];
 
@@ -70,13 +70,13 @@ internal static class ActivityPage
     public static async Task<Reply> ExportAsync(Visit visit)
     {
         var timeline = await OpenAsync(visit);
-        var (events, hasMore) = await timeline.ReadAsync(MostExported, withAuditLogs: true);
+        var (events, hasMore) = await timeline.ReadAsync(MaxExported, withAuditLogs: true);
 
         // An auditor could mistake an incomplete export for a complete one.
         if (hasMore || timeline.Gaps.Count > 0)
         {
             throw timeline.Gaps.FirstOrDefault()
-                ?? new RefusedException($"More than {Count(MostExported)} events match. Choose a shorter time, and export each part.");
+                ?? new RefusedException($"More than {Count(MaxExported)} events match. Choose a shorter time, and export each part.");
         }
 
         return visit["format"] == "json"

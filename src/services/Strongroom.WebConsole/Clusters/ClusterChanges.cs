@@ -3,14 +3,14 @@ namespace Strongroom.WebConsole.Clusters;
 /// <summary>The forms that call the CloudHSM API about a cluster.</summary>
 internal static class ClusterChanges
 {
-    private const int MostZones = 6;
+    private const int MaxZones = 6;
 
     /// <summary>Creates a new cluster, or one from a backup.</summary>
     public static async Task<Reply> CreateAsync(Visit visit)
     {
-        var zones = visit.Number("zones") is >= 1 and <= MostZones and var wanted
+        var zones = visit.Number("zones") is >= 1 and <= MaxZones and var wanted
             ? wanted
-            : throw new RefusedException($"A cluster has 1 to {MostZones} zones.");
+            : throw new RefusedException($"A cluster has 1 to {MaxZones} zones.");
         var made = await visit.CloudHsmAsync(
             "CreateCluster",
             new()

@@ -7,7 +7,7 @@ namespace Strongroom.WebConsole.Clusters;
 /// <summary>A cluster's users, and how many admins must approve a change.</summary>
 internal static class ClusterUsersTab
 {
-    private const int MostShown = 100;
+    private const int MaxShown = 100;
 
     private static readonly (string Value, string Text)[] Services =
     [
@@ -26,15 +26,15 @@ internal static class ClusterUsersTab
                 "Users",
                 Join(
                     When(
-                        all.Count > MostShown,
+                        all.Count > MaxShown,
                         Form.Filter("cluster", Field.Hidden("id", cluster.Id), Field.Hidden("tab", "users"), Field.Optional("Name", "text", visit["text"]))
                     ),
                     Table(
                         ["User", "Role", "State", "Second factor", "Can approve", "Actions"],
-                        users.Take(MostShown).Select(user => Row(cluster, login, user)),
+                        users.Take(MaxShown).Select(user => Row(cluster, login, user)),
                         "No user matches."
                     ),
-                    When(users.Length > MostShown, Hint($"{users.Length - MostShown} more users match. Search by name to see them."))
+                    When(users.Length > MaxShown, Hint($"{users.Length - MaxShown} more users match. Search by name to see them."))
                 ),
                 When(
                     isAdmin,

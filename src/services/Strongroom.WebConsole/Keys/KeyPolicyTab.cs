@@ -3,7 +3,7 @@ namespace Strongroom.WebConsole.Keys;
 /// <summary>The editor for a key's policy, with a preview of who gains and who loses access.</summary>
 internal static class KeyPolicyTab
 {
-    private const int MostShown = 12;
+    private const int MaxShown = 12;
 
     private static readonly string[] Important = ["Decrypt", "Encrypt", "Sign", "PutKeyPolicy", "ScheduleKeyDeletion", "CreateGrant"];
 
@@ -70,10 +70,10 @@ internal static class KeyPolicyTab
     {
         string[] ordered = [.. names.OrderByDescending(Important.Contains)];
         return Join(
-            string.Join(", ", ordered.Take(MostShown)),
+            string.Join(", ", ordered.Take(MaxShown)),
             When(
-                ordered.Length > MostShown,
-                $"<details><summary>{ordered.Length - MostShown} more</summary>{string.Join(", ", ordered.Skip(MostShown))}</details>"
+                ordered.Length > MaxShown,
+                $"<details><summary>{ordered.Length - MaxShown} more</summary>{string.Join(", ", ordered.Skip(MaxShown))}</details>"
             )
         );
     }

@@ -13,9 +13,9 @@ internal static class RulesPage
     private const string Section = "Key rules";
 
     // A page ends after this many findings or KMS keys, whichever comes first.
-    private const int MostFindings = 200,
+    private const int MaxFindings = 200,
         KmsKeysPerCall = 200,
-        MostKmsKeys = 5000;
+        MaxKmsKeys = 5000;
 
     private const int ConcurrentRequests = 128;
 
@@ -71,7 +71,7 @@ internal static class RulesPage
             ];
             findings.AddRange(RuleCheck.OfAccounts(rules, facts, visit.Site.Time.GetUtcNow()));
             (marker, seen, hidden) = (page.Text("NextToken"), seen + keys.Length, hidden + keys.Length - facts.Length);
-        } while (marker.Length > 0 && findings.Count < MostFindings && seen < MostKmsKeys);
+        } while (marker.Length > 0 && findings.Count < MaxFindings && seen < MaxKmsKeys);
 
         return Join(
             When(hidden > 0, Notice("warn", $"{Count(hidden)} keys were not checked, because you need kms:DescribeKey for them.")),
@@ -98,8 +98,8 @@ internal static class RulesPage
             var quorum = await admin.CallAsync<GetQuorumSettingsRequest, GetQuorumSettingsReply>(new(), visit.Cancel);
             var findings = RuleCheck.OfCluster(rules, cluster, quorum, keys, visit.Site.Time.GetUtcNow());
             return Join(
-                When(findings.Count > MostFindings, Notice("warn", $"These are the first of {Count(findings.Count)} findings. strongroom evidence lists all.")),
-                TableOf(findings.Take(MostFindings), keys.Count, key => H($"<div>{key.Name}</div>{Id(key.Id)}"))
+                When(findings.Count > MaxFindings, Notice("warn", $"These are the first of {Count(findings.Count)} findings. strongroom evidence lists all.")),
+                TableOf(findings.Take(MaxFindings), keys.Count, key => H($"<div>{key.Name}</div>{Id(key.Id)}"))
             );
         }
         catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException)

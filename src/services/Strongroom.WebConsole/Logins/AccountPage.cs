@@ -64,7 +64,7 @@ internal static class AccountPage
                     : "Set both to log in without a one-time address."
             ),
             When(NeedsCurrent(visit), Join(Field.Password("Current password", "current"), Field.Text("Code from your current key", "current-code"))),
-            Field.NewPassword($"At least {PasswordLogins.ShortestPassword} characters."),
+            Field.NewPassword($"At least {PasswordLogins.MinPasswordLength} characters."),
             Facts(("Add this key to your authenticator app", Id(key))),
             H(
                 $"<p>{Link($"otpauth://totp/Strongroom:{Uri.EscapeDataString(person.Name)}?secret={key}&issuer=Strongroom", "Open the key in an app on this device")}</p>"

@@ -5,7 +5,7 @@ namespace Strongroom.WebConsole.Logins;
 /// <summary>All sessions, by the hash of their cookie. Their age is measured with a clock that can't be set.</summary>
 internal sealed class BrowserSessions(TimeSpan idle, TimeProvider time)
 {
-    private const int MostOfOnePerson = 20;
+    private const int MaxPerPerson = 20;
 
     private readonly ConcurrentDictionary<string, Entry> _all = new();
 
@@ -15,7 +15,7 @@ internal sealed class BrowserSessions(TimeSpan idle, TimeProvider time)
     /// <returns>The value of the cookie.</returns>
     public async Task<string> BeginAsync(BrowserSession session)
     {
-        var oldest = _all.Values.Where(entry => entry.Session.Person == session.Person).OrderBy(entry => entry.Began).SkipLast(MostOfOnePerson - 1).ToArray();
+        var oldest = _all.Values.Where(entry => entry.Session.Person == session.Person).OrderBy(entry => entry.Began).SkipLast(MaxPerPerson - 1).ToArray();
         await EndAsync(other => oldest.Any(entry => entry.Session == other));
         var cookie = Secrets.New();
         _all[Secrets.Hash(cookie)] = new Entry(session, time.GetTimestamp()) { Used = time.GetTimestamp() };

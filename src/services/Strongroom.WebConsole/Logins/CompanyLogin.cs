@@ -10,14 +10,14 @@ namespace Strongroom.WebConsole.Logins;
 /// </summary>
 internal static class CompanyLogin
 {
-    private const int LongestName = 64,
-        LongestNext = 1000;
+    private const int MaxNameLength = 64,
+        MaxNext = 1000;
 
     public static async Task<Reply> BeginAsync(Visit visit)
     {
         var settings = SettingsOf(visit);
         using var provider = new Provider(settings);
-        var (secret, next) = (Secrets.New(), visit["next"].Length <= LongestNext ? visit["next"] : "");
+        var (secret, next) = (Secrets.New(), visit["next"].Length <= MaxNext ? visit["next"] : "");
         var endpoint = (await provider.DiscoverAsync(visit.Cancel)).Authorization;
         Cookies.CompanyLogin.Write(visit, $"{secret} {next}");
         var query = To(
@@ -90,7 +90,7 @@ internal static class CompanyLogin
         );
 
         // Two names must not become one.
-        return plain == name && name.Length <= LongestName ? name : $"{plain[..Math.Min(plain.Length, LongestName - 13)]}-{Secrets.Hash(name)[..12]}";
+        return plain == name && name.Length <= MaxNameLength ? name : $"{plain[..Math.Min(plain.Length, MaxNameLength - 13)]}-{Secrets.Hash(name)[..12]}";
     }
 
     private static JsonObject ClaimsOf(string token) =>

@@ -3,13 +3,13 @@ namespace Strongroom.WebConsole.Logins;
 /// <summary>Logins by one-time address and by password, and the logout.</summary>
 internal static class LoginPages
 {
-    private const int MostWaiting = 16;
+    private const int MaxWaiting = 16;
 
-    private static readonly TimeSpan UsualLife = TimeSpan.FromHours(12);
+    private static readonly TimeSpan DefaultLifetime = TimeSpan.FromHours(12);
 
     // Strangers can make the console hash passwords. So it hashes one at a time, and only a few requests may wait.
     private static readonly SemaphoreSlim Hashing = new(1),
-        Queue = new(MostWaiting);
+        Queue = new(MaxWaiting);
 
     public static Html SessionEnded =>
         Notice(
@@ -40,7 +40,7 @@ internal static class LoginPages
         var id = new LoginAddresses(visit.Site.Files, visit.Site.Time).Use(visit["code"]);
         var user = Array.Find(visit.Site.Identities.Read().Record.Users, user => user.Id == id)
             ?? throw Refuse(visit, BrowserSession.ByAddress, "This address was already used, or has expired. To get a new one, run: strongroom console");
-        await BeginAsync(visit, Person.Of(user), BrowserSession.ByAddress, UsualLife);
+        await BeginAsync(visit, Person.Of(user), BrowserSession.ByAddress, DefaultLifetime);
         return Continue("./");
     }
 
@@ -50,7 +50,7 @@ internal static class LoginPages
         var (account, name) = visit["user"].Split('/', 2) is [var first, var second] ? (first, second) : (record.Accounts[0], visit["user"]);
         var user = Array.Find(record.Users, user => user.Account == account && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
         await CheckPasswordAsync(visit, user?.Id, visit.Exact("password"), visit["code"]);
-        await BeginAsync(visit, Person.Of(user!), BrowserSession.ByPassword, UsualLife);
+        await BeginAsync(visit, Person.Of(user!), BrowserSession.ByPassword, DefaultLifetime);
         return new Done(Inside(visit, visit["next"]));
     }
 
@@ -77,7 +77,7 @@ internal static class LoginPages
                 throw Refuse(
                     visit,
                     BrowserSession.ByPassword,
-                    $"The user, the password or the code is wrong. Each code works once. After {PasswordLogins.MostFailures} failures, wait {PasswordLogins.PauseMinutes} minutes."
+                    $"The user, the password or the code is wrong. Each code works once. After {PasswordLogins.MaxFailures} failures, wait {PasswordLogins.PauseMinutes} minutes."
                 );
             }
         }

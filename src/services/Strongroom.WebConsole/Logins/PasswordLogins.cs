@@ -9,8 +9,8 @@ namespace Strongroom.WebConsole.Logins;
 /// <summary>The console passwords and TOTP keys of IAM users. They are encrypted like the access keys, and stored beside them.</summary>
 public sealed class PasswordLogins(Layout layout, TimeProvider time)
 {
-    internal const int ShortestPassword = 12,
-        MostFailures = 5,
+    internal const int MinPasswordLength = 12,
+        MaxFailures = 5,
         PauseMinutes = 5;
 
     // The longest password still fits into the login form, which has a few kilobytes.
@@ -43,12 +43,12 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     internal void Set(string userId, string password, byte[] totpKey, string code)
     {
         var (step, salt) = (Totp.Check(totpKey, code, time.GetUtcNow()), RandomNumberGenerator.GetBytes(16));
-        if (password.Length is < ShortestPassword or > MaxPassword || step == 0)
+        if (password.Length is < MinPasswordLength or > MaxPassword || step == 0)
         {
             throw new RefusedException(
                 step == 0
                     ? "The code is wrong. Check the key in your app, and your device's clock."
-                    : $"The password must have {ShortestPassword} to {MaxPassword} characters."
+                    : $"The password must have {MinPasswordLength} to {MaxPassword} characters."
             );
         }
 
@@ -70,7 +70,7 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
         var (now, isRight) = (time.GetUtcNow(), false);
         Replace(known.UserId, login =>
         {
-            if (login is null || (login.Failures >= MostFailures && (now - login.Failed).Duration() < TimeSpan.FromMinutes(PauseMinutes)))
+            if (login is null || (login.Failures >= MaxFailures && (now - login.Failed).Duration() < TimeSpan.FromMinutes(PauseMinutes)))
             {
                 return login;
             }

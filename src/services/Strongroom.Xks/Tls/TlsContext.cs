@@ -24,7 +24,7 @@ internal sealed unsafe class TlsContext : SafeHandle
 
     // For TLS 1.2; .NET's own default has the same ciphers.
     private const string Ciphers = "ECDHE+AESGCM:ECDHE+AES+SHA384:ECDHE+AES+SHA256";
-    private const int MostCertificates = 10;
+    private const int MaxCertificates = 10;
 
     private GCHandle<ClientCheck> _check;
 
@@ -73,7 +73,7 @@ internal sealed unsafe class TlsContext : SafeHandle
         try
         {
             var others = X509_STORE_CTX_get0_untrusted(store);
-            var sent = Enumerable.Range(0, Math.Clamp(OPENSSL_sk_num(others), 0, MostCertificates)).Select(index => OPENSSL_sk_value(others, index));
+            var sent = Enumerable.Range(0, Math.Clamp(OPENSSL_sk_num(others), 0, MaxCertificates)).Select(index => OPENSSL_sk_value(others, index));
             if (!GCHandle<ClientCheck>.FromIntPtr(check).Target.Accepts([.. sent.Prepend(X509_STORE_CTX_get0_cert(store)).Select(Encode)]))
             {
                 return 0;

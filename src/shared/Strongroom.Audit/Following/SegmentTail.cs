@@ -51,7 +51,7 @@ internal sealed class SegmentTail
             return default; // the rest of the segment is reserved space
         }
 
-        if (length is < RecordLayout.Smallest or > RecordLayout.Largest)
+        if (length is < RecordLayout.MinSize or > RecordLayout.MaxSize)
         {
             throw new AuditFormatException("a record has an impossible length");
         }

@@ -33,6 +33,6 @@ public ref struct EventFields
 
     public int TargetRole { get; set; }
 
-    /// <summary>Null or empty if there are none. Truncated if it is longer than <see cref="RecordLayout.LongestText"/> bytes of UTF-8.</summary>
+    /// <summary>Null or empty if there are none. Truncated if it is longer than <see cref="RecordLayout.MaxTextLength"/> bytes of UTF-8.</summary>
     public string? Detail { get; set; }
 }

@@ -17,16 +17,16 @@ public static class RecordLayout
     public const int TagSize = 16;
 
     /// <summary>Length of the shortest possible record in bytes, which has no fields.</summary>
-    public const int Smallest = PrefixSize + TagSize;
+    public const int MinSize = PrefixSize + TagSize;
 
     /// <summary>Length of the longest possible record in bytes. A reader needs no larger buffer.</summary>
-    public const int Largest = 1024;
+    public const int MaxSize = 1024;
 
     /// <summary>The longest user name, detail or address, in bytes.</summary>
-    public const int LongestText = 160;
+    public const int MaxTextLength = 160;
 
     /// <summary>The longest signature of a head, in bytes (RSA-4096).</summary>
-    public const int LongestSignature = 512;
+    public const int MaxSignatureLength = 512;
 
     /// <summary>The first bytes of a segment.</summary>
     public static ReadOnlySpan<byte> Magic => "SRAUDIT1"u8;

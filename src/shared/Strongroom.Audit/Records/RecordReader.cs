@@ -18,7 +18,7 @@ public static class RecordReader
     /// <exception cref="AuditFormatException">The record does not have the correct format.</exception>
     public static AuditRecord Read(ReadOnlySpan<byte> record)
     {
-        if (record.Length is < RecordLayout.Smallest or > RecordLayout.Largest)
+        if (record.Length is < RecordLayout.MinSize or > RecordLayout.MaxSize)
         {
             throw new AuditFormatException("a record has an impossible length");
         }
@@ -113,7 +113,7 @@ public static class RecordReader
         public byte[] Signature()
         {
             var length = U16();
-            return length <= RecordLayout.LongestSignature ? Bytes(length).ToArray() : throw new AuditFormatException("a signature is too long");
+            return length <= RecordLayout.MaxSignatureLength ? Bytes(length).ToArray() : throw new AuditFormatException("a signature is too long");
         }
 
         public string Text()
@@ -121,7 +121,7 @@ public static class RecordReader
             var length = U8();
             try
             {
-                return length <= RecordLayout.LongestText ? Utf8.GetString(Bytes(length)) : throw new AuditFormatException("a text is too long");
+                return length <= RecordLayout.MaxTextLength ? Utf8.GetString(Bytes(length)) : throw new AuditFormatException("a text is too long");
             }
             catch (DecoderFallbackException)
             {

@@ -8,7 +8,7 @@ namespace Strongroom.Audit.Records;
 /// </summary>
 public static class RecordWriter
 {
-    /// <param name="to">At least <see cref="RecordLayout.Largest"/> bytes.</param>
+    /// <param name="to">At least <see cref="RecordLayout.MaxSize"/> bytes.</param>
     public static int Opening(Span<byte> to, OpeningRecord record)
     {
         var at = new Cursor(to, RecordKind.Opening);
@@ -188,10 +188,10 @@ public static class RecordWriter
         // A text that is too long is truncated, because writing a record must never fail. Each UTF-16 unit needs at most three bytes.
         public void Text(string text)
         {
-            var room = _to.Slice(_at + 1, RecordLayout.LongestText);
+            var room = _to.Slice(_at + 1, RecordLayout.MaxTextLength);
             if (!Encoding.UTF8.TryGetBytes(text, room, out var length))
             {
-                length = Encoding.UTF8.GetBytes(text.AsSpan(0, RecordLayout.LongestText / 3), room);
+                length = Encoding.UTF8.GetBytes(text.AsSpan(0, RecordLayout.MaxTextLength / 3), room);
             }
 
             U8((byte)length);

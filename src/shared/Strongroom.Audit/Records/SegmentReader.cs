@@ -107,7 +107,7 @@ public sealed class SegmentReader : IDisposable
             return IsZero() ? SegmentStep.End : SegmentStep.Broken;
         }
 
-        if (length is < RecordLayout.Smallest or > RecordLayout.Largest || !Fill(length))
+        if (length is < RecordLayout.MinSize or > RecordLayout.MaxSize || !Fill(length))
         {
             return SegmentStep.Broken;
         }

@@ -14,7 +14,7 @@ namespace Strongroom.Audit.Verification;
 public sealed class LogVerifier
 {
     /// <summary>Maximum number of findings. The first one is the most important.</summary>
-    public const int MostFindings = 20;
+    public const int MaxFindings = 20;
 
     private readonly VerifierState _state = new();
     private readonly SegmentOrder _order;

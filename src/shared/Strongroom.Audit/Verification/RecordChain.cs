@@ -13,12 +13,12 @@ internal static class RecordChain
     public static bool Follows(AuditDigest before, ReadOnlySpan<byte> record, out AuditDigest after)
     {
         after = default;
-        if (record.Length < RecordLayout.Smallest)
+        if (record.Length < RecordLayout.MinSize)
         {
             return false;
         }
 
-        Span<byte> input = stackalloc byte[AuditDigest.Size + RecordLayout.Largest];
+        Span<byte> input = stackalloc byte[AuditDigest.Size + RecordLayout.MaxSize];
         ((ReadOnlySpan<byte>)before).CopyTo(input);
         record[..^RecordLayout.TagSize].CopyTo(input[AuditDigest.Size..]);
         SHA256.HashData(input[..(AuditDigest.Size + record.Length - RecordLayout.TagSize)], after);

@@ -6,7 +6,7 @@ namespace Strongroom.Audit.Verification;
 /// <summary>The result of a verification.</summary>
 /// <param name="CompleteUpTo">The newest head up to which all records exist, are unchanged and are signed; null if there is none.</param>
 /// <param name="LastSequence">Number of the last event that was read.</param>
-/// <param name="Findings">Errors in the order of the log; at most <see cref="LogVerifier.MostFindings"/>.</param>
+/// <param name="Findings">Errors in the order of the log; at most <see cref="LogVerifier.MaxFindings"/>.</param>
 /// <param name="Notes">Facts that are not errors but important: deleted segments, restarts, and losses that the HSM itself has
 /// logged.</param>
 public sealed record VerificationReport(AuditHead? CompleteUpTo, ulong LastSequence, IReadOnlyList<Finding> Findings, IReadOnlyList<string> Notes)

@@ -57,7 +57,7 @@ internal sealed class VerifierState
 
     public void Fault(string text)
     {
-        if (Findings.Count < LogVerifier.MostFindings)
+        if (Findings.Count < LogVerifier.MaxFindings)
         {
             Findings.Add(new Finding(Expected, Segment, Offset, text));
         }

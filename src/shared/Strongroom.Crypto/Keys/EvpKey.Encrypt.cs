@@ -4,7 +4,7 @@ namespace Strongroom.Crypto;
 
 public sealed unsafe partial class EvpKey
 {
-    private const int LongestModulus = 1024;
+    private const int MaxModulusLength = 1024;
 
     /// <summary>Encrypts with an RSA public key.</summary>
     /// <param name="scheme">The padding.</param>
@@ -85,7 +85,7 @@ public sealed unsafe partial class EvpKey
     private bool Run(in RsaEncryption scheme, bool encrypts, ReadOnlySpan<byte> input, Span<byte> output, out int written)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(output.Length, SignatureSize);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(SignatureSize, LongestModulus);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(SignatureSize, MaxModulusLength);
         using var use = new Lease(this);
         var context = LibCrypto.Must(LibCrypto.EVP_PKEY_CTX_new_from_pkey(LibCrypto.Context, handle, LibCrypto.Properties), "EVP_PKEY_CTX_new_from_pkey");
         try

@@ -225,10 +225,10 @@ public sealed unsafe partial class EvpKey
 
     private static EcCurve? CurveOf(nint key)
     {
-        const int Longest = 64;
-        var name = stackalloc byte[Longest];
+        const int MaxLength = 64;
+        var name = stackalloc byte[MaxLength];
         nuint length = 0;
-        return LibCrypto.EVP_PKEY_get_utf8_string_param(key, "group", name, Longest, &length) == 1
+        return LibCrypto.EVP_PKEY_get_utf8_string_param(key, "group", name, MaxLength, &length) == 1
             ? EcCurve.FromGroupName(Encoding.ASCII.GetString(name, (int)length))
             : null;
     }

@@ -14,7 +14,7 @@ public static unsafe partial class SecretArena
     /// <summary>4 MiB, half of the 8 MiB that a process without privileges may lock.</summary>
     public const int Size = 4 << 20;
 
-    private const int Smallest = 32;
+    private const int MinSize = 32;
     private const int Orders = 18; // 32 bytes … 4 MiB
     private const byte Interior = 0xFF;
     private const byte FreeFlag = 0x80;
@@ -68,11 +68,11 @@ public static unsafe partial class SecretArena
             while (from > order)
             {
                 from--;
-                Link(block + (Smallest << from), from);
+                Link(block + (MinSize << from), from);
             }
 
             State[IndexOf(block)] = (byte)order;
-            _used += Smallest << order;
+            _used += MinSize << order;
             return block;
         }
     }
@@ -83,10 +83,10 @@ public static unsafe partial class SecretArena
         lock (Gate)
         {
             var order = (int)State[IndexOf(block)];
-            _used -= Smallest << order;
+            _used -= MinSize << order;
             while (order < Orders - 1)
             {
-                var buddy = Base + ((block - Base) ^ (Smallest << order));
+                var buddy = Base + ((block - Base) ^ (MinSize << order));
                 if (State[IndexOf(buddy)] != (byte)(order | FreeFlag))
                 {
                     break;
@@ -103,9 +103,9 @@ public static unsafe partial class SecretArena
         }
     }
 
-    private static int OrderOf(int length) => length <= Smallest ? 0 : BitOperations.Log2((uint)(length - 1)) + 1 - BitOperations.Log2(Smallest);
+    private static int OrderOf(int length) => length <= MinSize ? 0 : BitOperations.Log2((uint)(length - 1)) + 1 - BitOperations.Log2(MinSize);
 
-    private static int IndexOf(byte* block) => (int)((block - Base) / Smallest);
+    private static int IndexOf(byte* block) => (int)((block - Base) / MinSize);
 
     // A free block starts with pointers to the next and the previous free block. The rest of it is zero. These 16 bytes are cleared when
     // the block is allocated.
@@ -146,7 +146,7 @@ public static unsafe partial class SecretArena
 
     private static byte[] InitialState()
     {
-        var state = new byte[Size / Smallest];
+        var state = new byte[Size / MinSize];
         Array.Fill(state, Interior);
         state[0] = Orders - 1 | FreeFlag;
         return state;

@@ -5,7 +5,7 @@ public static class FileLock
 {
     private const int WouldBlock = 11; // EWOULDBLOCK of flock, which .NET reports as the HResult
 
-    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
     /// <summary>Waits up to 30 seconds for the lock. Disposing the result releases the lock, and so does the end of the process.</summary>
     /// <param name="path">a separate file for the lock, which is not deleted</param>
@@ -23,7 +23,7 @@ public static class FileLock
             {
                 return open();
             }
-            catch (IOException failed) when (failed.HResult == WouldBlock && waited < LongestWait)
+            catch (IOException failed) when (failed.HResult == WouldBlock && waited < MaxWait)
             {
                 Thread.Sleep(50);
             }

@@ -10,7 +10,7 @@ namespace Strongroom.Files;
 /// </summary>
 public static class RequestSigningKey
 {
-    private const int MostKept = 1000;
+    private const int MaxKept = 1000;
     private static readonly ConcurrentDictionary<(string Secret, string Date, string Region, string Service), byte[]> Kept = new();
 
     public static byte[] Derive(string secret, string date, string region, string service)
@@ -26,7 +26,7 @@ public static class RequestSigningKey
             key = HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(part));
         }
 
-        if (Kept.Count >= MostKept)
+        if (Kept.Count >= MaxKept)
         {
             Kept.Clear();
         }

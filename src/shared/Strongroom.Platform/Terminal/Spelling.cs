@@ -3,11 +3,11 @@ namespace Strongroom.Files;
 /// <summary>Finds the word that a user probably meant.</summary>
 public static class Spelling
 {
-    private const int LongestWord = 64;
+    private const int MaxWordLength = 64;
 
     /// <returns>The most similar word. Null if no known word begins with the typed text or differs from it in at most a third of its letters.</returns>
     public static string? Nearest(string typed, IEnumerable<string> known) =>
-        typed.Length > LongestWord
+        typed.Length > MaxWordLength
             ? null
             : known
                 .Select(word => (Word: word, Distance: Distance(typed, word)))

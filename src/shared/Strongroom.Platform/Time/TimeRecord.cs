@@ -31,7 +31,7 @@ public sealed record TimeRecord(
     /// <summary>For each hour in which the deployment runs, at most this many hours between boots are counted.</summary>
     public const int CatchUp = 7;
 
-    private const int MostJumps = 1000;
+    private const int MaxJumps = 1000;
 
     /// <summary>Smaller differences between the clocks are ignored, because NTP corrects the wall clock all the time.</summary>
     public static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(1);
@@ -43,7 +43,7 @@ public sealed record TimeRecord(
     /// While the deployment runs, it calls Look at least this often. If there was no call for longer, that time does not help to count time
     /// between boots.
     /// </summary>
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(10);
 
     /// <summary>The time that has certainly passed.</summary>
     [JsonIgnore]
@@ -79,7 +79,7 @@ public sealed record TimeRecord(
             (reached, owed) = (reached + more, owed + more);
         }
 
-        var madeUp = isSame ? Min(owed, Min(ran, LongestPause) * CatchUp) : TimeSpan.Zero;
+        var madeUp = isSame ? Min(owed, Min(ran, MaxPause) * CatchUp) : TimeSpan.Zero;
         return new TimeRecord(
             CurrentFormat,
             boot,
@@ -133,7 +133,7 @@ public sealed record TimeRecord(
         var all = Jumps.Length > 1 && Jumps[^1].At > reached ? [Jumps[0], .. Jumps.Skip(1).Where(jump => jump.At <= reached)] : Jumps;
         return (ahead - all[^1].Ahead).Duration() < Tolerance
             ? all
-            : [all[0], .. all.Skip(Math.Max(1, all.Length + 2 - MostJumps)), new ClockJump(Min(reached, Reached), ahead)];
+            : [all[0], .. all.Skip(Math.Max(1, all.Length + 2 - MaxJumps)), new ClockJump(Min(reached, Reached), ahead)];
     }
 
     private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;

@@ -9,7 +9,7 @@ namespace Strongroom.Store.Commits;
 internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
 {
     // The batch is closed after this many changes were postponed.
-    private const int MostPutOff = 64;
+    private const int MaxDeferred = 64;
 
     private readonly HashSet<string> _written = new(StringComparer.Ordinal);
     private readonly HashSet<string> _asked = new(StringComparer.Ordinal);
@@ -57,7 +57,7 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
         if (_written.Overlaps(_asked) || pending.Changes.Any(change => _written.Contains(change.Path)))
         {
             PutOff.Add(pending);
-            Closed = PutOff.Count >= MostPutOff;
+            Closed = PutOff.Count >= MaxDeferred;
         }
         else if (real.Count == 0 && Position.Sequence >= state.MinSequence)
         {

@@ -17,7 +17,7 @@ public sealed class Committer : IAsyncDisposable
     public const int QueueLength = 8192;
 
     // After this many commits in a row without an answer, the callers are told that the outcome is unknown.
-    private const int MostUnknown = 50;
+    private const int MaxUnknown = 50;
     private static readonly TimeSpan UnknownPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan AwayPause = TimeSpan.FromMilliseconds(200);
 
@@ -191,7 +191,7 @@ public sealed class Committer : IAsyncDisposable
                     default:
                         Thread.Sleep(unknown == 0 ? TimeSpan.Zero : UnknownPause);
                         Wait(_state.CatchUpAsync(_stop.Token));
-                        if (unknown >= MostUnknown)
+                        if (unknown >= MaxUnknown)
                         {
                             GiveUpUnanswered();
                         }

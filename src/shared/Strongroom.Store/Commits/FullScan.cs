@@ -14,7 +14,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
     private const int RecordsPerChunk = 256;
 
     // Damaged records are removed in one transaction, together with other changes.
-    private const int MostDamaged = 100;
+    private const int MaxDamaged = 100;
 
     // The records that can't be decrypted, if the scan continues without them. Null: the scan ends at the first such record. Used by the scanning thread.
     private List<StoredRecord>? _damaged;
@@ -166,7 +166,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
     // The damaged records' share of the head's sum is that sum minus the share of all other records.
     private static void Enter(List<StoredRecord> damaged, Head head, RecordIndex index)
     {
-        if (damaged.Count > MostDamaged)
+        if (damaged.Count > MaxDamaged)
         {
             throw new StoreDamagedException("the store", $"{damaged.Count} records are not as they were written; the first of them is '{damaged[0].Path}'");
         }

@@ -76,7 +76,7 @@ internal static class SqliteDatabase
         );
         Verify(connection, path);
         Execute(connection, string.Create(CultureInfo.InvariantCulture, $"PRAGMA wal_autocheckpoint={WalBytes / Number(connection, "PRAGMA page_size")}"));
-        if (options.MaximumPages is { } pages)
+        if (options.MaxPages is { } pages)
         {
             Execute(connection, string.Create(CultureInfo.InvariantCulture, $"PRAGMA max_page_count={pages}"));
         }

@@ -18,7 +18,7 @@ internal sealed unsafe partial class SqliteRoom(SqliteConnection connection, Sql
 
     private const int Chunk = 256 << 10;
     private const long WalBytes = 1 << 20;
-    private const long LeastFree = 1 << 20;
+    private const long MinFree = 1 << 20;
     private const int SizeHint = 5; // SQLITE_FCNTL_SIZE_HINT
     private const int ChunkSize = 6; // SQLITE_FCNTL_CHUNK_SIZE
 
@@ -76,7 +76,7 @@ internal sealed unsafe partial class SqliteRoom(SqliteConnection connection, Sql
     public int SystemError => sqlite3_system_errno(connection.Handle!.DangerousGetHandle());
 
     // Some file systems report a size of 0 and no free space.
-    private bool IsFull() => _disk.AvailableFreeSpace < LeastFree && _disk.TotalSize > 0;
+    private bool IsFull() => _disk.AvailableFreeSpace < MinFree && _disk.TotalSize > 0;
 
     private int Control(int operation, void* value) => sqlite3_file_control(connection.Handle!.DangerousGetHandle(), "main", operation, value);
 

@@ -19,7 +19,7 @@ public sealed record SqliteStoreOptions
     public long HistoryBytes { get; init; } = 64L << 20;
 
     /// <summary>Maximum size of the database in pages, for tests with a full disk; null for no limit.</summary>
-    public long? MaximumPages { get; init; }
+    public long? MaxPages { get; init; }
 
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 }

@@ -20,7 +20,7 @@ public sealed class MutationTests
         ["Policy.ClosedWorldTests"],
     ];
     private static readonly string[][] AllJudges = [.. QuickJudges, ["Policy.OracleGuardTests"], ["Objects.SharingTests", "Quorum.QuorumTests"]];
-    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan MaxDuration = TimeSpan.FromMinutes(5);
 
     // One check of ownership, one of approvals, and one cell of the table of roles.
     private static readonly string[] Samples = ["if (standing < rule.Least)", "if (gate.Pass(caller, login, rule.Service", "new(Permission.DestroyObjects,"];
@@ -186,7 +186,7 @@ public sealed class MutationTests
         var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment[Mutant.Variable] = mutant?.ToString(CultureInfo.InvariantCulture);
         using Process process = Process.Start(start)!;
-        using var deadline = new CancellationTokenSource(Longest);
+        using var deadline = new CancellationTokenSource(MaxDuration);
         Task<string> output = process.StandardOutput.ReadToEndAsync(deadline.Token),
             errors = process.StandardError.ReadToEndAsync(deadline.Token);
         try
@@ -197,7 +197,7 @@ public sealed class MutationTests
         catch (OperationCanceledException)
         {
             process.Kill(entireProcessTree: true);
-            throw new TimeoutException($"{program} did not end within {Longest}{(mutant is null ? "" : $" with check {mutant} taken out")}.");
+            throw new TimeoutException($"{program} did not end within {MaxDuration}{(mutant is null ? "" : $" with check {mutant} taken out")}.");
         }
     }
 }

@@ -53,12 +53,12 @@ public sealed class QuorumTokensTests
     {
         using var world = new PolicyWorld();
         Issue(world);
-        for (int i = 0; i < QuorumTokens.MostTries; i++)
+        for (int i = 0; i < QuorumTokens.MaxTries; i++)
         {
             Take(world)!.End(Refusals.UserExists);
         }
 
-        Assert.Equal(5, QuorumTokens.MostTries);
+        Assert.Equal(5, QuorumTokens.MaxTries);
         Assert.Null(Take(world));
     }
 

@@ -15,8 +15,8 @@ public sealed class FloodTests(TestHsm hsm) : IClassFixture<TestHsm>, IAsyncLife
 {
     private const int Flood = 10_000;
     private const int Wave = 500;
-    private const long MostGrowth = 256L << 20;
-    private static readonly int MostHeld = OpenFiles() - 500;
+    private const long MaxGrowth = 256L << 20;
+    private static readonly int MaxHeld = OpenFiles() - 500;
     private HsmClient _client = null!;
     private HsmSession _session = null!;
     private ulong _key;
@@ -60,7 +60,7 @@ public sealed class FloodTests(TestHsm hsm) : IClassFixture<TestHsm>, IAsyncLife
             {
                 // Many local addresses connect, so that none runs out of ports. The connections stay open until the end, but the oldest are closed when this
                 // process reaches its limit of open files.
-                foreach (var socket in open.Take(Math.Max(0, open.Count + Wave - MostHeld)).ToList())
+                foreach (var socket in open.Take(Math.Max(0, open.Count + Wave - MaxHeld)).ToList())
                 {
                     socket.Dispose();
                     open.Remove(socket);
@@ -218,7 +218,7 @@ public sealed class FloodTests(TestHsm hsm) : IClassFixture<TestHsm>, IAsyncLife
     private void Bounded(long before)
     {
         var now = Memory();
-        Assert.True(now - before < MostGrowth, $"the HSM grew from {before >> 20} to {now >> 20} MiB");
+        Assert.True(now - before < MaxGrowth, $"the HSM grew from {before >> 20} to {now >> 20} MiB");
     }
 
     private static int OpenFiles() =>

@@ -6,7 +6,7 @@ namespace Strongroom.HsmHost.Consistency;
 /// <summary>Faults that hit a cluster one after the other, chosen at random. When one is over, all HSMs serve.</summary>
 internal sealed class ClusterFaults
 {
-    private const int LongestFault = 2500;
+    private const int MaxFault = 2500;
     private static readonly TimeSpan SupervisorPatience = TimeSpan.FromMilliseconds(300);
 
     private readonly TestCluster _cluster;
@@ -31,7 +31,7 @@ internal sealed class ClusterFaults
     public void Add(string name, Func<Chance, Task> begin, Func<Task> end) => Add(name, async random =>
         {
             await begin(random);
-            await RealTime.PassAsync(random.Next(LongestFault));
+            await RealTime.PassAsync(random.Next(MaxFault));
             await end();
         });
 
@@ -59,7 +59,7 @@ internal sealed class ClusterFaults
             return;
         }
 
-        await RealTime.PassAsync(random.Next(LongestFault));
+        await RealTime.PassAsync(random.Next(MaxFault));
         node.Process!.Signal("CONT");
     }
 

@@ -79,7 +79,7 @@ public sealed class ShareTests
     [Fact]
     public void Holders_above_nine_keep_their_numbers()
     {
-        var many = new TestShares(2, [.. Enumerable.Range(1, ShareSet.MostHolders).Select(number => $"h{number}")]);
+        var many = new TestShares(2, [.. Enumerable.Range(1, ShareSet.MaxHolders).Select(number => $"h{number}")]);
         using var given = new GivenShares(many.Set);
         Assert.Equal(many.Set.Holders, many.Lines.Select(line => given.Add(Bytes(line))));
         Assert.Contains($"{many.Set.Id}-32-", many.Lines[^1], StringComparison.Ordinal);

@@ -191,7 +191,7 @@ public sealed class BackupTests
                 fleet,
                 fleet,
                 Ownership.Nobody,
-                EndpointRecord.UsualRegion,
+                EndpointRecord.DefaultRegion,
                 clock,
                 new PassedTime(null, clock, clock.Boot),
                 NullLogger.Instance
@@ -208,8 +208,8 @@ public sealed class BackupTests
         Assert.InRange(fleet.Files.Count, 96, 98); // 90 days, and 7 in which a backup can be kept
         using var records = ApiFile.Open(layout);
         var backups = records.Current.Backups;
-        Directory.CreateDirectory(layout.RegionBackups(EndpointRecord.UsualRegion));
-        await File.WriteAllTextAsync(FileOf(EndpointRecord.UsualRegion), "backup", TestContext.Current.CancellationToken);
+        Directory.CreateDirectory(layout.RegionBackups(EndpointRecord.DefaultRegion));
+        await File.WriteAllTextAsync(FileOf(EndpointRecord.DefaultRegion), "backup", TestContext.Current.CancellationToken);
 
         Ownership.Take(records, layout, ApiWorld.Account, ApiWorld.Region);
 

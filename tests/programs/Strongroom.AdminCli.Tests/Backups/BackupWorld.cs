@@ -17,7 +17,7 @@ namespace Strongroom.AdminCli.Tests.Backups;
 /// <summary>A deployment's real files, stores and background work. Its cluster has no HSM, so backups consist of their first line and a name.</summary>
 internal sealed class BackupWorld : IDisposable
 {
-    public const string Region = EndpointRecord.UsualRegion;
+    public const string Region = EndpointRecord.DefaultRegion;
 
     private readonly TemporaryDirectory _folder = new();
     private readonly CloudHsmService _api;

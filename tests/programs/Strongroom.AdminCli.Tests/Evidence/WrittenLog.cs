@@ -13,7 +13,7 @@ internal sealed class WrittenLog : IDisposable
 
     private readonly TemporaryDirectory _folder = new();
     private readonly ECDsa _key = ECDsa.Create(ECCurve.NamedCurves.nistP384);
-    private readonly byte[] _record = new byte[RecordLayout.Largest];
+    private readonly byte[] _record = new byte[RecordLayout.MaxSize];
     private AuditDigest _chain;
     private uint _segment;
     private ulong _sequence;

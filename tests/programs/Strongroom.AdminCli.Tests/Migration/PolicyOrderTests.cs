@@ -11,31 +11,31 @@ public sealed class PolicyOrderTests
     private const string Decrypt = "'Action': 'kms:Decrypt'";
     private const string All = "'Action': 'kms:*'";
     private const string Red = "'Condition': {'StringEquals': {'team': 'red'}}";
-    private const string Usual = $"{{{Allow}, {Ana}, {All}}}";
+    private const string Default = $"{{{Allow}, {Ana}, {All}}}";
 
     [Theory]
-    [InlineData($"{{{Allow}, {Ana}, {Decrypt}}}", Usual)]
-    [InlineData(Usual, $"{{{Allow}, {Both}, {All}}}")]
-    [InlineData($"{{{Allow}, {Ana}, {All}, {Red}}}", Usual)]
-    [InlineData(Usual, $"{Usual}, {{{Allow}, {Both}, {Decrypt}}}")]
-    [InlineData($"{Usual}, {{{Deny}, {Ana}, {Decrypt}}}", Usual)]
-    [InlineData($"{Usual}, {{{Deny}, {Both}, {All}}}", $"{Usual}, {{{Deny}, {Ana}, {Decrypt}}}")]
-    [InlineData($"{Usual}, {{{Deny}, {Ana}, {Decrypt}}}", $"{Usual}, {{{Deny}, {Ana}, {Decrypt}, {Red}}}")]
+    [InlineData($"{{{Allow}, {Ana}, {Decrypt}}}", Default)]
+    [InlineData(Default, $"{{{Allow}, {Both}, {All}}}")]
+    [InlineData($"{{{Allow}, {Ana}, {All}, {Red}}}", Default)]
+    [InlineData(Default, $"{Default}, {{{Allow}, {Both}, {Decrypt}}}")]
+    [InlineData($"{Default}, {{{Deny}, {Ana}, {Decrypt}}}", Default)]
+    [InlineData($"{Default}, {{{Deny}, {Both}, {All}}}", $"{Default}, {{{Deny}, {Ana}, {Decrypt}}}")]
+    [InlineData($"{Default}, {{{Deny}, {Ana}, {Decrypt}}}", $"{Default}, {{{Deny}, {Ana}, {Decrypt}, {Red}}}")]
     public void IsWithin_holds_only_from_the_stricter_to_the_looser_policy(string stricter, string looser) =>
         Assert.Equal((true, false), Compare(stricter, looser));
 
     [Theory]
     [InlineData($"{{{Allow}, {Ana}, {Decrypt}}}", $"{{{Allow}, {Ana}, 'Action': 'kms:Encrypt'}}")]
     [InlineData($"{{{Allow}, {Ana}, {Decrypt}}}", $"{{{Allow}, {Ana}, 'NotAction': 'kms:Decrypt'}}")]
-    [InlineData(Usual, $"{{{Allow}, 'NotPrincipal': {{'AWS': 'ana'}}, {All}}}")]
-    [InlineData(Usual, $"{{{Allow}, 'Principal': {{'Service': 'ana'}}, {All}}}")]
+    [InlineData(Default, $"{{{Allow}, 'NotPrincipal': {{'AWS': 'ana'}}, {All}}}")]
+    [InlineData(Default, $"{{{Allow}, 'Principal': {{'Service': 'ana'}}, {All}}}")]
     [InlineData($"{{{Allow}, {Ana}, {All}, {Red}}}", $"{{{Allow}, {Ana}, {All}, 'Condition': {{'StringNotEquals': {{'team': 'red'}}}}}}")]
-    [InlineData(Usual, "{ cut")]
+    [InlineData(Default, "{ cut")]
     public void IsWithin_is_false_when_each_policy_may_allow_something_else(string one, string other) => Assert.Equal((false, false), Compare(one, other));
 
     [Fact]
     public void IsWithin_ignores_the_spelling() =>
-        Assert.Equal((true, true), Compare(Usual, $"{{'Sid': 'x', 'Action': ['KMS:*'], 'Principal': {{'AWS': ['ana']}}, {Allow}}}"));
+        Assert.Equal((true, true), Compare(Default, $"{{'Sid': 'x', 'Action': ['KMS:*'], 'Principal': {{'AWS': ['ana']}}, {Allow}}}"));
 
     private static (bool, bool) Compare(string one, string other)
     {

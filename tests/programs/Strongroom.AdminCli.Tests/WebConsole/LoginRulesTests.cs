@@ -11,7 +11,7 @@ public sealed class LoginRulesTests : IDisposable
     private const string Password = "a long password";
 
     private static readonly ProviderSettings Provider = new("https://login.example", "console", "groups", "openid", [new GroupRole("staff", "AROA")]);
-    private static readonly ConsoleSettings Usual = new(1, "127.0.0.1:2280", 30, []);
+    private static readonly ConsoleSettings Default = new(1, "127.0.0.1:2280", 30, []);
 
     private readonly TemporaryDirectory _folder = new();
     private readonly TestClock _clock = new(DateTimeOffset.FromUnixTimeSeconds(1_800_000_000));
@@ -66,7 +66,7 @@ public sealed class LoginRulesTests : IDisposable
         _clock.Advance(TimeSpan.FromMinutes(1));
         Assert.Null(addresses.Use(late));
 
-        string New(string user) => addresses.Create(Usual, user).Query.Split('=')[1];
+        string New(string user) => addresses.Create(Default, user).Query.Split('=')[1];
     }
 
     [Fact]
@@ -111,10 +111,10 @@ public sealed class LoginRulesTests : IDisposable
     [Fact]
     public void Settings_never_allow_plain_http_on_a_network()
     {
-        Assert.Equal("https://192.0.2.1:2280/", (Usual with { Listen = "192.0.2.1:2280" }).PublicAddress.AbsoluteUri);
-        Assert.Null((Usual with { Provider = Provider }).FindFault());
-        Assert.NotNull((Usual with { Provider = Provider with { Issuer = "http://login.example" } }).FindFault());
-        Assert.NotNull((Usual with { Listen = "0.0.0.0:2280" }).FindFault());
+        Assert.Equal("https://192.0.2.1:2280/", (Default with { Listen = "192.0.2.1:2280" }).PublicAddress.AbsoluteUri);
+        Assert.Null((Default with { Provider = Provider }).FindFault());
+        Assert.NotNull((Default with { Provider = Provider with { Issuer = "http://login.example" } }).FindFault());
+        Assert.NotNull((Default with { Listen = "0.0.0.0:2280" }).FindFault());
     }
 
     public void Dispose() => _folder.Dispose();

@@ -7,7 +7,7 @@ namespace Strongroom.CloudHsmCli.Tests.Configuration;
 public sealed class HostAndPortTests
 {
     // No resolver asks a server for a name with an empty label.
-    private static readonly HostAndPort Gone = new("gone..example", HostAndPort.UsualPort);
+    private static readonly HostAndPort Gone = new("gone..example", HostAndPort.DefaultPort);
 
     [Fact]
     public void HSM_with_an_unresolvable_name_is_skipped_when_there_is_another_HSM()

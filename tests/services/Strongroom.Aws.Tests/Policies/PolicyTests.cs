@@ -144,10 +144,10 @@ public sealed class PolicyTests
     public void White_space_does_not_count_towards_the_length()
     {
         const string Document = """{"Statement":[]}""";
-        Policy.Parse(Document + new string(' ', Policy.LongestDocument));
+        Policy.Parse(Document + new string(' ', Policy.MaxDocumentLength));
         Assert.Contains(
             "characters without white space",
-            Assert.Throws<PolicyException>(() => Policy.Parse($$"""{"Id":"{{new string('x', Policy.LongestDocument)}}","Statement":[]}""")).Message,
+            Assert.Throws<PolicyException>(() => Policy.Parse($$"""{"Id":"{{new string('x', Policy.MaxDocumentLength)}}","Statement":[]}""")).Message,
             StringComparison.Ordinal
         );
     }

@@ -9,7 +9,7 @@ public sealed class RecordTests
     [Fact]
     public void Signature_event_has_at_most_120_bytes()
     {
-        var bytes = new byte[RecordLayout.Largest];
+        var bytes = new byte[RecordLayout.MaxSize];
         var length = RecordWriter.Event(bytes, Signature());
         Assert.InRange(length, 1, 120);
     }
@@ -20,7 +20,7 @@ public sealed class RecordTests
         var fields = Signature();
         fields.SecondKey = ulong.MaxValue;
         fields.Digest = default;
-        Assert.InRange(RecordWriter.Event(new byte[RecordLayout.Largest], fields), 1, 120);
+        Assert.InRange(RecordWriter.Event(new byte[RecordLayout.MaxSize], fields), 1, 120);
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class RecordTests
         foreach (var text in new[] { new string('x', 5000), new string('€', 5000), string.Concat(Enumerable.Repeat("🔑", 3000)) })
         {
             var read = Assert.IsType<EventRecord>(Read(new EventFields { Detail = text }));
-            Assert.InRange(System.Text.Encoding.UTF8.GetByteCount(read.Detail), 40, RecordLayout.LongestText);
+            Assert.InRange(System.Text.Encoding.UTF8.GetByteCount(read.Detail), 40, RecordLayout.MaxTextLength);
         }
     }
 
@@ -78,7 +78,7 @@ public sealed class RecordTests
         foreach (var record in AllKinds())
         {
             Assert.NotNull(RecordReader.Read(record));
-            for (var length = RecordLayout.Smallest; length < record.Length; length++)
+            for (var length = RecordLayout.MinSize; length < record.Length; length++)
             {
                 Assert.Throws<AuditFormatException>(() => RecordReader.Read(record.AsSpan(0, length)));
             }
@@ -157,7 +157,7 @@ public sealed class RecordTests
         List<byte[]> all = [];
         void Add(Func<byte[], int> write)
         {
-            var bytes = new byte[RecordLayout.Largest];
+            var bytes = new byte[RecordLayout.MaxSize];
             all.Add(bytes[..write(bytes)]);
         }
 
@@ -174,7 +174,7 @@ public sealed class RecordTests
 
     private static AuditRecord Read(in EventFields fields)
     {
-        var bytes = new byte[RecordLayout.Largest];
+        var bytes = new byte[RecordLayout.MaxSize];
         return RecordReader.Read(bytes.AsSpan(0, RecordWriter.Event(bytes, fields)));
     }
 }

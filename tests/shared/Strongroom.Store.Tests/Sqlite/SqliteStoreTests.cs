@@ -86,7 +86,7 @@ public sealed class SqliteStoreTests : StoreContract
     {
         await PutAsync("a", "1");
         await Store.DisposeAsync();
-        await using (var full = await SqliteStore.OpenAsync(Database, new() { MaximumPages = 20 }, Cancel))
+        await using (var full = await SqliteStore.OpenAsync(Database, new() { MaxPages = 20 }, Cancel))
         {
             var refused = await Assert.ThrowsAsync<StoreFullException>(async () =>
                 await ((IStore)full).CommitAsync(new([], [StoreOperation.Put("b", new byte[500_000])]), Cancel)

@@ -25,13 +25,13 @@ public final class Connection {
     public static final String EXTRACTION_OPTION = "enable_clear_key_extraction_in_software";
 
     /** Further threads wait for a session. */
-    private static final int MOST_SESSIONS = 256;
+    private static final int MAX_SESSIONS = 256;
 
     private final long library;
     private final boolean allowsExtraction;
     private final Login login;
     private final Runnable closing;
-    private final Semaphore free = new Semaphore(MOST_SESSIONS);
+    private final Semaphore free = new Semaphore(MAX_SESSIONS);
     private final Deque<Long> idle = new ConcurrentLinkedDeque<>();
 
     private Connection(long library, byte[] configuration) {

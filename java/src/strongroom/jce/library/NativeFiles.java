@@ -23,7 +23,7 @@ final class NativeFiles {
     private static final String FOLDER_PROPERTY = "strongroom.jce.tmpdir";
 
     /** Each copy takes 7 of the 1,024 keys for thread-local data that a process has, and never returns them. */
-    private static final int MOST_COPIES = 100;
+    private static final int MAX_COPIES = 100;
 
     // Guarded by the class's lock.
     private static boolean hasBridge;
@@ -39,8 +39,8 @@ final class NativeFiles {
         if (stopped != null && !stopped.isEmpty()) {
             return stopped.pop();
         }
-        if (copies == MOST_COPIES) {
-            throw new ProviderInitializationException("A process can have " + MOST_COPIES + " providers. Create one for each cluster and user, and keep it", null);
+        if (copies == MAX_COPIES) {
+            throw new ProviderInitializationException("A process can have " + MAX_COPIES + " providers. Create one for each cluster and user, and keep it", null);
         }
         if (!hasBridge) {
             Path bridge = unpack("bridge.so");

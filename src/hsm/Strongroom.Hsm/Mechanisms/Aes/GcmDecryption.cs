@@ -10,7 +10,7 @@ namespace Strongroom.Hsm.Mechanisms.Aes;
 // operation needs only 32 bytes of memory for each piece.
 internal sealed class GcmDecryption : Operation
 {
-    private const int Longest = 1 << 20;
+    private const int MaxLength = 1 << 20;
 
     private readonly HeldBackOperation.Work _whole;
     private readonly byte[]? _iv;
@@ -37,7 +37,7 @@ internal sealed class GcmDecryption : Operation
 
     public override Outcome Update(ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
-        if (_pass is null && data.Length <= Longest - _held.WrittenCount)
+        if (_pass is null && data.Length <= MaxLength - _held.WrittenCount)
         {
             _held.Write(data);
             return Outcome.Ok;

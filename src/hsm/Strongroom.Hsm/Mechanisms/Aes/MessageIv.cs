@@ -9,8 +9,8 @@ namespace Strongroom.Hsm.Mechanisms.Aes;
 // HSM. SP 800-38D 8.2.2 requires 96 random bits, which applies to GCM in FIPS mode.
 internal static class MessageIv
 {
-    private const int LongestDrawn = 64;
-    private const int FewestBits = 64;
+    private const int MaxGeneratedLength = 64;
+    private const int MinBits = 64;
 
     /// <summary>Whether the call names a generator, as messages do.</summary>
     public static bool IsNamed(in MechanismCall call) => call.Hash is not null;
@@ -21,7 +21,7 @@ internal static class MessageIv
     /// <summary>Checks the generator. The mechanism itself checks an IV from the caller.</summary>
     /// <param name="call">The call, which names a generator.</param>
     /// <param name="fewestBits">The minimum number of random bits.</param>
-    public static Outcome Check(in MechanismCall call, int fewestBits = FewestBits)
+    public static Outcome Check(in MechanismCall call, int fewestBits = MinBits)
     {
         if (call.Hash is not ((ulong)Generator.None or (ulong)Generator.Any or (ulong)Generator.Random))
         {
@@ -35,7 +35,7 @@ internal static class MessageIv
 
         int size = call.Iv.GetValueOrDefault().Length;
         ulong fixedBits = call.Mgf ?? 0;
-        return size > LongestDrawn ? MechanismRefusals.IvLength
+        return size > MaxGeneratedLength ? MechanismRefusals.IvLength
             : fixedBits <= (ulong)size * 8 && ((ulong)size * 8) - fixedBits >= (ulong)fewestBits ? Outcome.Ok
             : MechanismRefusals.IvTooFixed;
     }

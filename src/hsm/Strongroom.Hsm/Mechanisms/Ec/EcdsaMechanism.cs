@@ -12,7 +12,7 @@ namespace Strongroom.Hsm.Mechanisms.Ec;
 /// </summary>
 public abstract class EcdsaMechanism : SignatureMechanism
 {
-    private const int LongestHash = 64;
+    private const int MaxHashLength = 64;
 
     public sealed override KeySizes KeySizes => KeySizes.Ec;
 
@@ -25,5 +25,5 @@ public abstract class EcdsaMechanism : SignatureMechanism
 
     protected sealed override SignatureScheme SchemeOf(in MechanismCall call) => SignatureScheme.Ecdsa;
 
-    protected sealed override (int Min, int Max) InputLengths(in MechanismCall call, AsymmetricKey key) => (1, LongestHash);
+    protected sealed override (int Min, int Max) InputLengths(in MechanismCall call, AsymmetricKey key) => (1, MaxHashLength);
 }

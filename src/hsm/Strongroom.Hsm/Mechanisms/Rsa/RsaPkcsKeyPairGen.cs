@@ -42,7 +42,7 @@ public class RsaPkcsKeyPairGen : Mechanism
             exponent = F4;
         }
 
-        if (!RsaImport.IsExponentAllowed(exponent, RsaImport.SmallestApprovedExponent))
+        if (!RsaImport.IsExponentAllowed(exponent, RsaImport.MinApprovedExponent))
         {
             return KeyRefusals.ComponentInvalid.On(AttributeType.PublicExponent);
         }

@@ -13,10 +13,10 @@ namespace Strongroom.Hsm.Mechanisms.Secret;
 // number of iterations is limited, because each call uses a processor core until it ends.
 public sealed class Pbkdf2KeyGen : Mechanism
 {
-    private const ulong MostIterations = 1 << 24; // the longest test of RFC 6070
-    private const ulong LeastApprovedIterations = 1000;
-    private const int LeastApprovedSalt = 16,
-        LeastApprovedLength = 14,
+    private const ulong MaxIterations = 1 << 24; // the longest test of RFC 6070
+    private const ulong MinApprovedIterations = 1000;
+    private const int MinApprovedSalt = 16,
+        MinApprovedLength = 14,
         Des3Length = 24;
 
     public override ulong Number => Ckm.Pkcs5Pbkd2;
@@ -40,7 +40,7 @@ public sealed class Pbkdf2KeyGen : Mechanism
             return MechanismRefusals.Pbkdf2Function;
         }
 
-        if (call.Bits is not (>= 1 and <= MostIterations) || (isFips && (call.Bits < LeastApprovedIterations || salt.Length < LeastApprovedSalt)))
+        if (call.Bits is not (>= 1 and <= MaxIterations) || (isFips && (call.Bits < MinApprovedIterations || salt.Length < MinApprovedSalt)))
         {
             return MechanismRefusals.Pbkdf2Weak;
         }
@@ -59,7 +59,7 @@ public sealed class Pbkdf2KeyGen : Mechanism
         }
 
         return !KeyImport.IsSecretType(type) ? KeyRefusals.TypeUnknown
-            : SecretKey.IsLengthValid(type, length.Value) && (!isFips || length.Value >= LeastApprovedLength)
+            : SecretKey.IsLengthValid(type, length.Value) && (!isFips || length.Value >= MinApprovedLength)
                 ? new SecretKey(type, Pbkdf2.DeriveKey(hash, call.Aad.GetValueOrDefault().Span, salt, call.Bits.Value, length.Value))
             : KeyRefusals.LengthInvalid.On(AttributeType.ValueLen);
     }

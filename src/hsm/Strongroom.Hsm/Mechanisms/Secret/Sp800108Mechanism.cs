@@ -23,7 +23,7 @@ public abstract class Sp800108Mechanism : Mechanism
 
     private const ulong SumOfKeys = 1,
         SumOfSegments = 2;
-    private const int LongestCode = 64;
+    private const int MaxCodeLength = 64;
 
     public sealed override MechanismFlags Flags => MechanismFlags.Derive;
 

@@ -11,7 +11,7 @@ internal sealed class CardKey
     /// <summary>In --holders, this is followed by the key's file.</summary>
     public const string Prefix = "card:";
 
-    private const int LongestFile = 1 << 16;
+    private const int MaxFileLength = 1 << 16;
 
     private readonly RSAParameters _numbers;
 
@@ -27,7 +27,7 @@ internal sealed class CardKey
         var failed = $"the card key of {holder} can't be read from '{path}'";
         try
         {
-            using var key = new FileInfo(path).Length is > 0 and <= LongestFile ? Parse(ReadDer(path)) : null;
+            using var key = new FileInfo(path).Length is > 0 and <= MaxFileLength ? Parse(ReadDer(path)) : null;
             return key?.KeySize is >= 2048 and <= 8192
                 ? new CardKey(key)
                 : throw new ShareException($"{failed}: the file must contain one public RSA key of at least 2048 bits, or its certificate");

@@ -19,8 +19,8 @@ namespace Strongroom.HsmHost.Trust.Shares;
 internal sealed record ShareSet(int Format, string Id, int Threshold, byte[] PublicKey, ShareHolder[] Holders)
 {
     public const string FileName = "share-set.json";
-    public const int MostHolders = 32;
-    private const int LargestFile = 16384;
+    public const int MaxHolders = 32;
+    private const int MaxFileLength = 16384;
 
     /// <summary>Describes the set for people.</summary>
     [JsonIgnore]
@@ -48,8 +48,8 @@ internal sealed record ShareSet(int Format, string Id, int Threshold, byte[] Pub
         path = Directory.Exists(path) ? Path.Combine(path, FileName) : path;
         try
         {
-            return new FileInfo(path).Length > LargestFile
-                ? throw new StateException($"{path} is not a {FileName}: it has more than {LargestFile} bytes")
+            return new FileInfo(path).Length > MaxFileLength
+                ? throw new StateException($"{path} is not a {FileName}: it has more than {MaxFileLength} bytes")
                 : Parse(SavedText.ReadFile(path), path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -78,7 +78,7 @@ internal sealed record ShareSet(int Format, string Id, int Threshold, byte[] Pub
         {
             { Format: not 1 } => $"this program does not know the format {Format}",
             _ when Id != IdOf(PublicKey) || !IsOnCurve() => "its public key was changed",
-            _ when Threshold < 1 || Threshold > Holders.Length || Holders.Length > MostHolders => "its threshold does not fit its holders",
+            _ when Threshold < 1 || Threshold > Holders.Length || Holders.Length > MaxHolders => "its threshold does not fit its holders",
             _ when Holders.Any(holder => holder is not { Fingerprint.Length: 32 } || !ShareHolder.IsName(holder.Name)) => "a holder was changed",
             _ => null,
         };

@@ -10,7 +10,7 @@ namespace Strongroom.HsmHost.Trust.Tpm;
 internal sealed unsafe partial class TpmConnection : IDisposable
 {
     /// <summary>The TPM of this machine, behind the kernel's resource manager.</summary>
-    public const string UsualDevice = "device:/dev/tpmrm0";
+    public const string DefaultDevice = "device:/dev/tpmrm0";
 
     private const ushort Sha256 = 0x0B;
     private const byte ContinueSession = 1;
@@ -161,7 +161,7 @@ internal sealed unsafe partial class TpmConnection : IDisposable
     {
         if (!IsDevice(_device))
         {
-            throw new TpmException($"{_device} is not a TPM. Write {UsualDevice}, or swtpm:path=SOCKET for a simulator");
+            throw new TpmException($"{_device} is not a TPM. Write {DefaultDevice}, or swtpm:path=SOCKET for a simulator");
         }
 
         _ = setenv("TSS2_LOG", "all+none", 0); // Otherwise tpm2-tss prints several lines for each refusal, also for expected ones.

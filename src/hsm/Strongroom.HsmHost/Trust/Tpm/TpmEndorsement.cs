@@ -8,7 +8,7 @@ internal static unsafe class TpmEndorsement
 {
     private const uint CertificateIndex = 0x01C00002;
     private const uint StoredKey = 0x81010001;
-    private const int LongestCertificate = 4096;
+    private const int MaxCertificateLength = 4096;
     private const int ReadAtOnce = 512; // TPMs limit the size of one read.
 
     /// <summary>Returns the certificate in DER, or null if the TPM has none.</summary>
@@ -21,7 +21,7 @@ internal static unsafe class TpmEndorsement
         }
 
         var length = 4 + BinaryPrimitives.ReadUInt16BigEndian(size);
-        return length > LongestCertificate
+        return length > MaxCertificateLength
             ? null
             : [.. Enumerable.Range(0, length).Chunk(ReadAtOnce).SelectMany(offsets => Read(tpm, index, offsets[0], offsets.Length))];
     }

@@ -14,7 +14,7 @@ namespace Strongroom.HsmHost.Trust.Tpm;
 internal sealed record TpmSlot(string Device, byte[] StorageKey, SortedDictionary<int, byte[]> Pcrs, TpmEntry Secret, TpmEntry Counter)
 {
     /// <summary>PCR 7 measures the Secure Boot policy. Signed updates of kernel and boot loader do not change it.</summary>
-    public const string UsualPcrs = "7";
+    public const string DefaultPcrs = "7";
 
     private const string NoPcrs = "none";
     private const int LastPcr = 23;

@@ -9,7 +9,7 @@ namespace Strongroom.Deployment.Api.Records;
 /// </summary>
 public sealed class ApiFile : IDisposable
 {
-    private const long LargestFile = 64 << 20;
+    private const long MaxFileLength = 64 << 20;
 
     private readonly string _path;
     private readonly FileStream _held;
@@ -85,9 +85,9 @@ public sealed class ApiFile : IDisposable
             return ApiRecord.Empty;
         }
 
-        if (new FileInfo(path).Length > LargestFile)
+        if (new FileInfo(path).Length > MaxFileLength)
         {
-            throw new DeploymentException($"{path} is larger than {LargestFile} bytes; it was not written by strongroom.");
+            throw new DeploymentException($"{path} is larger than {MaxFileLength} bytes; it was not written by strongroom.");
         }
 
         try

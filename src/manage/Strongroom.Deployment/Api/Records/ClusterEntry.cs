@@ -10,7 +10,7 @@ namespace Strongroom.Deployment.Api.Records;
 /// <param name="Created">When it was created, UTC.</param>
 public sealed record ClusterEntry(string Cluster, string Account, string Region, string HsmType, string Mode, DateTimeOffset Created)
 {
-    public const int UsualRetentionDays = 90;
+    public const int DefaultRetentionDays = 90;
 
     /// <summary>How long clients can still see a deleted cluster.</summary>
     public static readonly TimeSpan ListedAfterDeletion = TimeSpan.FromHours(1);
@@ -19,7 +19,7 @@ public sealed record ClusterEntry(string Cluster, string Account, string Region,
     public ZoneSubnet[] Subnets { get; init; } = [];
 
     /// <summary>How many days its backups are kept.</summary>
-    public int RetentionDays { get; init; } = UsualRetentionDays;
+    public int RetentionDays { get; init; } = DefaultRetentionDays;
 
     /// <summary>The backup that the cluster was created from.</summary>
     public string? SourceBackup { get; init; }

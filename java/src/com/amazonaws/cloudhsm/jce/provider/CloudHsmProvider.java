@@ -22,7 +22,7 @@ public final class CloudHsmProvider extends AuthProvider {
     public static final String CLOUDHSM_KEYSTORE_TYPE = "CloudHSM";
 
     private static final long serialVersionUID = 1;
-    private static final String USUAL_CONFIGURATION = "/opt/cloudhsm/etc/cloudhsm-jce.cfg";
+    private static final String DEFAULT_CONFIGURATION = "/opt/cloudhsm/etc/cloudhsm-jce.cfg";
 
     /**
      * Connections with an implicit login, by their configuration. Programs create such providers in many places, and expect
@@ -121,7 +121,7 @@ public final class CloudHsmProvider extends AuthProvider {
 
     private static Path configurationFile() {
         String named = System.getProperty("strongroom.jce.config", System.getenv("STRONGROOM_PKCS11_CONFIG"));
-        Path file = Paths.get(named == null || named.isEmpty() ? USUAL_CONFIGURATION : named);
+        Path file = Paths.get(named == null || named.isEmpty() ? DEFAULT_CONFIGURATION : named);
         if (Files.notExists(file)) {
             throw new ProviderInitializationException(file + " does not exist. Run: configure-jce -a ADDRESS --hsm-ca-cert FILE", null);
         }

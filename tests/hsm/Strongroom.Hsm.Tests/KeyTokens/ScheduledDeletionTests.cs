@@ -9,7 +9,7 @@ using static Strongroom.Hsm.Tests.KeyTokens.KmsHsm;
 namespace Strongroom.Hsm.Tests.KeyTokens;
 
 /// <summary>Messages of KMS servers about the deletion of a key may arrive late, twice or in another order.</summary>
-public sealed class KeyEndTests
+public sealed class ScheduledDeletionTests
 {
     private static CancellationToken Cancel => TestHsm.Cancel;
 

@@ -7,7 +7,7 @@ namespace Strongroom.Deployment.Supervision;
 /// Ends an HSM process that was stopped (by SIGSTOP or a debugger) while it had the turn to write to its cluster's store. Until it ends, no other HSM of the
 /// cluster can write. The supervisor then starts the HSM again, like any HSM that has ended.
 /// </summary>
-internal sealed class StillWriters(Layout layout, TimeProvider time, ILogger log)
+internal sealed class StalledWriterMonitor(Layout layout, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan PollTimer = TimeSpan.FromMilliseconds(300);

@@ -10,7 +10,7 @@ namespace Strongroom.Kms.Work;
 /// Ensures that the HSMs know the same about deletions as the records. There can be differences for several reasons: a server was
 /// killed before it informed the HSMs, HSMs could not be reached, or a message of another server arrived late.
 /// </summary>
-internal sealed class KeyEnds(KmsState state, KeyChange changes, KeyFleet fleet, PassedTime passed, TimeProvider time)
+internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyFleet fleet, PassedTime passed, TimeProvider time)
 {
     private static readonly TimeSpan CompareEvery = TimeSpan.FromHours(1);
 

@@ -4,4 +4,4 @@ namespace Strongroom.Hsm.Authentication;
 /// <param name="Name">The name as the admin typed it.</param>
 /// <param name="Password">UTF-8.</param>
 /// <param name="Signature">A signature by the second factor; empty if the admin has none.</param>
-public sealed record AdminWord(string Name, ReadOnlyMemory<byte> Password, ReadOnlyMemory<byte> Signature);
+public sealed record AdminCredential(string Name, ReadOnlyMemory<byte> Password, ReadOnlyMemory<byte> Signature);

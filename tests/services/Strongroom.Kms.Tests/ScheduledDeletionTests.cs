@@ -10,7 +10,7 @@ namespace Strongroom.Kms.Tests;
 
 /// <summary>The KMS's records and its HSMs stay consistent about a key's deletion.</summary>
 [SystemTest(Needs.Processes)]
-public sealed class KeyEndTests : IAsyncLifetime
+public sealed class ScheduledDeletionTests : IAsyncLifetime
 {
     // A restart of the shared KMS would break the calls of other tests.
     private readonly KmsWorld _world = new();

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 namespace Strongroom.Deployment.Users;
 
 /// <summary>Random passwords for users that are programs.</summary>
-public static class DrawnPassword
+public static class RandomPassword
 {
     // OpenSSL's PKCS#11 engine accepts a PIN of at most 32 bytes. "crypto_user:" and 16 letters fit. The letters have 93 random bits.
     private const int Length = 16;

@@ -10,4 +10,4 @@ namespace Strongroom.Hsm.Kms;
 /// <param name="At">When the key is deleted, or when the deletion was cancelled.</param>
 /// <param name="Version">Version of the KMS's message. A message with a lower version has arrived late and is ignored.</param>
 /// <param name="IsCancelled">Whether the deletion was cancelled. This is stored for some time, because messages can arrive late.</param>
-internal sealed record KeyEnd(string Key, DateTimeOffset At, ulong Version = 0, bool IsCancelled = false);
+internal sealed record ScheduledDeletion(string Key, DateTimeOffset At, ulong Version = 0, bool IsCancelled = false);

@@ -4,7 +4,7 @@ using Strongroom.Client;
 
 namespace Strongroom.AdminCli.Tests.Terminal;
 
-public sealed class AdminWordsInputTests
+public sealed class AdminCredentialsInputTests
 {
     [Theory]
     [InlineData("approval by 2 different admin(s) is needed", "--as once for each admin")]
@@ -17,10 +17,10 @@ public sealed class AdminWordsInputTests
     {
         var refused = new HsmRefusedException("RemoveHsm", 0x200, cause);
         var command = new RootCommand();
-        Assert.Null(AdminWordsInput.NextStepAfter(refused, command.Parse([])));
+        Assert.Null(AdminCredentialsInput.NextStepAfter(refused, command.Parse([])));
 
-        Array.ForEach(AdminWordsInput.Options, command.Add);
+        Array.ForEach(AdminCredentialsInput.Options, command.Add);
 
-        Assert.Contains(advice, AdminWordsInput.NextStepAfter(refused, command.Parse([])), StringComparison.Ordinal);
+        Assert.Contains(advice, AdminCredentialsInput.NextStepAfter(refused, command.Parse([])), StringComparison.Ordinal);
     }
 }

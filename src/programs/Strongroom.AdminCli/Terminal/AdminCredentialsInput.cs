@@ -10,7 +10,7 @@ using Strongroom.Wire;
 namespace Strongroom.AdminCli.Terminal;
 
 /// <summary>The options with which one or more admins approve an action without a login.</summary>
-internal static partial class AdminWordsInput
+internal static partial class AdminCredentialsInput
 {
     private static readonly Option<string[]> As = new("--as")
     {
@@ -35,9 +35,9 @@ internal static partial class AdminWordsInput
     public static bool AreGiven(ParseResult parsed) => parsed.GetResult(As) is { Implicit: false } || (parsed.GetValue(AsPasswordFile) ?? []).Length > 0;
 
     /// <summary>Reads the names, passwords and signatures of admins.</summary>
-    /// <param name="words">Receives them. The caller owns the list, so it can clear the passwords that were read even if a later one can't be read.</param>
+    /// <param name="credentials">Receives them. The caller owns the list, so it can clear the passwords that were read even if a later one can't be read.</param>
     /// <param name="purpose">The end of the prompt, such as "to accept this".</param>
-    public static void Read(ParseResult parsed, List<WireAdminWord> words, string purpose)
+    public static void Read(ParseResult parsed, List<WireAdminWord> credentials, string purpose)
     {
         var admins = parsed.GetValue(As)!;
         var files = parsed.GetValue(AsPasswordFile) ?? [];
@@ -68,7 +68,7 @@ internal static partial class AdminWordsInput
 
         for (var i = 0; i < admins.Length; i++)
         {
-            words.Add(
+            credentials.Add(
                 new WireAdminWord(
                     admins[i],
                     SecretInput.Read(files.Length > 0 ? files[i] : null, $"Password of {admins[i]}, {purpose}"),
@@ -100,11 +100,11 @@ internal static partial class AdminWordsInput
     }
 
     /// <summary>Clears the passwords.</summary>
-    public static void Wipe(IEnumerable<WireAdminWord> words)
+    public static void Wipe(IEnumerable<WireAdminWord> credentials)
     {
-        foreach (var word in words)
+        foreach (var credential in credentials)
         {
-            CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(word.Password).Span);
+            CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(credential.Password).Span);
         }
     }
 

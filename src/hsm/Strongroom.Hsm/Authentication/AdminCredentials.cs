@@ -14,17 +14,17 @@ namespace Strongroom.Hsm.Authentication;
 /// Checks approvals of several admins in one request. Each admin gives a password and, if one is registered, a second factor. A wrong
 /// password counts like a wrong password of a login.
 /// </summary>
-internal sealed class AdminWords(PasswordCheck passwords, ClusterView state)
+internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView state)
 {
     /// <summary>Returns a permission if enough different admins approve a statement: as many as changes of the cluster need.</summary>
     /// <param name="words">The admins' credentials.</param>
     /// <param name="statement">The statement in one line. A second factor signs its SHA-256.</param>
-    public async ValueTask<Outcome<Mandate>> ProveAsync(IReadOnlyList<AdminWord> words, string statement, CancellationToken cancel)
+    public async ValueTask<Outcome<Mandate>> ProveAsync(IReadOnlyList<AdminCredential> words, string statement, CancellationToken cancel)
     {
         byte[] said = new byte[SignerKey.ValueSize];
         Digest.Compute(DigestAlgorithm.Sha256, Encoding.UTF8.GetBytes(statement), said);
         var admins = new Dictionary<UserId, UserRecord>();
-        foreach (AdminWord word in words)
+        foreach (AdminCredential word in words)
         {
             Outcome<string> name = UserNames.Normalize(word.Name);
             if (!name.IsOk)
@@ -64,7 +64,7 @@ internal sealed class AdminWords(PasswordCheck passwords, ClusterView state)
     }
 
     /// <summary>Returns the admins' names for the audit log. An unknown name is not logged, because it may be a mistyped password.</summary>
-    public string NamesForAudit(IReadOnlyList<AdminWord> words) =>
+    public string NamesForAudit(IReadOnlyList<AdminCredential> words) =>
         string.Join(", ", words.Select(word => state.Users.NameForAudit(word.Name, Role.Admin) ?? "?"));
 
     private Cause? TooFew(int admins) =>

@@ -1,4 +1,0 @@
-#include "config.h"
-
-// What `configure-openssl-provider` writes.
-const char sr_usual_config[] = "/opt/cloudhsm/etc/cloudhsm-openssl-provider.cfg";
