@@ -12,6 +12,7 @@ public sealed class ReferenceTests
         ("shared", "Metrics", ""),
         ("shared", "Wire", ""),
         ("shared", "Audit", ""),
+        ("shared", "KeyFiles", ""),
         ("shared", "Store", "Crypto"),
         ("shared", "Store.Etcd", "Store"),
         ("client", "Client", "Wire"),
@@ -23,14 +24,14 @@ public sealed class ReferenceTests
         ("services", "Vault", "Aws"),
         ("services", "Xks", "Wire Client Aws"),
         ("manage", "Volumes", "Aws"),
-        ("manage", "Deployment", "Store Store.Etcd Wire Client Aws Kms Vault Xks"),
-        ("manage", "Migration", "Wire Client Aws Kms Deployment"),
+        ("manage", "Deployment", "KeyFiles Store Store.Etcd Wire Client Aws Kms Vault Xks"),
+        ("manage", "Migration", "KeyFiles Wire Client Aws Kms Deployment"),
         ("manage", "Evidence", "Audit Wire Client AuditClient Aws Kms Deployment"),
         ("services", "CloudHsmApi", "Wire Client Aws Deployment"),
         ("services", "WebConsole", "Audit Crypto Wire Client AuditClient Aws Deployment"),
         ("services", "ServiceHost", "Metrics Store Store.Etcd Wire Client Aws Kms Vault Xks Deployment CloudHsmApi WebConsole"),
-        ("programs", "CloudHsmCli", "Audit Wire Client AuditClient"),
-        ("programs", "AdminCli", "Audit Metrics Store Store.Etcd Wire Client Aws Kms Vault Xks Volumes Deployment Migration Evidence WebConsole ServiceHost"),
+        ("programs", "CloudHsmCli", "Audit KeyFiles Wire Client AuditClient"),
+        ("programs", "AdminCli", "KeyFiles Wire Client Aws Kms Vault Xks Volumes Deployment Migration Evidence WebConsole ServiceHost"),
     ];
 
     public static TheoryData<string> Projects => [.. SourceProject.All.Select(project => project.Name)];

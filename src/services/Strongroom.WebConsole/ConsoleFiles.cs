@@ -71,7 +71,7 @@ public sealed class ConsoleFiles(Layout layout)
 
         if (settings?.Provider?.Authorities is { Length: > 0 } authorities)
         {
-            yield return new(CertificateKind.ConsoleProviderCa, "console", authorities, CertificateDates.OfAuthorities(authorities));
+            yield return new(CertificateKind.ConsoleProviderCa, "console", _settings, CertificateDates.OfAuthoritiesText(authorities));
         }
     }
 

@@ -104,7 +104,7 @@ public sealed class LoginRequests
 
     /// <summary>C_Login with CKU_CONTEXT_SPECIFIC, for the operation that was started in a session.</summary>
     /// <param name="use">The use of the operation; null: the next single call (C_UnwrapKey and similar functions).</param>
-    /// <param name="request">See <see cref="LoginAsync(Caller, LoginType, ReadOnlyMemory{byte}, ulong, CancellationToken)"/>.</param>
+    /// <param name="request">See <see cref="LoginAsync(CallingInstance, LoginType, ReadOnlyMemory{byte}, ulong, CancellationToken)"/>.</param>
     public async ValueTask<Outcome> ConfirmUseAsync(
         CallingInstance caller,
         SessionId session,

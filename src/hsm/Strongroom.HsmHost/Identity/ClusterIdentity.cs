@@ -189,7 +189,7 @@ internal sealed partial class ClusterIdentity : IDisposable
     }
 
     /// <summary>
-    /// Returns the cluster keys of all epochs, in the format that <see cref="EpochKeyItem.Read(SecretBuffer, ClusterId, string)"/> reads.
+    /// Returns the cluster keys of all epochs, in the format that <see cref="EpochKeyItem.Read(SecretBuffer, StoreClusterId, string)"/> reads.
     /// The caller must dispose them.
     /// </summary>
     public SecretBuffer CopyKeys() => _state.ReadSealed(_root, EpochKeyItem.Name);

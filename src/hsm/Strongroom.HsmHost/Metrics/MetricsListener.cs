@@ -19,7 +19,7 @@ internal sealed class MetricsListener : IAsyncDisposable
     private MetricsListener(WebApplication application) => _application = application;
 
     /// <summary>Starts to serve.</summary>
-    /// <param name="read">Returns the text, see <see cref="MetricsText"/>.</param>
+    /// <param name="read">Returns the text, see <see cref="Strongroom.Metrics.MetricsText"/>.</param>
     /// <param name="loggers">Creates the logs of the web server.</param>
     /// <exception cref="IOException">The HSM can't listen on the address.</exception>
     public static async Task<MetricsListener> StartAsync(IPEndPoint endPoint, Func<CancellationToken, Task<string>> read, ILoggerFactory loggers)

@@ -20,6 +20,9 @@ public static class CertificateDates
     /// <summary>A list of trusted CAs can contain old ones that nobody uses. It is useless when the last one has expired.</summary>
     public static DateTimeOffset? OfAuthorities(string file) => Read(file).Max();
 
+    /// <summary>Does the same as <see cref="OfAuthorities"/> for PEM text.</summary>
+    public static DateTimeOffset? OfAuthoritiesText(string pem) => Parse(() => pem).Max();
+
     /// <summary>Asks a member of etcd for its certificate. It sends nothing after the TLS handshake.</summary>
     /// <param name="member">HOST:PORT.</param>
     /// <param name="access">This machine's client certificate and the members' CA. Without them, etcd would log a refused client.</param>
@@ -32,13 +35,7 @@ public static class CertificateDates
         try
         {
             var address = new Uri($"https://{member}/");
-            var trust = new X509ChainPolicy
-            {
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-                RevocationMode = X509RevocationMode.NoCheck,
-                DisableCertificateDownloads = true,
-            };
-            trust.CustomTrustStore.ImportFromPemFile(access.Ca);
+            var trust = PrivateCa.Policy(File.ReadAllText(access.Ca), offline: true);
             using var own = X509Certificate2.CreateFromPemFile(access.Certificate, access.Key);
             using var socket = new TcpClient();
             await socket.ConnectAsync(address.DnsSafeHost, address.Port, deadline.Token);
@@ -65,12 +62,14 @@ public static class CertificateDates
         return expires;
     }
 
-    private static DateTimeOffset?[] Read(string file)
+    private static DateTimeOffset?[] Read(string file) => Parse(() => new FileInfo(file).Length <= MaxFileBytes ? SavedText.ReadPemFile(file) : "");
+
+    private static DateTimeOffset?[] Parse(Func<string> pem)
     {
         var all = new X509Certificate2Collection();
         try
         {
-            all.ImportFromPem(new FileInfo(file).Length <= MaxFileBytes ? SavedText.ReadPemFile(file) : "");
+            all.ImportFromPem(pem());
             return [.. all.Select(EndOf)];
         }
         catch (Exception failed) when (IsUnreadable(failed))

@@ -26,7 +26,7 @@ public sealed record CertificateKind(string Name, string Stops, Func<Layout, Dat
     public static CertificateKind Endpoint { get; } = new("endpoint", NoAwsClient, RenewEndpoint);
     public static CertificateKind EndpointCa { get; } = new("endpoint-ca", NoAwsClient, RenewEndpoint);
     public static CertificateKind Console { get; } = new("console", "browsers refuse the console", ReplaceFile);
-    public static CertificateKind ConsoleProviderCa { get; } = new("console-provider-ca", "nobody logs in through the identity provider", ReplaceAndRestart);
+    public static CertificateKind ConsoleProviderCa { get; } = new("console-provider-ca", "nobody logs in through the identity provider", (_, _) => "Repeat `strongroom console oidc` with the new CA as --authority.");
     public static CertificateKind Xks { get; } = new("xks", "AWS KMS refuses the XKS proxy", ReplaceFile);
     public static CertificateKind XksClientCa { get; } = new("xks-client-ca", "the XKS proxy refuses AWS KMS", ReplaceFile);
     public static CertificateKind OwnEtcd { get; } =

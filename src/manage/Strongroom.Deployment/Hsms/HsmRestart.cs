@@ -133,8 +133,16 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
     /// </summary>
     private async Task RequireOthersAsync(DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
     {
+        bool IsOtherServing(HsmDescription other) => other.Hsm != hsm.Hsm && other.State == CloudHsmState.Active;
+
+        // Wait for silent HSMs only if their answers matter. The other answers grow old meanwhile.
+        if ((await new ClusterControl(layout).DescribeAsync(cluster, cancel)).Hsms.Any(IsOtherServing))
+        {
+            return;
+        }
+
         var all = (await new ClusterControl(layout) { Liveness = new(time) }.DescribeAsync(cluster, cancel)).Hsms;
-        if (all.FirstOrDefault(one => one.Hsm == hsm.Hsm) is not { State: CloudHsmState.Active } || all.Any(other => other.Hsm != hsm.Hsm && other.State == CloudHsmState.Active))
+        if (all.FirstOrDefault(one => one.Hsm == hsm.Hsm) is not { State: CloudHsmState.Active } || all.Any(IsOtherServing))
         {
             return;
         }

@@ -57,7 +57,7 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
                 startsBefore.TryAdd(hsm.Hsm, hsm.Starts);
             }
 
-            if (status.Hsms.All(hsm => hsm.State is not (HsmRunState.Down or HsmRunState.Starting) || hsm.Starts - startsBefore[hsm.Hsm] >= HopelessStarts) || poll.IsOver)
+            if (status.Hsms.All(hsm => hsm.State is not (HsmRunState.Down or HsmRunState.Starting) || (only is null && hsm.Starts - startsBefore[hsm.Hsm] >= HopelessStarts)) || poll.IsOver)
             {
                 return status;
             }

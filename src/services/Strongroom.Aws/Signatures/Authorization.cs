@@ -38,7 +38,7 @@ internal sealed record Authorization(
     // once and cached.
     private const string LastPart = ", Signature=";
     private const int SignatureLength = 64,
-        MaxKept = 512,
+        MaxKeptLength = 512,
         MaxKept = 1000;
     private static readonly ConcurrentDictionary<string, Authorization> Kept = new(StringComparer.Ordinal);
 
@@ -58,7 +58,7 @@ internal sealed record Authorization(
     private static Authorization ReadHeader(string header, IHeaderDictionary headers)
     {
         var end = header.Length - SignatureLength - LastPart.Length;
-        if (end is <= 0 or > MaxKept || !header.AsSpan(end).StartsWith(LastPart) || header.AsSpan(end + LastPart.Length).Contains(','))
+        if (end is <= 0 or > MaxKeptLength || !header.AsSpan(end).StartsWith(LastPart) || header.AsSpan(end + LastPart.Length).Contains(','))
         {
             return ReadAll(header, headers);
         }

@@ -138,7 +138,7 @@ public sealed class CertificateTableTests : IDisposable
             {
                 Certificate = any,
                 Key = key,
-                Provider = new("https://login.example", "id", "groups", "", [new("group", "role")]) { Authorities = any },
+                Provider = new("https://login.example", "id", "groups", "", [new("group", "role")]) { Authorities = File.ReadAllText(any) },
             }
         );
         XksSetup.FileOf(Layout).Change(_ => new XksRecord(1, foreign.Value, "127.0.0.1:1", any, key, "user", "password", []) { ClientAuthority = any });

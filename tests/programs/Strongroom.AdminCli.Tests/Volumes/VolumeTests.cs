@@ -1,5 +1,5 @@
 using System.Text;
-using Strongroom.AdminCli.Volumes;
+using Strongroom.AdminCli.Kms;
 using Strongroom.Aws.Clients;
 using Strongroom.Deployment;
 using Strongroom.Volumes;

@@ -1,0 +1,94 @@
+using System.CommandLine;
+using Strongroom.AdminCli.Clusters;
+using Strongroom.AdminCli.Terminal;
+using Strongroom.Aws.Clients;
+using Strongroom.Client;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.KeyRules;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Evidence;
+
+namespace Strongroom.AdminCli.Status;
+
+/// <summary><c>strongroom evidence</c> writes a folder that answers an auditor's questions about one cluster. docs/security/evidence.md describes it.</summary>
+internal static class EvidenceCommand
+{
+    // As in `cloudhsm-cli audit`.
+    private const int Incomplete = 2;
+
+    private static readonly Option<string> Out = new("--out")
+    {
+        Description = "the folder to create",
+        HelpName = "FOLDER",
+        Required = true,
+    };
+    private static readonly Option<string?> Since = new("--since")
+    {
+        Description = "first day or time of the period, UTC; default: the beginning of the logs",
+        HelpName = "DATE",
+    };
+    private static readonly Option<string?> Until = new("--until") { Description = "last day or end time of the period, UTC; default: now", HelpName = "DATE" };
+    private static readonly Option<string?> Rules = new("--rules") { Description = "rules for keys, JSON; default: DIR/key-rules.json", HelpName = "FILE" };
+    private static readonly Option<bool> Kms = new("--kms") { Description = "also check the KMS keys of the account and region that the AWS_* variables name" };
+    private static readonly Option<string[]> Logs = new("--logs")
+    {
+        Description = "an earlier `cloudhsm-cli audit export` with removed HSMs or deleted segments; can be repeated",
+        HelpName = "FOLDER",
+    };
+    private static readonly Option<string[]> RestoreTests = new("--restore-test")
+    {
+        Description = "a `cloudhsm-cli audit export` of a cluster that was restored as a test; can be repeated",
+        HelpName = "FOLDER",
+    };
+
+    public static Command Create() =>
+        CommandLineOptions.Command(
+            "evidence",
+            "Write evidence for an auditor: users, quorum, key events, failed logins, backups and violated rules, with the signed logs that prove them.",
+            "strongroom evidence --out evidence-2026 --since 2026-01-01 --until 2026-12-31",
+            RunAsync,
+            [Out, Since, Until, Rules, Kms, Logs, RestoreTests, .. Actor.Options]
+        );
+
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        // Check all input before the command asks for a password.
+        var layout = parsed.Layout();
+        var cluster = new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster)).Cluster;
+        var (since, until) = (parsed.GetValue(Since), parsed.GetValue(Until));
+        _ = Period.Parse(since, until, DateTimeOffset.UtcNow);
+        var collector = new EvidenceCollector(layout, cluster, TimeProvider.System)
+        {
+            Since = since,
+            Until = until,
+            Rules = parsed.GetValue(Rules) is { } file ? KeyRuleFile.Read(file) : KeyRuleFile.Read(layout),
+            Kms = parsed.GetValue(Kms) ? KmsAccess.Read(Environment.GetEnvironmentVariable) : null,
+            Exports = parsed.GetValue(Logs) ?? [],
+            RestoreTests = parsed.GetValue(RestoreTests) ?? [],
+        };
+        var (report, folder) = await collector.WriteAsync(parsed.GetValue(Out)!, () => Actor.LoginAdminAsync(parsed, cancel), cancel);
+        return Show(report, folder);
+    }
+
+    private static int Show(EvidenceReport report, string folder)
+    {
+        Screen.Table(
+            ["section", "statements", "need attention"],
+            [
+                .. report.Sections.Select(section =>
+                    new Cell[] { section.Title, $"{section.Statements.Count}", $"{section.Statements.Count(statement => statement.NeedsAttention)}" }
+                ),
+            ]
+        );
+        foreach (var gap in report.Gaps)
+        {
+            Screen.Warning($"Incomplete: {gap}");
+        }
+
+        Screen.Done($"wrote the evidence of {report.Cluster} from {report.Period} to {folder}");
+        Screen.Line($"Read {Path.Combine(folder, "evidence.html")}. To verify the folder offline:");
+        Screen.Command($"bash {ShellEnvironment.Quote(Path.Combine(folder, "verify.sh"))}");
+        return report.Gaps.Count == 0 ? 0 : Incomplete;
+    }
+}

@@ -1,0 +1,94 @@
+using System.Text.Json;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Regions;
+
+namespace Strongroom.Manage.Tests.Deployment.Clusters;
+
+public sealed class ClusterDeletionTests : IDisposable
+{
+    private static readonly DeployedCluster Deleted = new(ClusterId.New().Value, "FIPS", default);
+    private static readonly DeployedCluster Other = new(ClusterId.New().Value, "FIPS", default);
+
+    private readonly TemporaryDirectory _folder = new();
+
+    // DIR is in a folder that is named after one of its clusters.
+    private Layout Layout => new(_folder[Deleted.Cluster]);
+
+    [Fact]
+    public async Task Deletion_keeps_the_HSMs_of_another_cluster()
+    {
+        var (deleted, kept) = (Make(Deleted, Layout.Store(ClusterId.Parse(Deleted.Cluster))), Make(Other, Layout.Store(ClusterId.Parse(Other.Cluster))));
+
+        await new ClusterDeletion(Layout).RunAsync(Deleted, CancellationToken.None);
+
+        Assert.False(Directory.Exists(Layout.Hsm(deleted)));
+        Assert.True(File.Exists(Layout.RootKey(kept)));
+        Assert.Equal(Other.Cluster, Assert.Single(DeploymentFile.Read(Layout).Clusters).Cluster);
+        Assert.Equal(kept.Value, Assert.Single(DeploymentFile.Read(Layout).Hsms).Hsm);
+    }
+
+    [Theory]
+    [InlineData("/moved/since/clusters/{0}/store.db", true)]
+    [InlineData("etcd://10.0.0.1:2379,10.0.0.2:2379/{0}?ca=/a/ca.crt&cert=/a/b.crt&key=/a/b.key", true)]
+    [InlineData("/clusters/{0}/clusters/cluster-abcdefghijk/store.db", false)]
+    [InlineData("etcd://10.0.0.1:2379/cluster-abcdefghijk?ca=/clusters/{0}/ca.crt&cert=/{0}&key=/{0}?", false)]
+    [InlineData("etcd://10.0.0.1:2379/{0}-kms?ca=/a/ca.crt&cert=/a/b.crt&key=/a/b.key", false)]
+    public async Task Interrupted_deletion_finds_its_HSMs_by_their_store(string store, bool isDeleted)
+    {
+        var hsm = Make(Deleted, string.Format(System.Globalization.CultureInfo.InvariantCulture, store, Deleted.Cluster));
+        DeploymentFile.Change(Layout, deployment => deployment with { Hsms = [] });
+
+        await new ClusterDeletion(Layout).RunAsync(Deleted, CancellationToken.None);
+
+        Assert.Equal(isDeleted, !Directory.Exists(Layout.Hsm(hsm)));
+    }
+
+    [Fact]
+    public async Task Deletion_removes_an_HSM_whose_settings_are_damaged_and_no_other_such_HSM()
+    {
+        var (deleted, kept) = (Make(Deleted, "/"), Make(Other, "/"));
+        File.WriteAllText(Path.Combine(Layout.Hsm(deleted), "hsm.json"), "{");
+        File.WriteAllText(Path.Combine(Layout.Hsm(kept), "hsm.json"), "{");
+
+        await new ClusterDeletion(Layout).RunAsync(Deleted, CancellationToken.None);
+
+        Assert.False(Directory.Exists(Layout.Hsm(deleted)));
+        Assert.True(Directory.Exists(Layout.Hsm(kept)));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Key_for_a_region_backup_is_kept_after_its_HSM_is_deleted(bool isKeptByBackup)
+    {
+        var hsm = Make(Deleted, "/");
+        var backup = RegionFiles.NewBackup(Layout, "xx-west-1", isKeptByBackup ? new ClusterControl(Layout).Hsms(Deleted) : []);
+        File.WriteAllText(backup, $"strongroom-backup 1 {Deleted.Cluster} {hsm} FIPS file 2026-01-01T00:00:00Z\n");
+        Assert.Equal(isKeptByBackup, Directory.Exists(Layout.BackupKeys));
+
+        await new ClusterDeletion(Layout).RunAsync(Deleted, CancellationToken.None);
+
+        Assert.Equal("key", File.ReadAllText(Path.Combine(Layout.BackupKeys, $"{hsm}.root.key")));
+    }
+
+    public void Dispose() => _folder.Dispose();
+
+    private HsmId Make(DeployedCluster cluster, string store)
+    {
+        var hsm = HsmId.New();
+        Layout.Create();
+        Directory.CreateDirectory(Layout.Hsm(hsm));
+        Directory.CreateDirectory(Layout.Cluster(ClusterId.Parse(cluster.Cluster)));
+        File.WriteAllText(Path.Combine(Layout.Hsm(hsm), "hsm.json"), JsonSerializer.Serialize(new { address = "127.0.0.1", store }));
+        File.WriteAllText(Layout.RootKey(hsm), "key");
+        DeploymentFile.Change(Layout, deployment =>
+            deployment with
+            {
+                Clusters = [.. deployment.Clusters, cluster],
+                Hsms = [.. deployment.Hsms, new HsmRecord(hsm.Value, cluster.Cluster, "127.0.0.1", "file", "a")],
+            }
+        );
+        return hsm;
+    }
+}

@@ -1,0 +1,21 @@
+using Strongroom.Deployment.Status;
+
+namespace Strongroom.Manage.Tests.Deployment.Status;
+
+public sealed class MachineChecksTests
+{
+    [Theory]
+    [InlineData("8388608", false)]
+    [InlineData("unlimited", false)]
+    [InlineData("65536", true)]
+    public void Too_little_locked_memory_is_a_fault(string limit, bool isFault)
+    {
+        string[] limits =
+        [
+            "Limit                     Soft Limit           Hard Limit           Units     ",
+            $"Max locked memory         {limit, -20} {limit, -20} bytes     ",
+        ];
+        var finding = MachineChecks.Memory(limits);
+        Assert.Equal((isFault, isFault), (finding.IsFault, finding.Remedy is not null));
+    }
+}

@@ -1,0 +1,39 @@
+using Strongroom.Deployment;
+using Strongroom.Deployment.Joining;
+using Strongroom.Deployment.Status;
+
+namespace Strongroom.Manage.Tests.Deployment.Status;
+
+public sealed class WeakerRootTests
+{
+    [Fact]
+    public void Doctor_reports_an_HSM_whose_root_of_trust_is_weaker_than_the_others()
+    {
+        var status = new DeploymentStatus("/srv/strongroom", 1, [Hsm("hsm-a", "one", "passphrase"), Hsm("hsm-b", "one", "file"), Hsm("hsm-c", "two", "file")]);
+
+        Assert.Equal("hsm-b", Assert.Single(status.WeakerRoots).Hsm);
+        var finding = Assert.Single(Doctor.Check(status), finding => finding.Remedy is not null);
+        Assert.Contains("hsm-b has its root of trust in a file", finding.Text, StringComparison.Ordinal);
+        Assert.Contains("--root-of-trust passphrase", finding.Remedy, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("file", "passphrase", false)]
+    [InlineData("file", "file", true)]
+    [InlineData("passphrase", "file", true)]
+    [InlineData(null, "passphrase", true)]
+    public void Host_admit_refuses_a_weaker_root_of_trust_that_nobody_chose(string? unchosen, string usual, bool isAdmitted)
+    {
+        var application = new SentApplication("cluster-abcdefghijk", "hsm-abcdefghijk", "10.0.0.12", "", []) { UnchosenRootOfTrust = unchosen };
+
+        var refusal = Record.Exception(() => RemoteJoining.RefuseWeakerRoot(application, usual));
+
+        Assert.Equal(isAdmitted, refusal is null);
+        Assert.True(
+            isAdmitted || refusal is DeploymentException { Message: var message } && message.Contains("--root-of-trust passphrase", StringComparison.Ordinal)
+        );
+    }
+
+    private static HsmStatus Hsm(string id, string cluster, string root) =>
+        new(id, cluster, HsmRunState.Active, "", root, "127.0.0.1", null, true, 1, 1, 0, 0, 0, new Dictionary<string, ulong>());
+}

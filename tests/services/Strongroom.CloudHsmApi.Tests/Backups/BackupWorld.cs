@@ -1,0 +1,95 @@
+using System.Globalization;
+using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Aws.Identities;
+using Strongroom.CloudHsmApi.Hsms;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Api.Backups;
+using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Status;
+using Strongroom.Files;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmApi.Tests.Backups;
+
+/// <summary>A deployment's real files, stores and background work. Its cluster has no HSM, so backups consist of their first line and a name.</summary>
+internal sealed class BackupWorld : IDisposable
+{
+    public const string Region = EndpointRecord.DefaultRegion;
+
+    private readonly TemporaryDirectory _folder = new();
+    private readonly CloudHsmService _api;
+
+    public BackupWorld()
+    {
+        Layout = new Layout(Folder("d"));
+        Cluster = new DeployedCluster(ClusterId.New().Value, "FIPS", Clock.Now);
+        DeploymentFile.Change(Layout, deployment => deployment with { Clusters = [Cluster] });
+        Records = ApiFile.Open(Layout);
+        _api = new CloudHsmService(Records, new LocalFleet(Layout, Clock), new LocalBackupFiles(Layout), ApiWorld.Account, Region, Clock, new PassedTime(null, Clock, Clock.Boot), NullLogger.Instance);
+    }
+
+    public TestClock Clock { get; } = new();
+
+    public Layout Layout { get; }
+
+    public DeployedCluster Cluster { get; }
+
+    public ApiFile Records { get; }
+
+    public BackupStatus Status => Assert.Single(BackupCheck.Run(Layout, Clock.Now));
+
+    public string PathOf(string name) => Path.Combine(_folder.Path, name);
+
+    public string Folder(string name) => Directory.CreateDirectory(PathOf(name)).FullName;
+
+    public Task SettleAsync(double minutes = 1)
+    {
+        Clock.Advance(TimeSpan.FromMinutes(minutes));
+        return _api.SettleAsync(TestContext.Current.CancellationToken);
+    }
+
+    public Task SetStoreAsync(string name) => SetStoreAsync(new RegionRecord(RegionRecord.CurrentFormat, Folder(name)));
+
+    public Task SetStoreAsync(RegionRecord store) =>
+        new RegionFiles(Layout).WriteAsync(Region, store, PathOf("region.key"), TestContext.Current.CancellationToken);
+
+    public void CreateKms(string? folder = null, string? cluster = null) =>
+        File.WriteAllText(
+            Path.Combine(Directory.CreateDirectory(Path.Combine(folder ?? Layout.Root, "kms")).FullName, "kms.json"),
+            $$"""{"format":1,"cluster":"{{cluster ?? Cluster.Cluster}}","server":"kms-1"}"""
+        );
+
+    /// <summary>Puts a backup into the region's folder, as a command or a person does.</summary>
+    /// <returns>Its id.</returns>
+    public string Put(bool hasKms = true, double daysOld = 0, BackupPosition? position = null)
+    {
+        var file = RegionFiles.NewBackup(Layout, Region, []);
+        var made = Clock.Now.AddDays(-daysOld).UtcDateTime.ToString("s", CultureInfo.InvariantCulture);
+        File.WriteAllText(file, $"strongroom-backup {(hasKms ? 3 : 2)} {Cluster.Cluster} hsm-aaaaaaaaaaa FIPS passphrase {made}Z\n{file}");
+        position?.Record(Layout, file);
+        return Path.GetFileNameWithoutExtension(file);
+    }
+
+    /// <summary>Adds a backup as the background work does. It is not in the region's store yet.</summary>
+    /// <returns>Its id.</returns>
+    public string Make(bool hasKms = true, Func<BackupEntry, BackupEntry>? change = null)
+    {
+        var backup = new BackupEntry(Put(hasKms), ApiWorld.Account, Region, Cluster.Cluster, "hsm2m.medium", "FIPS", BackupState.Ready, Clock.Now)
+        {
+            Hsm = "hsm-aaaaaaaaaaa",
+            HasKms = hasKms,
+            ClusterMade = Cluster.Created,
+        };
+        Records.Change(record => record.With(change?.Invoke(backup) ?? backup));
+        return backup.Backup;
+    }
+
+    public void Dispose()
+    {
+        _api.Dispose();
+        _folder.Dispose();
+    }
+}

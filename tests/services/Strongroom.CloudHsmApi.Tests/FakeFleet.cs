@@ -1,0 +1,269 @@
+using System.Net;
+using Strongroom.CloudHsmApi.Hsms;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Api.Backups;
+using Strongroom.Deployment.Api.Records;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmApi.Tests;
+
+/// <summary>Fake HSMs that have only a name and a state. They outlive the API's process, as real ones do.</summary>
+internal sealed class FakeFleet : IHsmFleet, IBackupFiles
+{
+    private const long Bytes = 1000;
+
+    // Steps for different clusters and backups are done at the same time.
+    private readonly Lock _lock = new();
+    private readonly List<DeployedCluster> _clusters = [];
+    private readonly List<(HsmRecord Record, HsmState? State)> _hsms = [];
+    private int _codes;
+
+    /// <summary>Called before and after each step that changes something, with its name; what it throws ends the step.</summary>
+    public Action<string> Interrupt { get; set; } = _ => { };
+
+    /// <summary>What <see cref="CheckNewAsync"/> and <see cref="CheckRemovalAsync"/> refuse with.</summary>
+    public string? Refusal { get; set; }
+
+    /// <summary>Whether a cluster's last HSM must stay, as where the KMS makes its keys.</summary>
+    public bool KeepsLast { get; set; }
+
+    /// <summary>Whether every cluster has a KMS.</summary>
+    public bool IsKmsCreated { get; set; }
+
+    /// <summary>Why backups lack the KMS; null if they have it.</summary>
+    public string? KmsFault { get; set; }
+
+    /// <summary>Backups that have a file, by id.</summary>
+    public HashSet<string> Files { get; } = [];
+
+    /// <summary>What the last restored HSM was made from.</summary>
+    public string? Restored { get; private set; }
+
+    public DeploymentRecord Read()
+    {
+        lock (_lock)
+        {
+            return new DeploymentRecord(DeploymentRecord.CurrentFormat, [.. _clusters], [.. _hsms.Select(hsm => hsm.Record)]);
+        }
+    }
+
+    /// <summary>Creates a cluster with one HSM, as the command line does.</summary>
+    public string MakeByCommand(HsmState state, DateTimeOffset created)
+    {
+        var cluster = new DeployedCluster(ClusterId.New().Value, "NON_FIPS", created);
+        Add(cluster, HsmId.New().Value, "a", state);
+        return cluster.Cluster;
+    }
+
+    /// <summary>As `restore` does.</summary>
+    public void RestoreByCommand(string cluster) => Add(new DeployedCluster(cluster, "NON_FIPS", default), HsmId.New().Value, "a", HsmState.Active);
+
+    public void DeleteByCommand(string cluster)
+    {
+        lock (_lock)
+        {
+            _hsms.RemoveAll(hsm => hsm.Record.Cluster == cluster);
+            _clusters.RemoveAll(known => known.Cluster == cluster);
+        }
+    }
+
+    /// <summary>As `hsm remove` does.</summary>
+    public void RemoveByCommand(string hsm)
+    {
+        lock (_lock)
+        {
+            _hsms.RemoveAll(known => known.Record.Hsm == hsm);
+        }
+    }
+
+    /// <summary>All HSMs of a cluster reach a state; null: they no longer answer.</summary>
+    public void Set(string cluster, HsmState? state)
+    {
+        lock (_lock)
+        {
+            for (var i = 0; i < _hsms.Count; i++)
+            {
+                _hsms[i] = _hsms[i].Record.Cluster == cluster ? (_hsms[i].Record, state) : _hsms[i];
+            }
+        }
+    }
+
+    /// <summary>One HSM reaches a state; null: it no longer answers.</summary>
+    public void SetOne(string hsm, HsmState? state)
+    {
+        lock (_lock)
+        {
+            var at = _hsms.FindIndex(known => known.Record.Hsm == hsm);
+            _hsms[at] = (_hsms[at].Record, state);
+        }
+    }
+
+    public Task<ClusterSnapshot> DescribeAsync(string cluster, CancellationToken cancel)
+    {
+        lock (_lock)
+        {
+            return Task.FromResult(
+                new ClusterSnapshot([
+                    .. _hsms
+                        .Where(hsm => hsm.Record.Cluster == cluster)
+                        .Select(hsm => new HsmSnapshot(
+                            hsm.Record.Hsm,
+                            hsm.Record.Zone,
+                            hsm.Record.Address,
+                            hsm.State,
+                            hsm.State is null ? "It does not answer." : ""
+                        )),
+                ])
+            );
+        }
+    }
+
+    public Task<GetCertificatesReply?> ReadCertificatesAsync(string cluster, ClusterSnapshot snapshot, CancellationToken cancel) =>
+        Task.FromResult<GetCertificatesReply?>(
+            snapshot.Hsms.Length == 0 ? null
+            : snapshot.Stage == ClusterStage.New ? new GetCertificatesReply("csr", "hsm", "owner", "manufacturer", "", "")
+            : new GetCertificatesReply("", "hsm", "owner", "manufacturer", "certificate", "ca")
+        );
+
+    public Task CheckNewAsync(ClusterEntry cluster, string zone, IPAddress? address, CancellationToken cancel) =>
+        CheckRemovalAsync(cluster, "", isLast: false, cancel);
+
+    public Task CheckRemovalAsync(ClusterEntry cluster, string hsm, bool isLast, CancellationToken cancel) =>
+        Refusal is not null ? throw new DeploymentException(Refusal)
+        : isLast && KeepsLast ? throw new DeploymentException("It is the last one.")
+        : Task.CompletedTask;
+
+    public Task<string> CreateClusterAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
+    {
+        Do("bear", () =>
+        {
+            DeleteByCommand(cluster.Cluster);
+            Add(cluster.ToDeployed(), wanted.Hsm, wanted.Zone, HsmState.Uninitialized);
+        });
+        return Task.FromResult($"code {Interlocked.Increment(ref _codes)}");
+    }
+
+    public Task RestoreAsync(ClusterEntry cluster, HsmTask wanted, BackupEntry backup, CancellationToken cancel)
+    {
+        Do("restore", () =>
+        {
+            Assert.Contains(backup.Backup, Files);
+            DeleteByCommand(cluster.Cluster);
+            Add(cluster.ToDeployed(), wanted.Hsm, wanted.Zone, HsmState.Unaccepted);
+            Restored = backup.Backup;
+        });
+        return Task.CompletedTask;
+    }
+
+    public Task JoinAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
+    {
+        Do("join", () => Add(cluster.ToDeployed(), wanted.Hsm, wanted.Zone, HsmState.Active));
+        return Task.CompletedTask;
+    }
+
+    public Task InitializeAsync(ClusterEntry cluster, string signedCert, string trustAnchor, CancellationToken cancel)
+    {
+        Do("initialize", () => Set(cluster.Cluster, HsmState.Initialized));
+        return Task.CompletedTask;
+    }
+
+    public Task RemoveAsync(ClusterEntry cluster, string hsm, bool mayBeLast, CancellationToken cancel)
+    {
+        Do("remove", () =>
+        {
+            lock (_lock)
+            {
+                if (
+                    !mayBeLast
+                    && _hsms.Where(known => known.Record.Cluster == cluster.Cluster).All(known => known.Record.Hsm == hsm)
+                    && _hsms.Any(known => known.Record.Hsm == hsm)
+                )
+                {
+                    throw new DeploymentException("It is the last one.", Problem.LastHsm, cluster.Cluster);
+                }
+
+                _hsms.RemoveAll(known => known.Record.Hsm == hsm);
+                _clusters.RemoveAll(known => _hsms.All(other => other.Record.Cluster != known.Cluster));
+            }
+        });
+        return Task.CompletedTask;
+    }
+
+    public Task DeleteAsync(ClusterEntry cluster, CancellationToken cancel)
+    {
+        Do("delete", () =>
+        {
+            if (_hsms.Any(hsm => hsm.Record.Cluster == cluster.Cluster))
+            {
+                throw new DeploymentException("It has an HSM.", Problem.LastHsm, cluster.Cluster);
+            }
+
+            DeleteByCommand(cluster.Cluster);
+        });
+        return Task.CompletedTask;
+    }
+
+    public async Task<WrittenBackup> BackupAsync(ClusterEntry cluster, BackupEntry backup, CancellationToken cancel)
+    {
+        var hsm = (await DescribeAsync(cluster.Cluster, cancel)).Hsms.FirstOrDefault(hsm => hsm.IsServing) ?? throw new DeploymentException("No HSM answers.");
+        Do("backup", () => Files.Add(backup.Backup));
+        return new WrittenBackup(hsm.Hsm, Bytes) { HasKms = IsKmsCreated && KmsFault is null, KmsFault = KmsFault };
+    }
+
+    public bool HasKms(string cluster) => IsKmsCreated;
+
+    public bool IsWaiting(BackupEntry backup) => false;
+
+    public DateTime StoreSet(string region) => default;
+
+    public IReadOnlyList<FoundBackup> FindBackups(IReadOnlySet<string> known) => [];
+
+    public Task<WrittenBackup> CopyBackupAsync(BackupEntry source, BackupEntry copy, CancellationToken cancel)
+    {
+        Do("copy", () =>
+        {
+            Assert.Contains(source.Backup, Files);
+            Files.Add(copy.Backup);
+        });
+        return Task.FromResult(new WrittenBackup(source.Hsm!, Bytes));
+    }
+
+    public Task DeleteBackupAsync(BackupEntry backup, CancellationToken cancel)
+    {
+        Do("delete backup", () => Files.Remove(backup.Backup));
+        return Task.CompletedTask;
+    }
+
+    public void DeleteUnusedKeys(IEnumerable<BackupEntry> kept) { }
+
+    public IReadOnlyList<string> StoredRegions => [];
+
+    public Task<RegionSnapshot> StoreAsync(string region, IReadOnlyList<BackupEntry> known, CancellationToken cancel) => Task.FromResult(RegionSnapshot.Nothing);
+
+    private void Do(string step, Action action)
+    {
+        Interrupt(step);
+        lock (_lock)
+        {
+            action();
+        }
+
+        Interrupt(step);
+    }
+
+    private void Add(DeployedCluster cluster, string hsm, string zone, HsmState state)
+    {
+        lock (_lock)
+        {
+            if (_clusters.All(known => known.Cluster != cluster.Cluster))
+            {
+                _clusters.Add(cluster);
+            }
+
+            if (_hsms.All(known => known.Record.Hsm != hsm))
+            {
+                _hsms.Add((new HsmRecord(hsm, cluster.Cluster, $"127.1.0.{_hsms.Count + 1}", "file", zone), state));
+            }
+        }
+    }
+}

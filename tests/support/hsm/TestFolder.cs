@@ -1,0 +1,11 @@
+namespace Strongroom.Tests;
+
+/// <summary>A folder that is gone after the test. Short, since Unix sockets live in it.</summary>
+internal sealed class TestFolder : IDisposable
+{
+    public string Path { get; } = Directory.CreateTempSubdirectory("srn-").FullName;
+
+    public string File(string name) => System.IO.Path.Combine(Path, name);
+
+    public void Dispose() => Directory.Delete(Path, recursive: true);
+}
