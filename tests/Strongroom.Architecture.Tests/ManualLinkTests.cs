@@ -79,7 +79,8 @@ public sealed partial class ManualLinkTests
     private static IEnumerable<string> LinksOf(string page) =>
         Link().Matches(File.ReadAllText(page)).Select(link => link.Groups[1].Value).Where(link => !link.Contains("://", StringComparison.Ordinal));
 
-    private static string TargetOf(string page, string link) => link.StartsWith('#') ? page : Path.GetFullPath(link.Split('#')[0], Path.GetDirectoryName(page)!);
+    private static string TargetOf(string page, string link) =>
+        link.StartsWith('#') ? page : Path.GetFullPath(link.Split('#')[0], Path.GetDirectoryName(page)!);
 
     private static bool LeadsSomewhere(string page, string to)
     {

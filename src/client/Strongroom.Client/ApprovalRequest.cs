@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Formats.Cbor;
-using Strongroom.Wire;
 
 namespace Strongroom.Client;
 

@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Net.Sockets;
 using Strongroom.Client.Connections;
-using Strongroom.Wire;
 
 namespace Strongroom.Client;
 

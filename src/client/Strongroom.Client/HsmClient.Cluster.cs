@@ -1,5 +1,3 @@
-using Strongroom.Wire;
-
 namespace Strongroom.Client;
 
 public sealed partial class HsmClient

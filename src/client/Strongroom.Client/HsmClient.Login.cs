@@ -1,7 +1,5 @@
-using System.Security.Cryptography;
 using System.Text;
 using Strongroom.Client.Connections;
-using Strongroom.Wire;
 
 namespace Strongroom.Client;
 

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Strongroom.Wire;
 
 namespace Strongroom.Client;
 

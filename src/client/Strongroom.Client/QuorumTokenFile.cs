@@ -1,10 +1,8 @@
 using System.ComponentModel;
-using System.Security.Cryptography;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Files;
-using Strongroom.Wire;
 
 namespace Strongroom.Client;
 

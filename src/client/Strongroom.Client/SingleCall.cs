@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Strongroom.Client.Connections;
-using Strongroom.Wire;
 
 namespace Strongroom.Client;
 

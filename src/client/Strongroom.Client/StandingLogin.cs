@@ -1,9 +1,7 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
-using System.Security.Cryptography;
 using System.Text;
 using Strongroom.Pkcs11;
-using Strongroom.Wire;
 
 namespace Strongroom.Client;
 

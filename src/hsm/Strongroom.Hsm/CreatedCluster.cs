@@ -1,6 +1,3 @@
-using Strongroom.Crypto;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;
 

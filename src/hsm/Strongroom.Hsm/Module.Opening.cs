@@ -1,14 +1,10 @@
 using System.Text;
 using Strongroom.Audit;
-using Strongroom.Crypto;
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Membership;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Time;
 using Strongroom.Hsm.Users;
@@ -34,7 +30,13 @@ public sealed partial class Module
     /// <param name="openStore">See <see cref="OpenAsync"/>.</param>
     /// <param name="keys">See <see cref="OpenAsync"/>.</param>
     /// <exception cref="InvalidOperationException">The store already contains a cluster.</exception>
-    public static async Task<CreatedCluster> CreateAsync(ModuleOptions options, ClusterMode mode, OpenStore openStore, ClusterKeys keys, CancellationToken cancel)
+    public static async Task<CreatedCluster> CreateAsync(
+        ModuleOptions options,
+        ClusterMode mode,
+        OpenStore openStore,
+        ClusterKeys keys,
+        CancellationToken cancel
+    )
     {
         var live = new LiveKeys(options.LiveKeys);
         var clock = new Clock(options.Clock, options.BootClock);

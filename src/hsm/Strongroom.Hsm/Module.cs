@@ -1,7 +1,5 @@
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Requests;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Metrics;

@@ -1,4 +1,3 @@
-using Strongroom.Crypto;
 using Strongroom.Files;
 using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Membership;

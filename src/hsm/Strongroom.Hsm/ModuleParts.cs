@@ -1,12 +1,10 @@
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Lifecycle;
 using Strongroom.Hsm.Lookup;
 using Strongroom.Hsm.Mtls;
-using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Operations;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Quorum;

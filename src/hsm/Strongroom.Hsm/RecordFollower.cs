@@ -1,12 +1,9 @@
 using System.Globalization;
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Kms;
 using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Mtls;
-using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Time;

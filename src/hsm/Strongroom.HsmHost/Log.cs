@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost;
 

@@ -1,8 +1,6 @@
-using Strongroom.Crypto;
 using Strongroom.Files;
 using Strongroom.HsmHost.CommandLine;
 using Strongroom.HsmHost.Start;
-using Strongroom.HsmHost.State;
 using Strongroom.HsmHost.Trust.Shares;
 using Strongroom.HsmHost.Trust.Tpm;
 using Strongroom.Store;
@@ -32,7 +30,16 @@ catch (UsageException e)
     return 2;
 }
 catch (Exception e)
-    when (e is PassphraseException or ShareException or TpmException or StartRefusedException or StateException or StoreException or CryptoException or DllNotFoundException)
+    when (e
+            is PassphraseException
+                or ShareException
+                or TpmException
+                or StartRefusedException
+                or StateException
+                or StoreException
+                or CryptoException
+                or DllNotFoundException
+    )
 {
     await Console.Error.WriteLineAsync($"strongroom-hsm: {e.Message}");
     return 2;

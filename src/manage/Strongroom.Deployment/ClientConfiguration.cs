@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Strongroom.Client;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment;
 

@@ -1,5 +1,3 @@
-using Strongroom.Files;
-
 namespace Strongroom.Deployment;
 
 /// <summary>Copies files that may be large.</summary>

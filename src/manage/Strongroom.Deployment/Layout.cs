@@ -1,6 +1,3 @@
-using Strongroom.Deployment.Hsms;
-using Strongroom.Files;
-
 namespace Strongroom.Deployment;
 
 /// <summary>The paths of all files of a deployment. DIR stands for the deployment's directory. All paths are absolute.</summary>

@@ -1,9 +1,7 @@
 using Strongroom.Aws.Clients;
-using Strongroom.Aws.Identities;
 using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.KeyRules;
-using Strongroom.Evidence.Gathering;
 using Strongroom.Evidence.Output;
 using Strongroom.Evidence.Sections;
 

@@ -1,5 +1,3 @@
-using Strongroom.Audit;
-
 namespace Strongroom.Evidence;
 
 /// <summary>The content of evidence.json and evidence.html.</summary>

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Strongroom.Audit;
 
 namespace Strongroom.Evidence;
 

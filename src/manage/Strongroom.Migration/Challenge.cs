@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-
 namespace Strongroom.Migration;
 
 /// <summary>The data with which a moved key is verified.</summary>

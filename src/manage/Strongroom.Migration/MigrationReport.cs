@@ -1,5 +1,3 @@
-using Strongroom.Deployment.Reporting;
-
 namespace Strongroom.Migration;
 
 /// <summary>The result for each object. The caller creates the report, so it also has the results of a migration that stops early.</summary>

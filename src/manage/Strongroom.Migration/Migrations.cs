@@ -1,6 +1,4 @@
-using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Files;
 using Strongroom.KeyFiles;

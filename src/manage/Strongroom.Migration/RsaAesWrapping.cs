@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-
 namespace Strongroom.Migration;
 
 /// <summary>CKM_RSA_AES_KEY_WRAP: a new AES key under RSA-OAEP with SHA-256, followed by the key under RFC 5649.</summary>

@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
-using Strongroom.Files;
 
 namespace Strongroom.Volumes;
 

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Net.Sockets;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Backups;
@@ -12,14 +11,10 @@ using Strongroom.AdminCli.Quickstart;
 using Strongroom.AdminCli.Servers;
 using Strongroom.AdminCli.Status;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.AdminCli.Trail;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
 using Strongroom.Client;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Files;
 using Strongroom.Volumes;
 
 KeypadMode.LeaveUnchanged();
@@ -107,7 +102,8 @@ catch (HsmRefusedException refused)
 {
     Screen.Error($"The HSM refused: {refused.Message}", AdminCredentialsInput.NextStepAfter(refused, parsed));
 }
-catch (Exception error) when (error is HsmUnreachableException or HsmNotTrustedException or IOException or UnauthorizedAccessException or SocketException or DllNotFoundException)
+catch (Exception error)
+    when (error is HsmUnreachableException or HsmNotTrustedException or IOException or UnauthorizedAccessException or SocketException or DllNotFoundException)
 {
     Screen.Error(error.Message, DeploymentOwner.NextStepAfter(error));
 }

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Strongroom.CloudHsmCli.Configuration;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli;

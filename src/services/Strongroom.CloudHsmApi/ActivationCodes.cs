@@ -1,8 +1,4 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
-using Strongroom.Aws.Identities;
 using Strongroom.Aws.Policies;
-using Strongroom.Deployment.Api.Records;
 
 namespace Strongroom.CloudHsmApi;
 

@@ -1,6 +1,4 @@
-using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
-using Strongroom.Aws;
 using Strongroom.Aws.Services;
 using Strongroom.Aws.Serving;
 using Strongroom.CloudHsmApi.Backups;
@@ -8,11 +6,8 @@ using Strongroom.CloudHsmApi.Clusters;
 using Strongroom.CloudHsmApi.Hsms;
 using Strongroom.CloudHsmApi.Tags;
 using Strongroom.CloudHsmApi.Work;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Api.Backups;
-using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Files;
 
 namespace Strongroom.CloudHsmApi;
@@ -33,7 +28,16 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
     private readonly RegionSteps _regionSteps;
     private readonly PassedTime _passed;
 
-    internal CloudHsmService(ApiFile records, IHsmFleet fleet, IBackupFiles files, string account, string region, TimeProvider time, PassedTime passed, ILogger log)
+    internal CloudHsmService(
+        ApiFile records,
+        IHsmFleet fleet,
+        IBackupFiles files,
+        string account,
+        string region,
+        TimeProvider time,
+        PassedTime passed,
+        ILogger log
+    )
     {
         _records = records;
         _files = files;
@@ -157,7 +161,16 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
     }
 
     private static CloudHsmService Open(ApiFile records, Layout layout, string account, string region, TimeProvider time, ILogger log) =>
-        new(records, new LocalFleet(layout, time), new LocalBackupFiles(layout), account, region, time, new PassedTime(layout.TimeFile, time, BootClock.System), log);
+        new(
+            records,
+            new LocalFleet(layout, time),
+            new LocalBackupFiles(layout),
+            account,
+            region,
+            time,
+            new PassedTime(layout.TimeFile, time, BootClock.System),
+            log
+        );
 
     /// <summary>Does everything that is due now.</summary>
     internal Task SettleAsync(CancellationToken cancel) => _work.SettleAsync(Due, cancel);

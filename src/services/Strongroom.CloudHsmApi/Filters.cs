@@ -1,6 +1,3 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
-
 namespace Strongroom.CloudHsmApi;
 
 /// <summary>The filters of a Describe operation. For each filter in the request, an item must have one of the filter's values.</summary>

@@ -1,4 +1,3 @@
-using Strongroom.Aws;
 using Strongroom.Aws.Requests;
 
 namespace Strongroom.CloudHsmApi;

@@ -1,6 +1,3 @@
-using Strongroom.Aws;
-using Strongroom.Deployment.Api.Records;
-
 namespace Strongroom.CloudHsmApi;
 
 /// <summary>The ARN of the cluster or backup that a request names. The caller needs permission for it.</summary>

@@ -1,9 +1,3 @@
-using Strongroom.Aws;
-using Strongroom.Aws.Identities;
-using Strongroom.Deployment.Api.Records;
-using Strongroom.Deployment.Backups;
-using Strongroom.Deployment.Provisioning;
-
 namespace Strongroom.CloudHsmApi;
 
 /// <summary>Finds the resources of a request's caller.</summary>

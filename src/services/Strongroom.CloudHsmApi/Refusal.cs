@@ -1,5 +1,3 @@
-using Strongroom.Aws;
-
 namespace Strongroom.CloudHsmApi;
 
 /// <summary>The errors of the CloudHSM API.</summary>

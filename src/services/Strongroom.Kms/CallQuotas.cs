@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Strongroom.Aws;
 
 namespace Strongroom.Kms;
 

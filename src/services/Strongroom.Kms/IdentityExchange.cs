@@ -1,9 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
-using Strongroom.Aws;
 using Strongroom.Aws.Identities;
 using Strongroom.Files;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms;
 

@@ -1,8 +1,4 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
-using Strongroom.Kms.Access;
 using Strongroom.Kms.Attestation;
-using Strongroom.Kms.Records;
 using Strongroom.Kms.Stores;
 using Strongroom.Kms.Trail;
 

@@ -1,5 +1,3 @@
-using Strongroom.Aws;
-
 namespace Strongroom.Kms;
 
 /// <summary>The errors of the KMS API, with the messages of AWS.</summary>

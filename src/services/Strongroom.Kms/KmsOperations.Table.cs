@@ -1,12 +1,8 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.Files;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Grants;
-using Strongroom.Kms.Keys;
 using Strongroom.Kms.Materials;
-using Strongroom.Kms.Records;
 using Strongroom.Kms.Regions;
 using Strongroom.Kms.Stores;
 using Strongroom.Kms.Use;

@@ -1,7 +1,5 @@
 using System.Net;
-using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
-using Strongroom.Aws;
 using Strongroom.Aws.Services;
 using Strongroom.Aws.Serving;
 using Strongroom.Client;
@@ -10,9 +8,7 @@ using Strongroom.Files;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Attestation;
 using Strongroom.Kms.Fleet;
-using Strongroom.Kms.Keys;
 using Strongroom.Kms.Materials;
-using Strongroom.Kms.Records;
 using Strongroom.Kms.Seeds;
 using Strongroom.Kms.Stores;
 using Strongroom.Kms.Trail;

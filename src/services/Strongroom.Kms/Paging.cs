@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.Aws.Requests;
 
 namespace Strongroom.Kms;

@@ -4,7 +4,6 @@ using Strongroom.Aws;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
 using Strongroom.CloudHsmApi;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Supervision;
 
@@ -14,13 +13,8 @@ namespace Strongroom.ServiceHost;
 /// <param name="apis">The APIs that are served in addition to STS and the CloudHSM API.</param>
 /// <param name="time">The clock for signatures and for the pause between two attempts.</param>
 /// <param name="calls">Counts the calls; null if they are not counted.</param>
-public sealed class EndpointService(
-    Layout layout,
-    IReadOnlyList<IAwsApi> apis,
-    ILoggerFactory loggers,
-    TimeProvider time,
-    CallCounters? calls = null
-) : IDisposable
+public sealed class EndpointService(Layout layout, IReadOnlyList<IAwsApi> apis, ILoggerFactory loggers, TimeProvider time, CallCounters? calls = null)
+    : IDisposable
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 

@@ -1,13 +1,10 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
-using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
@@ -33,7 +30,13 @@ public static class ServersProcess
         var (clusters, calls) = (new ClusterControl(layout), new CallCounters());
         using var kms = new KmsServer(new KmsConfiguration(layout, time).ReadAsync, loggers.CreateLogger("kms"), time);
         using var endpoint = new EndpointService(layout, [kms], loggers, time, calls);
-        var xks = new XksServer(XksSetup.FileOf(layout), (cluster, cancel) => clusters.ClientOptionsAsync(clusters.Find(cluster), cancel), loggers, time, calls);
+        var xks = new XksServer(
+            XksSetup.FileOf(layout),
+            (cluster, cancel) => clusters.ClientOptionsAsync(clusters.Find(cluster), cancel),
+            loggers,
+            time,
+            calls
+        );
         var vault = new VaultServer(VaultSetup.FileOf(layout), new EndpointFiles(layout).Folder, kms, loggers, time, calls) { Versions = kms.Versions };
         var health = new ServersHealth(kms, xks, vault, time);
         var certificates = new CertificateTable(layout, new ConsoleFiles(layout).Certificates);

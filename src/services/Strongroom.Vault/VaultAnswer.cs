@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace Strongroom.Vault;
 
 /// <summary>The answer to a client.</summary>

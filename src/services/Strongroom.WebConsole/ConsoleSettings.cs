@@ -36,7 +36,8 @@ public sealed record ConsoleSettings(int Format, string Listen, int IdleMinutes,
 
     /// <summary>Returns what is wrong with the settings, or null.</summary>
     public string? FindFault() =>
-        !IPEndPoint.TryParse(Listen ?? "", out var listen) || listen.Port == 0 ? $"'{Listen}' is not an IP address with a port, such as 127.0.0.1:{DefaultPort}."
+        !IPEndPoint.TryParse(Listen ?? "", out var listen) || listen.Port == 0
+            ? $"'{Listen}' is not an IP address with a port, such as 127.0.0.1:{DefaultPort}."
         : IdleMinutes is < MinIdleMinutes or > MaxIdleMinutes ? $"The idle time must be {MinIdleMinutes} to {MaxIdleMinutes} minutes."
         : Proxies is null || !Proxies.All(proxy => IPAddress.TryParse(proxy, out var parsed) && parsed.ToString() == proxy)
             ? "Each proxy must be an IP address."

@@ -1,15 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Strongroom.Aws.Identities;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Files;
-using Strongroom.WebConsole.Logins;
 
 namespace Strongroom.WebConsole;
 

@@ -1,5 +1,3 @@
-using Strongroom.Audit.Records;
-
 namespace Strongroom.Audit;
 
 /// <summary>An event together with the records to which it refers: the HSM of the log, and the user and address.</summary>

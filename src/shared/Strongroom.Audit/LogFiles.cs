@@ -1,5 +1,4 @@
 using System.Globalization;
-using Strongroom.Audit.Records;
 
 namespace Strongroom.Audit;
 

@@ -1,5 +1,3 @@
-using Strongroom.Audit.Records;
-
 namespace Strongroom.Audit;
 
 /// <summary>Converts the records of a segment to entries. It does not verify the hash chain; see <see cref="Verification.LogVerifier"/>.</summary>

@@ -1,5 +1,3 @@
-using Strongroom.Crypto.Binding;
-
 namespace Strongroom.Crypto;
 
 /// <summary>OpenSSL's FIPS provider. If it is loaded, libcrypto takes its algorithms and random numbers only from it.</summary>

@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-
 namespace Strongroom.KeyFiles;
 
 /// <summary>A key before it is wrapped: the PKCS#8 of a private key, or the bytes of a secret key. It is cleared when disposed.</summary>

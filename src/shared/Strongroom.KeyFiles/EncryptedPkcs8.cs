@@ -1,6 +1,5 @@
 using System.Formats.Asn1;
 using System.Runtime.InteropServices;
-using System.Security.Cryptography;
 using System.Security.Cryptography.Pkcs;
 
 namespace Strongroom.KeyFiles;
@@ -21,9 +20,7 @@ public static class EncryptedPkcs8
     {
         if (UsesScrypt(encrypted))
         {
-            throw new KeyFileException(
-                $"{path} is encrypted with a key derived by scrypt, which this program does not support. {Pkcs8.Conversion(path)}"
-            );
+            throw new KeyFileException($"{path} is encrypted with a key derived by scrypt, which this program does not support. {Pkcs8.Conversion(path)}");
         }
 
         return TryDecrypt(encrypted, password())

@@ -1,5 +1,4 @@
 using System.Formats.Asn1;
-using System.Security.Cryptography;
 using System.Security.Cryptography.Pkcs;
 using Org.BouncyCastle.Math.EC.Rfc7748;
 using Org.BouncyCastle.Math.EC.Rfc8032;
@@ -110,7 +109,8 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
         {
             return read();
         }
-        catch (Exception other) when (other is CryptographicException or AsnContentException or KeyFileException or ArgumentException or PlatformNotSupportedException)
+        catch (Exception other)
+            when (other is CryptographicException or AsnContentException or KeyFileException or ArgumentException or PlatformNotSupportedException)
         {
             return null;
         }

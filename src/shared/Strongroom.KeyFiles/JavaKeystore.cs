@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Formats.Asn1;
-using System.Security.Cryptography;
 using System.Text;
 
 namespace Strongroom.KeyFiles;

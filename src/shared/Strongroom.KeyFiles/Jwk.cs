@@ -1,5 +1,4 @@
 using System.Buffers.Text;
-using System.Security.Cryptography;
 using System.Text.Json;
 using Strongroom.Files;
 using Strongroom.Pkcs11;

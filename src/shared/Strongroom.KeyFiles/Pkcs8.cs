@@ -1,6 +1,4 @@
 using System.Formats.Asn1;
-using System.Security.Cryptography;
-using Strongroom.Files;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.KeyFiles;

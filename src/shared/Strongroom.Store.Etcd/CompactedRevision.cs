@@ -1,5 +1,4 @@
 using Grpc.Core;
-using Strongroom.Store.Etcd.Protocol;
 
 namespace Strongroom.Store.Etcd;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using Google.Protobuf;
-using Strongroom.Store.Etcd.Protocol;
 
 namespace Strongroom.Store.Etcd;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Grpc.Core;
-using Strongroom.Store.Etcd.Protocol;
 
 namespace Strongroom.Store.Etcd;
 

@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Strongroom.Store.Etcd.Protocol;
 
 namespace Strongroom.Store.Etcd;
 

@@ -1,5 +1,3 @@
-using Strongroom.Store.Etcd.Protocol;
-
 namespace Strongroom.Store.Etcd;
 
 /// <summary>

@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Net.Client;
 using Strongroom.Files;
-using Strongroom.Store.Etcd.Protocol;
 
 namespace Strongroom.Store.Etcd;
 

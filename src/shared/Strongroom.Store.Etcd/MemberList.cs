@@ -1,6 +1,5 @@
 using Grpc.Core;
 using Strongroom.Files;
-using Strongroom.Store.Etcd.Protocol;
 
 namespace Strongroom.Store.Etcd;
 

@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Grpc.Core;
-using Strongroom.Store.Etcd.Protocol;
 
 namespace Strongroom.Store.Etcd;
 

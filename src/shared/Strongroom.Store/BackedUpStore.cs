@@ -1,5 +1,3 @@
-using Strongroom.Store.Heads;
-
 namespace Strongroom.Store;
 
 /// <summary>Describes a copy of a whole store.</summary>

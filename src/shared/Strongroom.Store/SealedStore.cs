@@ -1,6 +1,5 @@
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Commits;
-using Strongroom.Store.Heads;
 using Strongroom.Store.Sealing;
 
 namespace Strongroom.Store;

@@ -1,5 +1,4 @@
 using Strongroom.Store.Commits;
-using Strongroom.Store.Heads;
 using Strongroom.Store.Sealing;
 
 namespace Strongroom.Store;

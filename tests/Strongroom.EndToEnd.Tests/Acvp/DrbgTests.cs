@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using System.Text;
-using Strongroom.EndToEnd.Tests.Machine;
 using Strongroom.EndToEnd.Tests.Wycheproof;
 using NativeMemory = Strongroom.EndToEnd.Tests.Pkcs11Binding.NativeMemory;
 

@@ -4,7 +4,6 @@ using System.Text;
 using System.Text.Json;
 using Strongroom.CloudHsmCli.Shell;
 using Strongroom.CloudHsmCli.Terminal;
-using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.CloudHsmCli;
 

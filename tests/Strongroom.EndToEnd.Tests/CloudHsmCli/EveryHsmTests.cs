@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Strongroom.EndToEnd.Tests.Clusters;
-using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.CloudHsmCli;
 

@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using System.Text;
-using Strongroom.EndToEnd.Tests.Machine;
-using Strongroom.Files;
 
 namespace Strongroom.EndToEnd.Tests.CloudHsmCli;
 

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text;
 using Strongroom.EndToEnd.Tests.Durability;
-using Strongroom.EndToEnd.Tests.Machine;
 using Strongroom.EndToEnd.Tests.Pkcs11Binding;
 using Strongroom.Files;
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text;
-using Strongroom.EndToEnd.Tests.Machine;
 using Strongroom.EndToEnd.Tests.Pkcs11Binding;
 
 namespace Strongroom.EndToEnd.Tests.Clusters;

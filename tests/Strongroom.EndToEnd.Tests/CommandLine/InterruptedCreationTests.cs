@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Strongroom.EndToEnd.Tests.CloudHsmCli;
-using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.CommandLine;
 

@@ -1,5 +1,3 @@
-using Strongroom.EndToEnd.Tests.Machine;
-
 namespace Strongroom.EndToEnd.Tests.CommandLine;
 
 /// <summary>Calls of ./strongroom that change nothing: help, refused arguments, and its message on a machine without the SDK.</summary>

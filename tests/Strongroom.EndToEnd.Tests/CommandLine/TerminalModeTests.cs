@@ -1,5 +1,4 @@
 using Strongroom.EndToEnd.Tests.CloudHsmCli;
-using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.CommandLine;
 

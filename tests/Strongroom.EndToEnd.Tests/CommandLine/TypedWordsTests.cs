@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.CommandLine;
 

@@ -1,4 +1,3 @@
-using Strongroom.EndToEnd.Tests.Machine;
 using Strongroom.Faults;
 
 namespace Strongroom.EndToEnd.Tests.Durability;

@@ -1,5 +1,3 @@
-using Strongroom.EndToEnd.Tests.Machine;
-
 namespace Strongroom.EndToEnd.Tests.Durability;
 
 /// <summary>kill -9 of the KMS's process while a client makes keys and aliases: everything that was acknowledged exists and is complete.</summary>

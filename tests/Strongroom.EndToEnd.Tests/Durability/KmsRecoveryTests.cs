@@ -1,5 +1,3 @@
-using Strongroom.EndToEnd.Tests.Machine;
-
 namespace Strongroom.EndToEnd.Tests.Durability;
 
 /// <summary>The commands that bring a KMS back: after older copies were put back, and after its only server was withdrawn.</summary>

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text;
-using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Durability;
 

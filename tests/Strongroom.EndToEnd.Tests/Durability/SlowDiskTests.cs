@@ -1,5 +1,4 @@
 using System.Text;
-using Strongroom.EndToEnd.Tests.Machine;
 using Strongroom.EndToEnd.Tests.Pkcs11Binding;
 using Strongroom.Faults;
 

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Releases;
 

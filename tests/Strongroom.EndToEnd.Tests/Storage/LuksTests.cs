@@ -1,5 +1,3 @@
-using Strongroom.EndToEnd.Tests.Machine;
-
 namespace Strongroom.EndToEnd.Tests.Storage;
 
 /// <summary>

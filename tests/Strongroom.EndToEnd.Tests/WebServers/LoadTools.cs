@@ -1,5 +1,4 @@
 using System.Globalization;
-using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.WebServers;
 

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Strongroom.EndToEnd.Tests.Machine;
 using Strongroom.EndToEnd.Tests.Pkcs11Binding;
 

@@ -5,7 +5,6 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Strongroom.Client;
-using Strongroom.Files;
 using Strongroom.Wire;
 
 namespace Strongroom.HsmHost;

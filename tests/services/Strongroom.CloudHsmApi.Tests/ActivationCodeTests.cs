@@ -1,8 +1,4 @@
 using System.Text.Json.Nodes;
-using Strongroom.Aws.Identities;
-using Strongroom.Aws.Policies;
-using Strongroom.CloudHsmApi.Clusters;
-using Strongroom.Deployment.Api.Records;
 
 namespace Strongroom.CloudHsmApi.Tests;
 

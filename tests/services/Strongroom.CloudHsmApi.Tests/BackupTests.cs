@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws;
-using Strongroom.Aws.Identities;
 using Strongroom.CloudHsmApi.Work;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Api.Records;

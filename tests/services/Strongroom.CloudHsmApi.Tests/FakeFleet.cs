@@ -238,7 +238,8 @@ internal sealed class FakeFleet : IHsmFleet, IBackupFiles
 
     public IReadOnlyList<string> StoredRegions => [];
 
-    public Task<RegionSnapshot> StoreAsync(string region, IReadOnlyList<BackupEntry> known, CancellationToken cancel) => Task.FromResult(RegionSnapshot.Nothing);
+    public Task<RegionSnapshot> StoreAsync(string region, IReadOnlyList<BackupEntry> known, CancellationToken cancel) =>
+        Task.FromResult(RegionSnapshot.Nothing);
 
     private void Do(string step, Action action)
     {

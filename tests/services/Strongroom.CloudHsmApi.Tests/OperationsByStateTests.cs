@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
-using Strongroom.Aws.Policies;
-using Strongroom.Kms.Records;
 using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmApi.Tests;

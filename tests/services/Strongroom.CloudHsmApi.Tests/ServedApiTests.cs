@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Services;
 using Strongroom.OtherClients;
-using Strongroom.Store.Etcd;
 
 namespace Strongroom.CloudHsmApi.Tests;
 

@@ -1,13 +1,10 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws.Identities;
-using Strongroom.Aws.Policies;
 using Strongroom.Aws.Serving;
-using Strongroom.Aws.Tests.Serving;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Files;
-using Strongroom.Store.Etcd;
 using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmApi.Tests;

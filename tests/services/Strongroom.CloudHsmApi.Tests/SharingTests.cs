@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
-using Strongroom.Aws.Identities;
-using Strongroom.Aws.Policies;
 
 namespace Strongroom.CloudHsmApi.Tests;
 

@@ -2,7 +2,6 @@ using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
 using Strongroom.Client;
-using Strongroom.HsmHost;
 using Strongroom.Kms.Stores;
 using Strongroom.OtherClients;
 using Strongroom.Wire;

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Strongroom.Client;
 using Strongroom.Faults;
-using Strongroom.HsmHost;
 using Strongroom.Wire;
 
 namespace Strongroom.Kms.Tests;

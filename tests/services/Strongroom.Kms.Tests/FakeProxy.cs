@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws.Serving;
-using Strongroom.HsmHost;
 
 namespace Strongroom.Kms.Tests;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
-using Strongroom.HsmHost;
 using Strongroom.Kms.Records;
 using Strongroom.Kms.Stores;
 

@@ -2,7 +2,6 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Aws;
 using Strongroom.Client;
-using Strongroom.HsmHost;
 using Strongroom.Kms.Records;
 using Strongroom.Kms.Stores;
 using Strongroom.Wire;

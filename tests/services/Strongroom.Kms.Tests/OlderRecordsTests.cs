@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Strongroom.Client;
-using Strongroom.HsmHost;
 using Strongroom.Kms.Records;
 using Strongroom.Store.Sqlite;
 using Strongroom.Wire;

@@ -4,7 +4,6 @@ using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
-using Strongroom.Aws.Tests.Serving;
 using Strongroom.Client;
 using Strongroom.Store;
 

@@ -9,7 +9,6 @@ using Strongroom.Aws;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Services;
 using Strongroom.Aws.Serving;
-using Strongroom.HsmHost;
 using Strongroom.Vault;
 
 namespace Strongroom.Kms.Tests;

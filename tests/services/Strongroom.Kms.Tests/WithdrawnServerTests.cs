@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
-using Strongroom.HsmHost;
-using Strongroom.Kms.Materials;
 using Strongroom.Kms.Trail;
 using Strongroom.Store.Sqlite;
 

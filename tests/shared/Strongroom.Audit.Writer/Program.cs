@@ -4,7 +4,6 @@ using Strongroom.Audit;
 using Strongroom.Audit.Writer;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Mechanisms;
 
 // usage: writer DIR kernel|durable THREADS. Keeps DIR/log, DIR/identity.pem, DIR/kept.json. Each thread logs uses of key THREAD with session numbers 1, 2, 3, …
 // and prints "THREAD NUMBER" when the reply would be sent. Each line is one write, so that a kill can't hold acknowledged lines back. AUDIT_PLAIN=1: finished

@@ -4,5 +4,9 @@ public sealed class ClusterLimitsTests
 {
     [Fact]
     public void C_library_has_the_same_limit_of_hsms() =>
-        Assert.Contains($"#define SR_MAX_HSMS {ClusterLimits.MaxHsms} ", File.ReadAllText(Path.Combine(Repository.Folder, "native/pkcs11/config.h")), StringComparison.Ordinal);
+        Assert.Contains(
+            $"#define SR_MAX_HSMS {ClusterLimits.MaxHsms} ",
+            File.ReadAllText(Path.Combine(Repository.Folder, "native/pkcs11/config.h")),
+            StringComparison.Ordinal
+        );
 }

@@ -4,8 +4,6 @@ using Strongroom.Faults;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Etcd;
 using Strongroom.Store.Heads;
-using Strongroom.Store.Sqlite;
-using Strongroom.Store.Tests.Etcd;
 
 namespace Strongroom.Store.Tests;
 

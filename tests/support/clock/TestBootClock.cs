@@ -1,9 +1,7 @@
-using Strongroom.Files;
-
 namespace Strongroom.Tests;
 
 /// <summary>The boot clock of a <see cref="TestClock"/>. A new id means that the machine was restarted.</summary>
-internal sealed class TestBootClock(Func<TimeSpan> elapsed) : BootClock
+internal sealed class TestBootClock(Func<TimeSpan> elapsed) : Files.BootClock
 {
     private long _offsetTicks = TimeSpan.FromDays(3).Ticks;
 

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
-using System.Security.Cryptography;
-using Strongroom.Wire;
 
 namespace Strongroom.Client.Connections;
 

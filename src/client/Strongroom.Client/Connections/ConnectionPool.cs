@@ -1,5 +1,4 @@
 using Strongroom.Files;
-using Strongroom.Wire;
 
 namespace Strongroom.Client.Connections;
 

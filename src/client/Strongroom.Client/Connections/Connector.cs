@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using System.Text;
-using Strongroom.Wire;
 
 namespace Strongroom.Client.Connections;
 

@@ -1,6 +1,4 @@
 using System.Net;
-using System.Security.Cryptography;
-using Strongroom.Wire;
 
 namespace Strongroom.Client.Connections;
 

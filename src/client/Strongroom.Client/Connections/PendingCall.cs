@@ -1,5 +1,3 @@
-using Strongroom.Wire;
-
 namespace Strongroom.Client.Connections;
 
 /// <summary>A request that waits for its reply.</summary>

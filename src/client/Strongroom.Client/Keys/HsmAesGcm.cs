@@ -1,7 +1,5 @@
-using System.Security.Cryptography;
 using Strongroom.Client.Connections;
 using Strongroom.Pkcs11;
-using Strongroom.Wire;
 
 namespace Strongroom.Client.Keys;
 

@@ -1,6 +1,3 @@
-using System.Security.Cryptography;
-using Strongroom.Wire;
-
 namespace Strongroom.Client.Keys;
 
 /// <summary>A key of the cluster, with the login that may use it.</summary>

@@ -1,8 +1,6 @@
 using System.Formats.Asn1;
-using System.Security.Cryptography;
 using System.Text;
 using Strongroom.Pkcs11;
-using Strongroom.Wire;
 
 namespace Strongroom.Client.Keys;
 

@@ -1,6 +1,4 @@
 using Strongroom.Audit;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Audit;
 

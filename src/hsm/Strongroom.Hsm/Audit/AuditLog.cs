@@ -2,9 +2,7 @@ using System.Globalization;
 using Strongroom.Audit;
 using Strongroom.Audit.Following;
 using Strongroom.Audit.Records;
-using Strongroom.Crypto;
 using Strongroom.Files;
-using Strongroom.Hsm.Identifiers;
 
 namespace Strongroom.Hsm.Audit;
 

@@ -1,5 +1,4 @@
 using Strongroom.Audit;
-using Strongroom.Hsm.Cluster;
 using Strongroom.Store;
 using Strongroom.Store.Commits;
 

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using Strongroom.Audit;
 using Strongroom.Audit.Records;
-using Strongroom.Crypto;
 
 namespace Strongroom.Hsm.Audit;
 

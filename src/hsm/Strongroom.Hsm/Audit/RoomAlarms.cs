@@ -1,6 +1,5 @@
 using System.Globalization;
 using Strongroom.Audit;
-using Strongroom.Hsm.Identifiers;
 
 namespace Strongroom.Hsm.Audit;
 

@@ -1,5 +1,4 @@
 using Strongroom.Files;
-using Strongroom.Hsm.Cluster;
 
 namespace Strongroom.Hsm.Audit;
 

@@ -1,6 +1,4 @@
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Time;

@@ -1,12 +1,4 @@
 using System.Collections.Concurrent;
-using Strongroom.Crypto;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
-using Strongroom.Hsm.Policy;
-using Strongroom.Hsm.Quorum;
-using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Time;
 using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Strongroom.Audit;
 using Strongroom.Hsm.Kms;
 using Strongroom.Hsm.Membership;
-using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Time;
 using Strongroom.Hsm.Users;
 

@@ -1,5 +1,4 @@
 using Strongroom.Files;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Store;
 using Strongroom.Store.Heads;
 

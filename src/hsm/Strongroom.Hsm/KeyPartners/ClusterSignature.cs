@@ -1,4 +1,3 @@
-using Strongroom.Crypto;
 using Strongroom.Hsm.KeyTokens;
 
 namespace Strongroom.Hsm.KeyPartners;

@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Formats.Cbor;
-using Strongroom.Crypto;
 
 namespace Strongroom.Hsm.KeyPartners;
 

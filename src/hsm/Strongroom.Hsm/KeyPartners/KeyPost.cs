@@ -1,13 +1,8 @@
 using System.Buffers.Binary;
-using Strongroom.Crypto;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Kms;
 using Strongroom.Hsm.Membership;
-using Strongroom.Hsm.Outcomes;
-using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Time;
 using Strongroom.Store.Sealing;

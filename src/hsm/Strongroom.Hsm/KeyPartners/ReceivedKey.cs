@@ -1,4 +1,3 @@
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.KeyTokens;
 
 namespace Strongroom.Hsm.KeyPartners;

@@ -1,4 +1,3 @@
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Kms;
 using Strongroom.Store.Commits;
 
@@ -36,7 +35,8 @@ internal static class AcceptedKmsRecords
             ),
         ]);
 
-        byte[] Write(ScheduledDeletion deletion) => state.Membership.WrittenForm >= KmsRecords.FormOfOrderedEnds ? KmsRecords.Write(deletion) : KmsRecords.WriteUnordered(deletion);
+        byte[] Write(ScheduledDeletion deletion) =>
+            state.Membership.WrittenForm >= KmsRecords.FormOfOrderedEnds ? KmsRecords.Write(deletion) : KmsRecords.WriteUnordered(deletion);
 
         async Task RewriteAsync(string path, Func<byte[]?> content) =>
             await committer.CommitAsync(

@@ -1,5 +1,3 @@
-using Strongroom.Crypto;
-
 namespace Strongroom.Hsm.KeyTokens;
 
 /// <summary>Stores the keys of token epochs. They are outside the cluster's store, so that no copy of a destroyed key remains there.</summary>

@@ -1,5 +1,3 @@
-using Strongroom.Crypto;
-
 namespace Strongroom.Hsm.KeyTokens;
 
 internal sealed partial record KeyAlgorithm

@@ -1,8 +1,6 @@
 using System.Buffers;
-using Strongroom.Crypto;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.KeyTokens;
 

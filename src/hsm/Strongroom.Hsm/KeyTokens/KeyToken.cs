@@ -1,6 +1,4 @@
 using System.Text;
-using Strongroom.Crypto;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Policy;
 

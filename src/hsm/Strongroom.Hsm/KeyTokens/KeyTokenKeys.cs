@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
-using Strongroom.Crypto;
 using Strongroom.Store;
 using Strongroom.Store.Sealing;
 

@@ -1,12 +1,6 @@
 using System.Buffers.Binary;
-using Strongroom.Crypto;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Mechanisms.Rsa;
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Time;
 using Strongroom.Pkcs11;
 using Strongroom.Store.Sealing;

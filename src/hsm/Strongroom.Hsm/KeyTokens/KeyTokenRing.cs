@@ -1,10 +1,6 @@
 using System.Collections.Concurrent;
 using Strongroom.Files;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Kms;
-using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Store.Sealing;

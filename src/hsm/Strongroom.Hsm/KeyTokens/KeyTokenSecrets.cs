@@ -1,4 +1,3 @@
-using Strongroom.Crypto;
 using Strongroom.Hsm.Kms;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Sealing;

@@ -1,5 +1,3 @@
-using Strongroom.Crypto;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 
 namespace Strongroom.Hsm.KeyTokens;

@@ -1,5 +1,3 @@
-using Strongroom.Crypto;
-
 namespace Strongroom.Hsm.KeyTokens;
 
 /// <summary>Keeps the keys in memory until the process ends. This is for modules without a state directory, which exist only in tests.</summary>

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
-using Strongroom.Crypto;
 using Strongroom.Hsm.Keys;
-using Strongroom.Hsm.Objects;
 
 namespace Strongroom.Hsm.KeyTokens;
 

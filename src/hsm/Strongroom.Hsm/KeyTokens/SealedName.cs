@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Strongroom.Crypto;
 
 namespace Strongroom.Hsm.KeyTokens;
 

@@ -1,10 +1,7 @@
 using Strongroom.Audit;
-using Strongroom.Crypto;
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Kms;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Time;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Sealing;

@@ -1,8 +1,5 @@
-using Strongroom.Crypto;
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Kms;
 using Strongroom.Hsm.Membership;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.KeyTokens;

@@ -1,8 +1,3 @@
-using Strongroom.Crypto;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
-
 namespace Strongroom.Hsm.Keys;
 
 /// <summary>A private or public key in libcrypto.</summary>

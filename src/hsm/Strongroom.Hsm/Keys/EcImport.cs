@@ -1,9 +1,3 @@
-using Strongroom.Crypto;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
-
 namespace Strongroom.Hsm.Keys;
 
 // Imports EC keys from templates (PKCS#11 3.2, 6.3.3 and 6.3.4). For a private key, the scalar is sufficient: the point is computed. If the

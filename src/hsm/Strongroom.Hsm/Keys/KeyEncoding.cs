@@ -1,6 +1,4 @@
 using System.Buffers.Binary;
-using Strongroom.Crypto;
-using Strongroom.Hsm.Objects;
 
 namespace Strongroom.Hsm.Keys;
 

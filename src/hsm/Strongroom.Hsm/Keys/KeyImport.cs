@@ -1,9 +1,4 @@
 using System.Formats.Asn1;
-using Strongroom.Crypto;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Keys;
 

@@ -1,8 +1,4 @@
 using System.Buffers;
-using Strongroom.Crypto;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Keys;
 

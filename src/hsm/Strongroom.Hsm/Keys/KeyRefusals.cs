@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Outcomes;
-
 namespace Strongroom.Hsm.Keys;
 
 /// <summary>Refusals of keys whose values are not valid.</summary>

@@ -1,7 +1,4 @@
 using System.Buffers.Binary;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Keys;
 

@@ -1,8 +1,3 @@
-using Strongroom.Crypto;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
-
 namespace Strongroom.Hsm.Keys;
 
 // Imports ML-DSA and ML-KEM keys from templates (PKCS#11 3.2, 6.67 and 6.68). The template of a private key contains the seed, the expanded key, or both. If it

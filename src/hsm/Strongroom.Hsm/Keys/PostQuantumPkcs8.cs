@@ -1,6 +1,4 @@
 using System.Formats.Asn1;
-using Strongroom.Crypto;
-using Strongroom.Hsm.Objects;
 
 namespace Strongroom.Hsm.Keys;
 

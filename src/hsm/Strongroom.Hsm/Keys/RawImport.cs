@@ -1,9 +1,3 @@
-using Strongroom.Crypto;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
-
 namespace Strongroom.Hsm.Keys;
 
 // Imports Ed25519 and X25519 keys from templates (PKCS#11 3.2, 6.3.5 to 6.3.8). For a private key, the 32 bytes are sufficient: the point

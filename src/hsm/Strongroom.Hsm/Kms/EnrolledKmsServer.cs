@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Identifiers;
-
 namespace Strongroom.Hsm.Kms;
 
 /// <summary>A KMS server that an admin has enrolled. It may use key tokens in this cluster, and nothing else.</summary>

@@ -1,6 +1,5 @@
 using System.Formats.Cbor;
 using System.Globalization;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Membership;
 
 namespace Strongroom.Hsm.Kms;
@@ -124,7 +123,12 @@ internal static class KmsRecords
                 (2, Format) when path == Secret => new KmsSecret(0, reader.ReadByteString()),
                 (2, Format) when IsServer(path) => new EnrolledKmsServer(NameIn(path), new InstanceKey(reader.ReadByteString())),
                 (2, Format) when IsPartner(path) => new KeyPartner(NameIn(path), reader.ReadByteString()),
-                (4, FormatOfOrderedEnds) when IsEnd(path) => new ScheduledDeletion(NameIn(path), Time(reader.ReadInt64()), reader.ReadUInt64(), reader.ReadBoolean()),
+                (4, FormatOfOrderedEnds) when IsEnd(path) => new ScheduledDeletion(
+                    NameIn(path),
+                    Time(reader.ReadInt64()),
+                    reader.ReadUInt64(),
+                    reader.ReadBoolean()
+                ),
                 (2, Format) when IsEnd(path) => new ScheduledDeletion(NameIn(path), Time(reader.ReadInt64())),
                 (2, Format) when IsRenewal(path) => new Renewal(NameIn(path), reader.ReadUInt64()),
                 _ => throw new FormatException($"{path} is a record that this version does not know."),

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Strongroom.Hsm.Identifiers;
 
 namespace Strongroom.Hsm.Kms;
 

@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Identifiers;
-
 namespace Strongroom.Hsm.Lifecycle;
 
 /// <summary>A shared secret for the owner of a private key.</summary>

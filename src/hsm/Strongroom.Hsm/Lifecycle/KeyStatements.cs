@@ -5,10 +5,6 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 

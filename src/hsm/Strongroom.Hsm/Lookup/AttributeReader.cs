@@ -1,9 +1,5 @@
 using Strongroom.Audit;
-using Strongroom.Crypto;
 using Strongroom.Hsm.Audit;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 

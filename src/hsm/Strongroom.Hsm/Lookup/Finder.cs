@@ -1,6 +1,4 @@
 using Strongroom.Files;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.Lookup;

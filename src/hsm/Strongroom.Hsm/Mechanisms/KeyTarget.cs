@@ -1,7 +1,4 @@
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Mechanisms;
 

@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using Strongroom.Crypto;
 using Strongroom.Hsm.Mechanisms.Aes;
 using Strongroom.Hsm.Mechanisms.CloudHsm;
 using Strongroom.Hsm.Mechanisms.Des3;
@@ -7,7 +6,6 @@ using Strongroom.Hsm.Mechanisms.Ec;
 using Strongroom.Hsm.Mechanisms.PostQuantum;
 using Strongroom.Hsm.Mechanisms.Rsa;
 using Strongroom.Hsm.Mechanisms.Secret;
-using Strongroom.Hsm.Objects;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms;

@@ -1,6 +1,3 @@
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
-
 namespace Strongroom.Hsm.Mechanisms;
 
 /// <summary>The properties of a mechanism: its names, uses, keys and parameter. Everything that a subclass does not allow is refused.</summary>

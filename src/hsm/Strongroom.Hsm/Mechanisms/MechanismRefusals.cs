@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Outcomes;
-
 namespace Strongroom.Hsm.Mechanisms;
 
 /// <summary>All refusals of mechanisms. Every error in a ciphertext gives the same answer.</summary>

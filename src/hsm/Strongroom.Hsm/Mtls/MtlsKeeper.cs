@@ -1,6 +1,3 @@
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Outcomes;
-using Strongroom.Hsm.Policy;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Mtls;

@@ -1,6 +1,5 @@
 using System.Formats.Cbor;
 using System.Globalization;
-using Strongroom.Hsm.Cluster;
 
 namespace Strongroom.Hsm.Mtls;
 

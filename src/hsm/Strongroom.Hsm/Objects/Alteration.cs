@@ -1,6 +1,3 @@
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Outcomes;
-
 namespace Strongroom.Hsm.Objects;
 
 /// <summary>

@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using Strongroom.Hsm.Identifiers;
 
 namespace Strongroom.Hsm.Objects;
 

@@ -1,5 +1,4 @@
 using System.Text;
-using Strongroom.Hsm.Identifiers;
 
 namespace Strongroom.Hsm.Objects;
 

@@ -1,6 +1,3 @@
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Outcomes;
-
 namespace Strongroom.Hsm.Objects;
 
 /// <summary>One attribute that was read, or the reason why it can't be read. The other attributes are returned even if one fails.</summary>

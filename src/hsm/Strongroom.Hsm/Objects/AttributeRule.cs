@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Identifiers;
-
 namespace Strongroom.Hsm.Objects;
 
 /// <summary>The rules for one attribute of one type of object, which is a row of <see cref="ObjectRules"/>.</summary>

@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Identifiers;
-
 namespace Strongroom.Hsm.Objects;
 
 /// <summary>One page of matching objects, ordered by handle.</summary>

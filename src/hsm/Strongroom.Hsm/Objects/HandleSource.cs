@@ -1,6 +1,4 @@
 using System.Buffers.Binary;
-using Strongroom.Crypto;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Store.Sealing;
 
 namespace Strongroom.Hsm.Objects;

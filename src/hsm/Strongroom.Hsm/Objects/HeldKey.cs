@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Identifiers;
-
 namespace Strongroom.Hsm.Objects;
 
 /// <summary>Marks a key as used by an operation, until this object is disposed. See <see cref="KeysInUse"/>.</summary>

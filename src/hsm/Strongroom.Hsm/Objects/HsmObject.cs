@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Strongroom.Hsm.Identifiers;
 
 namespace Strongroom.Hsm.Objects;
 

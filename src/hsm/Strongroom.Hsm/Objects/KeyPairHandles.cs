@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Identifiers;
-
 namespace Strongroom.Hsm.Objects;
 
 /// <summary>The handles of a generated key pair.</summary>

@@ -1,6 +1,5 @@
 using System.Formats.Cbor;
 using System.Globalization;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Objects;

@@ -1,4 +1,3 @@
-using Strongroom.Hsm.Identifiers;
 using static Strongroom.Hsm.Objects.Given;
 using static Strongroom.Hsm.Objects.Mutability;
 

@@ -1,8 +1,6 @@
 using System.Buffers.Binary;
-using System.Collections.Frozen;
 using System.Numerics;
 using System.Text;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Objects;

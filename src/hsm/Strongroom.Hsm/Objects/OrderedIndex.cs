@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Strongroom.Hsm.Identifiers;
 
 namespace Strongroom.Hsm.Objects;
 

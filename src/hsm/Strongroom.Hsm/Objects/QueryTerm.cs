@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Identifiers;
-
 namespace Strongroom.Hsm.Objects;
 
 /// <summary>One step of a key search, as the client sent it.</summary>

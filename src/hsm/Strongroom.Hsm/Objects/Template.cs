@@ -1,7 +1,5 @@
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Objects;
 

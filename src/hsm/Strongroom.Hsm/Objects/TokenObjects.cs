@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
-using Strongroom.Hsm.Identifiers;
 
 namespace Strongroom.Hsm.Objects;
 

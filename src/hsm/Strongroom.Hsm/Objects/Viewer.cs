@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Identifiers;
-
 namespace Strongroom.Hsm.Objects;
 
 /// <summary>A group of users that can see an object. Each has an <see cref="ObjectIndex"/>.</summary>

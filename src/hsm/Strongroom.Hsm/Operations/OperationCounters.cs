@@ -1,8 +1,6 @@
 using System.Collections.Concurrent;
 using Strongroom.Audit.Exports;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Metrics;
 
 namespace Strongroom.Hsm.Operations;

@@ -1,7 +1,4 @@
 using System.Text;
-using Strongroom.Crypto;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 

@@ -1,6 +1,3 @@
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Objects;
-
 namespace Strongroom.Hsm.Outcomes;
 
 /// <summary>

@@ -1,6 +1,4 @@
 using Strongroom.Hsm.Keys;
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Quorum;
 
 namespace Strongroom.Hsm.Policy;

@@ -1,6 +1,4 @@
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
-using Strongroom.Hsm.Objects;
 
 namespace Strongroom.Hsm.Policy;
 

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Policy;
 

@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Cluster;
-
 namespace Strongroom.Hsm.Policy;
 
 /// <summary>

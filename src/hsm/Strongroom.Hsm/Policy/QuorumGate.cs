@@ -1,9 +1,4 @@
-using Strongroom.Crypto;
 using Strongroom.Files;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;

@@ -1,8 +1,5 @@
 using System.Globalization;
-using Strongroom.Crypto;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
-using Strongroom.Hsm.Objects;
 using Strongroom.Store.Sealing;
 
 namespace Strongroom.Hsm.Policy;

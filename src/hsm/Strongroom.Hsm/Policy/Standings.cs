@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.Policy;

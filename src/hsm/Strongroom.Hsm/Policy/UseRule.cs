@@ -1,7 +1,4 @@
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Policy;
 

@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Identifiers;
-
 namespace Strongroom.Hsm.Quorum;
 
 /// <summary>One user's approval of a quorum token.</summary>

@@ -1,6 +1,3 @@
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;
 

@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Identifiers;
-
 namespace Strongroom.Hsm.Quorum;
 
 /// <summary>One operation and what it changes. A token that names an operation is valid only for that operation.</summary>

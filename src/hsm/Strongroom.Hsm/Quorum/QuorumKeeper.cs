@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Quorum;

@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.Quorum;

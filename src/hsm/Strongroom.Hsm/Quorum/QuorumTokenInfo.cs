@@ -1,6 +1,3 @@
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
-
 namespace Strongroom.Hsm.Quorum;
 
 /// <summary>A valid quorum token, as shown to every logged-in user.</summary>

@@ -1,10 +1,6 @@
 using System.Formats.Cbor;
 using System.Security.Cryptography;
-using Strongroom.Crypto;
 using Strongroom.Files;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.Quorum;

@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Outcomes;
-
 namespace Strongroom.Hsm.Quorum;
 
 /// <summary>

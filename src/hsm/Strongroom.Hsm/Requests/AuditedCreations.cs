@@ -1,7 +1,5 @@
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.Requests;

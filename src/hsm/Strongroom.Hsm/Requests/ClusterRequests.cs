@@ -1,8 +1,5 @@
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;

@@ -1,11 +1,8 @@
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.KeyPartners;
 using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Kms;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Time;

@@ -1,12 +1,8 @@
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Lifecycle;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Operations;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;
 

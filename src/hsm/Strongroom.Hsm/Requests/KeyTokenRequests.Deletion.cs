@@ -1,9 +1,7 @@
 using System.Buffers;
 using Strongroom.Audit;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Kms;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Store.Commits;
 

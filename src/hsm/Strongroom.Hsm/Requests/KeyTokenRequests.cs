@@ -1,17 +1,12 @@
 using System.Buffers;
 using System.Diagnostics;
 using Strongroom.Audit;
-using Strongroom.Crypto;
 using Strongroom.Hsm.Audit;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Kms;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Operations;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Time;
 using Strongroom.Store;

@@ -1,12 +1,8 @@
 using System.Text;
 using Strongroom.Audit;
-using Strongroom.Crypto;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;

@@ -1,5 +1,4 @@
 using Strongroom.Hsm.Membership;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Requests;

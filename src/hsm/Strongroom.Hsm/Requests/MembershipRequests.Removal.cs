@@ -1,9 +1,7 @@
 using Strongroom.Audit;
 using Strongroom.Hsm.Authentication;
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Kms;
 using Strongroom.Hsm.Membership;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Requests;

@@ -3,9 +3,7 @@ using Strongroom.Audit;
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Membership;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Store;
 using Strongroom.Store.Commits;
 
@@ -99,7 +97,12 @@ public sealed partial class MembershipRequests
     public async ValueTask<Outcome> AdmitAsync(Member wanted, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel)
     {
         string identity = Convert.ToHexStringLower(SHA256.HashData(wanted.IdentityKey.Span));
-        Outcome<Mandate> allowed = await PermitAsync(credentials, isSilent: true, $"admit {wanted.Hsm} with the identity {identity} to {_options.Cluster}", cancel);
+        Outcome<Mandate> allowed = await PermitAsync(
+            credentials,
+            isSilent: true,
+            $"admit {wanted.Hsm} with the identity {identity} to {_options.Cluster}",
+            cancel
+        );
         Outcome done = !allowed.IsOk
             ? allowed.Cause
             : await DecideAsync(
@@ -140,7 +143,12 @@ public sealed partial class MembershipRequests
         await _committer.TryLookAsync(cancel) is { IsOk: false } away ? away : await _committer.TryAsync(mandate, change, cancel);
 
     // Checks the admins' approvals. Needs none if they are optional and the setting auto-join is on.
-    private async ValueTask<Outcome<Mandate>> PermitAsync(IReadOnlyList<AdminCredential> credentials, bool isSilent, string statement, CancellationToken cancel) =>
+    private async ValueTask<Outcome<Mandate>> PermitAsync(
+        IReadOnlyList<AdminCredential> credentials,
+        bool isSilent,
+        string statement,
+        CancellationToken cancel
+    ) =>
         isSilent && credentials.Count == 0 && _state.Settings.AutoJoin
             ? new Mandate(view =>
             {

@@ -1,12 +1,8 @@
 using System.Diagnostics;
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Lifecycle;
 using Strongroom.Hsm.Lookup;
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Operations;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Metrics;
 

@@ -3,9 +3,7 @@ using System.Text;
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Mtls;
-using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Requests;
 

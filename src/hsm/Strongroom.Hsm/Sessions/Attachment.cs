@@ -1,4 +1,3 @@
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Requests;
 
 namespace Strongroom.Hsm.Sessions;

@@ -1,8 +1,6 @@
 using System.Collections.Concurrent;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Kms;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Objects;
 
 namespace Strongroom.Hsm.Sessions;
 

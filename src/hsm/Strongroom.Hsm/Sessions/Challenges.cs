@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Strongroom.Crypto;
 using Strongroom.Hsm.Users;
 
 namespace Strongroom.Hsm.Sessions;

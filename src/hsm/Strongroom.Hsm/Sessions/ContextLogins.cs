@@ -1,4 +1,3 @@
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Mechanisms;
 
 namespace Strongroom.Hsm.Sessions;

@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Outcomes;
-
 namespace Strongroom.Hsm.Sessions;
 
 /// <summary>A login that ended without a logout. It is stored to tell the instance why nobody is logged in.</summary>

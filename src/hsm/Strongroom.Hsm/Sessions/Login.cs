@@ -1,4 +1,3 @@
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Time;
 using Strongroom.Hsm.Users;
 

@@ -1,7 +1,3 @@
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Time;
 
 namespace Strongroom.Hsm.Sessions;

@@ -1,6 +1,4 @@
-using Strongroom.Crypto;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Objects;
 
 namespace Strongroom.Hsm.Sessions;
 

@@ -1,6 +1,4 @@
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Sessions;
 

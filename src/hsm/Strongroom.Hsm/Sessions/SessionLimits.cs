@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Objects;
-
 namespace Strongroom.Hsm.Sessions;
 
 /// <summary>Limits for the state of instances, so that no client can use up the HSM's memory.</summary>

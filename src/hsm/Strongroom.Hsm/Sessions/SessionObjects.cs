@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Objects;
 
 namespace Strongroom.Hsm.Sessions;
 

@@ -1,6 +1,4 @@
 using Strongroom.Files;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Sessions;

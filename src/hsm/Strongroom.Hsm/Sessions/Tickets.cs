@@ -1,7 +1,5 @@
 using System.Formats.Cbor;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Membership;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Time;
 using Strongroom.Store.Sealing;
 

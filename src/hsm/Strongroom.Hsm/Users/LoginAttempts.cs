@@ -1,7 +1,5 @@
 using System.Buffers.Binary;
 using System.Text;
-using Strongroom.Crypto;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Store.Sealing;
 
 namespace Strongroom.Hsm.Users;

@@ -1,5 +1,4 @@
 using Strongroom.Files;
-using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Users;
 

@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Outcomes;
-
 namespace Strongroom.Hsm.Users;
 
 /// <summary>The second factor of a login: a signature, none, or not required.</summary>

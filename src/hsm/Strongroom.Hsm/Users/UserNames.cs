@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Text;
-using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Users;
 

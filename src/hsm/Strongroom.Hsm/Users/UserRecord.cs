@@ -1,5 +1,4 @@
 using System.Formats.Cbor;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Time;
 
 namespace Strongroom.Hsm.Users;

@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Identifiers;
-
 namespace Strongroom.Hsm.Users;
 
 /// <summary>A user, as shown to every client.</summary>

@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Users;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Strongroom.HsmHost.State;
 
 namespace Strongroom.HsmHost.Backups;
 

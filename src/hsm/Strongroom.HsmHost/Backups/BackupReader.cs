@@ -1,9 +1,6 @@
 using System.Buffers.Binary;
 using System.Formats.Cbor;
 using System.Runtime.CompilerServices;
-using Strongroom.Crypto;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.Store;
 
 namespace Strongroom.HsmHost.Backups;

@@ -1,7 +1,5 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using Strongroom.Crypto;
-using Strongroom.HsmHost.Trust;
 
 namespace Strongroom.HsmHost.Backups;
 

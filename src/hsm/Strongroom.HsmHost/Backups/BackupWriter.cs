@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Formats.Cbor;
 using Strongroom.Files;
-using Strongroom.HsmHost.State;
 using Strongroom.Store;
 
 namespace Strongroom.HsmHost.Backups;

@@ -1,10 +1,5 @@
-using Strongroom.Audit;
 using Strongroom.Hsm.Cluster;
 using Strongroom.HsmHost.Clusters;
-using Strongroom.HsmHost.Identity;
-using Strongroom.HsmHost.Lifecycle;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.Store;
 
 namespace Strongroom.HsmHost.Backups;

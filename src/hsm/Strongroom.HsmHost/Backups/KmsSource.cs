@@ -1,10 +1,7 @@
 using System.Security.Cryptography;
 using Strongroom.Hsm;
 using Strongroom.HsmHost.Clusters;
-using Strongroom.HsmHost.Lifecycle;
-using Strongroom.HsmHost.State;
 using Strongroom.Store;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Backups;
 

@@ -1,7 +1,5 @@
 using Strongroom.Files;
 using Strongroom.HsmHost.Clusters;
-using Strongroom.HsmHost.Lifecycle;
-using Strongroom.HsmHost.State;
 using Strongroom.Store;
 
 namespace Strongroom.HsmHost.Backups;

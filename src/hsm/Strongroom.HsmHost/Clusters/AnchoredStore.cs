@@ -1,21 +1,9 @@
-using Strongroom.Audit;
-using Strongroom.Crypto;
-using Strongroom.Hsm;
-using Strongroom.Hsm.Audit;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Membership;
-using Strongroom.HsmHost.Forwarding;
-using Strongroom.HsmHost.Identity;
 using Strongroom.HsmHost.Lifecycle;
-using Strongroom.HsmHost.Membership;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.HsmHost.Trust.Tpm;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Heads;
-using Strongroom.Store.Sealing;
 
 namespace Strongroom.HsmHost.Clusters;
 
@@ -25,7 +13,13 @@ internal static class AnchoredStore
     private const string AnchorItem = "anchor";
 
     /// <summary>Creates the store and the anchor of a new cluster.</summary>
-    public static async Task<SealedStore> CreateAsync(StateDirectory state, RootKey root, ClusterIdentity identity, IRecordConsumer consumer, CancellationToken cancel)
+    public static async Task<SealedStore> CreateAsync(
+        StateDirectory state,
+        RootKey root,
+        ClusterIdentity identity,
+        IRecordConsumer consumer,
+        CancellationToken cancel
+    )
     {
         using var anchorKey = root.Derive(AnchorItem);
         var store = await CreateStoreAsync(new StoreLocation(state), cancel);

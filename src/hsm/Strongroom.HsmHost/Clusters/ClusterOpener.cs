@@ -1,22 +1,14 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.Audit;
-using Strongroom.Crypto;
 using Strongroom.Hsm;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Membership;
 using Strongroom.HsmHost.Forwarding;
-using Strongroom.HsmHost.Identity;
 using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.Membership;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
-using Strongroom.HsmHost.Trust.Tpm;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Commits;
-using Strongroom.Store.Heads;
 using Strongroom.Store.Sealing;
 
 namespace Strongroom.HsmHost.Clusters;

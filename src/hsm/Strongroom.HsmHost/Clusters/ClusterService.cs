@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Strongroom.HsmHost.Forwarding;
 using Strongroom.HsmHost.Membership;
 using Strongroom.HsmHost.Protocol;
-using Strongroom.HsmHost.State;
 
 namespace Strongroom.HsmHost.Clusters;
 

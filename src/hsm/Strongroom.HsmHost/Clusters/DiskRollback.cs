@@ -1,7 +1,4 @@
 using Strongroom.Audit;
-using Strongroom.HsmHost.Identity;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.Store.Anchors;
 
 namespace Strongroom.HsmHost.Clusters;

@@ -1,7 +1,5 @@
 using System.Formats.Cbor;
 using Strongroom.Hsm.Membership;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.Store.Heads;
 
 namespace Strongroom.HsmHost.Clusters;

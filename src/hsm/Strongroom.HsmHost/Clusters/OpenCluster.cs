@@ -1,26 +1,20 @@
-using Strongroom.Audit;
-using Strongroom.Crypto;
 using Strongroom.Hsm;
-using Strongroom.Hsm.Audit;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Membership;
-using Strongroom.HsmHost.Forwarding;
-using Strongroom.HsmHost.Identity;
 using Strongroom.HsmHost.Membership;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
-using Strongroom.HsmHost.Trust.Tpm;
 using Strongroom.Store;
-using Strongroom.Store.Anchors;
-using Strongroom.Store.Commits;
-using Strongroom.Store.Heads;
-using Strongroom.Store.Sealing;
 
 namespace Strongroom.HsmHost.Clusters;
 
 /// <summary>The module of a cluster and its store, which is open and verified. The HSM's life cycle owns this object.</summary>
-internal sealed class OpenCluster(StateDirectory state, RootKey root, HardwareIdentity hardware, ClusterIdentity identity, SealedStore store, Module module, TimeProvider clock) : IAsyncDisposable
+internal sealed class OpenCluster(
+    StateDirectory state,
+    RootKey root,
+    HardwareIdentity hardware,
+    ClusterIdentity identity,
+    SealedStore store,
+    Module module,
+    TimeProvider clock
+) : IAsyncDisposable
 {
     public const string AuditItem = "audit";
 

@@ -1,8 +1,6 @@
 using System.Text;
 using Strongroom.Audit;
 using Strongroom.Hsm;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 
 namespace Strongroom.HsmHost.Clusters;
 

@@ -1,7 +1,5 @@
 using Strongroom.Files;
-using Strongroom.HsmHost.Identity;
 using Strongroom.HsmHost.Lifecycle;
-using Strongroom.HsmHost.State;
 using Strongroom.Store;
 using Strongroom.Store.Etcd;
 using Strongroom.Store.Sqlite;

@@ -1,13 +1,8 @@
 using System.Globalization;
 using System.Security.Cryptography;
-using Strongroom.Crypto;
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
-using Strongroom.HsmHost.Identity;
-using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.Start;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.HsmHost.Trust.Shares;
 using Strongroom.HsmHost.Trust.Tpm;
 using Strongroom.Store;

@@ -1,9 +1,7 @@
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Control;
 using Strongroom.HsmHost.Start;
-using Strongroom.HsmHost.State;
 using Strongroom.HsmHost.Trust.Shares;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.CommandLine;
 

@@ -5,8 +5,6 @@ using Microsoft.Extensions.Logging.Console;
 using Strongroom.HsmHost.Control;
 using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.Start;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 
 namespace Strongroom.HsmHost.CommandLine;
 

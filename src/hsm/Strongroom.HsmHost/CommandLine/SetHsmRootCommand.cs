@@ -1,9 +1,6 @@
 using System.Security.Cryptography;
 using Strongroom.HsmHost.Control;
 using Strongroom.HsmHost.Start;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.CommandLine;
 

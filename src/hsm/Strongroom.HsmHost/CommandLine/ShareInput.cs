@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Strongroom.Crypto;
 using Strongroom.Files;
 using Strongroom.HsmHost.Trust.Shares;
 

@@ -1,10 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
-using Strongroom.Crypto;
 using Strongroom.Files;
 using Strongroom.HsmHost.Start;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.HsmHost.Trust.Shares;
 
 namespace Strongroom.HsmHost.CommandLine;

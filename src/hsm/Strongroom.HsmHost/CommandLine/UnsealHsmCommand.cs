@@ -1,12 +1,8 @@
 using System.Security.Cryptography;
-using Strongroom.Crypto;
 using Strongroom.Files;
 using Strongroom.HsmHost.Control;
 using Strongroom.HsmHost.Start;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.HsmHost.Trust.Shares;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.CommandLine;
 

@@ -1,7 +1,4 @@
 using Strongroom.HsmHost.Control;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.CommandLine;
 

@@ -1,7 +1,5 @@
 using System.Buffers;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.HsmHost.Lifecycle;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Control;
 

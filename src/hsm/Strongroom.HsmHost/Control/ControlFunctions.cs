@@ -1,8 +1,6 @@
 using Strongroom.Hsm.Authentication;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Protocol;
-using Strongroom.Wire;
 using static Strongroom.HsmHost.Control.ControlFunction;
 
 namespace Strongroom.HsmHost.Control;
@@ -78,7 +76,8 @@ internal static class ControlFunctions
                     : NotItsRoot
         ),
         Of<AcceptStoreRequest, AcceptStoreReply>(
-            async (hsm, request, cancel) => await hsm.Acceptance.AcceptStoreAsync(Words(request.Words), cancel) is { } accepted ? accepted : Refusals.NoSuchAdmin
+            async (hsm, request, cancel) =>
+                await hsm.Acceptance.AcceptStoreAsync(Words(request.Words), cancel) is { } accepted ? accepted : Refusals.NoSuchAdmin
         ),
         Of<RequestMembershipRequest, RequestMembershipReply>(
             async (hsm, request, cancel) => new RequestMembershipReply(await hsm.Membership.ApplyAsync(request.Cluster, cancel))
@@ -143,5 +142,6 @@ internal static class ControlFunctions
     /// <summary>Returns the function with this number, or null.</summary>
     public static ControlFunction? Find(Function number) => All.GetValueOrDefault(number);
 
-    private static AdminCredential[] Words(WireAdminWord[] credentials) => [.. credentials.Select(credential => new AdminCredential(credential.User, credential.Password, credential.Signature))];
+    private static AdminCredential[] Words(WireAdminWord[] credentials) =>
+        [.. credentials.Select(credential => new AdminCredential(credential.User, credential.Password, credential.Signature))];
 }

@@ -5,13 +5,9 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Strongroom.Files;
-using Strongroom.Hsm.Outcomes;
-using Strongroom.HsmHost.Identity;
 using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.Protocol;
-using Strongroom.HsmHost.State;
 using Strongroom.HsmHost.Trust.Shares;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Control;
 

@@ -1,8 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Net.Sockets;
-using Strongroom.HsmHost.State;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Control;
 

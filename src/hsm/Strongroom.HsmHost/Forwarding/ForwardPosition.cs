@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Strongroom.HsmHost.State;
 
 namespace Strongroom.HsmHost.Forwarding;
 

@@ -1,9 +1,7 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
-using Strongroom.Audit;
 using Strongroom.Audit.Following;
 using Strongroom.Files;
-using Strongroom.HsmHost.State;
 using Strongroom.Metrics;
 
 namespace Strongroom.HsmHost.Forwarding;

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Hsm;
-using Strongroom.HsmHost.State;
 using Strongroom.Metrics;
 
 namespace Strongroom.HsmHost.Forwarding;

@@ -1,5 +1,3 @@
-using System.Security.Cryptography.X509Certificates;
-
 namespace Strongroom.HsmHost.Identity;
 
 /// <summary>A certificate that the HSM or its cluster needs, and when it expires.</summary>

@@ -1,10 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Strongroom.Crypto;
 using Strongroom.Hsm.Membership;
-using Strongroom.Hsm.Outcomes;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.Store;
 
 namespace Strongroom.HsmHost.Identity;

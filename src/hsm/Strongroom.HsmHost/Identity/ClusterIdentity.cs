@@ -1,9 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
-using Strongroom.Crypto;
 using Strongroom.HsmHost.Backups;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.Store;
 using Strongroom.Store.Sealing;
 

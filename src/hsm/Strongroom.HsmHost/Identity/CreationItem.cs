@@ -1,7 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.Store;
 
 namespace Strongroom.HsmHost.Identity;

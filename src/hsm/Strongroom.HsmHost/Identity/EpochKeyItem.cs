@@ -1,7 +1,4 @@
 using System.Buffers.Binary;
-using Strongroom.Crypto;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.Store;
 using Strongroom.Store.Sealing;
 

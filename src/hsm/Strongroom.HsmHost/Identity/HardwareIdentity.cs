@@ -2,9 +2,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Strongroom.Audit;
-using Strongroom.Crypto;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.HsmHost.Trust.Tpm;
 
 namespace Strongroom.HsmHost.Identity;

@@ -1,6 +1,4 @@
 using System.Text;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 
 namespace Strongroom.HsmHost.Identity;
 

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Strongroom.Audit;
-using Strongroom.Crypto;
 using Strongroom.Hsm.Audit;
 
 namespace Strongroom.HsmHost.Identity;

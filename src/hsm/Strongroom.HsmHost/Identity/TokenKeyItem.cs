@@ -1,7 +1,4 @@
-using Strongroom.Crypto;
 using Strongroom.Hsm.KeyTokens;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 
 namespace Strongroom.HsmHost.Identity;
 

@@ -1,6 +1,4 @@
 using Strongroom.Hsm;
-using Strongroom.Hsm.Membership;
-using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.HsmHost.Identity;
 

@@ -1,17 +1,8 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Audit;
-using Strongroom.Crypto;
-using Strongroom.Hsm.Authentication;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
-using Strongroom.HsmHost.Identity;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.Store;
-using Strongroom.Store.Anchors;
-using Strongroom.Store.Sealing;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Lifecycle;
 

@@ -2,9 +2,6 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Audit;
 using Strongroom.Hsm.Cluster;
 using Strongroom.HsmHost.Clusters;
-using Strongroom.HsmHost.Identity;
-using Strongroom.HsmHost.State;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Lifecycle;
 
@@ -92,10 +89,17 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
                 var identity = running.Unsealed();
                 return running.Cluster is { Identity.IsInitialized: true } cluster
                     ? renew(
-                        new Renewals(identity, cluster, new Vouching(identity, cluster.Identity, cluster.Module, clock, running.Service!.PresentCertificate), clock)
+                        new Renewals(
+                            identity,
+                            cluster,
+                            new Vouching(identity, cluster.Identity, cluster.Module, clock, running.Service!.PresentCertificate),
+                            clock
+                        )
                     )
                     : throw new NotNowException(
-                        running.Unaccepted is null ? "this HSM has no initialized cluster" : "admins must first accept this HSM's store: strongroom store accept"
+                        running.Unaccepted is null
+                            ? "this HSM has no initialized cluster"
+                            : "admins must first accept this HSM's store: strongroom store accept"
                     );
             },
             cancel
@@ -113,8 +117,13 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
                     throw new IdentityException("this cluster is already initialized. To renew its certificate, run `strongroom certificate renew-cluster`");
                 }
 
-                var installed = await cluster.Identity.InstallAsync(signedCert, trustAnchor, null, running.Identity!, clock.GetUtcNow(), (certificate, anchor, _) =>
-                    cluster.Module.Membership.ReplaceCertificateAsync(null, certificate, anchor, null, cancel)
+                var installed = await cluster.Identity.InstallAsync(
+                    signedCert,
+                    trustAnchor,
+                    null,
+                    running.Identity!,
+                    clock.GetUtcNow(),
+                    (certificate, anchor, _) => cluster.Module.Membership.ReplaceCertificateAsync(null, certificate, anchor, null, cancel)
                 );
                 if (!installed.IsOk)
                 {

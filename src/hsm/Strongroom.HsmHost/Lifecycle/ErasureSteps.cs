@@ -1,19 +1,10 @@
 using System.Formats.Cbor;
 using Microsoft.Extensions.Logging;
 using Strongroom.Audit;
-using Strongroom.Crypto;
 using Strongroom.Hsm.Audit;
-using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Membership;
-using Strongroom.Hsm.Outcomes;
-using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
-using Strongroom.HsmHost.Identity;
 using Strongroom.HsmHost.Membership;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
-using Strongroom.Store;
-using Strongroom.Store.Sealing;
 
 namespace Strongroom.HsmHost.Lifecycle;
 

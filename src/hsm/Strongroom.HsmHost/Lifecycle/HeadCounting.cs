@@ -1,15 +1,6 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.Audit;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Outcomes;
-using Strongroom.Hsm.Sessions;
-using Strongroom.HsmHost.Membership;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
-using Strongroom.HsmHost.Trust.Shares;
 using Strongroom.HsmHost.Trust.Tpm;
 using Strongroom.Store.Heads;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Lifecycle;
 
@@ -37,7 +28,12 @@ internal sealed class HeadCounting(RunningHsm running, TrustInUse trust, StepRun
     /// <summary>Returns whether it has used the TPM. A TPM that fails does not stop a running HSM, but the next start will need recovery shares.</summary>
     public bool CountNewHead()
     {
-        if (trust.IsRecovered || running.Cluster?.Module.Newest is not { } head || head.Position == _counted || trust.Current.CounterOf(running.Root!) is not { } counter)
+        if (
+            trust.IsRecovered
+            || running.Cluster?.Module.Newest is not { } head
+            || head.Position == _counted
+            || trust.Current.CounterOf(running.Root!) is not { } counter
+        )
         {
             return false;
         }

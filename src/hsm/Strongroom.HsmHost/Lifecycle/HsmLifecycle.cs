@@ -1,17 +1,11 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.Crypto;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
-using Strongroom.HsmHost.Identity;
 using Strongroom.HsmHost.Membership;
 using Strongroom.HsmHost.Metrics;
 using Strongroom.HsmHost.Protocol;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.Metrics;
-using Strongroom.Store.Anchors;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Lifecycle;
 
@@ -146,7 +140,8 @@ internal sealed class HsmLifecycle : IAsyncDisposable
     }
 
     /// <summary>Returns the text of /metrics.</summary>
-    public Task<string> MetricsAsync(CancellationToken cancel) => _readings.TextAsync(_running.State, _running.Cluster, _running.Identity, _running.Service?.Receivers, cancel);
+    public Task<string> MetricsAsync(CancellationToken cancel) =>
+        _readings.TextAsync(_running.State, _running.Cluster, _running.Identity, _running.Service?.Receivers, cancel);
 
     public async ValueTask DisposeAsync()
     {

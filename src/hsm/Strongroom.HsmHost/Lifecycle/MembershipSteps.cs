@@ -1,16 +1,9 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.Audit;
-using Strongroom.Crypto;
-using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Membership;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
-using Strongroom.HsmHost.Identity;
 using Strongroom.HsmHost.Membership;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.Store;
 using Strongroom.Store.Sealing;
 
@@ -34,7 +27,10 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
 
     /// <summary>Lets HSMs join without an admin's approval, as long as the cluster has no admin.</summary>
     public Task<Outcome> LetHsmsJoinAsync(CancellationToken cancel) =>
-        steps.RunAsync(async () => await (running.Cluster ?? throw new NotNowException("this HSM has no cluster yet")).Module.Cluster.LetHsmsJoinAsync(cancel), cancel);
+        steps.RunAsync(
+            async () => await (running.Cluster ?? throw new NotNowException("this HSM has no cluster yet")).Module.Cluster.LetHsmsJoinAsync(cancel),
+            cancel
+        );
 
     /// <summary>Admits another HSM to this HSM's cluster, and gives it the cluster's keys.</summary>
     /// <param name="bytes">The application of the other HSM.</param>
@@ -123,7 +119,9 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
     public Task<Outcome> ReleaseAsync(string hsm, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel) =>
         steps.RunAsync(
             async () =>
-                hsm == state.Hsm.Hsm ? throw new NotNowException(LeavesByAnother) : await running.Serving().Cluster.Module.Membership.ReleaseAsync(hsm, credentials, cancel),
+                hsm == state.Hsm.Hsm
+                    ? throw new NotNowException(LeavesByAnother)
+                    : await running.Serving().Cluster.Module.Membership.ReleaseAsync(hsm, credentials, cancel),
             cancel
         );
 
@@ -135,7 +133,12 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
     /// <summary>Removes another HSM from the cluster.</summary>
     /// <param name="receipt">The HSM's proof that it was erased. Null: it may still have its keys, so earlier login tickets end.</param>
     /// <returns>The cluster's epoch after the removal.</returns>
-    public Task<Outcome<ulong>> WithdrawAsync(string hsm, ReadOnlyMemory<byte>? receipt, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel) =>
+    public Task<Outcome<ulong>> WithdrawAsync(
+        string hsm,
+        ReadOnlyMemory<byte>? receipt,
+        IReadOnlyList<AdminCredential> credentials,
+        CancellationToken cancel
+    ) =>
         steps.RunAsync(
             async () =>
             {

@@ -1,11 +1,8 @@
 using Strongroom.Audit;
 using Strongroom.Hsm.Authentication;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.HsmHost.Clusters;
-using Strongroom.HsmHost.Identity;
 using Strongroom.HsmHost.Membership;
 using Strongroom.HsmHost.Protocol;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Lifecycle;
 
@@ -16,7 +13,11 @@ namespace Strongroom.HsmHost.Lifecycle;
 internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, Vouching vouching, TimeProvider clock)
 {
     /// <summary>Installs a new certificate of the cluster.</summary>
-    public async Task<Outcome<RenewCertificateReply>> OfClusterAsync(RenewCertificateRequest request, AdminCredential[] credentials, CancellationToken cancel) =>
+    public async Task<Outcome<RenewCertificateReply>> OfClusterAsync(
+        RenewCertificateRequest request,
+        AdminCredential[] credentials,
+        CancellationToken cancel
+    ) =>
         (
             await cluster.Module.Renewals.RenewCertificateAsync(
                 request.Certificate + request.TrustAnchor,
@@ -27,7 +28,11 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
         ).With(new RenewCertificateReply());
 
     /// <summary>Registers a CA for client certificates, or replaces one.</summary>
-    public async Task<Outcome<RenewTrustAnchorReply>> OfTrustAnchorAsync(RenewTrustAnchorRequest request, AdminCredential[] credentials, CancellationToken cancel)
+    public async Task<Outcome<RenewTrustAnchorReply>> OfTrustAnchorAsync(
+        RenewTrustAnchorRequest request,
+        AdminCredential[] credentials,
+        CancellationToken cancel
+    )
     {
         var certificates = Mtls.Read(request.Certificates);
         if (!certificates.IsOk)

@@ -1,21 +1,21 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Audit;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Outcomes;
-using Strongroom.Hsm.Sessions;
 using Strongroom.HsmHost.Clusters;
-using Strongroom.HsmHost.Membership;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.HsmHost.Trust.Shares;
 using Strongroom.HsmHost.Trust.Tpm;
-using Strongroom.Store.Heads;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Lifecycle;
 
 /// <summary>Changes the root of trust of an unsealed HSM.</summary>
-internal sealed class RootOfTrustSteps(StateDirectory state, RunningHsm running, TrustInUse trust, HeadCounting counting, SlowedGuesses guesses, StepRunner steps, ILogger logger)
+internal sealed class RootOfTrustSteps(
+    StateDirectory state,
+    RunningHsm running,
+    TrustInUse trust,
+    HeadCounting counting,
+    SlowedGuesses guesses,
+    StepRunner steps,
+    ILogger logger
+)
 {
     /// <summary>Encrypts the root key under another root of trust. The caller must prove that it can open the present one.</summary>
     /// <returns>Null if the proof is wrong.</returns>

@@ -1,29 +1,10 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
 using Strongroom.Audit;
-using Strongroom.Crypto;
-using Strongroom.Hsm.Audit;
-using Strongroom.Hsm.Authentication;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Membership;
-using Strongroom.Hsm.Outcomes;
-using Strongroom.Hsm.Sessions;
-using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
-using Strongroom.HsmHost.Identity;
-using Strongroom.HsmHost.Membership;
-using Strongroom.HsmHost.Metrics;
 using Strongroom.HsmHost.Protocol;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
-using Strongroom.HsmHost.Trust.Shares;
-using Strongroom.HsmHost.Trust.Tpm;
-using Strongroom.Metrics;
-using Strongroom.Store;
 using Strongroom.Store.Anchors;
-using Strongroom.Store.Heads;
-using Strongroom.Store.Sealing;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Lifecycle;
 
@@ -32,7 +13,15 @@ namespace Strongroom.HsmHost.Lifecycle;
 /// (<see cref="StepRunner"/>) change them, one at a time. Status requests and zeroization also read them outside of steps.
 /// <see cref="HsmLifecycle"/> disposes them.
 /// </summary>
-internal sealed class RunningHsm(StateDirectory state, StepRunner steps, Func<OpenCluster, ServingHsm> createServingHsm, TimeProvider clock, ILoggerFactory loggers, ILogger logger)
+[SuppressMessage("Design", "CA1001", Justification = "HsmLifecycle disposes the parts.")]
+internal sealed class RunningHsm(
+    StateDirectory state,
+    StepRunner steps,
+    Func<OpenCluster, ServingHsm> createServingHsm,
+    TimeProvider clock,
+    ILoggerFactory loggers,
+    ILogger logger
+)
 {
     public const string WaitsForPassphrase = "waits for its passphrase";
 

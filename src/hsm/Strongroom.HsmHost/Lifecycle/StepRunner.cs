@@ -1,8 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.Crypto;
 using Strongroom.Hsm.Audit;
-using Strongroom.HsmHost.Identity;
-using Strongroom.HsmHost.State;
 using Strongroom.HsmHost.Trust.Shares;
 using Strongroom.Store;
 
@@ -13,7 +10,7 @@ namespace Strongroom.HsmHost.Lifecycle;
 /// step is refused if the caller made an error, or if the store or a disk is temporarily unavailable. Any other exception in a step means
 /// that this HSM must stop.
 /// </summary>
-/// <param name="watchesStore">Whether <see cref="ClusterService"/> watches the store and the audit log, and stops the HSM if one of them is
+/// <param name="watchesStore">Whether <see cref="Clusters.ClusterService"/> watches the store and the audit log, and stops the HSM if one of them is
 /// permanently broken.</param>
 /// <param name="stopServing">Called when the HSM has failed.</param>
 internal sealed class StepRunner(ILogger logger, TimeProvider clock, Func<bool> watchesStore, Action stopServing) : IAsyncDisposable

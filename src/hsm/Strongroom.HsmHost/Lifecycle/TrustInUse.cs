@@ -1,18 +1,3 @@
-using Strongroom.Audit;
-using Strongroom.Crypto;
-using Strongroom.HsmHost.Backups;
-using Strongroom.HsmHost.Identity;
-using Strongroom.HsmHost.Membership;
-using Strongroom.HsmHost.Metrics;
-using Strongroom.HsmHost.Protocol;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
-using Strongroom.HsmHost.Trust.Shares;
-using Strongroom.HsmHost.Trust.Tpm;
-using Strongroom.Metrics;
-using Strongroom.Store.Anchors;
-using Strongroom.Wire;
-
 namespace Strongroom.HsmHost.Lifecycle;
 
 /// <summary>The root of trust of a running HSM, and whether its TPM works. Only steps change it. Status requests read it at any time.</summary>

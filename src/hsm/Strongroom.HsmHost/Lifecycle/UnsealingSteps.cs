@@ -1,25 +1,22 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Audit;
-using Strongroom.Crypto;
-using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
-using Strongroom.HsmHost.Identity;
-using Strongroom.HsmHost.Membership;
-using Strongroom.HsmHost.Metrics;
-using Strongroom.HsmHost.Protocol;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.HsmHost.Trust.Shares;
 using Strongroom.HsmHost.Trust.Tpm;
-using Strongroom.Metrics;
-using Strongroom.Store;
-using Strongroom.Store.Anchors;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Lifecycle;
 
 /// <summary>Gets the HSM's root key from a file or the TPM, from a passphrase, or from shares, and opens the HSM with it.</summary>
-internal sealed class UnsealingSteps(StateDirectory state, RunningHsm running, TrustInUse trust, HeadCounting counting, ZeroizingSteps zeroizing, SlowedGuesses guesses, StepRunner steps, ILogger logger)
+internal sealed class UnsealingSteps(
+    StateDirectory state,
+    RunningHsm running,
+    TrustInUse trust,
+    HeadCounting counting,
+    ZeroizingSteps zeroizing,
+    SlowedGuesses guesses,
+    StepRunner steps,
+    ILogger logger
+)
 {
     private const string NotSealed = "this HSM is not sealed";
     private static readonly TimeSpan AskTpmEvery = TimeSpan.FromSeconds(5);

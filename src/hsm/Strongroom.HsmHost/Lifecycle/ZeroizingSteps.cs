@@ -1,15 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Audit;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
 using Strongroom.HsmHost.Membership;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
-using Strongroom.HsmHost.Trust.Shares;
-using Strongroom.HsmHost.Trust.Tpm;
-using Strongroom.Store.Heads;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Lifecycle;
 

@@ -1,10 +1,5 @@
-using Strongroom.Crypto;
 using Strongroom.Hsm.Membership;
-using Strongroom.HsmHost.Identity;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.Store;
-using Strongroom.Store.Sealing;
 
 namespace Strongroom.HsmHost.Membership;
 

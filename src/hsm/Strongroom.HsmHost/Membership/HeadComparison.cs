@@ -1,9 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Hsm;
 using Strongroom.Hsm.Membership;
-using Strongroom.HsmHost.Identity;
 using Strongroom.Store;
-using Strongroom.Store.Heads;
 
 namespace Strongroom.HsmHost.Membership;
 

@@ -2,11 +2,8 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
 using Strongroom.Client;
-using Strongroom.Crypto;
 using Strongroom.Hsm.Membership;
-using Strongroom.HsmHost.Identity;
 using Strongroom.Store.Heads;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Membership;
 

@@ -1,7 +1,5 @@
 using System.Formats.Cbor;
 using Strongroom.Hsm.Membership;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 
 namespace Strongroom.HsmHost.Membership;
 

@@ -1,7 +1,5 @@
 using Strongroom.Hsm;
 using Strongroom.Hsm.Membership;
-using Strongroom.Hsm.Outcomes;
-using Strongroom.HsmHost.Identity;
 
 namespace Strongroom.HsmHost.Membership;
 

@@ -1,12 +1,7 @@
-using System.Buffers.Binary;
 using System.Formats.Cbor;
-using Strongroom.Crypto;
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Requests;
-using Strongroom.HsmHost.Identity;
 using Strongroom.Store.Heads;
-using Strongroom.Store.Sealing;
 
 namespace Strongroom.HsmHost.Membership;
 

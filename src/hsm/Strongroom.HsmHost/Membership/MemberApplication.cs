@@ -1,9 +1,5 @@
 using System.Formats.Cbor;
-using Strongroom.Crypto;
 using Strongroom.Hsm.Membership;
-using Strongroom.HsmHost.Identity;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 
 namespace Strongroom.HsmHost.Membership;
 

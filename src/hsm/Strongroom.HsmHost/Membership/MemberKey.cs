@@ -1,7 +1,3 @@
-using Strongroom.Crypto;
-using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
-
 namespace Strongroom.HsmHost.Membership;
 
 /// <summary>

@@ -1,5 +1,4 @@
 using System.Formats.Cbor;
-using Strongroom.HsmHost.Identity;
 using Strongroom.Store.Heads;
 
 namespace Strongroom.HsmHost.Membership;
@@ -67,7 +66,12 @@ internal sealed record SeenHead(string Cluster, string From, string To, ReadOnly
                 ReadHash(reader.ReadByteString()),
                 reader.ReadBoolean()
             );
-            SignedStatement.Require((keyOf(head.From) ?? throw new IdentityException($"{head.From} is not an HSM of {cluster}")).Span, Kind, content, signature);
+            SignedStatement.Require(
+                (keyOf(head.From) ?? throw new IdentityException($"{head.From} is not an HSM of {cluster}")).Span,
+                Kind,
+                content,
+                signature
+            );
             return head.Cluster == cluster && head.To == to ? head : throw new IdentityException($"the head is meant for {head.To} in {head.Cluster}");
         }
         catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException)

@@ -1,6 +1,5 @@
 using System.Formats.Cbor;
 using System.Text;
-using Strongroom.HsmHost.Identity;
 
 namespace Strongroom.HsmHost.Membership;
 

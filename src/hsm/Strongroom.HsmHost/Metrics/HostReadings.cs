@@ -1,5 +1,4 @@
 using System.Globalization;
-using Strongroom.HsmHost.Identity;
 using Strongroom.Metrics;
 
 namespace Strongroom.HsmHost.Metrics;

@@ -1,12 +1,8 @@
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.Forwarding;
-using Strongroom.HsmHost.Identity;
-using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.Protocol;
-using Strongroom.HsmHost.State;
 using Strongroom.Metrics;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Metrics;
 

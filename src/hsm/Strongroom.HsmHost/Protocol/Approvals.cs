@@ -1,8 +1,5 @@
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Quorum;
-using Strongroom.Wire;
 using ApprovedOperation = Strongroom.Hsm.Quorum.ApprovedOperation;
 using QuorumService = Strongroom.Hsm.Cluster.QuorumService;
 using Role = Strongroom.Hsm.Identifiers.Role;

@@ -1,7 +1,5 @@
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
-using Strongroom.Hsm.Outcomes;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
 

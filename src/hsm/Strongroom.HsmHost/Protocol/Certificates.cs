@@ -1,8 +1,4 @@
 using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Outcomes;
-using Strongroom.HsmHost.Identity;
-using Strongroom.HsmHost.State;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
 

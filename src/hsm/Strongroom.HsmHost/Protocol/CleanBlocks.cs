@@ -20,10 +20,7 @@ internal sealed class CleanBlocks : MemoryPool<byte>
     private const int KeptBytes = 8 << 20; // The maximum size of the free blocks, for each block size.
 
     // The free blocks of each size, and how many there are. They are counted separately, because counting a queue is slow.
-    private static readonly ConcurrentQueue<byte[]>[] Free =
-    [
-        .. Enumerable.Range(MinBits, MaxBits - MinBits + 1).Select(_ => new ConcurrentQueue<byte[]>()),
-    ];
+    private static readonly ConcurrentQueue<byte[]>[] Free = [.. Enumerable.Range(MinBits, MaxBits - MinBits + 1).Select(_ => new ConcurrentQueue<byte[]>())];
     private static readonly int[] Kept = new int[Free.Length];
 
     private CleanBlocks() { }

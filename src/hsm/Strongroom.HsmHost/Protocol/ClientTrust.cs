@@ -1,9 +1,7 @@
 using System.Net.Security;
-using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Hsm;
 using Strongroom.Hsm.Cluster;
-using Strongroom.HsmHost.Identity;
 
 namespace Strongroom.HsmHost.Protocol;
 

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Microsoft.AspNetCore.Connections;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
 

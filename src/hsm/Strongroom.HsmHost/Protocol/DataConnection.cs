@@ -6,9 +6,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Requests;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
 

@@ -3,9 +3,7 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Strongroom.Hsm;
 using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
 

@@ -1,4 +1,3 @@
-using Strongroom.Wire;
 using static Strongroom.HsmHost.Protocol.ServedFunction;
 
 namespace Strongroom.HsmHost.Protocol;

@@ -1,7 +1,3 @@
-using Strongroom.Hsm.Outcomes;
-using Strongroom.HsmHost.Identity;
-using Strongroom.Wire;
-
 namespace Strongroom.HsmHost.Protocol;
 
 /// <summary>The function with which the HSMs of a cluster compare what they have read from the store.</summary>

@@ -1,7 +1,4 @@
-using Strongroom.Crypto;
 using Strongroom.Hsm.Membership;
-using Strongroom.Hsm.Outcomes;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
 

@@ -1,6 +1,3 @@
-using Strongroom.Hsm.Outcomes;
-using Strongroom.Wire;
-
 namespace Strongroom.HsmHost.Protocol;
 
 /// <summary>Functions for sharing multi-Region KMS keys with other clusters.</summary>

@@ -1,8 +1,6 @@
 using System.Runtime.InteropServices;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
 

@@ -1,7 +1,4 @@
 using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Outcomes;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
 

@@ -1,9 +1,5 @@
 using System.Text;
 using Strongroom.Files;
-using Strongroom.Hsm.Outcomes;
-using Strongroom.Hsm.Requests;
-using Strongroom.HsmHost.Identity;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
 

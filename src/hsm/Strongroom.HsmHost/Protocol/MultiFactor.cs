@@ -1,8 +1,5 @@
 using Strongroom.Hsm.Authentication;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
-using Strongroom.Wire;
 using Role = Strongroom.Hsm.Identifiers.Role;
 
 namespace Strongroom.HsmHost.Protocol;

@@ -2,8 +2,6 @@ using System.Runtime.InteropServices;
 using Strongroom.Files;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
 

@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Outcomes;
-
 namespace Strongroom.HsmHost.Protocol;
 
 /// <summary>Converts outcomes of the module to replies.</summary>

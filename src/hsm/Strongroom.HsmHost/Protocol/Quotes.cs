@@ -1,6 +1,4 @@
-using Strongroom.Hsm.Outcomes;
 using Strongroom.HsmHost.Trust.Tpm;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
 

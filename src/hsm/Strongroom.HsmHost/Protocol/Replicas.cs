@@ -1,7 +1,5 @@
 using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Requests;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
 

@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Sessions;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
 

@@ -1,6 +1,3 @@
-using Strongroom.Hsm.Outcomes;
-using Strongroom.Wire;
-
 namespace Strongroom.HsmHost.Protocol;
 
 /// <summary>A function of the protocol. It reads the fields of a request, calls the handler, and writes the reply.</summary>

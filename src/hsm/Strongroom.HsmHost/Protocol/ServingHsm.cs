@@ -1,11 +1,8 @@
 using Strongroom.Hsm;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
-using Strongroom.HsmHost.Identity;
 using Strongroom.HsmHost.Membership;
 using Strongroom.HsmHost.Metrics;
 using Strongroom.HsmHost.Trust.Tpm;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
 

@@ -1,7 +1,5 @@
 using System.Globalization;
 using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Outcomes;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
 

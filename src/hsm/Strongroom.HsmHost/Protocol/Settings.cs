@@ -1,6 +1,3 @@
-using Strongroom.Hsm.Outcomes;
-using Strongroom.Wire;
-
 namespace Strongroom.HsmHost.Protocol;
 
 /// <summary>Functions for the cluster's settings, which an admin can change.</summary>

@@ -1,7 +1,6 @@
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
-using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
 

@@ -1,8 +1,5 @@
 using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Users;
-using Strongroom.Wire;
 using Role = Strongroom.Hsm.Identifiers.Role;
 
 namespace Strongroom.HsmHost.Protocol;

@@ -1,6 +1,3 @@
-using Strongroom.Hsm.Outcomes;
-using Strongroom.Wire;
-
 namespace Strongroom.HsmHost.Protocol;
 
 /// <summary>The function with which an admin zeroizes this HSM.</summary>

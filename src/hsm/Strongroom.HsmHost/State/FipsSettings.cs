@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using System.Text.Json.Serialization;
-using Strongroom.Crypto;
 
 namespace Strongroom.HsmHost.State;
 

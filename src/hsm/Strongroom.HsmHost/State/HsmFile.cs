@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using Strongroom.Files;
-using Strongroom.HsmHost.Trust;
 
 namespace Strongroom.HsmHost.State;
 

@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Strongroom.Hsm.Audit;
 using Strongroom.HsmHost.Forwarding;
-using Strongroom.HsmHost.Trust;
 
 namespace Strongroom.HsmHost.State;
 

@@ -1,8 +1,5 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Strongroom.Crypto;
-using Strongroom.HsmHost.Identity;
-using Strongroom.HsmHost.Trust;
 
 namespace Strongroom.HsmHost.State;
 

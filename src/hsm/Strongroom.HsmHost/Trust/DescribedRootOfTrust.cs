@@ -1,5 +1,3 @@
-using Strongroom.Crypto;
-using Strongroom.HsmHost.State;
 using Strongroom.HsmHost.Trust.Shares;
 using Strongroom.HsmHost.Trust.Tpm;
 using Strongroom.Store.Heads;

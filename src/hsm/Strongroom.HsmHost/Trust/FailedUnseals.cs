@@ -1,5 +1,4 @@
 using System.Globalization;
-using Strongroom.HsmHost.State;
 
 namespace Strongroom.HsmHost.Trust;
 

@@ -1,6 +1,3 @@
-using Strongroom.Crypto;
-using Strongroom.HsmHost.State;
-
 namespace Strongroom.HsmHost.Trust;
 
 /// <summary>

@@ -1,4 +1,3 @@
-using Strongroom.HsmHost.State;
 using Strongroom.HsmHost.Trust.Shares;
 using Strongroom.HsmHost.Trust.Tpm;
 

@@ -1,7 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Strongroom.Crypto;
-using Strongroom.HsmHost.State;
 
 namespace Strongroom.HsmHost.Trust;
 

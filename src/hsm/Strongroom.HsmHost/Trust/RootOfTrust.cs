@@ -1,5 +1,4 @@
 using Strongroom.Audit.Records;
-using Strongroom.HsmHost.State;
 using Strongroom.HsmHost.Trust.Shares;
 using Strongroom.HsmHost.Trust.Tpm;
 

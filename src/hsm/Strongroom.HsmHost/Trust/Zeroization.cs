@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json;
 using Microsoft.Win32.SafeHandles;
 using Strongroom.Files;
-using Strongroom.HsmHost.State;
 using Strongroom.HsmHost.Trust.Tpm;
 
 namespace Strongroom.HsmHost.Trust;

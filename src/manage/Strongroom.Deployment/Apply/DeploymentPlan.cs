@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.Json;
-using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
@@ -12,7 +11,6 @@ using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Deployment.Usage;
-using Strongroom.Files;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Apply;
@@ -21,13 +19,23 @@ namespace Strongroom.Deployment.Apply;
 /// <param name="folder">The file's folder. Relative paths in the file start there.</param>
 /// <param name="credentials">Names and passwords of the admins who approve changes of the cluster's HSMs. Not needed if
 /// the cluster's setting auto-join is on.</param>
-public sealed class DeploymentPlan(Layout layout, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time, string folder, IReadOnlyCollection<WireAdminWord> credentials)
+public sealed class DeploymentPlan(
+    Layout layout,
+    IHsmCommands commands,
+    IProgress<ProgressReport> progress,
+    TimeProvider time,
+    string folder,
+    IReadOnlyCollection<WireAdminWord> credentials
+)
 {
     private readonly HsmProvisioner _provisioner = new(layout, commands, progress, time);
 
     /// <exception cref="RefusalException">The file asks for something that is not possible.</exception>
     public async Task<IReadOnlyList<PlannedStep>> ReadAsync(WantedDeployment wanted, CancellationToken cancel) =>
-        Of(wanted, (await new StatusReader(layout, time).ReadHsmsAsync(cancel)).Hsms.Where(hsm => hsm.State == HsmRunState.Blank).Select(hsm => hsm.Hsm).ToHashSet());
+        Of(
+            wanted,
+            (await new StatusReader(layout, time).ReadHsmsAsync(cancel)).Hsms.Where(hsm => hsm.State == HsmRunState.Blank).Select(hsm => hsm.Hsm).ToHashSet()
+        );
 
     private PlannedStep[] Of(WantedDeployment wanted, HashSet<string> blank) =>
         [
@@ -126,7 +134,9 @@ public sealed class DeploymentPlan(Layout layout, IHsmCommands commands, IProgre
         if (wanted.Id is null && DeploymentFile.Read(layout).Clusters.Length == 0)
         {
             var first = wanted.Hsms[0];
-            yield return new PlannedStep($"make a cluster, {wanted.Mode}, with an HSM in zone {first.Zone}", cancel => CreateClusterAsync(wanted.Mode, first, cancel));
+            yield return new PlannedStep($"make a cluster, {wanted.Mode}, with an HSM in zone {first.Zone}", cancel =>
+                CreateClusterAsync(wanted.Mode, first, cancel)
+            );
             foreach (var hsm in wanted.Hsms[1..])
             {
                 yield return new PlannedStep($"add an HSM in zone {hsm.Zone}, once the cluster is active", _ =>

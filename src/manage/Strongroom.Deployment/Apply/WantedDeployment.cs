@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Usage;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Apply;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+
 namespace Strongroom.Deployment.Backups;
 
 /// <summary>Describes a backup that was made.</summary>

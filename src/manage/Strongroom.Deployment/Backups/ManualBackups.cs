@@ -5,7 +5,6 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Backups;
 
@@ -29,7 +28,14 @@ public sealed class ManualBackups(Layout layout)
     /// <summary>Writes a backup to <paramref name="file"/>, or to DIR/backups if that is null. Also returns the id of the HSM that made it.</summary>
     /// <param name="copy">Copies the first path to the second, with the caller's permissions.</param>
     public async Task<(BackupDescription Backup, string Hsm)> SaveAsync(
-        DeployedCluster cluster, string? file, Func<string, string, CancellationToken, Task> copy, bool withKms, Action<string>? report, TimeProvider time, CancellationToken cancel)
+        DeployedCluster cluster,
+        string? file,
+        Func<string, string, CancellationToken, Task> copy,
+        bool withKms,
+        Action<string>? report,
+        TimeProvider time,
+        CancellationToken cancel
+    )
     {
         // The HSM may have access to other folders than the caller, or only to DIR. So it writes the backup into DIR first.
         Directory.CreateDirectory(layout.Backups, PrivateFile.OwnerOnlyDirectory);
@@ -58,7 +64,14 @@ public sealed class ManualBackups(Layout layout)
     /// </summary>
     /// <returns>The backup, with its final location.</returns>
     /// <exception cref="RefusalException">The backup is only in DIR. The servers keep trying.</exception>
-    public async Task<BackupDescription> StoreAsync(DeployedCluster cluster, string region, bool withKms, Action<string>? report, TimeProvider time, CancellationToken cancel)
+    public async Task<BackupDescription> StoreAsync(
+        DeployedCluster cluster,
+        string region,
+        bool withKms,
+        Action<string>? report,
+        TimeProvider time,
+        CancellationToken cancel
+    )
     {
         // The servers take a file as soon as it is in the region's folder. By then, its position must be recorded.
         var file = RegionFiles.NewBackup(layout, region, _clusters.Hsms(cluster));
@@ -72,7 +85,10 @@ public sealed class ManualBackups(Layout layout)
 
         report?.Invoke($"moving the backup to {store.Store}");
         return await AwaitArrivalAsync(file, time, cancel) is { } cause
-            ? throw new RefusalException($"The backup has not reached {store.Store}, and is only in {file}: {cause}", BackupFindings.ToReachStore(OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", region)))
+            ? throw new RefusalException(
+                $"The backup has not reached {store.Store}, and is only in {file}: {cause}",
+                BackupFindings.ToReachStore(OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", region))
+            )
             : made with
             {
                 File = $"{store.Store.TrimEnd('/')}/{Path.GetFileName(file)}",

@@ -7,14 +7,19 @@ using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
-using Strongroom.Files;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Backups;
 
 /// <summary>Lets admins accept a cluster's store that its HSMs refuse to serve, and the older records of its KMS.</summary>
 /// <param name="askAdmins">Returns the admins' credentials. It is called for each decision, and never if there is nothing to accept.</param>
-public sealed partial class StoreAcceptance(Layout layout, DeployedCluster cluster, Func<WireAdminWord[]> askAdmins, IProgress<ProgressReport> progress, TimeProvider time)
+public sealed partial class StoreAcceptance(
+    Layout layout,
+    DeployedCluster cluster,
+    Func<WireAdminWord[]> askAdmins,
+    IProgress<ProgressReport> progress,
+    TimeProvider time
+)
 {
     private static readonly TimeSpan FollowsWithin = TimeSpan.FromSeconds(20);
     private readonly ClusterControl _clusters = new(layout);
@@ -45,7 +50,12 @@ public sealed partial class StoreAcceptance(Layout layout, DeployedCluster clust
             await KmsReturn.AwaitAsync(
                 layout,
                 statement =>
-                    _clusters.ApproveRepairAsync(cluster, statement, [.. askAdmins().Select(credential => isDecided ? credential with { Signature = null } : credential)], cancel),
+                    _clusters.ApproveRepairAsync(
+                        cluster,
+                        statement,
+                        [.. askAdmins().Select(credential => isDecided ? credential with { Signature = null } : credential)],
+                        cancel
+                    ),
                 progress,
                 time,
                 cancel

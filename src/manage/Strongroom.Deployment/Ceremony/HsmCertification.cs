@@ -7,7 +7,13 @@ public static class HsmCertification
 {
     /// <param name="passphrase">The passphrase of the roots' key files; empty if they are not encrypted.</param>
     /// <returns>False if the HSM already had its certificates.</returns>
-    public static async Task<bool> RunAsync(string controlSocket, CeremonyRoots roots, ReadOnlyMemory<byte> passphrase, TimeProvider time, CancellationToken cancel)
+    public static async Task<bool> RunAsync(
+        string controlSocket,
+        CeremonyRoots roots,
+        ReadOnlyMemory<byte> passphrase,
+        TimeProvider time,
+        CancellationToken cancel
+    )
     {
         await using var hsm = new ControlClient(controlSocket);
         if ((await hsm.GetCertificatesAsync(cancel)).OwnerHardwareCertificate.Length > 0)

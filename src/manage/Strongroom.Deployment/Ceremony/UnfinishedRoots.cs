@@ -1,5 +1,3 @@
-using Strongroom.Files;
-
 namespace Strongroom.Deployment.Ceremony;
 
 /// <summary>

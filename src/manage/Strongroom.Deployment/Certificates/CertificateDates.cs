@@ -4,7 +4,6 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment.Etcd;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Certificates;
 

@@ -15,7 +15,8 @@ public sealed record CertificateKind(string Name, string Stops, Func<Layout, Dat
 
     public static CertificateKind Cluster { get; } = new("cluster", NoApplication, Request);
     public static CertificateKind CustomerCa { get; } = new("customer-ca", NoApplication, Request);
-    public static CertificateKind ClientCa { get; } = new("client-ca", "its clients can't connect", RenewAnchor(replace: false)) { RenewalAfterExpiry = RenewAnchor(replace: true) };
+    public static CertificateKind ClientCa { get; } =
+        new("client-ca", "its clients can't connect", RenewAnchor(replace: false)) { RenewalAfterExpiry = RenewAnchor(replace: true) };
     public static CertificateKind HardwareOwner { get; } = new("hardware-owner", "no HSM can join", RenewHsms);
     public static CertificateKind HardwareManufacturer { get; } = new("hardware-manufacturer", "no HSM can join", RenewHsms);
     public static CertificateKind OwnerRoot { get; } = new("owner-root", NoNewHsm, RenewRoots);
@@ -26,7 +27,10 @@ public sealed record CertificateKind(string Name, string Stops, Func<Layout, Dat
     public static CertificateKind Endpoint { get; } = new("endpoint", NoAwsClient, RenewEndpoint);
     public static CertificateKind EndpointCa { get; } = new("endpoint-ca", NoAwsClient, RenewEndpoint);
     public static CertificateKind Console { get; } = new("console", "browsers refuse the console", ReplaceFile);
-    public static CertificateKind ConsoleProviderCa { get; } = new("console-provider-ca", "nobody logs in through the identity provider", (_, _) => "Repeat `strongroom console oidc` with the new CA as --authority.");
+    public static CertificateKind ConsoleProviderCa { get; } =
+        new("console-provider-ca", "nobody logs in through the identity provider", (_, _) =>
+            "Repeat `strongroom console oidc` with the new CA as --authority."
+        );
     public static CertificateKind Xks { get; } = new("xks", "AWS KMS refuses the XKS proxy", ReplaceFile);
     public static CertificateKind XksClientCa { get; } = new("xks-client-ca", "the XKS proxy refuses AWS KMS", ReplaceFile);
     public static CertificateKind OwnEtcd { get; } =
@@ -51,12 +55,13 @@ public sealed record CertificateKind(string Name, string Stops, Func<Layout, Dat
         OwnCommand.In(layout, "certificate request", "--cluster", one.Of, "--out", "cluster.csr");
 
     // Replacing a trust anchor disconnects its clients. So while they can still connect, the new CA is added beside it.
-    private static Func<Layout, DatedCertificate, string> RenewAnchor(bool replace) => (layout, one) =>
-        OwnCommand.In(
-            layout,
-            "certificate renew-client-ca",
-            ["--cluster", one.Of, .. replace ? ["--replace", one.Source] : Array.Empty<string>(), "--trust-anchor", "FILE"]
-        );
+    private static Func<Layout, DatedCertificate, string> RenewAnchor(bool replace) =>
+        (layout, one) =>
+            OwnCommand.In(
+                layout,
+                "certificate renew-client-ca",
+                ["--cluster", one.Of, .. replace ? ["--replace", one.Source] : Array.Empty<string>(), "--trust-anchor", "FILE"]
+            );
 
     private static string RenewHsms(Layout layout, DatedCertificate one) => OwnCommand.In(layout, "certificate renew-hsms", "--hsm", one.Of);
 

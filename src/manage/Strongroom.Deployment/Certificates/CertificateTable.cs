@@ -8,7 +8,6 @@ using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Status;
-using Strongroom.Files;
 using Kind = Strongroom.Deployment.Certificates.CertificateKind;
 
 namespace Strongroom.Deployment.Certificates;

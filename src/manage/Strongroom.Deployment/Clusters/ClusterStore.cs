@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Strongroom.Deployment.Etcd;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Clusters;
 

@@ -1,5 +1,4 @@
 using System.Net;
-using Strongroom.Files;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clusters;

@@ -65,8 +65,8 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
     // Returns null if no name was given.
     private static string? JoinNames(string[] names) =>
         names.FirstOrDefault(name => Uri.CheckHostName(name.StartsWith("*.", StringComparison.Ordinal) ? name[2..] : name) == UriHostNameType.Unknown)
-                is { } wrong
-                ? throw new RefusalException($"'{wrong}' is neither a DNS name nor an IP address.")
-            : names.Length == 0 ? null
-            : string.Join(',', names);
+            is { } wrong
+            ? throw new RefusalException($"'{wrong}' is neither a DNS name nor an IP address.")
+        : names.Length == 0 ? null
+        : string.Join(',', names);
 }

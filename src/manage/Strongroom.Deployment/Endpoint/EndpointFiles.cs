@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Endpoint;
 
@@ -60,7 +59,8 @@ public sealed class EndpointFiles(Layout layout)
     }
 
     /// <summary>The refusal for an operation that needs an endpoint.</summary>
-    public static RefusalException Missing(Layout layout) => new($"{layout.Root} has no endpoint for AWS's clients yet.", OwnCommand.In(layout, "endpoint create"));
+    public static RefusalException Missing(Layout layout) =>
+        new($"{layout.Root} has no endpoint for AWS's clients yet.", OwnCommand.In(layout, "endpoint create"));
 
     internal void Write(EndpointRecord record) => PrivateFile.Write(RecordFile, JsonSerializer.Serialize(record, DeploymentJson.Default.EndpointRecord) + "\n");
 }

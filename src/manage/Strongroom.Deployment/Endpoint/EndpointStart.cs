@@ -1,6 +1,5 @@
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Endpoint;
 

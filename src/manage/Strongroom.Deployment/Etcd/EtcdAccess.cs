@@ -1,5 +1,3 @@
-using Strongroom.Aws.Identities;
-
 namespace Strongroom.Deployment.Etcd;
 
 /// <summary>How HSMs connect to an etcd.</summary>

@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Supervision;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Etcd;
 
@@ -93,7 +92,11 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     }
 
     private void CreateCertificates() =>
-        EtcdCertificates.Create(Folder, [.. members.Select(member => (member.Name, IPAddress.Parse(member.Address))), (HsmsPair, IPAddress.Loopback)], _time.GetUtcNow());
+        EtcdCertificates.Create(
+            Folder,
+            [.. members.Select(member => (member.Name, IPAddress.Parse(member.Address))), (HsmsPair, IPAddress.Loopback)],
+            _time.GetUtcNow()
+        );
 
     /// <summary>The programs of the members, for their supervisor.</summary>
     internal IEnumerable<ChildProgram> Programs() => members.Select(member => Program(Folder, member.Name, Options(member)));
@@ -124,7 +127,11 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     /// <exception cref="DeploymentException">There is no leader after a minute. The message contains the end of a member's log.</exception>
     public async Task WaitAsync(CancellationToken cancel)
     {
-        for (var poll = new PollTimer(ReadyWithin, _time); !(await Task.WhenAll(members.Select(member => IsHealthyAsync(member, cancel)))).Any(healthy => healthy); )
+        for (
+            var poll = new PollTimer(ReadyWithin, _time);
+            !(await Task.WhenAll(members.Select(member => IsHealthyAsync(member, cancel)))).Any(healthy => healthy);
+
+        )
         {
             if (poll.IsOver)
             {

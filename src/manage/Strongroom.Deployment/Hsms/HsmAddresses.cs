@@ -2,7 +2,6 @@ using System.Net;
 using Microsoft.Extensions.Logging;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Hsms;
 

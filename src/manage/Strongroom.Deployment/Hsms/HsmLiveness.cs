@@ -1,5 +1,4 @@
 using Strongroom.Client;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Hsms;
 

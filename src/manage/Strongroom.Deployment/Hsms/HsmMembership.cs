@@ -25,7 +25,13 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         InheritedSettings.Of(layout, cluster, except: hsm.Hsm).GiveTo(layout, HsmId.Parse(hsm.Hsm));
         var application = await joining.RequestMembershipAsync(cluster.Cluster, cancel);
         var roots = new CeremonyRoots(ceremony);
-        var admission = await admitting.AdmitHsmAsync(application, roots.Certificate(RootKind.Owner), roots.Certificate(RootKind.Manufacturer), credentials, cancel);
+        var admission = await admitting.AdmitHsmAsync(
+            application,
+            roots.Certificate(RootKind.Owner),
+            roots.Certificate(RootKind.Manufacturer),
+            credentials,
+            cancel
+        );
         await joining.JoinAsync(admission, cancel);
         ClientFiles.FollowHsms(layout, cluster);
     }
@@ -165,7 +171,10 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         try
         {
             await using var leaving = new ControlClient(_clusters.ControlSocket(hsm));
-            if (!File.Exists(kept) && (HsmState)(await new HsmLiveness(time).AskAsync(leaving.DescribeAsync, cancel)).State is HsmState.Active or HsmState.Initialized)
+            if (
+                !File.Exists(kept)
+                && (HsmState)(await new HsmLiveness(time).AskAsync(leaving.DescribeAsync, cancel)).State is HsmState.Active or HsmState.Initialized
+            )
             {
                 var receipt = await leaving.EraseAsync(hsm.Hsm, cancel);
                 if (!File.Exists(kept))

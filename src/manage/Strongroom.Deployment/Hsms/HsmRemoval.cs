@@ -1,11 +1,7 @@
-using System.Security.Cryptography;
-using System.Text.Json;
-using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
-using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Hsms;
@@ -45,7 +41,14 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
         }
     }
 
-    private async Task RemoveRemoteAsync(DeployedCluster cluster, string id, string? receiptFile, ulong epoch, WireAdminWord[] credentials, CancellationToken cancel)
+    private async Task RemoveRemoteAsync(
+        DeployedCluster cluster,
+        string id,
+        string? receiptFile,
+        ulong epoch,
+        WireAdminWord[] credentials,
+        CancellationToken cancel
+    )
     {
         var receipt = receiptFile is null ? null : await File.ReadAllBytesAsync(receiptFile, cancel);
         var wasMember = (await new ClusterControl(layout).DescribeAsync(cluster, cancel)).Hsms.Any(hsm => hsm.Hsm == id);

@@ -1,11 +1,9 @@
 using System.Net;
-using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Hsms;
 

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Hsms;
 

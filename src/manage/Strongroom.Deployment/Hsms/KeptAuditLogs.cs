@@ -1,5 +1,3 @@
-using Strongroom.Files;
-
 namespace Strongroom.Deployment.Hsms;
 
 /// <summary>The audit logs of HSMs that have left their cluster. They are part of the cluster's history, so only a person deletes them.</summary>

@@ -1,7 +1,6 @@
 using System.Net;
 using Strongroom.Client;
 using Strongroom.Deployment.Status;
-using Strongroom.Files;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Hsms;
@@ -47,7 +46,13 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
         var trouble = await AskAsync(only, (client, within) => client.GetClusterInfoAsync(within), AnswerWithin, cancel);
         return trouble.Length == 0
             ? new HsmDescription(place.Hsm, CloudHsmState.Active, "", place.Address, place.Zone)
-            : new HsmDescription(place.Hsm, CloudHsmState.Degraded, await IsSealedAsync(place, cancel) ? HsmDescription.Sealed : trouble, place.Address, place.Zone);
+            : new HsmDescription(
+                place.Hsm,
+                CloudHsmState.Degraded,
+                await IsSealedAsync(place, cancel) ? HsmDescription.Sealed : trouble,
+                place.Address,
+                place.Zone
+            );
     }
 
     // A sealed HSM does not serve applications, but it serves its metrics. If a firewall blocks the metrics port, nobody can know whether the HSM is sealed.

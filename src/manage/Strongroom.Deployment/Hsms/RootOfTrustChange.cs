@@ -1,4 +1,3 @@
-using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Reporting;

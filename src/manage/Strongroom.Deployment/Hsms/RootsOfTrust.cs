@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Deployment.Supervision;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Hsms;
 

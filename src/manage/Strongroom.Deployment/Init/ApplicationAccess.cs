@@ -1,5 +1,4 @@
 using Strongroom.Aws.Identities;
-using Strongroom.Aws.Policies;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
 

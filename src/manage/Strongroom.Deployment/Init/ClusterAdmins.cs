@@ -13,7 +13,13 @@ namespace Strongroom.Deployment.Init;
 /// </summary>
 /// <param name="cluster">An initialised cluster.</param>
 /// <param name="answers">Contains the names of the admins.</param>
-internal sealed class ClusterAdmins(ClusterControl clusters, DeployedCluster cluster, InitAnswers answers, SecretPrompt readSecret, IProgress<ProgressReport> progress) : IDisposable
+internal sealed class ClusterAdmins(
+    ClusterControl clusters,
+    DeployedCluster cluster,
+    InitAnswers answers,
+    SecretPrompt readSecret,
+    IProgress<ProgressReport> progress
+) : IDisposable
 {
     // By the admin's name. Each array contains the forms in which the password may be stored.
     private readonly Dictionary<string, byte[][]> _passwords = [];

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Strongroom.Deployment.Etcd;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Init;
 

@@ -18,7 +18,14 @@ using Strongroom.Wire;
 namespace Strongroom.Deployment.Init;
 
 /// <summary>Sets up a production cluster from the answers. Steps that are already done are skipped, so an interrupted run can be continued.</summary>
-public sealed class ProductionSetup(Layout layout, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time, InitAnswers answers, SecretPrompt readSecret)
+public sealed class ProductionSetup(
+    Layout layout,
+    IHsmCommands commands,
+    IProgress<ProgressReport> progress,
+    TimeProvider time,
+    InitAnswers answers,
+    SecretPrompt readSecret
+)
 {
     private const string SignedFile = "cluster.crt",
         AuthorityFile = "cluster-ca.crt";
@@ -221,8 +228,7 @@ public sealed class ProductionSetup(Layout layout, IHsmCommands commands, IProgr
     }
 
     private async Task<bool> AreHsmsMissingAsync(DeployedCluster cluster, CancellationToken cancel) =>
-        _clusters.Hsms(cluster).Length < answers.Hsms!.Length
-        || await _provisioner.FindUnjoinedAsync(cluster, cancel) is not null;
+        _clusters.Hsms(cluster).Length < answers.Hsms!.Length || await _provisioner.FindUnjoinedAsync(cluster, cancel) is not null;
 
     private async Task AddHsmsAsync(DeployedCluster cluster, ClusterAdmins admins, HsmClient admin, CancellationToken cancel)
     {

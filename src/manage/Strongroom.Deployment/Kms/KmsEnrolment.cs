@@ -1,24 +1,22 @@
-using System.Globalization;
-using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
-using Strongroom.Deployment.Users;
-using Strongroom.Files;
-using Strongroom.Kms;
-using Strongroom.Kms.Stores;
-using Strongroom.Store.Etcd;
-using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Kms;
 
 /// <summary>Enrols this deployment's KMS server in a cluster.</summary>
 /// <param name="login">Logs in as an admin of the cluster. It is called after the checks that need no password.</param>
 /// <param name="approve">Runs the enrolment of the named server, with the approvals that the cluster's quorum requires.</param>
-public sealed class KmsEnrolment(Layout layout, Func<Task<HsmClient>> login, Func<HsmClient, string, Func<Task>, Task> approve, IProgress<ProgressReport> progress, TimeProvider time)
+public sealed class KmsEnrolment(
+    Layout layout,
+    Func<Task<HsmClient>> login,
+    Func<HsmClient, string, Func<Task>, Task> approve,
+    IProgress<ProgressReport> progress,
+    TimeProvider time
+)
 {
     private static readonly TimeSpan JoinWithin = TimeSpan.FromSeconds(30);
 

@@ -4,7 +4,6 @@ using Strongroom.Aws.Identities;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Files;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Kms;

@@ -5,7 +5,6 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Regions;
-using Strongroom.Files;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Kms;

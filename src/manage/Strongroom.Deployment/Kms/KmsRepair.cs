@@ -1,19 +1,22 @@
 using System.Text.Json.Nodes;
-using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
-using Strongroom.Files;
 using Strongroom.Kms.Records;
 using Strongroom.Store;
 using Strongroom.Store.Sqlite;
-using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Kms;
 
 /// <summary>Repairs of the KMS that need the approval of its cluster's admins.</summary>
 /// <param name="approve">Returns the admins' approval of a statement.</param>
 /// <param name="callKms">Calls an operation of the KMS with the caller's credentials.</param>
-public sealed class KmsRepair(Layout layout, Func<KmsRecord, string, Task<ReadOnlyMemory<byte>>> approve, Func<string, JsonObject, CancellationToken, Task<JsonObject>> callKms, IProgress<ProgressReport> progress, TimeProvider time)
+public sealed class KmsRepair(
+    Layout layout,
+    Func<KmsRecord, string, Task<ReadOnlyMemory<byte>>> approve,
+    Func<string, JsonObject, CancellationToken, Task<JsonObject>> callKms,
+    IProgress<ProgressReport> progress,
+    TimeProvider time
+)
 {
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(60);
     private readonly KmsFiles _files = new(layout);

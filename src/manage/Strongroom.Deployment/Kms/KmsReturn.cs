@@ -1,7 +1,6 @@
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
-using Strongroom.Files;
 using Strongroom.Kms;
 using Strongroom.Kms.Records;
 
@@ -33,7 +32,13 @@ internal static class KmsReturn
     /// <param name="layout">A deployment with a KMS.</param>
     /// <param name="approve">Returns the admins' approval of a statement. Null: older records are not accepted.</param>
     /// <exception cref="RefusalException">The KMS does not serve, or has unusable keys.</exception>
-    public static async Task AwaitAsync(Layout layout, Func<string, Task<ReadOnlyMemory<byte>>>? approve, IProgress<ProgressReport> progress, TimeProvider time, CancellationToken cancel)
+    public static async Task AwaitAsync(
+        Layout layout,
+        Func<string, Task<ReadOnlyMemory<byte>>>? approve,
+        IProgress<ProgressReport> progress,
+        TimeProvider time,
+        CancellationToken cancel
+    )
     {
         var folder = new KmsFiles(layout).Folder;
         var (older, check, supervisor) = (new OlderRecords(folder), new KeyCheck(folder), new SupervisorControl(layout, time));

@@ -3,7 +3,6 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
-using Strongroom.Files;
 using Strongroom.Kms.Seeds;
 
 namespace Strongroom.Deployment.Kms;

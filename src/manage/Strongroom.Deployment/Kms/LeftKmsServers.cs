@@ -15,7 +15,14 @@ public static class LeftKmsServers
     /// <summary>Reports how to withdraw the KMS server on the removed HSM's machine. Reports nothing if there is no such server.</summary>
     /// <param name="cluster">The cluster that creates the KMS keys.</param>
     /// <param name="admin">The admin who removed the HSM.</param>
-    public static async Task ReportAsync(Layout layout, DeployedCluster cluster, string hsm, WireAdminWord admin, IProgress<ProgressReport> progress, CancellationToken cancel)
+    public static async Task ReportAsync(
+        Layout layout,
+        DeployedCluster cluster,
+        string hsm,
+        WireAdminWord admin,
+        IProgress<ProgressReport> progress,
+        CancellationToken cancel
+    )
     {
         if (await FindAsync(layout, cluster, admin, cancel) is not { } others)
         {

@@ -2,7 +2,6 @@ using System.Text.Json;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Joining;
 using Strongroom.Deployment.Status;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Pool;
 

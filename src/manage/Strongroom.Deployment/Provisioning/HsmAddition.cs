@@ -1,13 +1,8 @@
-using System.Security.Cryptography;
-using System.Text.Json;
-using Strongroom.Aws.Identities;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Joining;
-using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Status;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -21,7 +16,14 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
     /// <summary>Creates an HSM, which another HSM on this machine admits.</summary>
     /// <param name="passphrase">The passphrase of the roots' keys.</param>
     /// <param name="rootsOptions">The options that name the roots, for the command that continues this one.</param>
-    public async Task AddAsync(string? clusterId, NewHsm wanted, ReadOnlyMemory<byte> passphrase, WireAdminWord[] credentials, string[] rootsOptions, CancellationToken cancel)
+    public async Task AddAsync(
+        string? clusterId,
+        NewHsm wanted,
+        ReadOnlyMemory<byte> passphrase,
+        WireAdminWord[] credentials,
+        string[] rootsOptions,
+        CancellationToken cancel
+    )
     {
         using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var clusters = new ClusterControl(layout);
@@ -51,7 +53,13 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
     /// <param name="root">The root of trust, if the user has chosen one.</param>
     /// <param name="wanted">Called only if no earlier run has created the HSM.</param>
     /// <param name="file">The file for the request. Null: it is named after the HSM.</param>
-    public async Task<(HsmRecord Hsm, string File, string Sha256)> EnrollAsync(ClusterId id, string? root, Func<NewHsm> wanted, string? file, CancellationToken cancel)
+    public async Task<(HsmRecord Hsm, string File, string Sha256)> EnrollAsync(
+        ClusterId id,
+        string? root,
+        Func<NewHsm> wanted,
+        string? file,
+        CancellationToken cancel
+    )
     {
         using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var cluster = new ClusterControl(layout).Adopt(id.Value, DeployedCluster.UnknownMode, time);

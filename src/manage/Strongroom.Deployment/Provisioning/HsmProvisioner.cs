@@ -76,7 +76,13 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         HsmCertification.RunAsync(_clusters.ControlSocket(hsm), new CeremonyRoots(ceremony), passphrase, time, cancel);
 
     /// <summary>Returns the first HSM of a new cluster when that HSM is running, blank and certified.</summary>
-    public async Task<HsmRecord> PrepareFirstAsync(DeployedCluster cluster, NewHsm wanted, ReadOnlyMemory<byte> passphrase, string again, CancellationToken cancel)
+    public async Task<HsmRecord> PrepareFirstAsync(
+        DeployedCluster cluster,
+        NewHsm wanted,
+        ReadOnlyMemory<byte> passphrase,
+        string again,
+        CancellationToken cancel
+    )
     {
         var hsm = await FindOrCreateFirstAsync(cluster, wanted, cancel);
         if (await StartAsync(hsm, again, cancel) != HsmRunState.Blank)
@@ -108,7 +114,14 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
 
     /// <summary>Adds an HSM to an active cluster. If an interrupted run has already created one, this continues with that HSM.</summary>
     /// <param name="credentials">The admins who approve this. Empty if the cluster's setting auto-join is on.</param>
-    public async Task AddAsync(DeployedCluster cluster, NewHsm wanted, ReadOnlyMemory<byte> passphrase, WireAdminWord[] credentials, string again, CancellationToken cancel)
+    public async Task AddAsync(
+        DeployedCluster cluster,
+        NewHsm wanted,
+        ReadOnlyMemory<byte> passphrase,
+        WireAdminWord[] credentials,
+        string again,
+        CancellationToken cancel
+    )
     {
         var hsm = await FindUnjoinedAsync(cluster, cancel) ?? await CreateAsync(cluster, wanted, cancel);
         await StartAsync(hsm, again, cancel, PipedSecret.Unseals);
@@ -116,7 +129,14 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
     }
 
     /// <summary>Certifies a running, blank HSM and joins it to its cluster.</summary>
-    public Task JoinAsync(DeployedCluster cluster, HsmRecord hsm, string ceremony, ReadOnlyMemory<byte> passphrase, WireAdminWord[] credentials, CancellationToken cancel) =>
+    public Task JoinAsync(
+        DeployedCluster cluster,
+        HsmRecord hsm,
+        string ceremony,
+        ReadOnlyMemory<byte> passphrase,
+        WireAdminWord[] credentials,
+        CancellationToken cancel
+    ) =>
         progress.StepAsync(
             time,
             $"{hsm.Hsm} joins {cluster.Cluster}",
@@ -140,8 +160,13 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         hsm.State switch
         {
             HsmRunState.Down when IsInServer => throw new DeploymentException($"{hsm.Hsm} does not start: The HSM does not answer."),
-            HsmRunState.Failed or HsmRunState.Starting or HsmRunState.Sealed when IsInServer => throw new DeploymentException($"{hsm.Hsm} does not start: {hsm.Cause}"),
-            HsmRunState.Down or HsmRunState.Failed => throw new RefusalException($"{hsm.Hsm} is {hsm.State.ToText()}: {hsm.Cause}", NextCommand.For(layout.Root, hsm)),
+            HsmRunState.Failed or HsmRunState.Starting or HsmRunState.Sealed when IsInServer => throw new DeploymentException(
+                $"{hsm.Hsm} does not start: {hsm.Cause}"
+            ),
+            HsmRunState.Down or HsmRunState.Failed => throw new RefusalException(
+                $"{hsm.Hsm} is {hsm.State.ToText()}: {hsm.Cause}",
+                NextCommand.For(layout.Root, hsm)
+            ),
             _ => hsm.State,
         };
 }

@@ -1,5 +1,3 @@
-using Strongroom.Files;
-
 namespace Strongroom.Deployment.Regions;
 
 /// <summary>A store in a folder, for example on a disk that other machines have mounted too.</summary>

@@ -3,7 +3,6 @@ using System.Text.Json;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Regions;
 

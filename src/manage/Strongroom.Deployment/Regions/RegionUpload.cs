@@ -1,6 +1,5 @@
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Backups;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Regions;
 

@@ -1,4 +1,3 @@
-using Strongroom.Files;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Regions;

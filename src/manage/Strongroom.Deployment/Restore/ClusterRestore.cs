@@ -1,6 +1,4 @@
-using System.Net;
 using System.Security.Cryptography;
-using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
@@ -24,7 +22,14 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
     /// <param name="passphrase">The passphrase of the roots' keys. It is cleared when the HSM is certified.</param>
     /// <param name="optionsToContinue">The options of the command that continues this restore.</param>
     /// <returns>The parts that could not be restored.</returns>
-    public async Task<IReadOnlyList<RefusalException>> RunAsync(string path, BackupFile backup, NewHsm wanted, byte[] passphrase, string[] optionsToContinue, CancellationToken cancel)
+    public async Task<IReadOnlyList<RefusalException>> RunAsync(
+        string path,
+        BackupFile backup,
+        NewHsm wanted,
+        byte[] passphrase,
+        string[] optionsToContinue,
+        CancellationToken cancel
+    )
     {
         using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var cluster = _clusters.Adopt(backup.Cluster, backup.Mode, time);
@@ -40,7 +45,10 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
         // Shares in a pipe are read a second time only if they also open the backup.
         var isOtherSet = !RootsOfTrust.HasPassphrase(root) && RootsOfTrust.SetOf(layout.Hsm(HsmId.Parse(hsm.Hsm))) != shares?.Set;
         var again = OwnCommand.In(layout, "restore", optionsToContinue);
-        var isPiped = commands.Source != SecretSource.Terminal && RootsOfTrust.NeedsPerson(root) && (await _provisioner.StartProcessAsync(hsm, cancel)).State == HsmRunState.Sealed;
+        var isPiped =
+            commands.Source != SecretSource.Terminal
+            && RootsOfTrust.NeedsPerson(root)
+            && (await _provisioner.StartProcessAsync(hsm, cancel)).State == HsmRunState.Sealed;
         var state = await _provisioner.StartAsync(hsm, again, cancel, piped: isOtherSet ? PipedSecret.Unseals : PipedSecret.UnsealsAndOpensBackup);
         if (state == HsmRunState.Blank)
         {
@@ -106,7 +114,10 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
     {
         var kms = new KmsInBackups(layout);
         var isKmsWaiting = Directory.Exists(kms.Arrival) && (kms.WaitingCluster ?? hsm.Cluster) == hsm.Cluster;
-        if ((state == HsmRunState.Unaccepted && isSameBackup == true) || (state is HsmRunState.Unaccepted or HsmRunState.Active && isKmsWaiting && isSameBackup != false))
+        if (
+            (state == HsmRunState.Unaccepted && isSameBackup == true)
+            || (state is HsmRunState.Unaccepted or HsmRunState.Active && isKmsWaiting && isSameBackup != false)
+        )
         {
             return;
         }

@@ -39,10 +39,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
 
         try
         {
-            if (
-                _kms.Install(cluster, address ?? (replaced is null ? null : IPAddress.Parse(replaced.Address)), time)
-                is var (endpoint, isWhereItWas)
-            )
+            if (_kms.Install(cluster, address ?? (replaced is null ? null : IPAddress.Parse(replaced.Address)), time) is var (endpoint, isWhereItWas))
             {
                 await new SupervisorControl(layout, time).StartAsync(cancel);
                 var addressNote = isWhereItWas ? ", as before" : $"; they reached it elsewhere before, so give them {layout.EnvironmentFile}";

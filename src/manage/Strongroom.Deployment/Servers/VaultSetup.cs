@@ -1,18 +1,10 @@
-using System.Globalization;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Microsoft.Extensions.Logging;
-using Strongroom.Aws;
-using Strongroom.Aws.Identities;
-using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
-using Strongroom.Kms;
-using Strongroom.Store.Commits;
 using Strongroom.Vault;
 
 namespace Strongroom.Deployment.Servers;
@@ -29,8 +21,7 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
     /// <summary>Starts the server on the endpoint's address, and returns that address with the port. Existing tokens and secrets are kept.</summary>
     public async Task<string> ServeAsync(int port, CancellationToken cancel)
     {
-        var endpoint = new EndpointFiles(layout).Read()
-            ?? throw EndpointFiles.Missing(layout);
+        var endpoint = new EndpointFiles(layout).Read() ?? throw EndpointFiles.Missing(layout);
         if (endpoint.PlainHttp)
         {
             throw new RefusalException("The endpoint has no certificate (--plain-http), and tokens must not be sent without one.");
@@ -53,7 +44,8 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
     public string CreateToken(string userId, string name)
     {
         var token = "hvs." + RandomNumberGenerator.GetString("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789", 43);
-        Change(vault => vault.Tokens.Any(other => other.Name == name) ? throw new RefusalException($"There is a token {name} already.")
+        Change(vault =>
+            vault.Tokens.Any(other => other.Name == name) ? throw new RefusalException($"There is a token {name} already.")
             : vault.Tokens.Length >= MaxTokens ? throw new RefusalException($"There are {MaxTokens} tokens, which is the maximum.")
             : vault with
             {
@@ -62,7 +54,8 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
                     .. vault.Tokens,
                     new VaultToken(Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(token))), userId, name, time.GetUtcNow()),
                 ],
-            });
+            }
+        );
         return token;
     }
 
@@ -92,17 +85,12 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
                 )
                 : record with
                 {
-                    Secrets =
-                    [
-                        .. record.Secrets.Where(secret => !IsSame(secret)),
-                        new VaultSecret(mount, id, kmsKey, null, time.GetUtcNow()),
-                    ],
+                    Secrets = [.. record.Secrets.Where(secret => !IsSame(secret)), new VaultSecret(mount, id, kmsKey, null, time.GetUtcNow())],
                 }
         );
     }
 
-    private void Change(Func<VaultRecord, VaultRecord> change) =>
-        FileOf(layout).Change(old => change(old ?? throw NotServed()));
+    private void Change(Func<VaultRecord, VaultRecord> change) => FileOf(layout).Change(old => change(old ?? throw NotServed()));
 
     private RefusalException NotServed() => new($"{layout.Root} does not serve Vault's clients yet.", OwnCommand.In(layout, "vault serve"));
 

@@ -1,5 +1,3 @@
-using Strongroom.Aws.Identities;
-
 namespace Strongroom.Deployment.Servers;
 
 /// <summary>The settings of the XKS proxy as an admin gives them. <see cref="XksSetup"/> checks them.</summary>

@@ -1,19 +1,6 @@
-using System.Net;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-using System.Text;
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Microsoft.Extensions.Logging;
-using Strongroom.Aws.Identities;
-using Strongroom.Aws.Serving;
-using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Supervision;
-using Strongroom.Store.Commits;
-using Strongroom.Wire;
 using Strongroom.Xks;
 
 namespace Strongroom.Deployment.Servers;
@@ -81,14 +68,14 @@ public sealed partial class XksStores(Layout layout, TimeProvider time)
         Find(ChangeStore(path, store => store with { Credentials = change(store.Credentials) }), path);
 
     // If the function returns null, the key store is removed.
-    private XksRecord ChangeStore(string path, Func<XksStore, XksStore?> change) => Change(record =>
+    private XksRecord ChangeStore(string path, Func<XksStore, XksStore?> change) =>
+        Change(record =>
         {
             var old = Find(record, path);
             return [.. record.Stores.Select(store => store == old ? change(old) : store).OfType<XksStore>()];
         });
 
-    private XksRecord Change(Func<XksRecord, XksStore[]> change) =>
-        _file.Change(old => old is null ? throw NotServed() : old with { Stores = change(old) });
+    private XksRecord Change(Func<XksRecord, XksStore[]> change) => _file.Change(old => old is null ? throw NotServed() : old with { Stores = change(old) });
 
     private static XksStore Find(XksRecord record, string path) =>
         Array.Find(record.Stores, store => store.Path == path) ?? throw new RefusalException($"There is no key store at {path}.");
@@ -100,8 +87,7 @@ public sealed partial class XksStores(Layout layout, TimeProvider time)
             time.GetUtcNow()
         );
 
-    private RefusalException NotServed() =>
-        new($"{layout.Root} serves no external key stores yet.", OwnCommand.In(layout, "xks serve --help"));
+    private RefusalException NotServed() => new($"{layout.Root} serves no external key stores yet.", OwnCommand.In(layout, "xks serve --help"));
 
     [GeneratedRegex(@"\A[a-zA-Z0-9_.-]{1,128}\z")]
     private static partial Regex LabelPattern();

@@ -1,5 +1,3 @@
-using Strongroom.Deployment.Backups;
-
 namespace Strongroom.Deployment.Status;
 
 /// <summary>The kinds of <see cref="BackupProblem"/>.</summary>

@@ -1,5 +1,3 @@
-using Strongroom.Files;
-
 namespace Strongroom.Deployment.Status;
 
 /// <summary>Whether the machine's clock has jumped, and how long deletions are delayed because of it.</summary>

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
@@ -11,7 +10,13 @@ public static class Doctor
 {
     /// <summary>Checks the machine, and the deployment if there is one.</summary>
     /// <param name="searchPath">The folders in which programs are searched, in the form of PATH.</param>
-    public static async Task<DoctorFinding[]> RunAsync(Layout layout, CertificateTable certificates, string searchPath, TimeProvider time, CancellationToken cancel)
+    public static async Task<DoctorFinding[]> RunAsync(
+        Layout layout,
+        CertificateTable certificates,
+        string searchPath,
+        TimeProvider time,
+        CancellationToken cancel
+    )
     {
         var status = File.Exists(layout.DeploymentFile) ? await new StatusReader(layout, time).ReadAsync(cancel) : null;
         return
@@ -32,7 +37,14 @@ public static class Doctor
 
     /// <summary>Applies the rules that need only the status.</summary>
     public static IEnumerable<DoctorFinding> Check(DeploymentStatus status) =>
-        [.. OfHsms(status), .. OfEtcd(status), .. OfRootsOfTrust(status), .. OfServers(status), .. BackupFindings.Of(status.Directory, status.Backups), .. OfSupervisor(status)];
+        [
+            .. OfHsms(status),
+            .. OfEtcd(status),
+            .. OfRootsOfTrust(status),
+            .. OfServers(status),
+            .. BackupFindings.Of(status.Directory, status.Backups),
+            .. OfSupervisor(status),
+        ];
 
     private static IEnumerable<DoctorFinding> Clock(Layout layout)
     {

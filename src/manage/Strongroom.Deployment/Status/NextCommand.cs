@@ -27,7 +27,11 @@ public static class NextCommand
 
     /// <summary>Returns the command that seals the key of a recovered HSM to its TPM again.</summary>
     public static string ToSealAgain(string directory, HsmStatus hsm) =>
-        In(directory, "hsm set-root-of-trust", ["--cluster", hsm.Cluster, "--hsm", hsm.Hsm, .. RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? ["--shares"] : Array.Empty<string>()]);
+        In(
+            directory,
+            "hsm set-root-of-trust",
+            ["--cluster", hsm.Cluster, "--hsm", hsm.Hsm, .. RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? ["--shares"] : Array.Empty<string>()]
+        );
 
     private static string[] Ceremony(HsmStatus hsm) => hsm.Ceremony is { } roots ? ["--ceremony", roots] : [];
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+
 namespace Strongroom.Deployment.Status;
 
 /// <summary>The states as commands print them.</summary>

@@ -26,7 +26,8 @@ public static class LogTail
     /// <summary>
     /// Passes on each line that is appended to <paramref name="path"/> from now on, until this is cancelled. Continues after the file was rotated.
     /// </summary>
-    public static Task FollowAsync(string path, Action<string> line, TimeProvider time, CancellationToken cancel) => FollowAsync(() => path, line, time, cancel);
+    public static Task FollowAsync(string path, Action<string> line, TimeProvider time, CancellationToken cancel) =>
+        FollowAsync(() => path, line, time, cancel);
 
     /// <summary>The same for a log whose newest file changes.</summary>
     public static async Task FollowAsync(Func<string> newest, Action<string> line, TimeProvider time, CancellationToken cancel)

@@ -23,9 +23,7 @@ internal sealed class PidFile : IDisposable
         // A process that only asks for the supervisor's id takes the lock for a moment too. So one failed attempt does not mean that a supervisor runs.
         var began = time.GetTimestamp();
         FileStream? held;
-        while (
-            (held = TryLock(layout, FileShare.None)) is null && time.GetElapsedTime(began) < (IsServed(layout) ? ProbeWithin : DyingWithin)
-        )
+        while ((held = TryLock(layout, FileShare.None)) is null && time.GetElapsedTime(began) < (IsServed(layout) ? ProbeWithin : DyingWithin))
         {
             Thread.Sleep(20);
         }

@@ -2,7 +2,6 @@ using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Status;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Supervision;
 
@@ -57,7 +56,11 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
                 startsBefore.TryAdd(hsm.Hsm, hsm.Starts);
             }
 
-            if (status.Hsms.All(hsm => hsm.State is not (HsmRunState.Down or HsmRunState.Starting) || (only is null && hsm.Starts - startsBefore[hsm.Hsm] >= HopelessStarts)) || poll.IsOver)
+            if (
+                status.Hsms.All(hsm =>
+                    hsm.State is not (HsmRunState.Down or HsmRunState.Starting) || (only is null && hsm.Starts - startsBefore[hsm.Hsm] >= HopelessStarts)
+                ) || poll.IsOver
+            )
             {
                 return status;
             }

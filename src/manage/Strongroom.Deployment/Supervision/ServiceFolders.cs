@@ -1,6 +1,5 @@
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Status;
-using Strongroom.Store;
 
 namespace Strongroom.Deployment.Supervision;
 

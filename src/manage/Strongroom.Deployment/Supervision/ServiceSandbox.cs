@@ -1,4 +1,3 @@
-using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Regions;
 

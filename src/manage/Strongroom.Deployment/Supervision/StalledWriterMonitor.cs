@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Supervision;
 

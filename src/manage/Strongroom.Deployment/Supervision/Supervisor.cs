@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.Etcd;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Supervision;
 
@@ -59,7 +58,11 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         using var socket = new SupervisorSocket(layout.SupervisorSocket, (verb, _) => Task.FromResult(Answer(verb, ends)), log);
         var serving = socket.ServeAsync(stop.Token);
         var other = beside is null ? Task.CompletedTask : Task.Run(() => beside(stop.Token), CancellationToken.None);
-        var looking = new StalledWriterMonitor(layout, time, log).RunAsync(() => _shared, () => [.. Children().Select(child => child.Process.Report.Pid)], stop.Token);
+        var looking = new StalledWriterMonitor(layout, time, log).RunAsync(
+            () => _shared,
+            () => [.. Children().Select(child => child.Process.Report.Pid)],
+            stop.Token
+        );
         await Background.RepeatAfterPauseAsync(Interval, time, MaintainAsync, stop.Token);
         log.SupervisorStops(cause);
         await Task.WhenAll([serving, looking, other, .. Children().Where(child => !child.IsEtcd).Select(child => child.Run)]);

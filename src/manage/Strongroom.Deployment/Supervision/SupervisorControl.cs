@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Strongroom.Deployment.Etcd;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Supervision;
 

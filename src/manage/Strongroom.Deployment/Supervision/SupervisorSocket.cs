@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Supervision;
 

@@ -1,5 +1,3 @@
-using Strongroom.Aws.Identities;
-
 namespace Strongroom.Deployment.Trail;
 
 /// <summary>Selects calls from the KMS's log. A call must match every member that is set.</summary>

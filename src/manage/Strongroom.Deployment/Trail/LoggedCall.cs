@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Strongroom.Aws;
-using Strongroom.Aws.Identities;
 
 namespace Strongroom.Deployment.Trail;
 

@@ -1,6 +1,4 @@
-using System.Text.Json.Nodes;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Kms;
 using Strongroom.Kms.Trail;

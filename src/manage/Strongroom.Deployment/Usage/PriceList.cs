@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Usage;
 

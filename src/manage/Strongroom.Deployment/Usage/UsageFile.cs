@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Usage;
 

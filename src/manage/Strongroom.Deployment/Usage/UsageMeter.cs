@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Status;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Usage;
 

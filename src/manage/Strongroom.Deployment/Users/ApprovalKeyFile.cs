@@ -1,7 +1,5 @@
 using System.Security.Cryptography;
-using Strongroom.Aws.Identities;
 using Strongroom.Client;
-using Strongroom.Files;
 using Strongroom.KeyFiles;
 
 namespace Strongroom.Deployment.Users;

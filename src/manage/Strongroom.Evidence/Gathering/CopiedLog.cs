@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Strongroom.Audit;
 using Strongroom.Audit.Verification;
 using Strongroom.Deployment;
 using Strongroom.Files;

@@ -1,9 +1,6 @@
-using Strongroom.Audit;
 using Strongroom.AuditClient;
 using Strongroom.Client;
 using Strongroom.Deployment;
-using Strongroom.Pkcs11;
-using Strongroom.Wire;
 
 namespace Strongroom.Evidence.Gathering;
 

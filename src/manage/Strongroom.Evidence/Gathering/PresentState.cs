@@ -32,7 +32,14 @@ internal sealed record PresentState
     public required DateTimeOffset Time { get; init; }
 
     /// <summary>Asks the cluster, and the KMS if <paramref name="kms"/> is given. Adds HSMs that do not answer to <paramref name="gaps"/>.</summary>
-    public static async Task<PresentState> ReadAsync(HsmClient admin, string cluster, KmsAccess? kms, List<string> gaps, TimeProvider time, CancellationToken cancel)
+    public static async Task<PresentState> ReadAsync(
+        HsmClient admin,
+        string cluster,
+        KmsAccess? kms,
+        List<string> gaps,
+        TimeProvider time,
+        CancellationToken cancel
+    )
     {
         var hsms = new List<ObservedHsm>();
         foreach (var place in (await admin.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms)

@@ -1,5 +1,3 @@
-using Strongroom.Audit;
-
 namespace Strongroom.Evidence.Gathering;
 
 /// <summary>

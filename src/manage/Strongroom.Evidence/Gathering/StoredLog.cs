@@ -1,4 +1,3 @@
-using Strongroom.Audit;
 using Strongroom.Audit.Records;
 using Strongroom.Deployment;
 using Strongroom.Files;

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Strongroom.Audit.Exports;
-using Strongroom.Deployment.Status;
 
 namespace Strongroom.Evidence.Output;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using Strongroom.Store.Heads;
 
 namespace Strongroom.Evidence.Output;
 

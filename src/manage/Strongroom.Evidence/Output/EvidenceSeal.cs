@@ -1,11 +1,7 @@
 using System.Text.Json;
-using Strongroom.Audit;
 using Strongroom.Audit.Records;
 using Strongroom.Audit.Verification;
-using Strongroom.Aws.Identities;
 using Strongroom.Client;
-using Strongroom.Evidence.Gathering;
-using Strongroom.Wire;
 
 namespace Strongroom.Evidence.Output;
 

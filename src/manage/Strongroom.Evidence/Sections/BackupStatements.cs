@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using Strongroom.Audit;
-using Strongroom.Evidence.Gathering;
 
 namespace Strongroom.Evidence.Sections;
 

@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using Strongroom.Audit;
-using Strongroom.Evidence.Gathering;
 using Strongroom.Wire;
 
 namespace Strongroom.Evidence.Sections;

@@ -1,10 +1,6 @@
 using System.Text.Json.Nodes;
-using Strongroom.Audit;
 using Strongroom.Audit.Exports;
-using Strongroom.Aws.Identities;
 using Strongroom.Deployment.KeyRules;
-using Strongroom.Deployment.Status;
-using Strongroom.Evidence.Gathering;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Evidence.Sections;

@@ -1,10 +1,8 @@
 using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Strongroom.Audit;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Kms;
-using Strongroom.Evidence.Gathering;
 using Strongroom.Kms;
 using Strongroom.Kms.Trail;
 

@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Strongroom.Audit;
-using Strongroom.Evidence.Gathering;
 
 namespace Strongroom.Evidence.Sections;
 

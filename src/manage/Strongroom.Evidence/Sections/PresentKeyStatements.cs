@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
-using Strongroom.Audit;
 using Strongroom.Deployment.KeyRules;
-using Strongroom.Evidence.Gathering;
 
 namespace Strongroom.Evidence.Sections;
 

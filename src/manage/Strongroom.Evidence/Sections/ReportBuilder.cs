@@ -1,6 +1,5 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.KeyRules;
-using Strongroom.Evidence.Gathering;
 
 namespace Strongroom.Evidence.Sections;
 

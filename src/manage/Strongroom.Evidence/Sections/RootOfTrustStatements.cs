@@ -1,11 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Strongroom.Audit;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Evidence.Gathering;
-using Strongroom.Store.Commits;
-using Strongroom.Wire;
 
 namespace Strongroom.Evidence.Sections;
 

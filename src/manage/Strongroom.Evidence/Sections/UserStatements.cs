@@ -1,9 +1,6 @@
 using System.Text.Json.Nodes;
-using Strongroom.Audit;
 using Strongroom.Audit.Exports;
 using Strongroom.Audit.Records;
-using Strongroom.Aws.Identities;
-using Strongroom.Evidence.Gathering;
 using Strongroom.Wire;
 
 namespace Strongroom.Evidence.Sections;

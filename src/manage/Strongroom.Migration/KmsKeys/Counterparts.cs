@@ -1,7 +1,4 @@
-using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
-using Strongroom.Aws.Identities;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.Migration.KmsKeys;

@@ -1,7 +1,3 @@
-using System.Security.Cryptography;
-using System.Text.Json.Nodes;
-using Strongroom.Deployment;
-
 namespace Strongroom.Migration.KmsKeys;
 
 /// <summary>Imports the material of a key again, if its owner imported it into the source. No KMS gives out other material.</summary>

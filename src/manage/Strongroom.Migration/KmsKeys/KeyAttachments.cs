@@ -1,12 +1,16 @@
-using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
-using Strongroom.Aws.Identities;
 
 namespace Strongroom.Migration.KmsKeys;
 
 /// <summary>Copies the aliases and grants of a key. Each of them has its own line in the report.</summary>
 /// <param name="targetAliases">The target's aliases before this run.</param>
-internal sealed class KeyAttachments(MigrationKms source, MigrationKms target, MigrationReport report, List<JsonObject> targetAliases, Counterparts counterparts)
+internal sealed class KeyAttachments(
+    MigrationKms source,
+    MigrationKms target,
+    MigrationReport report,
+    List<JsonObject> targetAliases,
+    Counterparts counterparts
+)
 {
     /// <summary>Returns the ids of the keys that these aliases name in the target.</summary>
     public IEnumerable<string> TargetsOf(List<string> aliases) =>

@@ -1,6 +1,4 @@
-using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
-using Strongroom.Store.Commits;
 
 namespace Strongroom.Migration.KmsKeys;
 

@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace Strongroom.Migration.KmsKeys;
 
 /// <summary>Reads the answers of a KMS. Emulators omit members or send them empty, so nothing here requires a member.</summary>

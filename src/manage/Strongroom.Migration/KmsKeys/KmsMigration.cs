@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
 using Strongroom.Deployment.Reporting;
 

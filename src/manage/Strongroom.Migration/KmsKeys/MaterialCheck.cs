@@ -1,10 +1,7 @@
-using System.Security.Cryptography;
 using System.Security.Cryptography.Pkcs;
-using System.Text.Json.Nodes;
 using Org.BouncyCastle.Crypto.Digests;
 using Org.BouncyCastle.Crypto.Macs;
 using Org.BouncyCastle.Crypto.Parameters;
-using Strongroom.Aws.Identities;
 using Strongroom.KeyFiles;
 
 namespace Strongroom.Migration.KmsKeys;

@@ -1,7 +1,4 @@
-using System.Security.Cryptography;
-using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
-using Strongroom.Files;
 
 namespace Strongroom.Migration.KmsKeys;
 

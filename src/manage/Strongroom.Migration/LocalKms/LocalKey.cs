@@ -1,8 +1,4 @@
-using System.Security.Cryptography;
 using System.Security.Cryptography.Pkcs;
-using System.Text.Json.Nodes;
-using Strongroom.Aws.Identities;
-using Strongroom.Crypto;
 using Strongroom.KeyFiles;
 using Strongroom.Migration.KmsKeys;
 using Strongroom.Pkcs11;

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Strongroom.Migration.KmsKeys;
 
 namespace Strongroom.Migration.LocalKms;

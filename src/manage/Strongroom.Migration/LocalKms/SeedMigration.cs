@@ -1,7 +1,4 @@
-using System.Security.Cryptography;
-using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
-using Strongroom.Aws.Identities;
 using Strongroom.Migration.KmsKeys;
 
 namespace Strongroom.Migration.LocalKms;

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using System.Text;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Pkcs11;
 

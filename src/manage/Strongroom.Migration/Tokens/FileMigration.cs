@@ -1,9 +1,6 @@
 using System.Formats.Asn1;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Strongroom.Aws.Identities;
 using Strongroom.KeyFiles;
-using Strongroom.Migration.Pkcs11;
 using Strongroom.Pkcs11;
 using static Strongroom.Migration.Pkcs11.Ck.Attribute;
 

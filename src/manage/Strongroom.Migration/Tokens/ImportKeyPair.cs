@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using Strongroom.Migration.Pkcs11;
 using static Strongroom.Migration.Pkcs11.Ck.Attribute;
 
 namespace Strongroom.Migration.Tokens;

@@ -1,4 +1,3 @@
-using Strongroom.Migration.Pkcs11;
 using static Strongroom.Migration.Pkcs11.Ck.Attribute;
 
 namespace Strongroom.Migration.Tokens;

@@ -1,7 +1,5 @@
-using System.Security.Cryptography;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Files;
-using Strongroom.Migration.Pkcs11;
 
 namespace Strongroom.Migration.Tokens;
 

@@ -1,6 +1,4 @@
 using System.Formats.Asn1;
-using System.Security.Cryptography;
-using Strongroom.Migration.Pkcs11;
 using static Strongroom.Migration.Pkcs11.Ck.Attribute;
 
 namespace Strongroom.Migration.Tokens;

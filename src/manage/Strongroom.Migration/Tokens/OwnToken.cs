@@ -1,6 +1,4 @@
 using System.Text;
-using Strongroom.Deployment;
-using Strongroom.Migration.Pkcs11;
 
 namespace Strongroom.Migration.Tokens;
 

@@ -1,6 +1,4 @@
 using System.Text;
-using Strongroom.Aws.Identities;
-using Strongroom.Migration.Pkcs11;
 using static Strongroom.Migration.Pkcs11.Ck.Attribute;
 
 namespace Strongroom.Migration.Tokens;

@@ -1,10 +1,7 @@
 using System.Net;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using Strongroom.Aws;
-using Strongroom.Deployment;
 using Strongroom.Files;
-using Strongroom.Store.Etcd;
 
 namespace Strongroom.Migration.Tokens;
 

@@ -1,9 +1,4 @@
 using System.Buffers.Text;
-using System.Security.Cryptography;
-using System.Text.Json.Nodes;
-using Strongroom.Aws.Identities;
-using Strongroom.Deployment;
-using Strongroom.Migration.Pkcs11;
 using static Strongroom.Migration.Pkcs11.Ck.Attribute;
 
 namespace Strongroom.Migration.Tokens;

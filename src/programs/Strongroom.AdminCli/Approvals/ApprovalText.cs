@@ -1,6 +1,4 @@
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Client;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Users;
 using Strongroom.Wire;
 

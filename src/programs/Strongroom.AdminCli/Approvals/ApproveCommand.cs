@@ -1,8 +1,4 @@
-using System.CommandLine;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Client;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Users;
 
 namespace Strongroom.AdminCli.Approvals;

@@ -1,9 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Client;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.AdminCli.Approvals;
 

@@ -1,10 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Client;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Users;
-using Strongroom.Files;
 
 namespace Strongroom.AdminCli.Approvals;
 

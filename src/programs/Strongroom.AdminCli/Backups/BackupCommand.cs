@@ -1,16 +1,10 @@
-using System.CommandLine;
-using System.Globalization;
 using System.Text.Json;
 using Strongroom.AdminCli.Clusters;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Aws.Signatures;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Backups;
-using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Regions;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.Store.Etcd;
 

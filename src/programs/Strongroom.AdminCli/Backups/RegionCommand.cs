@@ -1,10 +1,4 @@
-using System.CommandLine;
-using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Aws.Signatures;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Regions;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
 
 namespace Strongroom.AdminCli.Backups;

@@ -1,21 +1,11 @@
-using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Net;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Backups;
-using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Regions;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Restore;
-using Strongroom.Deployment.Status;
-using Strongroom.Deployment.Supervision;
-using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Backups;
 
@@ -84,7 +74,13 @@ internal static class RestoreCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var options = new RestoreOptions(parsed.GetValue(RootKey), parsed.GetValue(Address), parsed.GetValue(WithoutKms), parsed.GetValue(WithoutRegionStore), parsed.GetValue(ReplaceEndpoint));
+        var options = new RestoreOptions(
+            parsed.GetValue(RootKey),
+            parsed.GetValue(Address),
+            parsed.GetValue(WithoutKms),
+            parsed.GetValue(WithoutRegionStore),
+            parsed.GetValue(ReplaceEndpoint)
+        );
         var restore = new ClusterRestore(parsed.Layout(), new TerminalHsmCommands(), Screen.Progress, TimeProvider.System, options);
         if (parsed.GetValue(Backup) is not { } given)
         {

@@ -1,20 +1,6 @@
-using System.CommandLine;
-using System.Globalization;
-using System.Text.RegularExpressions;
 using Strongroom.AdminCli.Clusters;
-using Strongroom.AdminCli.Kms;
-using Strongroom.AdminCli.Status;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Client;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Backups;
-using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
-using Strongroom.Deployment.Supervision;
-using Strongroom.Files;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Backups;

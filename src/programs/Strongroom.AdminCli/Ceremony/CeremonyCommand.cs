@@ -1,10 +1,5 @@
-using System.CommandLine;
 using System.Security.Cryptography;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Ceremony;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Files;
 
 namespace Strongroom.AdminCli.Ceremony;
 
@@ -105,7 +100,13 @@ internal static class CeremonyCommand
         switch (parsed.GetValue(Hsm), parsed.GetValue(Request), parsed.GetValue(IdentityOut))
         {
             case ({ } state, null, null):
-                var fresh = await HsmCertification.RunAsync(Path.Combine(Path.GetFullPath(state), "control.sock"), roots, passphrase, TimeProvider.System, cancel);
+                var fresh = await HsmCertification.RunAsync(
+                    Path.Combine(Path.GetFullPath(state), "control.sock"),
+                    roots,
+                    passphrase,
+                    TimeProvider.System,
+                    cancel
+                );
                 Screen.Done(fresh ? "the HSM has its two hardware certificates" : "the HSM already had its hardware certificates");
                 return 0;
             case (null, { } request, { } target):

@@ -1,9 +1,5 @@
-using System.CommandLine;
 using System.Security.Cryptography;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Ceremony;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.AdminCli.Ceremony;
 

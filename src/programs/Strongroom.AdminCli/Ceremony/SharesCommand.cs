@@ -1,9 +1,5 @@
-using System.CommandLine;
 using System.Globalization;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.AdminCli.Ceremony;
 

@@ -1,11 +1,7 @@
-using System.CommandLine;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Client;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Apply;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -38,7 +34,14 @@ internal static class ApplyCommand
         try
         {
             var wanted = WantedDeployment.Read(file);
-            var planner = new DeploymentPlan(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System, Path.GetDirectoryName(file)!, credentials);
+            var planner = new DeploymentPlan(
+                layout,
+                new TerminalHsmCommands(),
+                Screen.Progress,
+                TimeProvider.System,
+                Path.GetDirectoryName(file)!,
+                credentials
+            );
             var plan = new AgreedPlan(
                 async () => await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel),
                 () => planner.ReadAsync(wanted, cancel),

@@ -1,7 +1,4 @@
-using System.CommandLine;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Client;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Users;
 using Strongroom.Pkcs11;
 

@@ -1,15 +1,8 @@
-using System.CommandLine;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Ceremony;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Certificates;
-using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Etcd;
-using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.WebConsole;
 using Strongroom.Wire;
@@ -94,7 +87,11 @@ internal static class CertificateCommand
     /// <summary>Prints a warning for each certificate that needs attention, and how to renew it.</summary>
     public static void Warn(Layout layout, IEnumerable<DatedCertificate> certificates)
     {
-        foreach (var same in new CertificateTable(layout, new ConsoleFiles(layout).Certificates).Findings(certificates, DateTimeOffset.UtcNow).GroupBy(finding => finding.Remedy))
+        foreach (
+            var same in new CertificateTable(layout, new ConsoleFiles(layout).Certificates)
+                .Findings(certificates, DateTimeOffset.UtcNow)
+                .GroupBy(finding => finding.Remedy)
+        )
         {
             Screen.Warning($"{string.Join('\n', same.Select(finding => $"{finding.Text}."))}\n    {same.Key}");
         }

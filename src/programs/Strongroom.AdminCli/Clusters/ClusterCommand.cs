@@ -1,11 +1,5 @@
-using System.CommandLine;
 using System.Text.Json;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
-using Strongroom.Files;
 
 namespace Strongroom.AdminCli.Clusters;
 
@@ -215,7 +209,11 @@ internal static class ClusterCommand
         Screen.Line();
         Screen.Table(
             ["HSM", "cluster", "state", "address", "zone"],
-            [.. descriptions.SelectMany(cluster => cluster.Hsms.Select(hsm => new Cell[] { hsm.Hsm, cluster.Cluster, hsm.State.ToText(), hsm.Address, hsm.Zone }))]
+            [
+                .. descriptions.SelectMany(cluster =>
+                    cluster.Hsms.Select(hsm => new Cell[] { hsm.Hsm, cluster.Cluster, hsm.State.ToText(), hsm.Address, hsm.Zone })
+                ),
+            ]
         );
         foreach (var hsm in descriptions.SelectMany(cluster => cluster.Hsms).Where(hsm => hsm.Cause.Length > 0))
         {
@@ -249,6 +247,8 @@ internal static class ClusterCommand
             throw new RefusalException($"{file} does not exist.");
         }
 
-        return new FileInfo(file).Length <= MaxPemLength ? SavedText.ReadPemFile(file) : throw new RefusalException($"{file} is longer than {MaxPemLength} bytes.");
+        return new FileInfo(file).Length <= MaxPemLength
+            ? SavedText.ReadPemFile(file)
+            : throw new RefusalException($"{file} is longer than {MaxPemLength} bytes.");
     }
 }

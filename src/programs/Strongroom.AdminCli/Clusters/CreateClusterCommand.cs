@@ -1,15 +1,8 @@
-using System.CommandLine;
 using System.Text.Json;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Client;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Provisioning;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Status;
 
 namespace Strongroom.AdminCli.Clusters;
 

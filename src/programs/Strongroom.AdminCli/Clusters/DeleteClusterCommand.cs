@@ -1,14 +1,3 @@
-using System.CommandLine;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Backups;
-using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Status;
-using Strongroom.Deployment.Users;
-
 namespace Strongroom.AdminCli.Clusters;
 
 /// <summary><c>strongroom cluster delete</c> deletes a cluster's HSMs, store and audit logs. Its backups are kept.</summary>
@@ -31,7 +20,11 @@ internal static class DeleteClusterCommand
     {
         var layout = parsed.Layout();
         var cluster = new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster));
-        await new ConfirmedClusterDeletion(layout, Screen.Progress, TimeProvider.System).RunAsync(cluster, parsed.GetValue(Yes) ? null : () => Confirm(cluster), cancel);
+        await new ConfirmedClusterDeletion(layout, Screen.Progress, TimeProvider.System).RunAsync(
+            cluster,
+            parsed.GetValue(Yes) ? null : () => Confirm(cluster),
+            cancel
+        );
         return 0;
     }
 

@@ -1,16 +1,10 @@
-using System.CommandLine;
 using System.Security.Cryptography;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Client;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Joining;
 using Strongroom.Deployment.Provisioning;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Files;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 

@@ -1,18 +1,10 @@
-using System.CommandLine;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Strongroom.AdminCli.Ceremony;
-using Strongroom.AdminCli.Kms;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Provisioning;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
-using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Clusters;
@@ -144,7 +136,11 @@ internal static class HsmMembersCommand
 
         Screen.Table(
             ["HSM", "zone", "address", "state"],
-            [.. described.Hsms.Select(hsm => new Cell[] { hsm.Hsm, hsm.Zone, hsm.Address, new(hsm.State.ToText(), hsm.State == CloudHsmState.Active ? Tone.Good : Tone.Bad) })]
+            [
+                .. described.Hsms.Select(hsm =>
+                    new Cell[] { hsm.Hsm, hsm.Zone, hsm.Address, new(hsm.State.ToText(), hsm.State == CloudHsmState.Active ? Tone.Good : Tone.Bad) }
+                ),
+            ]
         );
         foreach (var hsm in described.Hsms.Where(hsm => hsm.Cause.Length > 0))
         {

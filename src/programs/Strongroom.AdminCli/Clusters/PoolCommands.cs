@@ -1,9 +1,5 @@
-using System.CommandLine;
 using System.Net;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Pool;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.AdminCli.Clusters;
 

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.AdminCli.Clusters;

@@ -1,7 +1,4 @@
-using System.CommandLine;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Client;
-using Strongroom.Deployment;
 
 namespace Strongroom.AdminCli.Clusters;
 

@@ -1,14 +1,7 @@
-using System.CommandLine;
 using System.Net;
 using Strongroom.AdminCli.Status;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Aws.Identities;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Status;
 
 namespace Strongroom.AdminCli.Clusters;
 

@@ -1,12 +1,5 @@
-using System.CommandLine;
-using Strongroom.AdminCli.Status;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Status;
 
 namespace Strongroom.AdminCli.Clusters;
 

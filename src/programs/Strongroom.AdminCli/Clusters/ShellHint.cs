@@ -1,7 +1,3 @@
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Reporting;
-
 namespace Strongroom.AdminCli.Clusters;
 
 /// <summary>Shows how a shell on this machine can use a cluster.</summary>

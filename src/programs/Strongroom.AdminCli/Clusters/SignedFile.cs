@@ -1,7 +1,4 @@
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Client;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.AdminCli.Clusters;
 

@@ -1,5 +1,3 @@
-using System.CommandLine;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Etcd;
 
 namespace Strongroom.AdminCli.Clusters;

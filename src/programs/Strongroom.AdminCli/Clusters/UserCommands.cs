@@ -1,9 +1,4 @@
-using System.CommandLine;
 using System.Text.Json;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Users;
 using Strongroom.Wire;
 

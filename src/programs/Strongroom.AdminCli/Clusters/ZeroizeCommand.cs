@@ -1,9 +1,5 @@
-using System.CommandLine;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.AdminCli.Clusters;
 

@@ -1,8 +1,5 @@
-using System.CommandLine;
 using System.Text.Json;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.AdminCli.Iam;
 

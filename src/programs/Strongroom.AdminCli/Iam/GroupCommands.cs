@@ -1,7 +1,4 @@
-using System.CommandLine;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.AdminCli.Iam;
 

@@ -1,9 +1,5 @@
-using System.CommandLine;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.AdminCli.Iam;
 
@@ -50,9 +46,7 @@ internal static class IamCommand
     {
         var layout = parsed.Layout();
         var files = new EndpointFiles(layout);
-        return files.Exist
-            ? new IdentityStore(files.Folder)
-            : throw EndpointFiles.Missing(layout);
+        return files.Exist ? new IdentityStore(files.Folder) : throw EndpointFiles.Missing(layout);
     }
 
     /// <summary>Changes the accounts, users or roles. Then updates DIR/env, because the change may affect the access key that it exports.</summary>

@@ -1,9 +1,5 @@
-using System.CommandLine;
 using System.Text.Json;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Aws.Identities;
-using Strongroom.Aws.Policies;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.AdminCli.Iam;
 

@@ -2,8 +2,6 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Policies;
-using Strongroom.Deployment;
-using Strongroom.Files;
 
 namespace Strongroom.AdminCli.Iam;
 

@@ -1,6 +1,4 @@
-using System.CommandLine;
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment;
 
 namespace Strongroom.AdminCli.Iam;
 

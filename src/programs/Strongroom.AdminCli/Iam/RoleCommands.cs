@@ -1,11 +1,7 @@
-using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Policies;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.AdminCli.Iam;
 

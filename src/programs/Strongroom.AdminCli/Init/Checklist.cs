@@ -1,8 +1,4 @@
-using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Init;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
 
 namespace Strongroom.AdminCli.Init;

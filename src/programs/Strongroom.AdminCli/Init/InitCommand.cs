@@ -1,16 +1,8 @@
-using System.CommandLine;
 using System.Runtime.InteropServices;
-using Strongroom.AdminCli.Backups;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Backups;
-using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Init;
-using Strongroom.Deployment.Regions;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.AdminCli.Init;
 

@@ -1,9 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Init;
-using Strongroom.Deployment.Provisioning;
-using Strongroom.Files;
 
 namespace Strongroom.AdminCli.Init;
 

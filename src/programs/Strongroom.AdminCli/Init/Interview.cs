@@ -1,8 +1,5 @@
 using Spectre.Console;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Init;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.AdminCli.Init;
 

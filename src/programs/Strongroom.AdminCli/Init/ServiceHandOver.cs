@@ -1,12 +1,6 @@
-using System.CommandLine;
 using System.Diagnostics;
-using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Regions;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
-using Strongroom.Files;
 
 namespace Strongroom.AdminCli.Init;
 

@@ -1,21 +1,9 @@
-using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Clusters;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Aws.Identities;
 using Strongroom.Client;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Supervision;
 using Strongroom.Deployment.Users;
-using Strongroom.Files;
-using Strongroom.Kms;
-using Strongroom.Kms.Stores;
-using Strongroom.Store.Etcd;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Kms;
@@ -97,7 +85,8 @@ internal static class KmsCommand
             parsed.Layout(),
             () => Actor.LoginAdminAsync(parsed, cancel),
             (admin, name, enrol) => ChangeAsync(parsed, admin, ApprovedOperation.EnrolKmsServer, name, enrol, cancel),
-            Screen.Progress, TimeProvider.System
+            Screen.Progress,
+            TimeProvider.System
         );
         await enrolment.RunAsync(parsed.GetValue(ClusterCommand.Cluster), cancel);
         return 0;

@@ -1,13 +1,8 @@
-using System.CommandLine;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Clusters;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Aws.Clients;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Files;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Kms;

@@ -1,17 +1,4 @@
-using System.CommandLine;
-using System.Text.Json.Nodes;
-using Strongroom.AdminCli.Clusters;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Aws.Policies;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Supervision;
-using Strongroom.Files;
-using Strongroom.Kms.Records;
-using Strongroom.Store;
-using Strongroom.Store.Sqlite;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Kms;
@@ -96,5 +83,11 @@ internal static class KmsRepairCommands
     }
 
     private static KmsRepair Repair(ParseResult parsed, string purpose, CancellationToken cancel) =>
-        new(parsed.Layout(), (kms, statement) => ApproveAsync(parsed, kms, statement, purpose, cancel), KmsPartnerCommands.AskAsync, Screen.Progress, TimeProvider.System);
+        new(
+            parsed.Layout(),
+            (kms, statement) => ApproveAsync(parsed, kms, statement, purpose, cancel),
+            KmsPartnerCommands.AskAsync,
+            Screen.Progress,
+            TimeProvider.System
+        );
 }

@@ -1,14 +1,4 @@
-using System.CommandLine;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Aws.Identities;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Supervision;
-using Strongroom.Files;
-using Strongroom.Kms.Seeds;
 
 namespace Strongroom.AdminCli.Kms;
 

@@ -1,10 +1,6 @@
-using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Aws.Clients;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Volumes;
 
 namespace Strongroom.AdminCli.Kms;

@@ -1,7 +1,3 @@
-using System.CommandLine;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Migration;
 
 namespace Strongroom.AdminCli.Migration;
@@ -67,9 +63,16 @@ internal static class MigrateCommand
         Results.Print(
             parsed,
             ["object", "name", "result", "detail"],
-            [.. report.Lines.Select(line => new Cell[] { Foreign(line.Kind), Foreign(line.Name), CellOf(line.Result, report.IsDryRun), Foreign(line.Result.Detail) })]
+            [
+                .. report.Lines.Select(line =>
+                    new Cell[] { Foreign(line.Kind), Foreign(line.Name), CellOf(line.Result, report.IsDryRun), Foreign(line.Result.Detail) }
+                ),
+            ]
         );
-        var counts = report.Lines.CountBy(line => line.Result.Outcome).OrderBy(count => count.Key).Select(count => $"{WordOf(count.Key, report.IsDryRun)}: {count.Value}");
+        var counts = report
+            .Lines.CountBy(line => line.Result.Outcome)
+            .OrderBy(count => count.Key)
+            .Select(count => $"{WordOf(count.Key, report.IsDryRun)}: {count.Value}");
         Screen.Note($"{string.Join(", ", counts.Prepend($"objects: {report.Lines.Count}"))}{(report.IsDryRun ? ". Nothing was changed." : "")}");
         var open = report.Lines.Count(line => !line.Result.IsDone);
         if (!isComplete)

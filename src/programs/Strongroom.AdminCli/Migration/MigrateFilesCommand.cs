@@ -1,5 +1,3 @@
-using System.CommandLine;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Migration;
 using Strongroom.Migration.Tokens;
 

@@ -1,7 +1,4 @@
-using System.CommandLine;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Aws.Clients;
-using Strongroom.Deployment;
 using Strongroom.Migration;
 using Strongroom.Migration.KmsKeys;
 
@@ -42,7 +39,11 @@ internal static class MigrateKmsCommand
         }
 
         var (from, to) = parsed.GetValue(MigrateCommand.Out) ? (own, other) : (other, own);
-        var options = new KmsMigrationOptions(parsed.GetValue(Material), KeepsIds: !parsed.GetValue(MigrateCommand.Out), parsed.GetValue(MigrateCommand.Loosen));
+        var options = new KmsMigrationOptions(
+            parsed.GetValue(Material),
+            KeepsIds: !parsed.GetValue(MigrateCommand.Out),
+            parsed.GetValue(MigrateCommand.Loosen)
+        );
         await Migrations.BetweenKmsAsync(from, to, options, report, Screen.Progress, TimeProvider.System, cancel);
     }
 

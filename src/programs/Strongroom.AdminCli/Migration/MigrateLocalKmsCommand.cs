@@ -1,8 +1,4 @@
-using System.CommandLine;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Aws.Clients;
-using Strongroom.Deployment;
-using Strongroom.Files;
 using Strongroom.Migration;
 
 namespace Strongroom.AdminCli.Migration;

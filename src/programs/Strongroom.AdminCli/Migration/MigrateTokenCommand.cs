@@ -1,7 +1,3 @@
-using System.CommandLine;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Files;
 using Strongroom.Migration.Tokens;
 
 namespace Strongroom.AdminCli.Migration;

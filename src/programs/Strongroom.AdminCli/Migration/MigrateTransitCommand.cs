@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Strongroom.Migration;
 
 namespace Strongroom.AdminCli.Migration;

@@ -1,11 +1,6 @@
 using System.Text;
-using Strongroom.AdminCli.Clusters;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Client;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Users;
 using Strongroom.Wire;
 

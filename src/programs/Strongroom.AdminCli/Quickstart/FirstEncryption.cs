@@ -1,9 +1,5 @@
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
-using Strongroom.Files;
 
 namespace Strongroom.AdminCli.Quickstart;
 

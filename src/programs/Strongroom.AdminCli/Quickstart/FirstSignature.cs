@@ -1,7 +1,3 @@
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Reporting;
-
 namespace Strongroom.AdminCli.Quickstart;
 
 /// <summary>Shows a first signature: pkcs11-tool signs with a key in the HSM, and OpenSSL verifies the signature.</summary>

@@ -1,18 +1,12 @@
-using System.CommandLine;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Ceremony;
-using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Provisioning;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
-using Strongroom.Files;
 using Strongroom.WebConsole;
 
 namespace Strongroom.AdminCli.Quickstart;

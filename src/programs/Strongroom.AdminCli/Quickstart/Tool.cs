@@ -1,8 +1,5 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.AdminCli.Quickstart;
 

@@ -1,5 +1,3 @@
-using Strongroom.Deployment;
-
 namespace Strongroom.AdminCli.Quickstart;
 
 /// <summary>The variables that DIR/env exports, for the tools that quickstart runs itself.</summary>

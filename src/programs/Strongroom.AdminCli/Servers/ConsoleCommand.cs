@@ -1,19 +1,8 @@
-using System.CommandLine;
-using System.Net;
-using System.Net.Sockets;
 using System.Runtime.InteropServices;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Strongroom.AdminCli.Iam;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Supervision;
-using Strongroom.Files;
-using Strongroom.Store.Commits;
 using Strongroom.WebConsole;
 using Strongroom.WebConsole.Logins;
 
@@ -125,15 +114,16 @@ internal static class ConsoleCommand
         Screen.Command(OwnCommand.In(layout, "console"));
         return 0;
 
-        ConsoleSettings Change(ConsoleSettings old) => old with
-        {
-            Listen = parsed.GetValue(Listen) ?? old.Listen,
-            IdleMinutes = parsed.GetValue(Idle) ?? old.IdleMinutes,
-            Proxies = parsed.GetValue(Proxy) is [_, ..] proxies ? [.. proxies.Where(proxy => proxy.Length > 0)] : old.Proxies,
-            PublicUrl = Changed(PublicUrl, old.PublicUrl, url => url),
-            Certificate = Changed(Certificate, old.Certificate, Path.GetFullPath),
-            Key = Changed(Key, old.Key, Path.GetFullPath),
-        };
+        ConsoleSettings Change(ConsoleSettings old) =>
+            old with
+            {
+                Listen = parsed.GetValue(Listen) ?? old.Listen,
+                IdleMinutes = parsed.GetValue(Idle) ?? old.IdleMinutes,
+                Proxies = parsed.GetValue(Proxy) is [_, ..] proxies ? [.. proxies.Where(proxy => proxy.Length > 0)] : old.Proxies,
+                PublicUrl = Changed(PublicUrl, old.PublicUrl, url => url),
+                Certificate = Changed(Certificate, old.Certificate, Path.GetFullPath),
+                Key = Changed(Key, old.Key, Path.GetFullPath),
+            };
 
         string? Changed(Option<string?> option, string? before, Func<string, string> read) =>
             parsed.GetValue(option) switch

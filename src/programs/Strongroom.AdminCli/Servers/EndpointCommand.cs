@@ -1,11 +1,4 @@
-using System.CommandLine;
-using System.Net;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Aws.Signatures;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Supervision;
 
 namespace Strongroom.AdminCli.Servers;
 
@@ -71,7 +64,15 @@ internal static class EndpointCommand
     private static async Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        await Changes(parsed).CreateAsync(parsed.GetValue(Address), parsed.GetValue(Port), parsed.GetValue(Region)!, parsed.GetValue(PlainHttp), parsed.GetValue(Names) ?? [], cancel);
+        await Changes(parsed)
+            .CreateAsync(
+                parsed.GetValue(Address),
+                parsed.GetValue(Port),
+                parsed.GetValue(Region)!,
+                parsed.GetValue(PlainHttp),
+                parsed.GetValue(Names) ?? [],
+                cancel
+            );
         Screen.Line("Next:");
         Screen.Command($". {Deployment.ShellEnvironment.Quote(layout.EnvironmentFile)}");
         Screen.Command("aws sts get-caller-identity");

@@ -1,9 +1,5 @@
-using System.CommandLine;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Aws.Serving;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.AdminCli.Servers;
 
@@ -32,8 +28,7 @@ internal static class OriginsCommand
     private static Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var record = new EndpointFiles(layout).Read()
-            ?? throw EndpointFiles.Missing(layout);
+        var record = new EndpointFiles(layout).Read() ?? throw EndpointFiles.Missing(layout);
         string[] origins = [.. (parsed.GetValue(Allow) ?? []).Select(Read)];
         if (origins.Length > 0 && parsed.GetValue(None))
         {

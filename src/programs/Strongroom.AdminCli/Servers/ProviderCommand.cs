@@ -1,12 +1,8 @@
-using System.CommandLine;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Strongroom.AdminCli.Iam;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Reporting;
 using Strongroom.WebConsole;
 
 namespace Strongroom.AdminCli.Servers;

@@ -1,24 +1,7 @@
-using System.CommandLine;
-using System.Globalization;
-using System.Net;
-using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using Microsoft.Extensions.Logging;
 using Strongroom.AdminCli.Iam;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Aws;
 using Strongroom.Aws.Identities;
-using Strongroom.Aws.Serving;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Servers;
-using Strongroom.Deployment.Supervision;
-using Strongroom.Kms;
-using Strongroom.Vault;
-using Strongroom.WebConsole.Serving;
 
 namespace Strongroom.AdminCli.Servers;
 

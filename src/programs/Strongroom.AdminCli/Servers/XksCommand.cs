@@ -1,24 +1,7 @@
-using System.CommandLine;
-using System.Net;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using Microsoft.Extensions.Logging;
 using Strongroom.AdminCli.Clusters;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Aws.Identities;
-using Strongroom.Aws.Serving;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Servers;
-using Strongroom.Deployment.Supervision;
-using Strongroom.WebConsole.Serving;
-using Strongroom.Wire;
 using Strongroom.Xks;
 
 namespace Strongroom.AdminCli.Servers;
@@ -163,8 +146,20 @@ internal static class XksCommand
     private static async Task<int> ServeAsync(ParseResult parsed, CancellationToken cancel)
     {
         var (layout, user) = (parsed.Layout(), parsed.GetValue(User)!);
-        var wanted = new XksProxyOptions(parsed.GetValue(ClusterCommand.Cluster), parsed.GetValue(Listen)!, parsed.GetValue(Certificate)!, parsed.GetValue(Key)!, user, parsed.GetValue(ClientAuthority), parsed.GetValue(ClientName));
-        var served = await new XksSetup(layout, TimeProvider.System).ServeAsync(wanted, () => SecretInput.Read(parsed.GetValue(PasswordFile), $"Password of {user}"), cancel);
+        var wanted = new XksProxyOptions(
+            parsed.GetValue(ClusterCommand.Cluster),
+            parsed.GetValue(Listen)!,
+            parsed.GetValue(Certificate)!,
+            parsed.GetValue(Key)!,
+            user,
+            parsed.GetValue(ClientAuthority),
+            parsed.GetValue(ClientName)
+        );
+        var served = await new XksSetup(layout, TimeProvider.System).ServeAsync(
+            wanted,
+            () => SecretInput.Read(parsed.GetValue(PasswordFile), $"Password of {user}"),
+            cancel
+        );
         Screen.Done($"keys of {user} in {served.Cluster} are served at https://{served.Listens}");
         Screen.Line("Next:");
         Screen.Command(OwnCommand.In(layout, "xks add-store --key LABEL"));

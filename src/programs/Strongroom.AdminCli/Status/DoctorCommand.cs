@@ -1,14 +1,6 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
-using Strongroom.AdminCli.Backups;
-using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Certificates;
-using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
-using Strongroom.Deployment.Supervision;
 using Strongroom.WebConsole;
 
 namespace Strongroom.AdminCli.Status;
@@ -30,7 +22,13 @@ internal static class DoctorCommand
     {
         var layout = parsed.Layout();
         var searchPath = Environment.GetEnvironmentVariable("PATH") ?? "";
-        var findings = await Doctor.RunAsync(layout, new CertificateTable(layout, new ConsoleFiles(layout).Certificates), searchPath, TimeProvider.System, cancel);
+        var findings = await Doctor.RunAsync(
+            layout,
+            new CertificateTable(layout, new ConsoleFiles(layout).Certificates),
+            searchPath,
+            TimeProvider.System,
+            cancel
+        );
         if (parsed.GetValue(CommandLineOptions.Json))
         {
             Results.Print(

@@ -1,12 +1,6 @@
-using System.CommandLine;
 using Strongroom.AdminCli.Clusters;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Aws.Clients;
-using Strongroom.Client;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.KeyRules;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Evidence;
 
 namespace Strongroom.AdminCli.Status;

@@ -1,14 +1,8 @@
-using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
-using Strongroom.AdminCli.Backups;
 using Strongroom.AdminCli.Clusters;
-using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 using Strongroom.WebConsole;

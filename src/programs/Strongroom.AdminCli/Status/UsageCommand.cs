@@ -1,9 +1,5 @@
-using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Usage;
 
 namespace Strongroom.AdminCli.Status;

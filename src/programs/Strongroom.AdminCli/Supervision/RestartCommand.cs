@@ -1,14 +1,6 @@
-using System.CommandLine;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Status;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Status;
-using Strongroom.Deployment.Supervision;
-using Strongroom.Files;
 
 namespace Strongroom.AdminCli.Supervision;
 

@@ -1,20 +1,5 @@
-using System.CommandLine;
-using System.Net;
 using System.Runtime.InteropServices;
-using Microsoft.Extensions.Logging;
-using Strongroom.AdminCli.Kms;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Aws.Serving;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Status;
-using Strongroom.Deployment.Supervision;
-using Strongroom.Deployment.Usage;
-using Strongroom.Kms;
 using Strongroom.ServiceHost;
-using Strongroom.Xks;
 
 namespace Strongroom.AdminCli.Supervision;
 

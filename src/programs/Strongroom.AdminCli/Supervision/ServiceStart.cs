@@ -1,10 +1,8 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
-using Strongroom.Files;
 
 namespace Strongroom.AdminCli.Supervision;
 

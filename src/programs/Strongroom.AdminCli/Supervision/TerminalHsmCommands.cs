@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Supervision;
 

@@ -1,10 +1,5 @@
-using System.CommandLine;
-using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Status;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 
 namespace Strongroom.AdminCli.Supervision;

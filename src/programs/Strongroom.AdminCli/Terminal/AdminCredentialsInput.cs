@@ -1,10 +1,7 @@
-using System.CommandLine;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using Strongroom.Client;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Terminal;

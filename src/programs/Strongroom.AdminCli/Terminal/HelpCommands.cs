@@ -1,7 +1,3 @@
-using System.CommandLine;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Files;
-
 namespace Strongroom.AdminCli.Terminal;
 
 /// <summary><c>strongroom help</c>, <c>version</c> and <c>completion</c>.</summary>

@@ -1,7 +1,3 @@
-using System.CommandLine;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Reporting;
-
 namespace Strongroom.AdminCli.Terminal;
 
 /// <summary>Finds what a user can do after the control plane has refused a command.</summary>

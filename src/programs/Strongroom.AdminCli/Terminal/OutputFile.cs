@@ -1,10 +1,7 @@
-using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
-using Strongroom.Deployment;
-using Strongroom.Files;
 
 namespace Strongroom.AdminCli.Terminal;
 

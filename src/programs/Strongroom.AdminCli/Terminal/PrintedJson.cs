@@ -2,7 +2,6 @@ using System.Text.Json.Serialization;
 using Strongroom.AdminCli.Iam;
 using Strongroom.AdminCli.Status;
 using Strongroom.Deployment.Backups;
-using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Users;
 

@@ -1,5 +1,3 @@
-using Strongroom.Deployment;
-
 namespace Strongroom.AdminCli.Terminal;
 
 /// <summary>Questions that a person answers with yes or no.</summary>

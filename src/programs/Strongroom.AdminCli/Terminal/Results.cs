@@ -1,8 +1,6 @@
-using System.CommandLine;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.AdminCli.Terminal;
 

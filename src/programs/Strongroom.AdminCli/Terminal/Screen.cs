@@ -1,5 +1,4 @@
 using Spectre.Console;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.AdminCli.Terminal;
 

@@ -1,6 +1,3 @@
-using Strongroom.Aws.Identities;
-using Strongroom.Deployment.Reporting;
-
 namespace Strongroom.AdminCli.Terminal;
 
 /// <summary>Prints the reports of the libraries at once, so that they stay in order with prompts and results.</summary>

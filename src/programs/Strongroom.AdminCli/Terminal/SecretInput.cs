@@ -1,7 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Strongroom.Deployment;
-using Strongroom.Files;
 
 namespace Strongroom.AdminCli.Terminal;
 

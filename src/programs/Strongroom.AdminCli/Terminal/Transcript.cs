@@ -1,6 +1,4 @@
 using System.Globalization;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.AdminCli.Terminal;
 

@@ -1,8 +1,5 @@
-using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Files;
 
 namespace Strongroom.AdminCli.Terminal;
 

@@ -1,10 +1,5 @@
-using System.CommandLine;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.Aws.Services;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Trail;
-using Strongroom.Files;
 
 namespace Strongroom.AdminCli.Trail;
 

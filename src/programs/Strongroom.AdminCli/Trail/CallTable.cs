@@ -1,6 +1,4 @@
 using System.Globalization;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Trail;
 
 namespace Strongroom.AdminCli.Trail;

@@ -1,12 +1,5 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
-using Strongroom.AdminCli.Terminal;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Supervision;
 using Strongroom.Deployment.Trail;
-using Strongroom.Kms;
 using Strongroom.Kms.Trail;
 
 namespace Strongroom.AdminCli.Trail;

@@ -1,10 +1,6 @@
-using System.CommandLine;
 using System.Security.Cryptography;
-using System.Text.Json.Nodes;
 using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Clusters;
-using Strongroom.CloudHsmCli.Shell;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Attestation;
 

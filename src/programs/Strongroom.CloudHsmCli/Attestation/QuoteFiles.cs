@@ -1,10 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text.Json.Nodes;
 using Strongroom.CloudHsmCli.Audit;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.Files;
-using Strongroom.Wire;
 using static Strongroom.CloudHsmCli.Attestation.AttestationChecks;
 
 namespace Strongroom.CloudHsmCli.Attestation;

@@ -3,11 +3,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text.Json.Nodes;
-using Strongroom.Client;
 using Strongroom.CloudHsmCli.Audit;
-using Strongroom.CloudHsmCli.Shell;
-using Strongroom.Wire;
 using static Strongroom.CloudHsmCli.Attestation.AttestationChecks;
 
 namespace Strongroom.CloudHsmCli.Attestation;

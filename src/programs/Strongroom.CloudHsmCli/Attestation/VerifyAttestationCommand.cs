@@ -1,11 +1,8 @@
-using System.CommandLine;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Audit;
-using Strongroom.CloudHsmCli.Shell;
 using static Strongroom.CloudHsmCli.Attestation.AttestationChecks;
 
 namespace Strongroom.CloudHsmCli.Attestation;

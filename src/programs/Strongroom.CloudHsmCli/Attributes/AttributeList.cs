@@ -1,6 +1,3 @@
-using Strongroom.CloudHsmCli.Shell;
-using Strongroom.Wire;
-
 namespace Strongroom.CloudHsmCli.Attributes;
 
 /// <summary>

@@ -2,9 +2,6 @@ using System.Buffers.Binary;
 using System.Formats.Asn1;
 using System.Globalization;
 using System.Text;
-using System.Text.Json.Nodes;
-using Strongroom.CloudHsmCli.Shell;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Attributes;
 

@@ -1,5 +1,3 @@
-using Strongroom.CloudHsmCli.Shell;
-
 namespace Strongroom.CloudHsmCli.Attributes;
 
 /// <summary>A curve with the names that CloudHSM accepts. Commands print the first name.</summary>

@@ -1,14 +1,9 @@
 using System.Collections.Concurrent;
-using System.CommandLine;
 using System.Runtime.CompilerServices;
-using System.Text.Json.Nodes;
 using Strongroom.Audit;
 using Strongroom.AuditClient;
-using Strongroom.Client;
 using Strongroom.CloudHsmCli.Clusters;
 using Strongroom.CloudHsmCli.Configuration;
-using Strongroom.CloudHsmCli.Shell;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Audit;
 

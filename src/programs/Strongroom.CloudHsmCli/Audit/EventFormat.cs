@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Strongroom.Audit;
 using Strongroom.Audit.Exports;
 

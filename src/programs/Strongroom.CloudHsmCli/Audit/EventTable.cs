@@ -1,9 +1,7 @@
 using System.Text;
-using System.Text.Json.Nodes;
 using Strongroom.Audit;
 using Strongroom.Audit.Exports;
 using Strongroom.CloudHsmCli.Keys;
-using Strongroom.CloudHsmCli.Shell;
 
 namespace Strongroom.CloudHsmCli.Audit;
 

@@ -1,11 +1,6 @@
-using System.CommandLine;
-using System.Text.Json.Nodes;
 using Strongroom.Audit;
 using Strongroom.AuditClient;
-using Strongroom.Client;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.Files;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Audit;
 

@@ -1,6 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Audit;
-using Strongroom.CloudHsmCli.Shell;
 
 namespace Strongroom.CloudHsmCli.Audit;
 

@@ -1,9 +1,7 @@
-using System.CommandLine;
 using System.Globalization;
 using Strongroom.Audit;
 using Strongroom.Audit.Exports;
 using Strongroom.CloudHsmCli.Keys;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Audit;

@@ -1,7 +1,5 @@
-using System.CommandLine;
 using System.Diagnostics;
 using Strongroom.Audit;
-using Strongroom.CloudHsmCli.Shell;
 
 namespace Strongroom.CloudHsmCli.Audit;
 

@@ -1,7 +1,6 @@
 using Strongroom.Audit;
 using Strongroom.Audit.Following;
 using Strongroom.AuditClient;
-using Strongroom.Client;
 
 namespace Strongroom.CloudHsmCli.Audit;
 

@@ -1,8 +1,5 @@
-using System.CommandLine;
-using System.Text.Json.Nodes;
 using Strongroom.Audit;
 using Strongroom.Audit.Exports;
-using Strongroom.CloudHsmCli.Shell;
 
 namespace Strongroom.CloudHsmCli.Audit;
 

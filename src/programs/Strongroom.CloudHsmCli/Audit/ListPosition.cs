@@ -1,6 +1,5 @@
 using System.Globalization;
 using Strongroom.Audit;
-using Strongroom.CloudHsmCli.Shell;
 
 namespace Strongroom.CloudHsmCli.Audit;
 

@@ -1,11 +1,7 @@
-using System.CommandLine;
 using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
-using System.Text.Json.Nodes;
 using Strongroom.Audit;
 using Strongroom.Audit.Verification;
-using Strongroom.Client;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Audit;

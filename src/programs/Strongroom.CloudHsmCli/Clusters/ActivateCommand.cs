@@ -1,10 +1,6 @@
-using System.CommandLine;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json.Nodes;
 using Strongroom.CloudHsmCli.Logins;
-using Strongroom.CloudHsmCli.Shell;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Clusters;
 

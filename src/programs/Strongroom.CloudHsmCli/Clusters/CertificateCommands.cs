@@ -1,9 +1,5 @@
-using System.CommandLine;
-using System.Text.Json.Nodes;
 using Strongroom.CloudHsmCli.Quorum;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.Files;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Clusters;
 

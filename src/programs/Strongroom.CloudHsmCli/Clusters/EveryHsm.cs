@@ -1,9 +1,6 @@
-using Strongroom.Client;
 using Strongroom.CloudHsmCli.Configuration;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.CloudHsmCli.Terminal;
 using Strongroom.Pkcs11;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Clusters;
 

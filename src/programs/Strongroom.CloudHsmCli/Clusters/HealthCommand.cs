@@ -1,11 +1,6 @@
-using System.CommandLine;
 using System.Globalization;
-using System.Text.Json.Nodes;
-using Strongroom.Client;
 using Strongroom.CloudHsmCli.Audit;
 using Strongroom.CloudHsmCli.Configuration;
-using Strongroom.CloudHsmCli.Shell;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Clusters;
 

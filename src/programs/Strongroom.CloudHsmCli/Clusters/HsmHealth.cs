@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using Strongroom.Client;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Clusters;
 

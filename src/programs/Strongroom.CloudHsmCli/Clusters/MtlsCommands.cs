@@ -1,10 +1,6 @@
-using System.CommandLine;
 using System.Globalization;
-using System.Text.Json.Nodes;
 using Strongroom.CloudHsmCli.Quorum;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.Files;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Clusters;
 
@@ -50,7 +46,9 @@ internal static class MtlsCommands
         var path = call.Need(Path);
         if (new FileInfo(path) is { Exists: true, Length: > ClusterLimits.MaxTrustAnchorLength })
         {
-            throw new CommandRefusedException($"Oversized Certificate: Certificate is too long. {path} has more than {ClusterLimits.MaxTrustAnchorLength} bytes");
+            throw new CommandRefusedException(
+                $"Oversized Certificate: Certificate is too long. {path} has more than {ClusterLimits.MaxTrustAnchorLength} bytes"
+            );
         }
 
         var certificates = await SavedText.ReadPemFileAsync(path, call.Cancel);

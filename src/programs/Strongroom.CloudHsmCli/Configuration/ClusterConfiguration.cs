@@ -1,8 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Strongroom.Client;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Configuration;

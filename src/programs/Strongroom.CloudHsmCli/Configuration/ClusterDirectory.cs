@@ -3,8 +3,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
-using System.Text.Json.Nodes;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Configuration;

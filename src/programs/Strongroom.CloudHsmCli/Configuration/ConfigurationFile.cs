@@ -1,7 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using System.Text.Json.Nodes;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.CloudHsmCli.Terminal;
 using Strongroom.Files;
 

@@ -1,5 +1,3 @@
-using System.CommandLine;
-
 namespace Strongroom.CloudHsmCli.Configuration;
 
 /// <summary>The options of the configure tools, which are the same as in CloudHSM.</summary>
@@ -22,7 +20,11 @@ internal static class ConfigureOptions
         "URL of the CloudHSM API (default: AWS_ENDPOINT_URL_CLOUDHSM_V2, then AWS_ENDPOINT_URL, then AWS's endpoint for the region)",
         "URL"
     );
-    public static readonly Option<string?> CaFile = Text("--hsm-ca-cert", $"the customer's CA certificate (default: the configured one, or {DefaultCa})", "PATH");
+    public static readonly Option<string?> CaFile = Text(
+        "--hsm-ca-cert",
+        $"the customer's CA certificate (default: the configured one, or {DefaultCa})",
+        "PATH"
+    );
     public static readonly Option<string?> NextKey = Text(
         "--next-cluster-key",
         "SHA-256 of the cluster's next key, as `cluster certificate request --next-key` printed it. Both keys are accepted until you configure the cluster with -a again",

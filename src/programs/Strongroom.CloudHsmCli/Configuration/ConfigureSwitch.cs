@@ -1,7 +1,3 @@
-using System.CommandLine;
-using System.Text.Json.Nodes;
-using Strongroom.CloudHsmCli.Shell;
-
 namespace Strongroom.CloudHsmCli.Configuration;
 
 /// <summary>

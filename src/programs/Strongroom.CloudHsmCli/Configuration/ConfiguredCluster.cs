@@ -1,9 +1,5 @@
-using System.CommandLine;
 using System.Net;
 using System.Net.Security;
-using System.Text.Json.Nodes;
-using Strongroom.Client;
-using Strongroom.CloudHsmCli.Shell;
 
 namespace Strongroom.CloudHsmCli.Configuration;
 

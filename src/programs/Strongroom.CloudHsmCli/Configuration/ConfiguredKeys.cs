@@ -1,6 +1,3 @@
-using System.Text.Json.Nodes;
-using Strongroom.CloudHsmCli.Shell;
-
 namespace Strongroom.CloudHsmCli.Configuration;
 
 /// <summary>

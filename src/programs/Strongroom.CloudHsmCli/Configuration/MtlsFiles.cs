@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace Strongroom.CloudHsmCli.Configuration;
 
 /// <summary>The certificate that a client presents to a cluster that requires mTLS, and its private key. Both are PEM files.</summary>

@@ -1,6 +1,3 @@
-using System.CommandLine;
-using Strongroom.CloudHsmCli.Shell;
-
 namespace Strongroom.CloudHsmCli.Crypto;
 
 /// <summary>Bytes that the user gives either as base64 on the command line or as a file.</summary>

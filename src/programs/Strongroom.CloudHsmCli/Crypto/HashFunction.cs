@@ -1,9 +1,5 @@
-using System.CommandLine;
 using System.Security.Cryptography;
-using Strongroom.Client;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.Pkcs11;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Crypto;
 

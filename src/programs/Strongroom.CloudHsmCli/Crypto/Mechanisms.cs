@@ -1,5 +1,4 @@
 using Strongroom.Pkcs11;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Crypto;
 

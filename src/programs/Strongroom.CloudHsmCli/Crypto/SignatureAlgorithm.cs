@@ -1,7 +1,3 @@
-using System.CommandLine;
-using Strongroom.CloudHsmCli.Shell;
-using Strongroom.Wire;
-
 namespace Strongroom.CloudHsmCli.Crypto;
 
 /// <summary>A signature algorithm of `crypto sign` and `crypto verify`.</summary>

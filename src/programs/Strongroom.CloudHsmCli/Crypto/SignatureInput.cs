@@ -1,8 +1,4 @@
-using System.CommandLine;
-using Strongroom.Client;
 using Strongroom.CloudHsmCli.Keys;
-using Strongroom.CloudHsmCli.Shell;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Crypto;
 

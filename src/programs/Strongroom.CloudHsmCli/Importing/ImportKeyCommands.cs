@@ -1,10 +1,6 @@
-using System.CommandLine;
-using System.Text.Json.Nodes;
-using Strongroom.Client;
 using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Keys;
 using Strongroom.CloudHsmCli.Logins;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.KeyFiles;
 using Strongroom.Pkcs11;
 
@@ -79,7 +75,8 @@ internal static class ImportKeyCommands
     private static ClearKey Pkcs8Key(Call call, string path, byte[] file) =>
         Pkcs8.Read(path, file, () => PasswordChoice.Existing(call.Prompt, call.Get(Passphrase)));
 
-    private static ClearKey Pkcs12Key(Call call, string path, byte[] file) => Pkcs12.Read(path, file, PasswordChoice.Existing(call.Prompt, call.Get(Passphrase)));
+    private static ClearKey Pkcs12Key(Call call, string path, byte[] file) =>
+        Pkcs12.Read(path, file, PasswordChoice.Existing(call.Prompt, call.Get(Passphrase)));
 
     private static ClearKey JwkKey(Call call, string path, byte[] file) => Jwk.Read(path, file, SecretClasses[call.Need(OctClass)].Number);
 

@@ -1,5 +1,4 @@
 using System.Buffers;
-using Strongroom.CloudHsmCli.Shell;
 
 namespace Strongroom.CloudHsmCli.Importing;
 

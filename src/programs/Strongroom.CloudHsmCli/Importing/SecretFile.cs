@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Strongroom.CloudHsmCli.Shell;
 
 namespace Strongroom.CloudHsmCli.Importing;
 

@@ -1,10 +1,8 @@
 using System.Security.Cryptography;
-using Strongroom.Client;
 using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Crypto;
 using Strongroom.KeyFiles;
 using Strongroom.Pkcs11;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Importing;
 

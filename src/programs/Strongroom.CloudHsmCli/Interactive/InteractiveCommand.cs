@@ -1,5 +1,3 @@
-using System.CommandLine;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.CloudHsmCli.Terminal;
 
 namespace Strongroom.CloudHsmCli.Interactive;

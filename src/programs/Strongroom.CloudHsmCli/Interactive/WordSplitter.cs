@@ -1,5 +1,4 @@
 using System.Text;
-using Strongroom.CloudHsmCli.Shell;
 
 namespace Strongroom.CloudHsmCli.Interactive;
 

@@ -1,7 +1,3 @@
-using System.CommandLine;
-using System.Text.Json.Nodes;
-using Strongroom.CloudHsmCli.Shell;
-
 namespace Strongroom.CloudHsmCli.Keys;
 
 /// <summary>key delete: deletes exactly one key. Only its owner can do this. The two keys of a pair are deleted separately.</summary>

@@ -1,12 +1,7 @@
-using System.CommandLine;
-using System.Text.Json.Nodes;
-using Strongroom.Client;
 using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Crypto;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.Files;
 using Strongroom.Pkcs11;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Keys;
 

@@ -1,11 +1,7 @@
-using System.CommandLine;
 using System.Globalization;
-using System.Text.Json.Nodes;
 using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Crypto;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.Pkcs11;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Keys;
 

@@ -1,8 +1,4 @@
-using System.CommandLine;
-using System.Text.Json.Nodes;
-using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Crypto;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Keys;

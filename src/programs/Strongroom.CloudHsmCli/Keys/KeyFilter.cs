@@ -1,9 +1,6 @@
 using System.Globalization;
-using Strongroom.Client;
 using Strongroom.CloudHsmCli.Attributes;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.Files;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Keys;
 

@@ -1,7 +1,5 @@
 using System.Formats.Asn1;
-using System.Text.Json.Nodes;
 using Strongroom.CloudHsmCli.Attributes;
-using Strongroom.KeyFiles;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Keys;

@@ -1,8 +1,5 @@
-using System.Text.Json.Nodes;
-using Strongroom.Client;
 using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.Pkcs11;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Keys;
 

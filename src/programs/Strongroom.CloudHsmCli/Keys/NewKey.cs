@@ -1,7 +1,4 @@
-using System.CommandLine;
-using Strongroom.Client;
 using Strongroom.CloudHsmCli.Attributes;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Keys;

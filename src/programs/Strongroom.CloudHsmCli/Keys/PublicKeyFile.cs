@@ -1,10 +1,8 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using Strongroom.CloudHsmCli.Attributes;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.Files;
 using Strongroom.Pkcs11;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Keys;
 

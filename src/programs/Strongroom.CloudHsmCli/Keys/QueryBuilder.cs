@@ -1,5 +1,4 @@
 using Strongroom.CloudHsmCli.Attributes;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Keys;
 

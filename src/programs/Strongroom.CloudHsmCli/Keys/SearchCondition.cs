@@ -1,5 +1,4 @@
 using Strongroom.CloudHsmCli.Attributes;
-using Strongroom.CloudHsmCli.Shell;
 
 namespace Strongroom.CloudHsmCli.Keys;
 

@@ -1,10 +1,6 @@
-using System.CommandLine;
-using System.Text.Json.Nodes;
-using Strongroom.Client;
 using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Crypto;
 using Strongroom.CloudHsmCli.Quorum;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Keys;

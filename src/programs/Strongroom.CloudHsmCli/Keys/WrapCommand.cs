@@ -1,8 +1,5 @@
-using System.CommandLine;
-using System.Text.Json.Nodes;
 using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Quorum;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Keys;

@@ -1,8 +1,5 @@
-using System.CommandLine;
 using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Crypto;
-using Strongroom.CloudHsmCli.Shell;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Keys;
 

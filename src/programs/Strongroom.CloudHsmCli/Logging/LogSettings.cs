@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace Strongroom.CloudHsmCli.Logging;
 
 /// <summary>The settings of this program's log, under "logging" in a configuration file.</summary>

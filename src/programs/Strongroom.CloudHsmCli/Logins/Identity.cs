@@ -1,7 +1,3 @@
-using System.Text.Json.Nodes;
-using Strongroom.CloudHsmCli.Shell;
-using Strongroom.Wire;
-
 namespace Strongroom.CloudHsmCli.Logins;
 
 /// <summary>A user name and its role, with the names that CloudHSM uses.</summary>

@@ -1,7 +1,3 @@
-using System.CommandLine;
-using Strongroom.Client;
-using Strongroom.CloudHsmCli.Shell;
-
 namespace Strongroom.CloudHsmCli.Quorum;
 
 /// <summary>

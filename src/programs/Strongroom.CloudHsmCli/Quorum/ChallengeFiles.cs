@@ -1,6 +1,4 @@
 using System.Security.Cryptography;
-using Strongroom.Client;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Quorum;

@@ -1,6 +1,3 @@
-using Strongroom.CloudHsmCli.Shell;
-using Strongroom.Wire;
-
 namespace Strongroom.CloudHsmCli.Quorum;
 
 /// <summary>A quorum service, with its names in commands and token files.</summary>

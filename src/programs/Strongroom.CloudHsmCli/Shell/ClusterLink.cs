@@ -1,6 +1,5 @@
 using System.Reflection;
 using System.Security.Cryptography;
-using Strongroom.Client;
 using Strongroom.CloudHsmCli.Configuration;
 using Strongroom.CloudHsmCli.Logins;
 using Strongroom.Files;

@@ -1,5 +1,3 @@
-using System.CommandLine;
-
 namespace Strongroom.CloudHsmCli.Shell;
 
 /// <summary>Adds an example to the help of every command.</summary>

@@ -1,6 +1,4 @@
-using System.CommandLine;
 using System.CommandLine.Parsing;
-using System.Text.Json.Nodes;
 using Strongroom.CloudHsmCli.Configuration;
 using Strongroom.CloudHsmCli.Logging;
 using Strongroom.CloudHsmCli.Logins;

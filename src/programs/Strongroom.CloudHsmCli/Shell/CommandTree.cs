@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.CommandLine.Help;
 using Strongroom.CloudHsmCli.Attestation;
 using Strongroom.CloudHsmCli.Audit;

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Shell;

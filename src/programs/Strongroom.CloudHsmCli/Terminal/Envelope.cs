@@ -1,8 +1,5 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using System.Text.Json.Nodes;
-using Strongroom.Client;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.KeyFiles;
 
 namespace Strongroom.CloudHsmCli.Terminal;

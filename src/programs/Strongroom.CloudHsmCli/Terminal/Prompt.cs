@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Strongroom.CloudHsmCli.Shell;
 
 namespace Strongroom.CloudHsmCli.Terminal;
 

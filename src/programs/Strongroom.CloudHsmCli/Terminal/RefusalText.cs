@@ -1,4 +1,3 @@
-using Strongroom.Client;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Terminal;

@@ -1,12 +1,7 @@
-using System.CommandLine;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json.Nodes;
-using Strongroom.Client;
 using Strongroom.CloudHsmCli.Logins;
 using Strongroom.CloudHsmCli.Quorum;
-using Strongroom.CloudHsmCli.Shell;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Users;
 

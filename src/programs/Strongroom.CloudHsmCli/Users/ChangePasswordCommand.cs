@@ -1,9 +1,6 @@
-using System.CommandLine;
 using System.Security.Cryptography;
-using System.Text.Json.Nodes;
 using Strongroom.CloudHsmCli.Logins;
 using Strongroom.CloudHsmCli.Quorum;
-using Strongroom.CloudHsmCli.Shell;
 
 namespace Strongroom.CloudHsmCli.Users;
 

@@ -1,8 +1,5 @@
-using System.CommandLine;
-using System.Text.Json.Nodes;
 using Strongroom.CloudHsmCli.Logins;
 using Strongroom.CloudHsmCli.Quorum;
-using Strongroom.CloudHsmCli.Shell;
 
 namespace Strongroom.CloudHsmCli.Users;
 

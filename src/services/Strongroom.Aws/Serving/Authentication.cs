@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Identities;
-using Strongroom.Aws.Requests;
 using Strongroom.Aws.Signatures;
 using Strongroom.Aws.Sts;
 

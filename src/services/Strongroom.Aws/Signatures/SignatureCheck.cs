@@ -8,7 +8,7 @@ using Strongroom.Files;
 namespace Strongroom.Aws.Signatures;
 
 /// <summary>
-/// Checks Signature Version 4 on the server. <see cref="CheckScope"/> does not need the body, so an unknown caller can't make the server
+/// Checks Signature Version 4 on the server. <c>CheckScope</c> does not need the body, so an unknown caller can't make the server
 /// read one.
 /// </summary>
 internal static partial class SignatureCheck

@@ -1,8 +1,4 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.CloudHsmApi.Tags;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Records;
 
 namespace Strongroom.CloudHsmApi.Backups;
 

@@ -1,10 +1,5 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
-using Strongroom.Aws.Identities;
 using Strongroom.CloudHsmApi.Tags;
 using Strongroom.CloudHsmApi.Work;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Records;
 
 namespace Strongroom.CloudHsmApi.Backups;
 

@@ -1,9 +1,4 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
-using Strongroom.Aws.Identities;
 using Strongroom.Aws.Policies;
-using Strongroom.Deployment.Api.Records;
-using Strongroom.Store.Commits;
 
 namespace Strongroom.CloudHsmApi.Backups;
 

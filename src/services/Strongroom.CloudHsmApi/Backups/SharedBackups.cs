@@ -1,7 +1,4 @@
-using Strongroom.Aws;
-using Strongroom.Aws.Identities;
 using Strongroom.Aws.Policies;
-using Strongroom.Deployment.Api.Records;
 
 namespace Strongroom.CloudHsmApi.Backups;
 

@@ -1,11 +1,8 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.CloudHsmApi.Hsms;
 using Strongroom.CloudHsmApi.Tags;
-using Strongroom.Deployment.Api.Records;
 using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmApi.Clusters;

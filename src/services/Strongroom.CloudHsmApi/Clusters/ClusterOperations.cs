@@ -1,13 +1,8 @@
 using System.Globalization;
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
-using Strongroom.Aws.Identities;
 using Strongroom.CloudHsmApi.Backups;
 using Strongroom.CloudHsmApi.Hsms;
 using Strongroom.CloudHsmApi.Tags;
 using Strongroom.CloudHsmApi.Work;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Records;
 
 namespace Strongroom.CloudHsmApi.Clusters;
 

@@ -1,8 +1,5 @@
 using System.Collections.Concurrent;
-using Strongroom.Aws.Identities;
 using Strongroom.CloudHsmApi.Hsms;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Records;
 
 namespace Strongroom.CloudHsmApi.Clusters;
 

@@ -1,8 +1,5 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.CloudHsmApi.Hsms;
 using Strongroom.CloudHsmApi.Work;
-using Strongroom.Deployment.Api.Records;
 
 namespace Strongroom.CloudHsmApi.Clusters;
 

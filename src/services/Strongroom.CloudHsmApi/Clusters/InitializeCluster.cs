@@ -1,8 +1,5 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.Client;
 using Strongroom.CloudHsmApi.Hsms;
-using Strongroom.Deployment.Api.Records;
 
 namespace Strongroom.CloudHsmApi.Clusters;
 

@@ -1,13 +1,7 @@
 using System.Net;
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
-using Strongroom.Aws.Identities;
 using Strongroom.Client;
 using Strongroom.CloudHsmApi.Clusters;
 using Strongroom.CloudHsmApi.Work;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Records;
-using Strongroom.Deployment.Provisioning;
 using Strongroom.Files;
 
 namespace Strongroom.CloudHsmApi.Hsms;
@@ -95,7 +89,8 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
         return wasChecked;
 
         // HSMs that are being deleted don't count.
-        bool IsLast(ClusterEntry entry) => snapshot.Hsms.All(known => known.Hsm == hsm.Hsm || entry.Tasks.Any(task => task.IsDeletion && task.Hsm == known.Hsm));
+        bool IsLast(ClusterEntry entry) =>
+            snapshot.Hsms.All(known => known.Hsm == hsm.Hsm || entry.Tasks.Any(task => task.IsDeletion && task.Hsm == known.Hsm));
     }
 
     private void Begin(string cluster)

@@ -1,4 +1,3 @@
-using Strongroom.Deployment.Api.Records;
 using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmApi.Hsms;

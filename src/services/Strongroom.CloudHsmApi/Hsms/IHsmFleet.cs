@@ -1,7 +1,4 @@
 using System.Net;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Backups;
-using Strongroom.Deployment.Api.Records;
 using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmApi.Hsms;

@@ -1,9 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using Strongroom.Client;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Api.Backups;
-using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Clusters;
@@ -13,8 +11,6 @@ using Strongroom.Deployment.Pool;
 using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
-using Strongroom.Deployment.Supervision;
-using Strongroom.Files;
 using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmApi.Hsms;
@@ -41,7 +37,9 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
     public async Task<GetCertificatesReply?> ReadCertificatesAsync(string cluster, ClusterSnapshot snapshot, CancellationToken cancel)
     {
-        if (snapshot.Hsms.FirstOrDefault(hsm => !hsm.IsForeign && hsm.State is HsmState.Uninitialized or HsmState.Initialized or HsmState.Active) is { } telling)
+        if (
+            snapshot.Hsms.FirstOrDefault(hsm => !hsm.IsForeign && hsm.State is HsmState.Uninitialized or HsmState.Initialized or HsmState.Active) is { } telling
+        )
         {
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
             deadline.CancelAfter(AnswerWithin);

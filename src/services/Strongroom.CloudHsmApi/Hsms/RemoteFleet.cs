@@ -1,7 +1,4 @@
-using Strongroom.Aws.Identities;
 using Strongroom.Client;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Pool;
@@ -19,7 +16,10 @@ internal sealed class RemoteFleet(Layout layout, TimeProvider time)
     public async Task<HsmSnapshot[]> DescribeAsync(string cluster, CancellationToken cancel)
     {
         var made = _pool.Read().Hsms.Where(hsm => hsm.Cluster == cluster).ToArray();
-        if (DeploymentFile.Read(layout).Clusters.FirstOrDefault(known => known.Cluster == cluster) is not { } deployed || !new ClusterStore(layout, deployed).IsEtcd)
+        if (
+            DeploymentFile.Read(layout).Clusters.FirstOrDefault(known => known.Cluster == cluster) is not { } deployed
+            || !new ClusterStore(layout, deployed).IsEtcd
+        )
         {
             return [];
         }
@@ -49,7 +49,13 @@ internal sealed class RemoteFleet(Layout layout, TimeProvider time)
             ),
             .. there
                 .Where(member => !local.Contains(member.Hsm) && made.All(hsm => hsm.Hsm != member.Hsm))
-                .Select(member => new HsmSnapshot(member.Hsm, member.Zone, member.Address, member.State == CloudHsmState.Active ? HsmState.Active : null, member.Cause)
+                .Select(member => new HsmSnapshot(
+                    member.Hsm,
+                    member.Zone,
+                    member.Address,
+                    member.State == CloudHsmState.Active ? HsmState.Active : null,
+                    member.Cause
+                )
                 {
                     IsForeign = true,
                 }),

@@ -1,8 +1,3 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
-using Strongroom.Aws.Identities;
-using Strongroom.Deployment.Api.Records;
-
 namespace Strongroom.CloudHsmApi.Tags;
 
 /// <summary>TagResource, UntagResource and ListTags, for clusters and backups.</summary>

@@ -1,8 +1,3 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
-using Strongroom.Aws.Identities;
-using Strongroom.Deployment.Api.Records;
-
 namespace Strongroom.CloudHsmApi.Tags;
 
 /// <summary>Provides the tags that policies can check: the tags in a request, and the tags of the cluster or backup that it names.</summary>

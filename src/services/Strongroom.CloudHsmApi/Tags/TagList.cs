@@ -1,7 +1,3 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
-using Strongroom.Deployment.Api.Records;
-
 namespace Strongroom.CloudHsmApi.Tags;
 
 /// <summary>The rules for tags: a resource has at most 50 tags, each key occurs once, and no key begins with aws:.</summary>

@@ -1,18 +1,23 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.Aws.Identities;
 using Strongroom.CloudHsmApi.Clusters;
 using Strongroom.CloudHsmApi.Hsms;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Api.Backups;
-using Strongroom.Deployment.Api.Records;
 using Strongroom.Files;
-using Strongroom.Store.Commits;
 using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmApi.Work;
 
 /// <summary>Makes, copies and deletes backups when they are due.</summary>
-internal sealed class BackupSteps(ApiFile records, IHsmFleet fleet, IBackupFiles files, RegionSteps regions, string account, TimeProvider time, PassedTime passed, ILogger log)
+internal sealed class BackupSteps(
+    ApiFile records,
+    IHsmFleet fleet,
+    IBackupFiles files,
+    RegionSteps regions,
+    string account,
+    TimeProvider time,
+    PassedTime passed,
+    ILogger log
+)
 {
     /// <summary>How long a backup is kept after its deletion was decided. Until then, RestoreBackup can cancel the deletion.</summary>
     public static readonly TimeSpan DeletedAfter = TimeSpan.FromDays(7);

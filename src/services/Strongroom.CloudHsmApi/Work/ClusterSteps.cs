@@ -1,10 +1,6 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.Aws.Identities;
 using Strongroom.CloudHsmApi.Clusters;
 using Strongroom.CloudHsmApi.Hsms;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Records;
-using Strongroom.Store.Commits;
 using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmApi.Work;

@@ -1,9 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
-using Strongroom.Aws.Identities;
 using Strongroom.CloudHsmApi.Hsms;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Records;
 using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmApi.Work;

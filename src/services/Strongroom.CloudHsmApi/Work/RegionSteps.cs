@@ -1,8 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
-using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Api.Backups;
-using Strongroom.Deployment.Api.Records;
 
 namespace Strongroom.CloudHsmApi.Work;
 

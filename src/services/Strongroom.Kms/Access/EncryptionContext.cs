@@ -1,7 +1,5 @@
 using System.Buffers.Binary;
 using System.Text;
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 
 namespace Strongroom.Kms.Access;
 

@@ -1,9 +1,6 @@
 using System.Globalization;
-using Strongroom.Aws;
 using Strongroom.Aws.Policies;
 using Strongroom.Kms.Grants;
-using Strongroom.Kms.Keys;
-using Strongroom.Kms.Records;
 using Strongroom.Kms.Work;
 
 namespace Strongroom.Kms.Access;

@@ -1,7 +1,4 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.Aws.Policies;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Access;
 

@@ -1,6 +1,4 @@
 using System.Buffers;
-using Strongroom.Aws;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Access;
 

@@ -1,5 +1,3 @@
-using Strongroom.Kms.Keys;
-
 namespace Strongroom.Kms.Access;
 
 /// <summary>What must be true so that an operation can use a key.</summary>

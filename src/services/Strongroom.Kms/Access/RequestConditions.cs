@@ -1,9 +1,5 @@
 using System.Collections.Frozen;
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.Kms.Grants;
-using Strongroom.Kms.Keys;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Access;
 

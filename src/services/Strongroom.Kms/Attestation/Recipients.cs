@@ -2,8 +2,6 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.Pkcs;
 using System.Security.Cryptography.X509Certificates;
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 
 namespace Strongroom.Kms.Attestation;
 

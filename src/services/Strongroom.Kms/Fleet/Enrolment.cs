@@ -1,4 +1,3 @@
-using Strongroom.Aws;
 using Strongroom.Files;
 
 namespace Strongroom.Kms.Fleet;

@@ -1,5 +1,4 @@
 using Strongroom.Client;
-using Strongroom.Kms.Records;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 

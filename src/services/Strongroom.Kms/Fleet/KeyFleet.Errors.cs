@@ -1,5 +1,4 @@
 using System.Globalization;
-using Strongroom.Aws;
 using Strongroom.Client;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;

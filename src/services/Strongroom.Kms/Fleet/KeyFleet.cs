@@ -1,8 +1,6 @@
-using Strongroom.Aws;
 using Strongroom.Aws.Serving;
 using Strongroom.Client;
 using Strongroom.Crypto;
-using Strongroom.Kms.Records;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 

@@ -1,6 +1,3 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
-
 namespace Strongroom.Kms.Grants;
 
 /// <summary>Reads the constraint on the encryption context from a CreateGrant request.</summary>

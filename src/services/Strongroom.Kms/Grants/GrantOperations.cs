@@ -1,9 +1,5 @@
 using System.Security.Cryptography;
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.Kms.Access;
-using Strongroom.Kms.Keys;
-using Strongroom.Kms.Records;
 using Strongroom.Kms.Use;
 
 namespace Strongroom.Kms.Grants;

@@ -1,7 +1,5 @@
-using Strongroom.Aws;
 using Strongroom.Aws.Policies;
 using Strongroom.Kms.Access;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Grants;
 

@@ -1,6 +1,4 @@
 using System.Text;
-using Strongroom.Aws;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Grants;
 

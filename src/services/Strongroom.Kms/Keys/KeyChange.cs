@@ -1,7 +1,4 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.Kms.Access;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Keys;
 

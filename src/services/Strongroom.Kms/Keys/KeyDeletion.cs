@@ -1,9 +1,6 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.Files;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Fleet;
-using Strongroom.Kms.Records;
 using Strongroom.Kms.Stores;
 
 namespace Strongroom.Kms.Keys;

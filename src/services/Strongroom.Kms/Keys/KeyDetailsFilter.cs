@@ -1,5 +1,4 @@
 using System.Buffers;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Keys;
 

@@ -1,8 +1,5 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.Aws.Policies;
 using Strongroom.Kms.Access;
-using Strongroom.Kms.Records;
 using Strongroom.Kms.Work;
 
 namespace Strongroom.Kms.Keys;

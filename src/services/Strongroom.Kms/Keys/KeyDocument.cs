@@ -1,7 +1,3 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
-using Strongroom.Kms.Records;
-
 namespace Strongroom.Kms.Keys;
 
 /// <summary>A key in the format of DescribeKey's answer.</summary>

@@ -1,6 +1,3 @@
-using Strongroom.Aws;
-using Strongroom.Kms.Records;
-
 namespace Strongroom.Kms.Keys;
 
 /// <summary>The states of a key, with AWS's names.</summary>

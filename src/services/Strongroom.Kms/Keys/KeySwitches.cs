@@ -1,6 +1,3 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
-
 namespace Strongroom.Kms.Keys;
 
 /// <summary>EnableKey, DisableKey and UpdateKeyDescription.</summary>

@@ -1,5 +1,3 @@
-using Strongroom.Aws;
-
 namespace Strongroom.Kms.Keys;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.Kms.Access;
 
 namespace Strongroom.Kms.Keys;

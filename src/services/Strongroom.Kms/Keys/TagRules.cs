@@ -1,7 +1,3 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
-using Strongroom.Kms.Records;
-
 namespace Strongroom.Kms.Keys;
 
 /// <summary>The rules for tags. A key has at most 50 tags, all with different names. No name begins with aws:.</summary>

@@ -1,5 +1,3 @@
-using Strongroom.Aws;
-
 namespace Strongroom.Kms.Materials;
 
 /// <summary>The token that a client returns with its key material: the algorithm that wraps the material (1 byte), and the HSMs' own token.</summary>

@@ -1,5 +1,3 @@
-using Strongroom.Aws;
-using Strongroom.Kms.Records;
 using Strongroom.Kms.Use;
 
 namespace Strongroom.Kms.Materials;

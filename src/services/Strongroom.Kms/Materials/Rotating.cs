@@ -1,8 +1,4 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws.Identities;
 using Strongroom.Kms.Fleet;
-using Strongroom.Kms.Keys;
-using Strongroom.Kms.Records;
 using Strongroom.Kms.Trail;
 
 namespace Strongroom.Kms.Materials;

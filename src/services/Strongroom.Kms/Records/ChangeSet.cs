@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Strongroom.Aws;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Sealing;
 

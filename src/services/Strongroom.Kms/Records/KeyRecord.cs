@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Strongroom.Aws;
 
 namespace Strongroom.Kms.Records;
 

@@ -1,4 +1,3 @@
-using Strongroom.Aws;
 using Strongroom.Crypto;
 using Strongroom.Store;
 using Strongroom.Store.Commits;

@@ -1,6 +1,4 @@
 using System.Security.Cryptography;
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.Kms.Fleet;
 using Strongroom.Store;
 using Strongroom.Wire;

@@ -1,10 +1,6 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Fleet;
-using Strongroom.Kms.Keys;
-using Strongroom.Kms.Records;
 using Strongroom.Wire;
 
 namespace Strongroom.Kms.Regions;

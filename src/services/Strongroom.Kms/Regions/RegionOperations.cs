@@ -1,9 +1,5 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.Aws.Signatures;
 using Strongroom.Kms.Access;
-using Strongroom.Kms.Keys;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Regions;
 

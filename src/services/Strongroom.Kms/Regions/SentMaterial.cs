@@ -1,5 +1,3 @@
-using Strongroom.Kms.Records;
-
 namespace Strongroom.Kms.Regions;
 
 /// <summary>Combines the key material in a parcel with the material that the key already has here.</summary>

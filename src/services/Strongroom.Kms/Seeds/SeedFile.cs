@@ -5,7 +5,6 @@ using Strongroom.Aws.Identities;
 using Strongroom.Aws.Signatures;
 using Strongroom.Files;
 using Strongroom.KeyFiles;
-using Strongroom.Kms.Keys;
 
 namespace Strongroom.Kms.Seeds;
 

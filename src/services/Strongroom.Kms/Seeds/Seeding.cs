@@ -1,11 +1,8 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
-using Strongroom.Aws;
 using Strongroom.Files;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Fleet;
-using Strongroom.Kms.Keys;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Seeds;
 

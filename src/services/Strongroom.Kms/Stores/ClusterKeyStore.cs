@@ -1,9 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
-using Strongroom.Aws;
 using Strongroom.Client;
 using Strongroom.Kms.Fleet;
-using Strongroom.Kms.Records;
 using Strongroom.Kms.Use;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;

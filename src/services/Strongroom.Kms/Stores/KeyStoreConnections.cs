@@ -1,8 +1,5 @@
 using System.Collections.Concurrent;
-using Strongroom.Aws;
-using Strongroom.Client;
 using Strongroom.Kms.Fleet;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Stores;
 

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
-using Strongroom.Aws;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Stores;
 

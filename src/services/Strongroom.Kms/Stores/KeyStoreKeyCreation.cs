@@ -1,7 +1,3 @@
-using Strongroom.Aws;
-using Strongroom.Kms.Keys;
-using Strongroom.Kms.Records;
-
 namespace Strongroom.Kms.Stores;
 
 /// <summary>New keys of custom key stores: checks whether a store can have them, and creates them.</summary>

@@ -1,8 +1,4 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.Files;
-using Strongroom.Kms.Keys;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Stores;
 

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using Strongroom.Client;
-using Strongroom.Kms.Records;
 using Strongroom.Wire;
 
 namespace Strongroom.Kms.Stores;

@@ -1,5 +1,3 @@
-using Strongroom.Kms.Records;
-
 namespace Strongroom.Kms.Stores;
 
 /// <summary>

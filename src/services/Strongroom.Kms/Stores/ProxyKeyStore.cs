@@ -1,9 +1,6 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.Kms.Fleet;
-using Strongroom.Kms.Records;
 using Strongroom.Kms.Use;
 
 namespace Strongroom.Kms.Stores;

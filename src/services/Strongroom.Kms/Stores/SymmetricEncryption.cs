@@ -1,5 +1,4 @@
 using Strongroom.Kms.Fleet;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Stores;
 

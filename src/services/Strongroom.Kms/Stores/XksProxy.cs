@@ -1,11 +1,7 @@
 using System.Net;
 using System.Security.Authentication;
 using System.Text.Json;
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
-using Strongroom.Aws.Signatures;
 using Strongroom.Files;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Stores;
 
@@ -59,7 +55,11 @@ internal sealed class XksProxy : IDisposable
     private async Task<JsonObject> AskAsync(string path, JsonObject body, CancellationToken cancel)
     {
         var target = new Uri($"{_settings.Endpoint}{_settings.Path}/{path}");
-        using var request = new RequestSigner(_settings.AccessKeyId, _settings.Secret, _region, Service).Post(target, JsonText.Bytes(body), DateTimeOffset.UtcNow);
+        using var request = new RequestSigner(_settings.AccessKeyId, _settings.Secret, _region, Service).Post(
+            target,
+            JsonText.Bytes(body),
+            DateTimeOffset.UtcNow
+        );
         try
         {
             using var response = await _http.SendAsync(request, cancel);

@@ -1,7 +1,4 @@
 using System.Globalization;
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Trail;
 

@@ -1,6 +1,3 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
-
 namespace Strongroom.Kms.Trail;
 
 /// <summary>A log in the format of the KMS's log of calls, for calls that must be logged even while the KMS does not serve.</summary>

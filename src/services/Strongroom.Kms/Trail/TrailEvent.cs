@@ -2,10 +2,7 @@ using System.Buffers;
 using System.Collections.Frozen;
 using System.Globalization;
 using System.Text.Json;
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.Aws.Services;
-using Strongroom.Kms.Keys;
 
 namespace Strongroom.Kms.Trail;
 

@@ -1,7 +1,5 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.Crypto;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Fleet;

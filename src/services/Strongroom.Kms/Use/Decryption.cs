@@ -1,8 +1,5 @@
-using Strongroom.Aws;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Fleet;
-using Strongroom.Kms.Keys;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Use;
 

@@ -1,9 +1,5 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Fleet;
-using Strongroom.Kms.Keys;
-using Strongroom.Kms.Records;
 using Strongroom.Kms.Stores;
 using Strongroom.Kms.Work;
 

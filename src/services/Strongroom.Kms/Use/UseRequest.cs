@@ -1,7 +1,4 @@
-using Strongroom.Aws;
 using Strongroom.Kms.Fleet;
-using Strongroom.Kms.Keys;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Use;
 

@@ -1,8 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Files;
 using Strongroom.Kms.Fleet;
-using Strongroom.Kms.Keys;
-using Strongroom.Kms.Records;
 using Strongroom.Store.Sealing;
 using Strongroom.Wire;
 

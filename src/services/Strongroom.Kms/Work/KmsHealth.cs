@@ -1,8 +1,6 @@
-using Strongroom.Aws;
 using Strongroom.Aws.Serving;
 using Strongroom.Files;
 using Strongroom.Kms.Fleet;
-using Strongroom.Kms.Records;
 using Strongroom.Kms.Stores;
 using Strongroom.Kms.Trail;
 

@@ -1,10 +1,6 @@
-using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
-using Strongroom.Aws;
 using Strongroom.Files;
-using Strongroom.Kms.Keys;
 using Strongroom.Kms.Materials;
-using Strongroom.Kms.Records;
 using Strongroom.Kms.Stores;
 using Strongroom.Kms.Trail;
 

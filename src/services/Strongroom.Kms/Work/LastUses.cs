@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using Strongroom.Aws;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Work;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Kms;
 using Strongroom.Files;
 using Strongroom.Kms;

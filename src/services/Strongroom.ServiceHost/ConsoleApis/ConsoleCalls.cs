@@ -5,7 +5,6 @@ using Strongroom.Aws.Delegation;
 using Strongroom.Aws.Iam;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Kms.Trail;
 using Strongroom.WebConsole;

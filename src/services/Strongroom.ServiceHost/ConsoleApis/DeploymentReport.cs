@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Usage;

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Aws.Serving;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Status;
 using Strongroom.Files;
 

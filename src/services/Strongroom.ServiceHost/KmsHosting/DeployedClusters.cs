@@ -1,9 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Status;
 using Strongroom.Kms.Stores;

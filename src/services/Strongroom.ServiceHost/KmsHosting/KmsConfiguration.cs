@@ -1,19 +1,10 @@
-using System.Globalization;
-using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
-using Strongroom.Client;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Supervision;
-using Strongroom.Deployment.Users;
-using Strongroom.Files;
 using Strongroom.Kms;
 using Strongroom.Kms.Stores;
 using Strongroom.Store.Etcd;
-using Strongroom.Wire;
 
 namespace Strongroom.ServiceHost.KmsHosting;
 

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Kms;
 

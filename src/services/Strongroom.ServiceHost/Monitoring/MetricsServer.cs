@@ -2,9 +2,7 @@ using System.Net;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
-using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Status;
@@ -19,7 +17,14 @@ namespace Strongroom.ServiceHost.Monitoring;
 /// </summary>
 /// <param name="address">Returns the address at which clients reach the servers. Returns null if there is none yet.</param>
 /// <param name="backups">Returns the state of the clusters' backups.</param>
-internal sealed class MetricsServer(Func<IPAddress?> address, CallCounters calls, ServersHealth health, Func<BackupStatus[]> backups, ILoggerFactory loggers, TimeProvider time)
+internal sealed class MetricsServer(
+    Func<IPAddress?> address,
+    CallCounters calls,
+    ServersHealth health,
+    Func<BackupStatus[]> backups,
+    ILoggerFactory loggers,
+    TimeProvider time
+)
 {
     public const string CertificateMetric = "strongroom_certificate_expiry_timestamp_seconds";
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);

@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using Strongroom.Aws.Serving;
-using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Kms;
 using Strongroom.Vault;

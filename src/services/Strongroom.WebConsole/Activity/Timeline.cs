@@ -4,7 +4,6 @@ using Strongroom.Audit;
 using Strongroom.Audit.Exports;
 using Strongroom.AuditClient;
 using Strongroom.Client;
-using Strongroom.Deployment.Status;
 using Strongroom.WebConsole.Clusters;
 using Strongroom.Wire;
 

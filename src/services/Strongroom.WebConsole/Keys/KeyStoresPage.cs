@@ -1,4 +1,3 @@
-using Strongroom.Store.Commits;
 using Strongroom.WebConsole.Clusters;
 
 namespace Strongroom.WebConsole.Keys;

@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using Strongroom.Audit.Records;
 
 namespace Strongroom.Audit.Exports;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Strongroom.Audit.Records;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Audit.Exports;

@@ -1,5 +1,3 @@
-using Strongroom.Audit.Records;
-
 namespace Strongroom.Audit.Following;
 
 /// <summary>A growing log that can be read.</summary>

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Strongroom.Audit.Records;
 
 namespace Strongroom.Audit.Following;
 

@@ -1,4 +1,3 @@
-using Strongroom.Audit.Records;
 using static Strongroom.Audit.Verification.FindingText;
 
 namespace Strongroom.Audit.Verification;

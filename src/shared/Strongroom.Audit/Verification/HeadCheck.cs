@@ -1,5 +1,4 @@
 using System.Security.Cryptography.X509Certificates;
-using Strongroom.Audit.Records;
 using static Strongroom.Audit.Verification.FindingText;
 
 namespace Strongroom.Audit.Verification;

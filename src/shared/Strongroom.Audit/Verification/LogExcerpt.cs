@@ -1,5 +1,3 @@
-using Strongroom.Audit.Records;
-
 namespace Strongroom.Audit.Verification;
 
 /// <summary>The shortest part of a log that proves one record: the record, all records up to the next mark, and the head that signs this mark.</summary>

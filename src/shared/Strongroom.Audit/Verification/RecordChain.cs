@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Strongroom.Audit.Records;
 
 namespace Strongroom.Audit.Verification;
 

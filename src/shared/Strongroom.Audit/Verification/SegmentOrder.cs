@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Strongroom.Audit.Records;
 using static Strongroom.Audit.Verification.FindingText;
 
 namespace Strongroom.Audit.Verification;

@@ -1,5 +1,3 @@
-using Strongroom.Audit.Records;
-
 namespace Strongroom.Audit.Verification;
 
 /// <summary>The state of a verification after the records that were read so far.</summary>

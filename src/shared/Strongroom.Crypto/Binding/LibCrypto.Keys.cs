@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace Strongroom.Crypto.Binding;
 
 // Asymmetric keys, their numbers, and points on elliptic curves.

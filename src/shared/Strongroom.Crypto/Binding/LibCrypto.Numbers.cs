@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace Strongroom.Crypto.Binding;
 
 // Arithmetic with large numbers.

@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace Strongroom.Crypto.Binding;
 
 // Functions for ML-DSA and ML-KEM. libcrypto 3.0 lacks some of them, which does no harm: a function is bound at its first call.

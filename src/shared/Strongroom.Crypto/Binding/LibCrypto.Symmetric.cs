@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace Strongroom.Crypto.Binding;
 
 // Hash functions, message authentication codes, key derivation and ciphers.

@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace Strongroom.Crypto.Binding;
 
 // OSSL_PARAM of <openssl/core.h>: the form in which OpenSSL 3 receives parameters. Keys are UTF-8 literals, which are part of the

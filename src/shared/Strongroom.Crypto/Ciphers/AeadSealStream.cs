@@ -1,6 +1,3 @@
-using System.Runtime.InteropServices;
-using Strongroom.Crypto.Binding;
-
 namespace Strongroom.Crypto;
 
 /// <summary>Encrypts data that arrives in parts with AES-GCM. Not thread-safe.</summary>

@@ -1,5 +1,3 @@
-using Strongroom.Crypto.Binding;
-
 namespace Strongroom.Crypto;
 
 /// <summary>A block cipher in one mode. It is fetched from libcrypto once for each key size.</summary>

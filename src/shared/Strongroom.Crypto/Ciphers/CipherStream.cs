@@ -1,6 +1,3 @@
-using System.Runtime.InteropServices;
-using Strongroom.Crypto.Binding;
-
 namespace Strongroom.Crypto;
 
 /// <summary>Encrypts or decrypts data that arrives in parts with a block cipher. Not thread-safe.</summary>

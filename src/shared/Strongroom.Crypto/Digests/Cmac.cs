@@ -1,5 +1,3 @@
-using Strongroom.Crypto.Binding;
-
 namespace Strongroom.Crypto;
 
 // AES-CMAC (SP 800-38B): starts libcrypto's CMAC with the AES variant that fits the key.

@@ -1,6 +1,3 @@
-using System.Runtime.InteropServices;
-using Strongroom.Crypto.Binding;
-
 namespace Strongroom.Crypto;
 
 /// <summary>A hash function (FIPS 180-4, FIPS 202). It is fetched from libcrypto once.</summary>

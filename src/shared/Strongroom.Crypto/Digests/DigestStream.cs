@@ -1,6 +1,3 @@
-using System.Runtime.InteropServices;
-using Strongroom.Crypto.Binding;
-
 namespace Strongroom.Crypto;
 
 /// <summary>Hashes data that arrives in parts. Not thread-safe.</summary>

@@ -1,5 +1,3 @@
-using Strongroom.Crypto.Binding;
-
 namespace Strongroom.Crypto;
 
 /// <summary>HKDF (RFC 5869): extract and expand, with SHA-256 as the default hash function.</summary>

@@ -1,6 +1,3 @@
-using System.Runtime.InteropServices;
-using Strongroom.Crypto.Binding;
-
 namespace Strongroom.Crypto;
 
 /// <summary>HMAC (FIPS 198-1) in one call.</summary>

@@ -1,5 +1,3 @@
-using Strongroom.Crypto.Binding;
-
 namespace Strongroom.Crypto;
 
 /// <summary>The key derivation function of ANSI X9.63 (SEC 1, 3.6.1). PKCS#11 applies it to the shared secret of ECDH.</summary>

@@ -1,5 +1,3 @@
-using Strongroom.Crypto.Binding;
-
 namespace Strongroom.Crypto;
 
 /// <summary>A named curve (FIPS 186-5, SP 800-186).</summary>

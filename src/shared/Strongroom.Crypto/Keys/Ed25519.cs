@@ -1,5 +1,3 @@
-using Strongroom.Crypto.Binding;
-
 namespace Strongroom.Crypto;
 
 /// <summary>Pure Ed25519 (RFC 8032) with keys as 32 raw bytes. Client instances use it to prove their identity.</summary>

@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
-using Strongroom.Crypto.Binding;
 
 namespace Strongroom.Crypto;
 

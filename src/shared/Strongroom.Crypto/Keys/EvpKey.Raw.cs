@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Strongroom.Crypto.Binding;
 using BouncyCastle25519 = Org.BouncyCastle.Math.EC.Rfc8032.Ed25519;
 
 namespace Strongroom.Crypto;

@@ -1,5 +1,3 @@
-using Strongroom.Crypto.Binding;
-
 namespace Strongroom.Crypto;
 
 // Preparing an EVP_PKEY_CTX for a scheme takes 2 to 4 µs, and only one thread at a time can use a context. So each key keeps a few idle

@@ -1,6 +1,3 @@
-using System.Runtime.InteropServices;
-using Strongroom.Crypto.Binding;
-
 namespace Strongroom.Crypto;
 
 /// <summary>An asymmetric key in libcrypto. It is thread-safe. The class is divided into these files: <c>EvpKey.cs</c> has the properties

@@ -1,6 +1,3 @@
-using System.Runtime.InteropServices;
-using Strongroom.Crypto.Binding;
-
 namespace Strongroom.Crypto;
 
 // scrypt and PBKDF2. Call them through PasswordHash, which limits how many run at a time.

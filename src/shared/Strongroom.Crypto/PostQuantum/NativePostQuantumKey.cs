@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-using Strongroom.Crypto.Binding;
 using static Strongroom.Crypto.Binding.LibCrypto;
 
 namespace Strongroom.Crypto;

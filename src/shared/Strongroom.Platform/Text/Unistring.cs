@@ -20,7 +20,10 @@ internal static unsafe class Unistring
     {
         var normalize = (delegate* unmanaged<nint, byte*, nuint, byte*, nuint*, byte*>)Exports.Value.Normalize;
         var length = (nuint)composed.Length;
-        fixed (byte* input = text, output = composed)
+        fixed (
+            byte* input = text,
+                output = composed
+        )
         {
             return normalize(Exports.Value.Nfc, input, (nuint)text.Length, output, &length) == output
                 ? (int)length

@@ -2,7 +2,6 @@ using Microsoft.Win32.SafeHandles;
 using Strongroom.Crypto;
 using Strongroom.Files;
 using Strongroom.Store.Files;
-using Strongroom.Store.Heads;
 using Strongroom.Store.Sealing;
 
 namespace Strongroom.Store.Anchors;

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Formats.Cbor;
-using Strongroom.Store.Heads;
 using Strongroom.Store.Sealing;
 
 namespace Strongroom.Store.Anchors;

@@ -1,5 +1,3 @@
-using Strongroom.Store.Heads;
-
 namespace Strongroom.Store.Anchors;
 
 /// <summary>The store is older than what this HSM remembers, or is another history of the same cluster.</summary>

@@ -1,5 +1,3 @@
-using Strongroom.Store.Heads;
-
 namespace Strongroom.Store.Commits;
 
 /// <summary>The result of a change, and the value that its proposal returned.</summary>

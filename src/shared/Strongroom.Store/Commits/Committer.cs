@@ -1,5 +1,4 @@
 using Strongroom.Store.Anchors;
-using Strongroom.Store.Heads;
 
 namespace Strongroom.Store.Commits;
 

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Strongroom.Store.Heads;
 using Strongroom.Store.Sealing;
 
 namespace Strongroom.Store.Commits;

@@ -1,5 +1,3 @@
-using Strongroom.Store.Heads;
-
 namespace Strongroom.Store.Commits;
 
 /// <summary>A change that waits for its commit. Only the committer's thread calls the methods, except for <see cref="Refuse"/>.</summary>

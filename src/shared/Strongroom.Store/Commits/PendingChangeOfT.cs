@@ -1,5 +1,3 @@
-using Strongroom.Store.Heads;
-
 namespace Strongroom.Store.Commits;
 
 /// <summary>A <see cref="PendingChange"/> with the type of its result.</summary>

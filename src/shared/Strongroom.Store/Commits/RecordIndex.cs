@@ -1,5 +1,3 @@
-using Strongroom.Store.Heads;
-
 namespace Strongroom.Store.Commits;
 
 /// <summary>Metadata of an existing record. The consumer stores its content.</summary>

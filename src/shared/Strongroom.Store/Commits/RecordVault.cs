@@ -1,4 +1,3 @@
-using Strongroom.Store.Heads;
 using Strongroom.Store.Sealing;
 
 namespace Strongroom.Store.Commits;

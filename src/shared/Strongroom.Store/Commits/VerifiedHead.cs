@@ -1,5 +1,3 @@
-using Strongroom.Store.Heads;
-
 namespace Strongroom.Store.Commits;
 
 /// <summary>The newest verified and applied head. It is immutable, so that every thread can read the current one.</summary>

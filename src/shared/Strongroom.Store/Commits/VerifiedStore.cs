@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Strongroom.Store.Anchors;
-using Strongroom.Store.Heads;
 
 namespace Strongroom.Store.Commits;
 

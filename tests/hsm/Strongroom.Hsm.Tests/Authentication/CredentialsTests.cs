@@ -2,7 +2,6 @@ using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Tests.Cluster;
-using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Tests.Authentication;

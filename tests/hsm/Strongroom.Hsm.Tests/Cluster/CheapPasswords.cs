@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Strongroom.Crypto;
-using Strongroom.Hsm.Mechanisms;
 
 namespace Strongroom.Hsm.Tests.Cluster;
 

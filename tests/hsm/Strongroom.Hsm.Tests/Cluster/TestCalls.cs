@@ -2,8 +2,6 @@ using System.Buffers;
 using System.Buffers.Binary;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Mechanisms.Aes;
-using Strongroom.Hsm.Mechanisms.Ec;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
 

@@ -6,7 +6,6 @@ using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
-using Strongroom.Hsm.Time;
 using Strongroom.Hsm.Users;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;

@@ -1,7 +1,6 @@
 using Microsoft.Data.Sqlite;
 using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Kms;
 using Strongroom.Hsm.Membership;

@@ -2,7 +2,6 @@ using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Tests.Cluster;
-using Strongroom.Store;
 using Strongroom.Store.Sealing;
 
 namespace Strongroom.Hsm.Tests.KeyTokens;

@@ -1,7 +1,5 @@
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Kms;
-using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Tests.Cluster;
 using static Strongroom.Hsm.Tests.KeyTokens.KmsHsm;

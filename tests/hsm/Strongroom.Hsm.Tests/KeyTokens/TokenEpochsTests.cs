@@ -1,11 +1,9 @@
 using System.Buffers;
 using Microsoft.Data.Sqlite;
 using Strongroom.Crypto;
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Kms;
-using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Tests.Cluster;
 using Strongroom.Store;

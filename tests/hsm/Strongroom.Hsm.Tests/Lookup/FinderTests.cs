@@ -4,7 +4,6 @@ using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Lookup;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
-using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Tests.Cluster;
 using Strongroom.Hsm.Time;

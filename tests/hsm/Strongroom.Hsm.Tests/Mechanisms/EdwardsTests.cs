@@ -3,7 +3,6 @@ using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Mechanisms.Ec;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
 

@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
-using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Tests.Policy;
 

@@ -1,4 +1,3 @@
-using Strongroom.Client;
 using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Consistency;

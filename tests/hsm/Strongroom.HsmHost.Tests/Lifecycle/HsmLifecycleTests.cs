@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text;
 using Strongroom.Client;
-using Strongroom.HsmHost.Protocol;
 using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Lifecycle;

@@ -1,4 +1,3 @@
-using System.Text;
 using Strongroom.Client;
 using Strongroom.Wire;
 

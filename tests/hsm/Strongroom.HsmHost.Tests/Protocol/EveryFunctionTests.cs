@@ -1,9 +1,5 @@
 using Strongroom.Client;
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Outcomes;
-using Strongroom.Hsm.Quorum;
 using Strongroom.Wire;
 using ApprovedOperation = Strongroom.Wire.ApprovedOperation;
 using QuorumService = Strongroom.Wire.QuorumService;

@@ -6,7 +6,7 @@ using Strongroom.Deployment.Kms;
 using Strongroom.Evidence;
 using Strongroom.Evidence.Gathering;
 using Strongroom.Evidence.Sections;
-using static Strongroom.AdminCli.Tests.Evidence.WrittenLog;
+using static Strongroom.Manage.Tests.Evidence.WrittenLog;
 
 namespace Strongroom.Manage.Tests.Evidence;
 

@@ -2,12 +2,11 @@ using System.Security.Cryptography;
 using Strongroom.Audit;
 using Strongroom.Audit.Records;
 using Strongroom.Audit.Verification;
-using Strongroom.Aws.Identities;
 using Strongroom.Deployment;
 using Strongroom.Evidence;
 using Strongroom.Evidence.Gathering;
 using Strongroom.Evidence.Sections;
-using static Strongroom.AdminCli.Tests.Evidence.WrittenLog;
+using static Strongroom.Manage.Tests.Evidence.WrittenLog;
 
 namespace Strongroom.Manage.Tests.Evidence;
 

@@ -59,7 +59,12 @@ public sealed class KeyFileReaderTests
     private static byte[] OpenSsl(string command, byte[] input)
     {
         using var process = Process.Start(
-            new ProcessStartInfo("openssl", command) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true }
+            new ProcessStartInfo("openssl", command)
+            {
+                RedirectStandardInput = true,
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            }
         )!;
         process.StandardInput.BaseStream.Write(input);
         process.StandardInput.Close();

@@ -1,5 +1,4 @@
 using Strongroom.Migration;
-using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Migration;
 

@@ -1,5 +1,3 @@
-using Strongroom.Aws.Identities;
-using Strongroom.Aws.Policies;
 using Strongroom.Migration.KmsKeys;
 
 namespace Strongroom.Manage.Tests.Migration;

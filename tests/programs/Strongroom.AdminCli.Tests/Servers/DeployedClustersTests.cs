@@ -1,4 +1,3 @@
-using Strongroom.AdminCli.Kms;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.ServiceHost.KmsHosting;

@@ -1,8 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Api.Records;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Supervision;
 using Strongroom.ServiceHost;
 
 namespace Strongroom.AdminCli.Tests.Servers;

@@ -1,4 +1,3 @@
-using Strongroom.AdminCli.Kms;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Kms;
 using Strongroom.ServiceHost.KmsHosting;

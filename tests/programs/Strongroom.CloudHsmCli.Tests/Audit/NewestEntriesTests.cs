@@ -1,6 +1,5 @@
 using Strongroom.Audit;
 using Strongroom.AuditClient;
-using Strongroom.CloudHsmCli.Audit;
 
 namespace Strongroom.CloudHsmCli.Tests.Audit;
 

@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
-using Strongroom.CloudHsmCli.Importing;
-using Strongroom.CloudHsmCli.Shell;
 using Strongroom.KeyFiles;
 
 namespace Strongroom.CloudHsmCli.Tests.Importing;

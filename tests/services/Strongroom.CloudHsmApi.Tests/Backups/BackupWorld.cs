@@ -1,6 +1,5 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
-using Strongroom.Aws.Identities;
 using Strongroom.CloudHsmApi.Hsms;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Api.Backups;
@@ -10,7 +9,6 @@ using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Status;
 using Strongroom.Files;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 
@@ -28,7 +26,16 @@ internal sealed class BackupWorld : IDisposable
         Cluster = new DeployedCluster(ClusterId.New().Value, "FIPS", Clock.Now);
         DeploymentFile.Change(Layout, deployment => deployment with { Clusters = [Cluster] });
         Records = ApiFile.Open(Layout);
-        _api = new CloudHsmService(Records, new LocalFleet(Layout, Clock), new LocalBackupFiles(Layout), ApiWorld.Account, Region, Clock, new PassedTime(null, Clock, Clock.Boot), NullLogger.Instance);
+        _api = new CloudHsmService(
+            Records,
+            new LocalFleet(Layout, Clock),
+            new LocalBackupFiles(Layout),
+            ApiWorld.Account,
+            Region,
+            Clock,
+            new PassedTime(null, Clock, Clock.Boot),
+            NullLogger.Instance
+        );
     }
 
     public TestClock Clock { get; } = new();

@@ -1,4 +1,3 @@
-using Strongroom.Aws.Identities;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Backups;

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Text;
 using Deque.AxeCore.Commons;
 using Microsoft.Playwright;
-using Strongroom.Files;
 
 namespace Strongroom.WebConsole.Tests.Browser;
 

@@ -1,7 +1,6 @@
 using Strongroom.Audit.Records;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Audit.Tests.Log;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Security.Cryptography;
 using Strongroom.Audit.Records;
 using Strongroom.Audit.Verification;
 using Strongroom.Audit.Writer;

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using Strongroom.Faults;
 using Strongroom.Store.Commits;

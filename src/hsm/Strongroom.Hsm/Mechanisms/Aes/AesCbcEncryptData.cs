@@ -1,4 +1,3 @@
-using Strongroom.Crypto;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Aes;

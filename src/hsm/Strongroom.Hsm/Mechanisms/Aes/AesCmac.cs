@@ -1,6 +1,4 @@
-using Strongroom.Crypto;
 using Strongroom.Hsm.Keys;
-using Strongroom.Hsm.Objects;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Aes;

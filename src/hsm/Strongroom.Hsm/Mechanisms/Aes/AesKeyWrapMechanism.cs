@@ -1,8 +1,5 @@
 using System.Buffers;
-using Strongroom.Crypto;
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
-using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Mechanisms.Aes;
 

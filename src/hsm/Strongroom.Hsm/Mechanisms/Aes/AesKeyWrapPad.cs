@@ -1,7 +1,5 @@
 using System.Buffers;
 using System.Security.Cryptography;
-using Strongroom.Crypto;
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Pkcs11;
 

@@ -1,6 +1,4 @@
 using System.Buffers;
-using Strongroom.Crypto;
-using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Mechanisms.Aes;
 

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Security.Cryptography;
-using Strongroom.Crypto;
 
 namespace Strongroom.Hsm.Mechanisms.Aes;
 

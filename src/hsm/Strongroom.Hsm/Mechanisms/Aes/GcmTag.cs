@@ -1,6 +1,3 @@
-using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Outcomes;
-
 namespace Strongroom.Hsm.Mechanisms.Aes;
 
 // The allowed lengths of the GCM tag (SP 800-38D, 5.2.1.2). Tags of 32 and 64 bits are only for uses with a limited number of calls

@@ -1,5 +1,3 @@
-using Strongroom.Crypto;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Aes;

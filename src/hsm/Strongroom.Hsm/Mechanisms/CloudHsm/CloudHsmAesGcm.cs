@@ -1,9 +1,6 @@
 using System.Buffers;
-using Strongroom.Crypto;
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms.Aes;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.CloudHsm;

@@ -1,5 +1,4 @@
 using Strongroom.Hsm.Mechanisms.Secret;
-using Strongroom.Hsm.Objects;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.CloudHsm;

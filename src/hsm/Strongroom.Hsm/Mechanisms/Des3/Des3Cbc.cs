@@ -1,5 +1,3 @@
-using Strongroom.Crypto;
-using Strongroom.Hsm.Objects;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Des3;

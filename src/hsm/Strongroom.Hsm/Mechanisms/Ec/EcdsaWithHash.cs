@@ -1,5 +1,3 @@
-using Strongroom.Crypto;
-
 namespace Strongroom.Hsm.Mechanisms.Ec;
 
 // CKM_ECDSA_SHA…, PKCS#11 3.2, 6.3.12; FIPS 186-5 6. With SHA-1, it only verifies in FIPS mode (SP 800-131A 3).

@@ -1,4 +1,3 @@
-using Strongroom.Hsm.Objects;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.PostQuantum;

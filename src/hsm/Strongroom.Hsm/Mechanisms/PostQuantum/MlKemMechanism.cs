@@ -1,7 +1,4 @@
-using Strongroom.Crypto;
 using Strongroom.Hsm.Keys;
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.PostQuantum;

@@ -1,8 +1,4 @@
-using Strongroom.Crypto;
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
-using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Outcomes;
 
 namespace Strongroom.Hsm.Mechanisms.PostQuantum;
 

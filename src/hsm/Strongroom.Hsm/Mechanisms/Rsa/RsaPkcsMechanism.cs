@@ -1,6 +1,4 @@
-using Strongroom.Crypto;
 using Strongroom.Hsm.Keys;
-using Strongroom.Hsm.Objects;
 
 namespace Strongroom.Hsm.Mechanisms.Rsa;
 

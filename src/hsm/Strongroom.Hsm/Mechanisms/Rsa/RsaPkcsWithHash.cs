@@ -1,5 +1,3 @@
-using Strongroom.Crypto;
-
 namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // CKM_SHA…_RSA_PKCS, PKCS#11 3.2, 6.1.13; RFC 8017 8.2. With SHA-1, it only verifies in FIPS mode (SP 800-131A 3).

@@ -1,5 +1,3 @@
-using Strongroom.Crypto;
-
 namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // CKM_SHA…_RSA_PKCS_PSS, PKCS#11 3.2, 6.1.14; RFC 8017 8.1. The parameter must name the same hash function. With SHA-1, it only

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Strongroom.Crypto;
 using Strongroom.Files;
 
 namespace Strongroom.HsmHost.Trust.Shares;

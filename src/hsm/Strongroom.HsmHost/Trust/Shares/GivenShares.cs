@@ -1,5 +1,3 @@
-using Strongroom.Crypto;
-
 namespace Strongroom.HsmHost.Trust.Shares;
 
 /// <summary>Collects the shares of one set until there are enough. Not thread-safe.</summary>

@@ -1,6 +1,4 @@
 using System.Runtime.InteropServices;
-using Strongroom.Crypto;
-using Strongroom.HsmHost.State;
 
 namespace Strongroom.HsmHost.Trust.Shares;
 

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Security.Cryptography;
 using System.Text;
-using Strongroom.Crypto;
 
 namespace Strongroom.HsmHost.Trust.Shares;
 

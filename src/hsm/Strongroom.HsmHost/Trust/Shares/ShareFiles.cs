@@ -3,8 +3,6 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using Strongroom.Crypto;
-using Strongroom.HsmHost.State;
 
 namespace Strongroom.HsmHost.Trust.Shares;
 

@@ -1,9 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Strongroom.Crypto;
 using Strongroom.Files;
-using Strongroom.HsmHost.State;
 
 namespace Strongroom.HsmHost.Trust.Shares;
 

@@ -1,7 +1,5 @@
 using System.Text.Json;
-using Strongroom.Crypto;
 using Strongroom.Hsm.Membership;
-using Strongroom.HsmHost.State;
 
 namespace Strongroom.HsmHost.Trust.Shares;
 

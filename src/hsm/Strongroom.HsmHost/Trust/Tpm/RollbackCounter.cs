@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Strongroom.HsmHost.State;
 using Strongroom.Store.Heads;
 
 namespace Strongroom.HsmHost.Trust.Tpm;

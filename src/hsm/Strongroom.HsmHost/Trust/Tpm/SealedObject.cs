@@ -1,4 +1,3 @@
-using Strongroom.Crypto;
 using static Strongroom.HsmHost.Trust.Tpm.TpmConnection;
 using static Strongroom.HsmHost.Trust.Tpm.Tss;
 

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Strongroom.Crypto;
 using static Strongroom.HsmHost.Trust.Tpm.TpmConnection;
 using static Strongroom.HsmHost.Trust.Tpm.Tss;
 

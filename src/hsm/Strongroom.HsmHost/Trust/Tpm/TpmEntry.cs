@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Text.Json.Serialization;
-using Strongroom.Crypto;
 
 namespace Strongroom.HsmHost.Trust.Tpm;
 

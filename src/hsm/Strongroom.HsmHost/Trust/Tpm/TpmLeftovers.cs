@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Strongroom.Files;
-using Strongroom.HsmHost.State;
 
 namespace Strongroom.HsmHost.Trust.Tpm;
 

@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
-using Strongroom.Crypto;
-using Strongroom.HsmHost.State;
 
 namespace Strongroom.HsmHost.Trust.Tpm;
 

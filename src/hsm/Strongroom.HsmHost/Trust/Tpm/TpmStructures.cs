@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using Strongroom.Crypto;
 
 namespace Strongroom.HsmHost.Trust.Tpm;
 

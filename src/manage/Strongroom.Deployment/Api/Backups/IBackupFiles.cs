@@ -1,5 +1,4 @@
 using Strongroom.Deployment.Api.Records;
-using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Api.Backups;
 

@@ -1,11 +1,9 @@
-using Strongroom.Aws.Identities;
 using Strongroom.Client;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Regions;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Api.Backups;
 

@@ -1,4 +1,3 @@
-using Strongroom.Aws;
 using Strongroom.Deployment.Backups;
 
 namespace Strongroom.Deployment.Api.Records;

@@ -1,5 +1,4 @@
 using Strongroom.Deployment.Kms;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Api.Records;
 

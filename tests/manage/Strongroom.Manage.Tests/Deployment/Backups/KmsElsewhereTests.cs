@@ -1,6 +1,5 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups;
-using Strongroom.Deployment.Hsms;
 using Strongroom.Store;
 using ClusterId = Strongroom.Deployment.ClusterId;
 using HsmId = Strongroom.Deployment.HsmId;

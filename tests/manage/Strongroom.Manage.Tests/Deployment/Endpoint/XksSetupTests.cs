@@ -1,4 +1,3 @@
-using Strongroom.Aws.Identities;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Servers;
 using Strongroom.Xks;
@@ -43,8 +42,7 @@ public sealed class XksSetupTests
     }
 
     [Fact]
-    public void A_store_whose_last_credential_was_removed_gets_a_new_one() =>
-        Assert.Single(Stores.With(Store with { Credentials = [] }, [], []).Credentials);
+    public void A_store_whose_last_credential_was_removed_gets_a_new_one() => Assert.Single(Stores.With(Store with { Credentials = [] }, [], []).Credentials);
 
     [Theory]
     [InlineData("a label")]

@@ -1,5 +1,4 @@
 using System.Net;
-using Strongroom.Aws.Identities;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Hsms;
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Strongroom.Aws.Identities;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Hsms;
 
