@@ -20,7 +20,7 @@ public sealed class ReferenceTests
         ("hsm", "Hsm", "Audit Crypto Metrics Store"),
         ("hsm", "HsmHost", "Audit Crypto Metrics Store Store.Etcd Wire Client Hsm"),
         ("services", "Aws", "Metrics"),
-        ("services", "Kms", "Crypto Store Wire Client Aws"),
+        ("services", "Kms", "Crypto KeyFiles Store Wire Client Aws"),
         ("services", "Vault", "Aws"),
         ("services", "Xks", "Wire Client Aws"),
         ("manage", "Volumes", "Aws"),
@@ -31,7 +31,7 @@ public sealed class ReferenceTests
         ("services", "WebConsole", "Audit Crypto Wire Client AuditClient Aws Deployment"),
         ("services", "ServiceHost", "Metrics Store Store.Etcd Wire Client Aws Kms Vault Xks Deployment CloudHsmApi WebConsole"),
         ("programs", "CloudHsmCli", "Audit KeyFiles Wire Client AuditClient"),
-        ("programs", "AdminCli", "KeyFiles Wire Client Aws Kms Vault Xks Volumes Deployment Migration Evidence WebConsole ServiceHost"),
+        ("programs", "AdminCli", "KeyFiles Store Store.Etcd Wire Client Aws Kms Vault Xks Volumes Deployment Migration Evidence WebConsole ServiceHost"),
     ];
 
     public static TheoryData<string> Projects => [.. SourceProject.All.Select(project => project.Name)];

@@ -121,9 +121,6 @@ internal static partial class Log
     [LoggerMessage(2002, LogLevel.Warning, "{Address}: turned away: {Cause}")]
     public static partial void TurnedAway(ILogger logger, string address, string cause);
 
-    [LoggerMessage(2003, LogLevel.Debug, "{Address}: {Instance} attached as {Client}")]
-    public static partial void Attached(ILogger logger, string address, string instance, string client);
-
     [LoggerMessage(2004, LogLevel.Debug, "{Address}: connection ended: {Cause}")]
     public static partial void ConnectionEnded(ILogger logger, string address, string cause);
 

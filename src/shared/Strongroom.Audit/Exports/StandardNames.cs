@@ -23,9 +23,6 @@ public static class StandardNames
     /// <summary>Returns CKR_…, or the number in hexadecimal.</summary>
     public static string OfResult(uint number) => Pkcs11Names.Results.TryGetValue(number, out var name) ? name : FormattableString.Invariant($"0x{number:x}");
 
-    /// <summary>Returns the number of CKM_…, or null if the name is unknown.</summary>
-    public static uint? MechanismOf(string name) => MechanismNumbers.TryGetValue(name, out var number) ? number : null;
-
     /// <summary>Returns the number of CKR_…, or null if the name is unknown.</summary>
     public static uint? ResultOf(string name) => ResultNumbers.TryGetValue(name, out var number) ? number : null;
 

@@ -53,8 +53,6 @@ public sealed record ClusterEntry(string Cluster, string Account, string Region,
 
     public bool BelongsTo(AwsCall call) => Account == call.Caller.AccountId && Region == call.Region;
 
-    public ClusterEntry WithoutTask(string hsm) => this with { Tasks = [.. Tasks.Where(task => task.Hsm != hsm)] };
-
     /// <summary>The cluster as an entry of strongroom.json.</summary>
     public DeployedCluster ToDeployed() => new(Cluster, Mode, Created);
 
