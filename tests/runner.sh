@@ -52,7 +52,7 @@ suites "one fast 1 - true"
 check "an unknown tier is refused" ends_with 1 "the row one is invalid"
 
 git init --quiet && printf '%s\n' artifacts output >.gitignore && git add test
-mkdir -p src/A artifacts/bin/A/release && touch src/A/A.csproj
+mkdir -p src/A artifacts/bin/A/release && touch src/A/A.csproj artifacts/bin/A/release/A.dll
 suites "csharp build 1 - true" "short quick 1 - true" "long quick 99 src/A test ! -e artifacts/fail"
 while IFS='|' read -r what code totals change; do
     check "$what" eval "($change ends_with $code '$totals')"
@@ -63,6 +63,7 @@ a run without a change leaves nothing out|0|3 passed|
 CI leaves nothing out|0|3 passed|echo >>other.cs; CI=true
 a suite runs after its program has changed|0|3 passed|echo >>other.cs; echo >>artifacts/bin/A/release/A.dll;
 a suite runs after a change of data|0|3 passed|echo >>data.txt;
+a suite runs after a change of a mode|0|3 passed|echo >>other.cs; chmod +x data.txt;
 a suite can fail after it has passed|1|1 failed|touch artifacts/fail;
 a suite that has failed is not left out|1|1 failed|echo >>other.cs;
 END

@@ -1,6 +1,6 @@
 # Counts the tests in a suite's output, and prints the results. Sourced by ./test.
 
-passed=0 failed=0 skipped=0
+passed=0 failed=0 skipped=0 unchanged=0
 
 # Prints the numbers of passed, failed and skipped tests. It adds up xunit's summaries and the lines `N passed, N failed`. A suite that
 # prints neither is one test. Exit code 77 says that the suite can't run on this machine.
@@ -40,6 +40,7 @@ report() { # NAME EXIT-CODE SECONDS
             tail -n 30 "$log"
         fi
     } | sed 's/^/    /'
+    [ $((bad + left_out)) -ne 0 ] || remember_pass "$1"
     [ "$bad" -eq 0 ]
 }
 
@@ -48,12 +49,14 @@ report_not_run() { # NAME BUILD
 }
 
 report_unchanged() { # NAME
-    printf '%-26s not run, because it has passed with the same inputs. Repeat ./test to run it\n' "$1"
+    printf '%-26s not run, because it has passed with the same inputs\n' "$1"
+    unchanged=$((unchanged + 1))
 }
 
 print_totals() {
     say "took $SECONDS s"
     [ "$skipped" -eq 0 ] || say "$skipped skipped"
+    [ "$unchanged" -eq 0 ] || say "suites not run: $unchanged. To run all, repeat ./test without changing a file"
     echo "$passed passed, $failed failed"
     [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
 }

@@ -41,7 +41,7 @@ finish_next_suite() {
     name=${suite_of_job[$job]}
     unset "suite_of_job[$job]"
     state_of[$name]=failed
-    if report "$name" "$code" $((SECONDS - began_at[$name])); then state_of[$name]=ok && remember_pass "$name"; fi
+    if report "$name" "$code" $((SECONDS - began_at[$name])); then state_of[$name]=ok; fi
 }
 
 # The builds come first, each after those that it needs. Then the longest suites, so that no core is idle at the end.
