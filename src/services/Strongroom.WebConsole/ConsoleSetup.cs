@@ -47,7 +47,7 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
     public async Task ApplyAsync(ConsoleSettings settings, CancellationToken cancel)
     {
         new ConsoleFiles(layout).Write(settings);
-        await OwnService.RequireAsync(layout, cancel);
+        await OwnService.RequireAsync(layout, time, cancel);
         await new SupervisorControl(layout, time).RenewAsync(cancel);
         await new SupervisorControl(layout, time).StartAsync(cancel);
         await WaitAsync(settings, cancel);

@@ -53,7 +53,7 @@ internal sealed class XksApi(XksFile file, XksKeys keys, ILogger log, TimeProvid
 
         var body = await ReadAsync(http);
         if (
-            ServerSignature.Refuse(
+            IncomingSignature.Refuse(
                 http.Request,
                 body,
                 Service,

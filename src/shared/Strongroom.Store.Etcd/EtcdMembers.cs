@@ -13,7 +13,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
     private static readonly TimeSpan AnswerDeadline = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan FirstAnswerDeadline = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ShortAnswerDeadline = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan PollTimer = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     // With this header, a member that has lost its leader returns an error immediately. Without it, the member would wait for a leader.
@@ -118,7 +118,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
             if (attempt % count == 0)
             {
                 var lasts = attempt > count && failures.Values.All(failure => failure.Lasts); // The second round has read the certificate files again.
-                if (lasts || clock.GetElapsedTime(began) > PollTimer)
+                if (lasts || clock.GetElapsedTime(began) > MaxWait)
                 {
                     var causes = string.Join("; ", failures.Select(failure => $"{failure.Key}: {failure.Value.Why}"));
                     var remedy = lasts ? "the certificates fit each other" : "most of its members run and can be reached";

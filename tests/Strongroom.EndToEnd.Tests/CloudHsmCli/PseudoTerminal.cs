@@ -6,7 +6,7 @@ namespace Strongroom.EndToEnd.Tests.CloudHsmCli;
 /// <summary>A program on a new terminal, which util-linux's script creates. The test types into it and reads from it.</summary>
 internal sealed class PseudoTerminal : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(2);
 
     private readonly Process _process;
     private readonly StringBuilder _text = new();
@@ -61,14 +61,14 @@ internal sealed class PseudoTerminal : IDisposable
         var presses = 0;
         do
         {
-            Assert.True(presses++ < Patience.TotalSeconds, Text);
+            Assert.True(presses++ < MaxWait.TotalSeconds, Text);
             Type("\u0003");
         } while (!_process.WaitForExit(TimeSpan.FromSeconds(1)));
     }
 
     public int AwaitEnd()
     {
-        Assert.True(_process.WaitForExit(Patience), Text);
+        Assert.True(_process.WaitForExit(MaxWait), Text);
         return _process.ExitCode;
     }
 

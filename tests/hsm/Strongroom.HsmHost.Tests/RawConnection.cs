@@ -12,7 +12,7 @@ namespace Strongroom.HsmHost;
 /// <summary>A connection on which any bytes can be sent, right or wrong.</summary>
 internal sealed class RawConnection : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
 
     private readonly TcpClient _socket = new() { NoDelay = true };
     private readonly FrameReader _reader = new();
@@ -88,9 +88,9 @@ internal sealed class RawConnection : IDisposable
     public async Task<ReplyHead> ReceiveAsync()
     {
         var length = new byte[4];
-        await Stream.ReadExactlyAsync(length).AsTask().WaitAsync(Patience);
+        await Stream.ReadExactlyAsync(length).AsTask().WaitAsync(MaxWait);
         var frame = new byte[System.Buffers.Binary.BinaryPrimitives.ReadInt32BigEndian(length)];
-        await Stream.ReadExactlyAsync(frame).AsTask().WaitAsync(Patience);
+        await Stream.ReadExactlyAsync(frame).AsTask().WaitAsync(MaxWait);
         return _reader.Reply(frame);
     }
 
@@ -115,7 +115,7 @@ internal sealed class RawConnection : IDisposable
     public async Task<bool> IsClosedAsync()
     {
         var ignored = new byte[65536];
-        using var deadline = new CancellationTokenSource(Patience);
+        using var deadline = new CancellationTokenSource(MaxWait);
         try
         {
             while (await Stream.ReadAsync(ignored, deadline.Token) > 0) { }

@@ -27,7 +27,7 @@ public sealed class CrashTests : IDisposable
     [Fact]
     public async Task Acknowledged_changes_survive_when_two_HSMs_are_killed_at_random()
     {
-        await _cluster.BearAsync();
+        await _cluster.CreateClusterAsync();
         var acknowledged = new List<string>();
         for (var round = 0; round < 6; round++)
         {
@@ -47,7 +47,7 @@ public sealed class CrashTests : IDisposable
     [Fact]
     public async Task Acknowledged_changes_survive_when_the_disk_loses_data_without_fsync()
     {
-        await _cluster.BearAsync();
+        await _cluster.CreateClusterAsync();
         var acknowledged = new List<string>();
         for (var round = 0; round < 3; round++)
         {
@@ -66,7 +66,7 @@ public sealed class CrashTests : IDisposable
     [Fact]
     public async Task Loss_is_detected_as_a_rollback_without_fsync_of_the_database()
     {
-        await _cluster.BearAsync();
+        await _cluster.CreateClusterAsync();
         await LosePowerAsync(ignore: "store.db-wal:store.db");
         await Assert.ThrowsAsync<RollbackException>(() => AllThereAsync([]));
     }
@@ -74,7 +74,7 @@ public sealed class CrashTests : IDisposable
     [Fact]
     public async Task Anchor_is_behind_the_acknowledged_changes_without_its_fsync()
     {
-        await _cluster.BearAsync();
+        await _cluster.CreateClusterAsync();
         _cluster.OpenAnchor().Dispose();
         var (_, sequence) = await LosePowerAsync(ignore: "anchor-hsm-a");
         using var anchor = _cluster.OpenAnchor();

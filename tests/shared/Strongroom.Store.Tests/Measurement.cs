@@ -48,7 +48,7 @@ internal static class Measurement
         using var cluster = new TestCluster(folder);
         if (!File.Exists(cluster.Database))
         {
-            await cluster.BearAsync();
+            await cluster.CreateClusterAsync();
         }
         await using var store = await cluster.OpenAsync(new Discarding());
         var watch = Stopwatch.StartNew();

@@ -25,7 +25,7 @@ internal static class Sample
     {
         Directory.CreateDirectory(folder);
         using var cluster = new TestCluster(folder);
-        await cluster.BearAsync();
+        await cluster.CreateClusterAsync();
         await using (var store = await cluster.OpenAsync(new TestRecords()))
         {
             await store.PutAsync("users/admin", "written under the first epoch");

@@ -23,7 +23,7 @@ public sealed class TamperingWhileRunningTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        await _cluster.BearAsync();
+        await _cluster.CreateClusterAsync();
         await using (var store = await _cluster.OpenAsync(new TestRecords()))
         {
             await store.PutAsync("a", "yesterday");

@@ -12,7 +12,7 @@ public sealed class TamperingWhileStoppedTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        await _cluster.BearAsync();
+        await _cluster.CreateClusterAsync();
         await using (var store = await _cluster.OpenAsync(new TestRecords()))
         {
             foreach (var path in (string[])["users/a", "users/b", "users/gone", "objects/1"])
@@ -139,7 +139,7 @@ public sealed class TamperingWhileStoppedTests : IAsyncLifetime
         using var other = new TestCluster();
         other.Keys.Dispose();
         other.Keys.Add(1, Crypto.SecretBuffer.Random(32));
-        await other.BearAsync();
+        await other.CreateClusterAsync();
         File.Copy(other.Database, _cluster.Database, overwrite: true);
         await DamagedAsync("head", "can't be decrypted");
     }

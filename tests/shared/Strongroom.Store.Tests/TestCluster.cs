@@ -33,7 +33,7 @@ internal sealed class TestCluster : IDisposable
         File.Exists(AnchorPath(hsm)) ? Anchor.Open(AnchorPath(hsm), AnchorKey, Id, new(hsm)) : Anchor.Create(AnchorPath(hsm), AnchorKey, Id, new(hsm));
 
     /// <summary>Creates the SQLite store and its first head.</summary>
-    public async Task BearAsync()
+    public async Task CreateClusterAsync()
     {
         SqliteStore.Create(Database);
         await using var store = await SqliteStore.OpenAsync(Database, new(), Cancel);

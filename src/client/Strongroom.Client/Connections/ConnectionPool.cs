@@ -219,7 +219,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     {
         var pause = FirstPause;
         var wasRefused = false;
-        var within = _connector.Hellos.PollTimer(FirstHandshakeWithin);
+        var within = _connector.Hellos.Timeout(FirstHandshakeWithin);
         while (true)
         {
             var tried = new List<KnownHsm>();

@@ -17,7 +17,7 @@ internal sealed class HelloTimes(TimeProvider clock)
     private long _slowestAt = clock.GetTimestamp();
 
     /// <summary>How long to wait for an HSM: <paramref name="least"/>, or longer if HSMs were slow recently.</summary>
-    public TimeSpan PollTimer(TimeSpan least)
+    public TimeSpan Timeout(TimeSpan least)
     {
         lock (_lock)
         {

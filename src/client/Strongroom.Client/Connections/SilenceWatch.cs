@@ -78,16 +78,16 @@ internal sealed class SilenceWatch : IDisposable
 
     private async Task AskAsync(Connection silent, KnownHsm hsm)
     {
-        var (silence, patience) = (silent.Silence, _connector.Hellos.PollTimer(AnswerWithin));
+        var (silence, timeout) = (silent.Silence, _connector.Hellos.Timeout(AnswerWithin));
         try
         {
-            if (await _connector.AnswersAsync(hsm, patience).ConfigureAwait(false))
+            if (await _connector.AnswersAsync(hsm, timeout).ConfigureAwait(false))
             {
                 await Task.Delay(Rest).ConfigureAwait(false);
             }
             else if (
-                await DoesAnotherAnswerAsync(hsm, patience).ConfigureAwait(false)
-                && _connector.Hellos.PollTimer(AnswerWithin) < 2 * patience
+                await DoesAnotherAnswerAsync(hsm, timeout).ConfigureAwait(false)
+                && _connector.Hellos.Timeout(AnswerWithin) < 2 * timeout
                 && silent.Silence > silence
             )
             {
@@ -107,12 +107,12 @@ internal sealed class SilenceWatch : IDisposable
     }
 
     // Asks the other HSMs, the best one first, until one answers.
-    private async Task<bool> DoesAnotherAnswerAsync(KnownHsm silent, TimeSpan patience)
+    private async Task<bool> DoesAnotherAnswerAsync(KnownHsm silent, TimeSpan timeout)
     {
         var asked = new List<KnownHsm> { silent };
         while (_hsms.Next(asked) is { } other)
         {
-            if (await _connector.AnswersAsync(other, patience).ConfigureAwait(false))
+            if (await _connector.AnswersAsync(other, timeout).ConfigureAwait(false))
             {
                 _hsms.Forgive(other);
                 return true;

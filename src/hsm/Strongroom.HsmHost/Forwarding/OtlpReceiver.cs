@@ -17,7 +17,7 @@ internal sealed class OtlpReceiver : IReceiver
 {
     private const int Info = 9;
     private const int Warn = 13;
-    private static readonly TimeSpan PollTimer = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     private readonly Uri _to;
     private readonly HttpClient _http;
@@ -31,7 +31,7 @@ internal sealed class OtlpReceiver : IReceiver
             AllowAutoRedirect = false,
             SslOptions = ReceiverTrust.Options(null, caFile),
         };
-        _http = new HttpClient(handler) { Timeout = PollTimer };
+        _http = new HttpClient(handler) { Timeout = MaxWait };
     }
 
     public async Task SendAsync(IReadOnlyList<FollowedItem> items, CancellationToken cancel)

@@ -22,7 +22,7 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
     private const int Critical = 2;
     private const int Warning = 4;
     private const int Informational = 6;
-    private static readonly TimeSpan PollTimer = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     private SslStream? _stream;
 
@@ -37,7 +37,7 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
         }
 
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(PollTimer);
+        deadline.CancelAfter(MaxWait);
         try
         {
             var stream = await ConnectAsync(deadline.Token);
@@ -49,7 +49,7 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
         {
             await DisposeAsync();
             throw new IOException(
-                e is OperationCanceledException ? $"no answer within {PollTimer.TotalSeconds:f0} s" : e.InnerException?.Message ?? e.Message,
+                e is OperationCanceledException ? $"no answer within {MaxWait.TotalSeconds:f0} s" : e.InnerException?.Message ?? e.Message,
                 e
             );
         }

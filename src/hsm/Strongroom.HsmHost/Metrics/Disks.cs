@@ -10,7 +10,7 @@ namespace Strongroom.HsmHost.Metrics;
 internal sealed class Disks(TimeProvider clock, params (string Name, string Path)[] disks)
 {
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan PollTimer = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
     private Task<string[]> _asked = Task.FromResult<string[]>([]); // Guarded by _lock, like the next two fields.
@@ -35,7 +35,7 @@ internal sealed class Disks(TimeProvider clock, params (string Name, string Path
             asked = _asked;
         }
 
-        var isThere = asked.Wait(PollTimer);
+        var isThere = asked.Wait(MaxWait);
         lock (_lock)
         {
             return isThere ? _known = asked.Result : _known;

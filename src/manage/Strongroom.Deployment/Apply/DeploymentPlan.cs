@@ -90,10 +90,10 @@ public sealed class DeploymentPlan(
             wanted.EtcdCert,
             wanted.EtcdKey
         );
-        if (new PoolHosts(layout).Read().Hosts.FirstOrDefault(known => known.Address == host.Address) is not { } known || !known.IsSame(host))
+        if (new PoolHosts(layout, time).Read().Hosts.FirstOrDefault(known => known.Address == host.Address) is not { } known || !known.IsSame(host))
         {
             yield return new PlannedStep($"make HSMs in zone {host.Zone} on {host.Address}, reached by {string.Join(' ', host.Reach)}", cancel =>
-                new PoolHosts(layout).AddAsync(host, cancel)
+                new PoolHosts(layout, time).AddAsync(host, cancel)
             );
         }
     }

@@ -25,7 +25,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var hsm = clusters.Hsms(cluster).FirstOrDefault(known => known.Hsm == id.Value)
             ?? throw new RefusalException($"{cluster.Cluster} has no HSM {id} on this machine.", OwnCommand.In(layout, "hsm list"));
-        await OwnService.RequireAsync(layout, cancel);
+        await OwnService.RequireAsync(layout, time, cancel);
         await RequireOthersAsync(cluster, hsm, cancel);
         return await RestartAndUnsealAsync(cluster, hsm, cancel);
     }

@@ -13,7 +13,7 @@ namespace Strongroom.Deployment.Joining;
 /// Each step can be repeated after an interruption.
 /// </summary>
 /// <param name="layout">The deployment's paths on this machine.</param>
-public sealed class RemoteJoining(Layout layout)
+public sealed class RemoteJoining(Layout layout, TimeProvider time)
 {
     private readonly ClusterControl _clusters = new(layout);
 
@@ -58,7 +58,7 @@ public sealed class RemoteJoining(Layout layout)
         var cluster = _clusters.Find(application.Cluster);
         RefuseWeakerRoot(application, _clusters.RootOfTrust(cluster));
         var (roots, settings) = (new CeremonyRoots(ceremony), InheritedSettings.Of(layout, cluster, except: application.Hsm));
-        var issued = roots.Certify(application.IdentityRequest, passphrase.Span, TimeProvider.System.GetUtcNow());
+        var issued = roots.Certify(application.IdentityRequest, passphrase.Span, time.GetUtcNow());
         await using var member = new ControlClient(_clusters.ControlSocket(await _clusters.ServingHsmAsync(cluster, except: null, cancel)));
         var admission = await member.AdmitRemoteHsmAsync(
             application.Application,

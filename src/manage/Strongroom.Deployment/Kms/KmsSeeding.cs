@@ -64,7 +64,7 @@ public static class KmsSeeding
 
         File.Delete(SeedPlan.ResultOf(files.SeedFile));
         PrivateFile.Write(files.SeedFile, text);
-        await new SupervisorControl(layout).StartAsync(cancel);
+        await new SupervisorControl(layout, time).StartAsync(cancel);
         for (var poll = new PollTimer(Within, time); !File.Exists(SeedPlan.ResultOf(files.SeedFile)); await poll.PauseAsync(cancel))
         {
             if (poll.IsOver)

@@ -9,7 +9,7 @@ namespace Strongroom.Deployment.Pool;
 /// Creates and deletes HSMs on other machines, with the same commands that a person would type there. The clusters of these HSMs have their records in etcd.
 /// hosts.json lists the unfinished steps, so that an interrupted step is repeated.
 /// </summary>
-public sealed class PoolHosts(Layout layout)
+public sealed class PoolHosts(Layout layout, TimeProvider time)
 {
     private string RecordFile => Path.Combine(layout.Root, "hosts.json");
 
@@ -118,7 +118,7 @@ public sealed class PoolHosts(Layout layout)
         try
         {
             var (sent, admission) = (Path.Combine(folder, "application"), Path.Combine(folder, "admission"));
-            var joining = new RemoteJoining(layout);
+            var joining = new RemoteJoining(layout, time);
             await joining.AdmitAsync(RemoteJoining.Read(sent, SentFile.Keep(sent, application)), ceremony, default, [], admission, cancel);
             var text = await File.ReadAllTextAsync(admission, cancel);
             await host.RunAsync(

@@ -76,6 +76,6 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         string[] fileOption = file is null ? [] : ["--out", Path.GetFullPath(file)];
         await _provisioner.StartAsync(hsm, OwnCommand.In(layout, "host enroll", ["--cluster", id.Value, .. rootOption, .. fileOption]), cancel);
         file ??= $"{hsm.Hsm}.application";
-        return (hsm, file, await new RemoteJoining(layout).ApplyAsync(hsm, root is not null, Path.GetFullPath(file), cancel));
+        return (hsm, file, await new RemoteJoining(layout, time).ApplyAsync(hsm, root is not null, Path.GetFullPath(file), cancel));
     }
 }

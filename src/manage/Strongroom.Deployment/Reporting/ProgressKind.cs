@@ -1,6 +1,6 @@
 namespace Strongroom.Deployment.Reporting;
 
-/// <summary>What the text of a <see cref="ProgressReport"/> is.</summary>
+/// <summary>The meaning of the text in a <see cref="ProgressReport"/>.</summary>
 public enum ProgressKind
 {
     /// <summary>A part of the result.</summary>

@@ -17,9 +17,9 @@ public static class OwnService
     /// the service, without its limits and its sandbox.
     /// </summary>
     /// <exception cref="RefusalException">The deployment has a service that is not running.</exception>
-    public static async Task RequireAsync(Layout layout, CancellationToken cancel)
+    public static async Task RequireAsync(Layout layout, TimeProvider time, CancellationToken cancel)
     {
-        if (ServiceUnit.Enabled(layout) is { } service && !await new SupervisorControl(layout).AnswersAsync(StartsWithin, cancel))
+        if (ServiceUnit.Enabled(layout) is { } service && !await new SupervisorControl(layout, time).AnswersAsync(StartsWithin, cancel))
         {
             throw new RefusalException($"The service {service} runs {layout.Root}, and it is not started. As root, run:", StartCommand(layout.Root));
         }

@@ -9,7 +9,7 @@ namespace Strongroom.Deployment.Supervision;
 internal sealed class StalledWriterMonitor(Layout layout, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan PollTimer = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan MaxStall = TimeSpan.FromMilliseconds(300);
 
     private readonly Dictionary<string, (TurnHolder Holder, long Since)> _seen = [];
 
@@ -40,7 +40,7 @@ internal sealed class StalledWriterMonitor(Layout layout, TimeProvider time, ILo
         {
             _seen[cluster.Value] = (holder, now);
         }
-        else if (holder.Pid != 0 && time.GetElapsedTime(seen.Since, now) >= PollTimer && holder.StandsStill && children().Contains((int)holder.Pid))
+        else if (holder.Pid != 0 && time.GetElapsedTime(seen.Since, now) >= MaxStall && holder.StandsStill && children().Contains((int)holder.Pid))
         {
             log.StillWriterEnded((int)holder.Pid, cluster.Value);
             using var process = ProcessHandle.Open((int)holder.Pid);

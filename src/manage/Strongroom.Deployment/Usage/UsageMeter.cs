@@ -30,7 +30,7 @@ public sealed class UsageMeter(Layout layout, TimeProvider time, ILogger log)
             return;
         }
 
-        var hsms = (await new StatusReader(layout).ReadHsmsAsync(cancel)).Hsms;
+        var hsms = (await new StatusReader(layout, time).ReadHsmsAsync(cancel)).Hsms;
         var (owners, backups) = (ApiFile.ReadFrom(layout).Clusters, StoredBackup.All(layout).ToLookup(backup => backup.Cluster));
         var now = new UsageMark(
             File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim(),

@@ -127,7 +127,14 @@ internal static class HostCommand
             }
 
             var file = parsed.GetValue(Out) ?? $"{HsmId.Parse(application.Hsm)}.admission";
-            var sha256 = await new RemoteJoining(layout).AdmitAsync(application, ceremony, passphrase, [.. credentials], Path.GetFullPath(file), cancel);
+            var sha256 = await new RemoteJoining(layout, TimeProvider.System).AdmitAsync(
+                application,
+                ceremony,
+                passphrase,
+                [.. credentials],
+                Path.GetFullPath(file),
+                cancel
+            );
             Screen.Done($"{application.Hsm}, which will serve on {application.Address}, is admitted to {application.Cluster}: {file}");
             Screen.Line("Next, copy that file to the HSM's machine, and there:");
             string[] given = ["--admission", Path.GetFileName(file), "--sha256", sha256];
@@ -153,7 +160,11 @@ internal static class HostCommand
     {
         var layout = parsed.Layout();
         using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel);
-        var (cluster, hsm) = await new RemoteJoining(layout).JoinAsync(Path.GetFullPath(parsed.GetValue(Admission)!), parsed.GetValue(Sha256)!, cancel);
+        var (cluster, hsm) = await new RemoteJoining(layout, TimeProvider.System).JoinAsync(
+            Path.GetFullPath(parsed.GetValue(Admission)!),
+            parsed.GetValue(Sha256)!,
+            cancel
+        );
         Screen.Done($"{hsm.Hsm} has joined {cluster.Cluster}; it serves on {hsm.Address} in zone {hsm.Zone}");
         await ShellHint.ShowAsync(layout, cluster, cancel);
         return 0;

@@ -43,7 +43,7 @@ internal static class PoolCommands
                     parsed.GetValue(Certificate)!,
                     parsed.GetValue(Key)!
                 );
-                var hosts = new PoolHosts(parsed.Layout());
+                var hosts = new PoolHosts(parsed.Layout(), TimeProvider.System);
                 await hosts.AddAsync(host, cancel);
                 Screen.Done($"HSMs in zone {host.Zone} are made on {host.Address}");
                 foreach (var cluster in hosts.Attended)
@@ -72,7 +72,7 @@ internal static class PoolCommands
             "strongroom host remove --address 10.0.0.12",
             (parsed, _) =>
             {
-                new PoolHosts(parsed.Layout()).Remove(parsed.GetValue(Address)!);
+                new PoolHosts(parsed.Layout(), TimeProvider.System).Remove(parsed.GetValue(Address)!);
                 Screen.Done($"{parsed.GetValue(Address)} gets no more HSMs");
                 return Task.FromResult(0);
             },

@@ -81,7 +81,7 @@ internal static class SupervisorCommands
 
         CreateEndpoint(layout);
         await new SupervisorControl(layout).RenewAsync(cancel);
-        await OwnService.RequireAsync(layout, cancel);
+        await OwnService.RequireAsync(layout, TimeProvider.System, cancel);
         var status = await Screen.StepAsync("starting", () => new Readiness(layout).StartAsync(cancel), state => state.IsServing ? "every HSM serves" : null);
         StatusCommand.Show(status);
         CertificateCommand.Warn(layout, await new CertificateTable(layout, new ConsoleFiles(layout).Certificates).ReadAsync(status.Hsms, cancel));

@@ -25,8 +25,10 @@ internal sealed class Spinner : IDisposable
 
     public void Dispose()
     {
-        _end.SetResult();
-        _shown.GetAwaiter().GetResult();
+        _end.TrySetResult();
+
+        // An error of the terminal must not hide the step's result.
+        _shown.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
         _interrupt.Dispose();
     }
 }

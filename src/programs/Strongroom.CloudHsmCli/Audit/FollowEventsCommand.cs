@@ -9,7 +9,7 @@ internal static class FollowEventsCommand
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
 
     // If an HSM does not answer for longer than this, the events of the others are printed without waiting for it.
-    private static readonly TimeSpan PollTimer = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan SearchInterval = TimeSpan.FromSeconds(10);
 
     private static readonly Option<string> Format = EventFormat.Option("json: one object per line; aws: CloudHSM's text blocks");
@@ -54,7 +54,7 @@ internal static class FollowEventsCommand
         for (var round = 0; left > 0; round++)
         {
             followed.ForEach(log => log.BeginReading(call.Cancel));
-            await Task.WhenAny(Task.WhenAll(followed.Where(log => log.Trouble is null).Select(log => log.Reading)), Task.Delay(PollTimer, call.Cancel));
+            await Task.WhenAny(Task.WhenAll(followed.Where(log => log.Trouble is null).Select(log => log.Reading)), Task.Delay(MaxWait, call.Cancel));
             call.Cancel.ThrowIfCancellationRequested();
             foreach (var log in followed)
             {

@@ -10,7 +10,7 @@ namespace Strongroom.Aws.Serving;
 public sealed class CachedCheck<T>(Func<CancellationToken, Task<T>> check, TimeSpan fresh, T late, TimeProvider time)
 {
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(1.5),
-        PollTimer = TimeSpan.FromSeconds(2);
+        MaxWait = TimeSpan.FromSeconds(2);
     private readonly Lock _lock = new();
 
     // Both under the lock.
@@ -31,7 +31,7 @@ public sealed class CachedCheck<T>(Func<CancellationToken, Task<T>> check, TimeS
             newest = _newest;
         }
 
-        await ((Task)newest).WaitAsync(PollTimer, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)newest).WaitAsync(MaxWait, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return newest.IsCompletedSuccessfully ? await newest : late;
     }
 

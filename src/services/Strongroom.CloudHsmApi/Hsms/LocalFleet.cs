@@ -21,7 +21,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
     private const string RootOfTrust = "file";
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
 
-    private readonly PoolHosts _pool = new(layout);
+    private readonly PoolHosts _pool = new(layout, time);
     private readonly RemoteFleet _remote = new(layout, time);
     private readonly ClusterControl _clusters = new(layout);
     private readonly HsmProvisioner _provisioner = new(layout, new UnattendedHsmCommands(), ProgressReport.Ignored, time) { IsInServer = true };

@@ -10,7 +10,7 @@ namespace Strongroom.CloudHsmApi.Hsms;
 /// <summary>The HSMs on other machines, which this API or commands have created there.</summary>
 internal sealed class RemoteFleet(Layout layout, TimeProvider time)
 {
-    private readonly PoolHosts _pool = new(layout);
+    private readonly PoolHosts _pool = new(layout, time);
     private readonly ClusterControl _clusters = new(layout);
 
     public async Task<HsmSnapshot[]> DescribeAsync(string cluster, CancellationToken cancel)

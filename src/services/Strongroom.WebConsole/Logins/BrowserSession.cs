@@ -23,7 +23,7 @@ internal sealed class BrowserSession(Person person, string method, DateTimeOffse
 
     public DateTimeOffset Began => began;
 
-    public TimeSpan Life => life;
+    public TimeSpan Lifetime => life;
 
     /// <summary>Names the session in lists. It is not a secret.</summary>
     public string Id { get; } = RandomNumberGenerator.GetHexString(16, lowercase: true);

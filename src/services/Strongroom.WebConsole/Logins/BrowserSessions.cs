@@ -44,7 +44,7 @@ internal sealed class BrowserSessions(TimeSpan idle, TimeProvider time)
     /// <summary>Ends sessions together with their logins to clusters.</summary>
     public Task EndAsync(Func<BrowserSession, bool> isMeant) => RemoveAsync(entry => isMeant(entry.Session));
 
-    private bool HasExpired(Entry entry) => time.GetElapsedTime(entry.Used) >= idle || time.GetElapsedTime(entry.Began) >= entry.Session.Life;
+    private bool HasExpired(Entry entry) => time.GetElapsedTime(entry.Used) >= idle || time.GetElapsedTime(entry.Began) >= entry.Session.Lifetime;
 
     private async Task RemoveAsync(Func<Entry, bool> isMeant)
     {

@@ -5,11 +5,6 @@ namespace Strongroom.Audit.Exports;
 /// <summary>The names of PKCS#11 for the numbers in the log (OASIS PKCS#11 3.2), and CloudHSM's names for its vendor mechanisms.</summary>
 public static class StandardNames
 {
-    private static readonly FrozenDictionary<string, uint> MechanismNumbers = Pkcs11Names.Mechanisms.ToFrozenDictionary(
-        pair => pair.Value,
-        pair => pair.Key,
-        StringComparer.OrdinalIgnoreCase
-    );
     private static readonly FrozenDictionary<string, uint> ResultNumbers = Pkcs11Names.Results.ToFrozenDictionary(
         pair => pair.Value,
         pair => pair.Key,

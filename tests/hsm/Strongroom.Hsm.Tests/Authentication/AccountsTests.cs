@@ -12,7 +12,7 @@ public sealed class AccountsTests
     [Fact]
     public async Task Cluster_is_activated_once_and_only_with_its_code()
     {
-        await using TestHsm hsm = await TestHsm.BearAsync();
+        await using TestHsm hsm = await TestHsm.CreateClusterAsync();
         TestInstance nobody = hsm.Nobody();
         Assert.False(hsm.Module.Cluster.GetInfo().Active);
         Assert.Equal(Rv.UserPinNotInitialized, (await hsm.TryLoginAsync("admin:admin-password", LoginType.SecurityOfficer)).Rv);

@@ -73,7 +73,7 @@ internal sealed class TestHsm : IAsyncDisposable
         };
 
     /// <summary>Returns a cluster that is not activated yet.</summary>
-    public static async Task<TestHsm> BearAsync(ClusterMode mode = ClusterMode.NonFips)
+    public static async Task<TestHsm> CreateClusterAsync(ClusterMode mode = ClusterMode.NonFips)
     {
         var hsm = new TestHsm();
         SqliteStore.Create(hsm.Database);
@@ -90,7 +90,7 @@ internal sealed class TestHsm : IAsyncDisposable
     /// <summary>Returns an active cluster with the admin "admin" and crypto users with the given names.</summary>
     public static async Task<TestHsm> StartAsync(params string[] users)
     {
-        TestHsm hsm = await BearAsync();
+        TestHsm hsm = await CreateClusterAsync();
         var nobody = new TestInstance();
         nobody.Attach(hsm.Module);
         Assert.Equal(Outcome.Ok, await hsm.Module.Users.ActivateAsync(nobody.Caller, Bytes(hsm.Code), Bytes(AdminPassword), Cancel));

@@ -7,7 +7,7 @@ namespace Strongroom.HsmHost.Consistency;
 internal sealed class ClusterFaults
 {
     private const int MaxFault = 2500;
-    private static readonly TimeSpan SupervisorPatience = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan MaxStall = TimeSpan.FromMilliseconds(300);
 
     private readonly TestCluster _cluster;
     private readonly List<(string Name, Func<Chance, Task> Strike)> _kinds = [];
@@ -51,7 +51,7 @@ internal sealed class ClusterFaults
     {
         var node = Draw(random);
         node.Process!.Signal("STOP");
-        await RealTime.PassAsync(SupervisorPatience);
+        await RealTime.PassAsync(MaxStall);
         if (TurnHolder.Read(_cluster.Store + "-lock") is { StandsStill: true })
         {
             // The HSM was suspended in its turn to write, which blocks all others. The supervisor ends such an HSM.

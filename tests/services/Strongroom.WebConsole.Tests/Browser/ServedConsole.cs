@@ -38,7 +38,7 @@ public sealed class ServedConsole : IAsyncLifetime
             {
                 ExecutablePath = "/usr/bin/chromium-headless-shell",
                 Args = ["--no-proxy-server", "--disable-gpu"],
-                Timeout = Tab.Patience,
+                Timeout = Tab.MaxWait,
             }
         );
     }
@@ -55,7 +55,7 @@ public sealed class ServedConsole : IAsyncLifetime
                 ViewportSize = new() { Width = 1600, Height = 900 },
             }
         );
-        context.SetDefaultTimeout(Tab.Patience);
+        context.SetDefaultTimeout(Tab.MaxWait);
         return new Tab(await context.NewPageAsync());
     }
 

@@ -9,7 +9,7 @@ namespace Strongroom.WebConsole.Tests.Browser;
 public sealed class Tab : IAsyncDisposable
 {
     /// <summary>In milliseconds. Only a step that hangs takes this long.</summary>
-    public static readonly int Patience = 180_000;
+    public static readonly int MaxWait = 180_000;
 
     private static readonly string Axe = new BundledAxeScriptProvider().GetScript();
 
@@ -85,7 +85,7 @@ public sealed class Tab : IAsyncDisposable
         }
     }
 
-    public Task SeeAsync(string text) => Assertions.Expect(Page.Locator("body")).ToContainTextAsync(text, new() { UseInnerText = true, Timeout = Patience });
+    public Task SeeAsync(string text) => Assertions.Expect(Page.Locator("body")).ToContainTextAsync(text, new() { UseInnerText = true, Timeout = MaxWait });
 
     public Task<string> TextAsync(string selector = "main") => Page.Locator(selector).First.InnerTextAsync();
 

@@ -26,7 +26,7 @@ public sealed class PoolHostsTests : IDisposable
                 Hsms = [new HsmRecord(hsm.Value, cluster.Cluster, "127.0.0.1", root, "a")],
             }
         );
-        var hosts = new PoolHosts(layout);
+        var hosts = new PoolHosts(layout, TimeProvider.System);
 
         var refusal = await Record.ExceptionAsync(() =>
             hosts.AddAsync(new PoolHost("10.0.0.12", "b", ["true"], "/srv/strongroom", "", "", ""), TestContext.Current.CancellationToken)

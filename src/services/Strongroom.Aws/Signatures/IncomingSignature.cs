@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 namespace Strongroom.Aws.Signatures;
 
 /// <summary>Checks Signature Version 4 for services that have their own credentials.</summary>
-public static class ServerSignature
+public static class IncomingSignature
 {
     /// <returns>The reason why the signature is not valid, or null if it is valid.</returns>
     /// <param name="body">The complete body.</param>
