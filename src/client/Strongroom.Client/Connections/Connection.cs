@@ -254,12 +254,13 @@ internal sealed class Connection : IAsyncDisposable
 
     private void Break(Exception cause)
     {
-        _broken ??= cause;
-        if (!_closed.IsCancellationRequested)
+        // Closing also ends the reader. Its "cancelled" must not reach the calls in place of the first cause.
+        if (Interlocked.CompareExchange(ref _broken, cause, null) is not null)
         {
-            _closed.Cancel();
+            return;
         }
 
+        _closed.Cancel();
         foreach (var id in _pending.Keys)
         {
             if (_pending.TryRemove(id, out var call))

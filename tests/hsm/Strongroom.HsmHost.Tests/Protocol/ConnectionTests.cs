@@ -56,6 +56,19 @@ public sealed class ConnectionTests
         Assert.True(stream.IsDisposed);
     }
 
+    [Fact]
+    public async Task Call_fails_with_the_first_cause_although_closing_causes_another()
+    {
+        var stream = new StuckStream();
+        await using var connection = new Connection(stream, "peer", new SeenPosition());
+        stream.WhenDisposed = () => connection.GiveUp("a consequence");
+        var call = connection.CallAsync<EchoRequest, EchoReply>(1, new(new byte[8]), Within, CancellationToken.None);
+
+        connection.GiveUp("the cause");
+
+        Assert.Equal("peer: the cause", (await Assert.ThrowsAsync<HsmUnreachableException>(() => call)).Message);
+    }
+
     /// <summary>A stream without input, whose writes end only when the test lets them.</summary>
     private sealed class StuckStream : Stream
     {
@@ -64,6 +77,8 @@ public sealed class ConnectionTests
         public TaskCompletionSource LetGo { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public bool IsDisposed { get; private set; }
+
+        public Action? WhenDisposed { get; set; }
 
         public override bool CanRead => true;
 
@@ -105,6 +120,7 @@ public sealed class ConnectionTests
         protected override void Dispose(bool disposing)
         {
             IsDisposed = true;
+            WhenDisposed?.Invoke();
             base.Dispose(disposing);
         }
     }
