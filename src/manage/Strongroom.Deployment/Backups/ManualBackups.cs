@@ -1,10 +1,12 @@
 using System.Globalization;
+using Strongroom.Aws.Signatures;
 using Strongroom.Client;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
+using Strongroom.Store.Etcd;
 
 namespace Strongroom.Deployment.Backups;
 
@@ -17,21 +19,52 @@ public sealed class ManualBackups(Layout layout)
 
     private readonly ClusterControl _clusters = new(layout);
 
+    /// <summary>Makes a backup. Refuses one that would lack the cluster's KMS, unless the options allow that.</summary>
+    /// <param name="progress">Null for no reports.</param>
+    /// <returns>The backup, and the id of the HSM that made it. The id is null for a region's backup.</returns>
+    public async Task<(BackupDescription Backup, string? Hsm)> MakeAsync(
+        DeployedCluster cluster,
+        BackupOptions options,
+        IProgress<ProgressReport>? progress,
+        TimeProvider time,
+        CancellationToken cancel
+    )
+    {
+        if (options is { File: not null, Region: not null })
+        {
+            throw new RefusalException("Choose either a file or a region for the backup, not both.", "Leave out --out or --region.");
+        }
+
+        if (options.Region is not null && !RegionName.IsValid(options.Region))
+        {
+            throw new RefusalException($"'{options.Region}' is not a region as AWS names them, e.g. xx-west-1.");
+        }
+
+        if (!options.WithoutKms)
+        {
+            await KmsElsewhere.RefuseAsync(layout, cluster, new EtcdStoreKind(), cancel);
+            await KmsElsewhere.RefuseLostAsync(layout, cluster, cancel);
+        }
+
+        return await (progress?.StepAsync(time, "backing up", () => RunAsync(progress.Working), made => made.Backup.Describe()) ?? RunAsync(null));
+
+        async Task<(BackupDescription Backup, string? Hsm)> RunAsync(Action<string>? report) =>
+            options.Region is { } region
+                ? (await StoreAsync(cluster, region, !options.WithoutKms, report, time, cancel), null)
+                : await SaveAsync(cluster, options, report, time, cancel);
+    }
+
     /// <summary>Writes a backup to a file. The parameters are those of <see cref="ClusterControl.BackupAsync"/>.</summary>
-    public async Task<BackupDescription> WriteAsync(DeployedCluster cluster, string file, bool withKms, Action<string>? report, CancellationToken cancel)
+    private async Task<BackupDescription> WriteAsync(DeployedCluster cluster, string file, bool withKms, Action<string>? report, CancellationToken cancel)
     {
         var made = await _clusters.BackupAsync(cluster, file, withKms, report, cancel);
         new BackupPosition(made.Epoch, made.Sequence).Record(layout, file);
         return made;
     }
 
-    /// <summary>Writes a backup to <paramref name="file"/>, or to DIR/backups if that is null. Also returns the id of the HSM that made it.</summary>
-    /// <param name="copy">Copies the first path to the second, with the caller's permissions.</param>
-    public async Task<(BackupDescription Backup, string Hsm)> SaveAsync(
+    private async Task<(BackupDescription Backup, string? Hsm)> SaveAsync(
         DeployedCluster cluster,
-        string? file,
-        Func<string, string, CancellationToken, Task> copy,
-        bool withKms,
+        BackupOptions options,
         Action<string>? report,
         TimeProvider time,
         CancellationToken cancel
@@ -39,14 +72,15 @@ public sealed class ManualBackups(Layout layout)
     {
         // The HSM may have access to other folders than the caller, or only to DIR. So it writes the backup into DIR first.
         Directory.CreateDirectory(layout.Backups, PrivateFile.OwnerOnlyDirectory);
+        var file = options.File?.Path;
         var suffix = file is null ? "" : $"-{Guid.NewGuid():N}";
         var name = string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster}-{time.GetUtcNow():yyyyMMdd'T'HHmmss'Z'}{suffix}.backup");
         var written = Path.Combine(layout.Backups, name);
         try
         {
-            var made = await WriteAsync(cluster, written, withKms, report, cancel);
+            var made = await WriteAsync(cluster, written, !options.WithoutKms, report, cancel);
             var maker = BackupFile.Read(written).Hsm;
-            await (file is null ? Task.CompletedTask : copy(written, file, cancel));
+            await (options.File is { } target ? target.Copy(written, target.Path, cancel) : Task.CompletedTask);
             return (made with { File = file ?? written }, maker);
         }
         finally

@@ -1,12 +1,10 @@
 using System.Text.Json;
 using Strongroom.AdminCli.Clusters;
-using Strongroom.Aws.Signatures;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Status;
-using Strongroom.Store.Etcd;
 
 namespace Strongroom.AdminCli.Backups;
 
@@ -42,39 +40,20 @@ internal static class BackupCommand
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(parsed.GetValue(ClusterCommand.Cluster));
         var region = parsed.GetValue(Region);
-        var file = (parsed.GetValue(OutputFile.Option), region) switch
+        var options = new BackupOptions
         {
-            ({ }, { }) => throw new RefusalException("Choose either a file or a region for the backup, not both.", "Leave out --out or --region."),
-            ({ } given, _) => OutputFile.Check(Path.GetFullPath(given)),
-            (_, { }) when !RegionName.IsValid(region) => throw new RefusalException($"'{region}' is not a region as AWS names them, e.g. xx-west-1."),
-            _ => null,
+            File = parsed.GetValue(OutputFile.Option) is { } given ? (OutputFile.Check(Path.GetFullPath(given)), OutputFile.WriteAsync) : null,
+            Region = region,
+            WithoutKms = parsed.GetValue(WithoutKms),
         };
-        var withKms = !parsed.GetValue(WithoutKms);
-        if (withKms)
+        var isJson = parsed.GetValue(CommandLineOptions.Json);
+        var (made, maker) = await new ManualBackups(layout).MakeAsync(cluster, options, isJson ? null : Screen.Progress, TimeProvider.System, cancel);
+        if (isJson)
         {
-            await KmsElsewhere.RefuseAsync(layout, cluster, new EtcdStoreKind(), cancel);
-            await KmsElsewhere.RefuseLostAsync(layout, cluster, cancel);
-        }
-
-        var (backups, maker) = (new ManualBackups(layout), "");
-        async Task<BackupDescription> MakeAsync(Action<string>? report)
-        {
-            if (region is not null)
-            {
-                return await backups.StoreAsync(cluster, region, withKms, report, TimeProvider.System, cancel);
-            }
-
-            (var written, maker) = await backups.SaveAsync(cluster, file, OutputFile.WriteAsync, withKms, report, TimeProvider.System, cancel);
-            return written;
-        }
-
-        if (parsed.GetValue(CommandLineOptions.Json))
-        {
-            Screen.Line(JsonSerializer.Serialize(await MakeAsync(null), PrintedJson.Default.BackupDescription));
+            Screen.Line(JsonSerializer.Serialize(made, PrintedJson.Default.BackupDescription));
             return 0;
         }
 
-        var made = await Screen.ProgressAsync("backing up", MakeAsync, backup => backup.Describe());
         if (region is null)
         {
             ShowRestore(layout, clusters.Hsms(cluster).Single(hsm => hsm.Hsm == maker), made.File, parsed.GetValue(WithoutKms));
