@@ -18,8 +18,12 @@ public sealed class SealedStore : IAsyncDisposable
     private readonly Anchor _anchor;
     private readonly VerifiedStore _state;
 
-    private SealedStore(IStore store, RecordVault vault, Anchor anchor, VerifiedStore state, Committer committer) =>
-        (_store, _vault, _anchor, _state, Committer) = (store, vault, anchor, state, committer);
+    private SealedStore(IStore store, RecordVault vault, Anchor anchor, VerifiedStore state, IRecordConsumer consumer)
+    {
+        (_store, _vault, _anchor, _state) = (store, vault, anchor, state);
+        Committer = new(store, vault, anchor, consumer, state);
+        Resealer = new(store, vault, consumer, state, Committer);
+    }
 
     /// <summary>The position that is fully applied to the consumer.</summary>
     public HeadPosition Position => _state.Current.Position;
@@ -46,6 +50,9 @@ public sealed class SealedStore : IAsyncDisposable
     public ulong OwnCommits => _state.OwnCommits;
 
     public Committer Committer { get; }
+
+    /// <summary>Moves the records to the current epoch, so that older keys can be dropped (<see cref="ClusterKeys.DropBefore"/>).</summary>
+    public Resealer Resealer { get; }
 
     /// <summary>Completes with the cause when the store stops permanently. The HSM must then stop serving.</summary>
     public Task<StoreException> Stopped => Committer.Stopped;
@@ -97,7 +104,7 @@ public sealed class SealedStore : IAsyncDisposable
             await store.DisposeAsync();
             throw;
         }
-        var opened = new SealedStore(store, vault, anchor, state, new(store, vault, anchor, consumer, state));
+        var opened = new SealedStore(store, vault, anchor, state, consumer);
         opened.Committer.Start();
         return opened;
     }

@@ -98,7 +98,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
                 continue;
             }
 
-            var entry = new IndexEntry(record.Modified, change.Version, tag);
+            var entry = new IndexEntry(record.Modified, change.Version, tag, change.Epoch);
             var isNew = given.Find(record.Path)?.Tag != tag;
             index.Put(record.Path, entry);
             if (isNew)
@@ -153,7 +153,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         {
             return (record, new(record.Path, 0, null, null), default);
         }
-        return (record, new(record.Path, opened.Version, opened.Content, Preparation.Run(consumer, record.Path, opened.Content)), tag);
+        return (record, Preparation.Run(consumer, record.Path, opened.Epoch, opened.Version, opened.Content), tag);
     }
 
     // No record belongs to a later epoch than the head. A record of an earlier epoch whose key is missing may be undamaged.
@@ -178,7 +178,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         }
         foreach (var record in damaged)
         {
-            index.Put(record.Path, new(record.Modified, 0, head.Sum - index.Sum));
+            index.Put(record.Path, new(record.Modified, 0, head.Sum - index.Sum, head.Position.Epoch));
         }
     }
 

@@ -23,10 +23,16 @@ internal static class HeadChain
         {
             foreach (var change in changes.Where(change => change.Path == Head.Path && change.Revision <= scan.At))
             {
-                var head = vault.OpenHead(
-                    change.Value ?? throw new StoreDamagedException("the head", $"revision {change.Revision} of the history deleted it"),
-                    change.Revision
-                );
+                var sealedHead = change.Value ?? throw new StoreDamagedException("the head", $"revision {change.Revision} of the history deleted it");
+                VerifiedHead head;
+                try
+                {
+                    head = vault.OpenHead(sealedHead, change.Revision);
+                }
+                catch (StoreDamagedException old) when (last is null && vault.IsOfDroppedEpoch(old))
+                {
+                    continue; // History whose key was destroyed counts as compacted.
+                }
                 if (last is not null && head.Head.Previous != last.Hash)
                 {
                     throw new StoreDamagedException("the head", $"in the history, the one at {head.Position} does not follow the one at {last.Position}");

@@ -19,6 +19,14 @@ public interface IRecordConsumer
     bool CanLose(string path) => false;
 
     /// <summary>
+    /// Returns the oldest epoch whose key a record needs. A consumer that encrypts parts of a record separately must include their epochs.
+    /// <see cref="ulong.MaxValue"/> excludes the record from re-encryption and from its count. It must have no side effects.
+    /// </summary>
+    /// <param name="prepared">The result of <see cref="Prepare"/>.</param>
+    /// <param name="sealedUnder">The epoch of the record itself.</param>
+    ulong EpochNeededBy(object? prepared, ulong sealedUnder) => sealedUnder;
+
+    /// <summary>
     /// Receives changes, one call at a time. While the store is being opened these are pages of its records; serve nothing from them before
     /// <see cref="SealedStore.OpenAsync"/> returns, because their sum is verified last.
     /// Afterwards each call is one commit, and the store is at <paramref name="position"/> after it.

@@ -4,4 +4,8 @@ namespace Strongroom.Store.Commits;
 /// <param name="Version">The sequence of the commit that wrote the record.</param>
 /// <param name="Content">The decrypted content, in its own array; null if the record was deleted.</param>
 /// <param name="Prepared">The result of <see cref="IRecordConsumer.Prepare"/>.</param>
-public readonly record struct RecordChange(string Path, ulong Version, ReadOnlyMemory<byte>? Content, object? Prepared);
+public readonly record struct RecordChange(string Path, ulong Version, ReadOnlyMemory<byte>? Content, object? Prepared)
+{
+    /// <summary>The result of <see cref="IRecordConsumer.EpochNeededBy"/>.</summary>
+    internal ulong Epoch { get; init; }
+}

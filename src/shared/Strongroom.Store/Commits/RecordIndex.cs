@@ -4,12 +4,14 @@ namespace Strongroom.Store.Commits;
 /// <param name="Modified">The store's revision in which it was last written.</param>
 /// <param name="Version">The head's sequence in which it was last written.</param>
 /// <param name="Tag">Its part of the sum in the head.</param>
-internal readonly record struct IndexEntry(Revision Modified, ulong Version, ContentSum Tag);
+/// <param name="Epoch">The oldest epoch whose key it needs.</param>
+internal readonly record struct IndexEntry(Revision Modified, ulong Version, ContentSum Tag, ulong Epoch);
 
 /// <summary>All existing records except the head, with their sum. Not thread-safe.</summary>
 internal sealed class RecordIndex
 {
     private readonly Dictionary<string, IndexEntry> _entries = new(StringComparer.Ordinal);
+    private readonly Dictionary<ulong, int> _countByEpoch = [];
 
     public ContentSum Sum { get; private set; }
 
@@ -19,21 +21,33 @@ internal sealed class RecordIndex
 
     public IndexEntry? Find(string path) => _entries.TryGetValue(path, out var entry) ? entry : null;
 
+    public KeyValuePair<ulong, int>[] CountByEpoch() => [.. _countByEpoch];
+
     public void Put(string path, IndexEntry entry)
     {
         if (_entries.TryGetValue(path, out var old))
         {
-            Sum -= old.Tag;
+            Subtract(old);
         }
         _entries[path] = entry;
         Sum += entry.Tag;
+        _countByEpoch[entry.Epoch] = _countByEpoch.GetValueOrDefault(entry.Epoch) + 1;
     }
 
     public void Remove(string path)
     {
         if (_entries.Remove(path, out var old))
         {
-            Sum -= old.Tag;
+            Subtract(old);
+        }
+    }
+
+    private void Subtract(IndexEntry old)
+    {
+        Sum -= old.Tag;
+        if (--_countByEpoch[old.Epoch] == 0)
+        {
+            _countByEpoch.Remove(old.Epoch);
         }
     }
 }

@@ -3,13 +3,23 @@ using Strongroom.Store.Sealing;
 namespace Strongroom.Store.Commits;
 
 /// <summary>Encrypts, decrypts and tags a cluster's records and heads. Thread-safe.</summary>
-internal sealed class RecordVault(ClusterKeys keys) : IDisposable
+internal sealed class RecordVault : IDisposable
 {
-    private readonly Sealer _records = new(keys, "record");
-    private readonly Sealer _heads = new(keys, "head");
-    private readonly RecordTags _tags = new(keys);
+    private readonly ClusterKeys _keys;
+    private readonly Sealer _records;
+    private readonly Sealer _heads;
+    private readonly RecordTags _tags;
 
-    public ulong CurrentEpoch => keys.CurrentEpoch;
+    public RecordVault(ClusterKeys keys)
+    {
+        (_keys, _records, _heads, _tags) = (keys, new(keys, "record"), new(keys, "head"), new(keys));
+        keys.Dropped += _tags.WipeDropped;
+    }
+
+    public ulong CurrentEpoch => _keys.CurrentEpoch;
+
+    /// <summary>Whether something did not open because the key of its epoch was destroyed.</summary>
+    public bool IsOfDroppedEpoch(StoreDamagedException failed) => failed.InnerException is UnknownEpochException unknown && unknown.Epoch < _keys.OldestEpoch;
 
     public (byte[] Sealed, ContentSum Tag) Seal(string path, ulong epoch, ulong sequence, ReadOnlySpan<byte> content)
     {
@@ -52,6 +62,7 @@ internal sealed class RecordVault(ClusterKeys keys) : IDisposable
 
     public void Dispose()
     {
+        _keys.Dropped -= _tags.WipeDropped;
         _records.Dispose();
         _heads.Dispose();
         _tags.Dispose();

@@ -28,11 +28,12 @@ internal sealed record SealedBatch(IReadOnlyList<SealedChange> Records, Head Hea
             compares.Add(new(change.Path, old?.Modified ?? Revision.None));
             if (change.Content is { } content)
             {
-                var (bytes, tag) = vault.Seal(change.Path, change.Epoch ?? position.Epoch, position.Sequence, content.Span);
+                var epoch = change.Epoch ?? position.Epoch;
+                var (bytes, tag) = vault.Seal(change.Path, epoch, position.Sequence, content.Span);
                 sum += tag;
                 count += old is null ? 1UL : 0;
                 operations.Add(StoreOperation.Put(change.Path, bytes));
-                records.Add(new(new(change.Path, position.Sequence, content, change.Prepared ?? Preparation.Run(consumer, change.Path, content)), tag));
+                records.Add(new(Preparation.Run(consumer, change.Path, epoch, position.Sequence, content, change.Prepared), tag));
             }
             else
             {

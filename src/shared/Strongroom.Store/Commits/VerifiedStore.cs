@@ -17,6 +17,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
     // Written by that thread, read by every thread.
     private volatile VerifiedHead? _current;
     private volatile StrongBox<HeadPosition>? _shown;
+    private volatile KeyValuePair<ulong, int>[] _epochs = [];
 
     public VerifiedHead Current => _current ?? throw new InvalidOperationException("The store has not been scanned yet.");
 
@@ -47,6 +48,9 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
 
     /// <summary>Called when a full scan has skipped commits, so that they can't be found by their id any more.</summary>
     public Action Skipped { get; set; } = () => { };
+
+    /// <summary>Returns how many verified records need the key of an earlier epoch. Every thread may call it.</summary>
+    public int CountBefore(ulong epoch) => _epochs.Where(one => one.Key < epoch).Sum(one => one.Value);
 
     /// <summary>Scans the store for the first time.</summary>
     /// <param name="accepted">The admins' decision to accept a head that does not match the anchor, or null.</param>
@@ -113,7 +117,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
             }
             else
             {
-                _index.Put(record.Change.Path, new(revision, record.Change.Version, record.Tag));
+                _index.Put(record.Change.Path, new(revision, record.Change.Version, record.Tag, record.Change.Epoch));
             }
         }
         Watch.Advance(revision);
@@ -137,8 +141,9 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
             else if (change.Value is { } value)
             {
                 var (opened, tag) = vault.Open(change.Path, value);
-                _index.Put(change.Path, new(revision, opened.Version, tag));
-                applied.Add(new(change.Path, opened.Version, opened.Content, Preparation.Run(consumer, change.Path, opened.Content)));
+                var read = Preparation.Run(consumer, change.Path, opened.Epoch, opened.Version, opened.Content);
+                _index.Put(change.Path, new(revision, opened.Version, tag, read.Epoch));
+                applied.Add(read);
             }
             else
             {
@@ -154,6 +159,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
 
     private void Reach(VerifiedHead head)
     {
+        _epochs = _index.CountByEpoch();
         _current = head;
         Recent.Add(head.Position, head.Hash);
     }

@@ -26,6 +26,18 @@ internal sealed class RecordTags(ClusterKeys keys) : IDisposable
         return ContentSum.Read(tag);
     }
 
+    /// <summary>Wipes the keys of dropped epochs. No record of these epochs exists, so no tag is being computed with them.</summary>
+    public void WipeDropped()
+    {
+        foreach (var epoch in _keys.Keys)
+        {
+            if (!keys.Has(epoch) && _keys.TryRemove(epoch, out var key))
+            {
+                key.Dispose();
+            }
+        }
+    }
+
     public void Dispose()
     {
         foreach (var key in _keys.Values)

@@ -15,14 +15,21 @@ public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
     /// <summary>Length of a cluster key and of every subkey, in bytes.</summary>
     public const int KeyLength = 32;
 
-    // Every thread may read or add an epoch. Only Dispose removes entries.
+    // Every thread may read or add an epoch. _dropping keeps a key from being wiped during a derivation.
     private readonly ConcurrentDictionary<ulong, SecretBuffer> _epochs = new();
+    private readonly Lock _dropping = new();
     private ulong _currentEpoch;
+
+    /// <summary>Raised after keys were dropped, so that their subkeys are wiped too.</summary>
+    internal event Action? Dropped;
 
     public StoreClusterId Cluster { get; } = cluster;
 
     /// <summary>The epoch that encrypts new records. It is the highest one that was added; 0 before the first.</summary>
     public ulong CurrentEpoch => Volatile.Read(ref _currentEpoch);
+
+    /// <summary>The oldest epoch whose key is present; 0 if there is none.</summary>
+    public ulong OldestEpoch => _epochs.Keys.DefaultIfEmpty().Min();
 
     /// <summary>Adds the key of an epoch, and takes ownership of it. Epochs count from 1.</summary>
     public void Add(ulong epoch, SecretBuffer key)
@@ -38,12 +45,30 @@ public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
 
     public bool Has(ulong epoch) => _epochs.ContainsKey(epoch);
 
+    /// <summary>Wipes the keys of all earlier epochs, and the subkeys that were cached for them. The caller must know that nothing needs them.</summary>
+    public void DropBefore(ulong epoch)
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(epoch, CurrentEpoch);
+        lock (_dropping)
+        {
+            foreach (var old in _epochs.Keys)
+            {
+                if (old < epoch && _epochs.TryRemove(old, out var key))
+                {
+                    key.Dispose();
+                }
+            }
+        }
+        Dropped?.Invoke();
+    }
+
     /// <summary>Derives a subkey. The caller must dispose it.</summary>
     /// <param name="purpose">A short name in ASCII: "record", "head", "sum", "key", "ticket"…</param>
     /// <param name="writer">Omit it for keys that do not encrypt.</param>
     /// <exception cref="UnknownEpochException">This HSM has not received the epoch's key yet, or the key was destroyed.</exception>
     public SecretBuffer Derive(string purpose, ulong epoch, WriterId writer = default)
     {
+        using var held = _dropping.EnterScope();
         if (!_epochs.TryGetValue(epoch, out var root))
         {
             throw new UnknownEpochException(epoch);

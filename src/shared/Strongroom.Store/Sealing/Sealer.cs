@@ -12,7 +12,7 @@ namespace Strongroom.Store.Sealing;
 /// keeps the probability of a repeated nonce below 2^-32. We use a new writer, and so a new key, after 2^30.
 /// Thread-safe.
 /// </summary>
-public sealed class Sealer(ClusterKeys keys, string purpose) : IDisposable
+public sealed class Sealer : IDisposable
 {
     /// <summary>Maximum number of encryptions with one writer's key.</summary>
     public const long SealsPerWriter = 1L << 30;
@@ -21,16 +21,24 @@ public sealed class Sealer(ClusterKeys keys, string purpose) : IDisposable
     // processes have written needs so many.
     private const int CachedKeys = 1024;
 
+    private readonly ClusterKeys _keys;
+    private readonly string _purpose;
     private readonly ConcurrentDictionary<(ulong Epoch, WriterId Writer), SecretBuffer> _subkeys = new();
 
     // Replaced by the first thread that finds it used up or from an old epoch. Other threads finish their current encryption with the old
     // one.
     private volatile WritingKey? _writing;
 
+    public Sealer(ClusterKeys keys, string purpose)
+    {
+        (_keys, _purpose) = (keys, purpose);
+        keys.Dropped += WipeDropped;
+    }
+
     /// <summary>Encrypts under the current epoch.</summary>
     /// <param name="path">The name of the content. It is authenticated, but not part of the result.</param>
     /// <param name="version">It is authenticated, and part of the result.</param>
-    public byte[] Seal(string path, ulong version, ReadOnlySpan<byte> content) => Seal(keys.CurrentEpoch, path, version, content);
+    public byte[] Seal(string path, ulong version, ReadOnlySpan<byte> content) => Seal(_keys.CurrentEpoch, path, version, content);
 
     /// <summary>Encrypts under the given epoch, so that all records of a commit can have the same one.</summary>
     /// <exception cref="UnknownEpochException">This HSM does not have the key.</exception>
@@ -48,6 +56,7 @@ public sealed class Sealer(ClusterKeys keys, string purpose) : IDisposable
         finally
         {
             transient?.Dispose();
+            RequireKey(epoch);
         }
         return new SealedRecord(writing.Epoch, writing.Writer, version, nonce, ciphertext).Encode();
     }
@@ -88,8 +97,17 @@ public sealed class Sealer(ClusterKeys keys, string purpose) : IDisposable
         }
     }
 
+    /// <summary>Encrypts a key again, under the current epoch. It is decrypted only into locked memory.</summary>
+    /// <exception cref="FormatException">See <see cref="Open"/>.</exception>
+    public byte[] Reseal(string path, ReadOnlyMemory<byte> encoded)
+    {
+        using var content = OpenSecret(path, encoded);
+        return Seal(path, SealedRecord.Parse(encoded).Version, content.Span);
+    }
+
     public void Dispose()
     {
+        _keys.Dropped -= WipeDropped;
         foreach (var subkey in _subkeys.Values)
         {
             subkey.Dispose();
@@ -118,6 +136,27 @@ public sealed class Sealer(ClusterKeys keys, string purpose) : IDisposable
         finally
         {
             transient?.Dispose();
+            RequireKey(record.Epoch);
+        }
+    }
+
+    // Called after each use of a subkey. If another thread has wiped the subkey meanwhile, the result must not be used.
+    private void RequireKey(ulong epoch)
+    {
+        if (!_keys.Has(epoch))
+        {
+            throw new UnknownEpochException(epoch);
+        }
+    }
+
+    private void WipeDropped()
+    {
+        foreach (var name in _subkeys.Keys)
+        {
+            if (!_keys.Has(name.Epoch) && _subkeys.TryRemove(name, out var subkey))
+            {
+                subkey.Dispose();
+            }
         }
     }
 
@@ -128,7 +167,7 @@ public sealed class Sealer(ClusterKeys keys, string purpose) : IDisposable
     private Span<byte> Associated(string path, ulong version, Span<byte> buffer)
     {
         buffer[0] = (byte)SealedRecord.Format;
-        var length = 1 + Text(buffer[1..], keys.Cluster.Value);
+        var length = 1 + Text(buffer[1..], _keys.Cluster.Value);
         length += Text(buffer[length..], path);
         BinaryPrimitives.WriteUInt64BigEndian(buffer[length..], version);
         return buffer[..(length + 8)];
@@ -158,7 +197,7 @@ public sealed class Sealer(ClusterKeys keys, string purpose) : IDisposable
         {
             return subkey;
         }
-        subkey = keys.Derive(purpose, epoch, writer);
+        subkey = _keys.Derive(_purpose, epoch, writer);
         if (_subkeys.Count < CachedKeys)
         {
             var kept = _subkeys.GetOrAdd((epoch, writer), subkey);

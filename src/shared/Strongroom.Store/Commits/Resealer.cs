@@ -1,0 +1,90 @@
+namespace Strongroom.Store.Commits;
+
+/// <summary>
+/// Encrypts the records of earlier epochs again, under the current epoch. It reads the store page by page, so one pass reads each record
+/// once. Each record states its epoch, so no progress is stored, and several processes can do this work at the same time.
+/// A re-encrypted record gets a new version, and consumers receive it like any other change.
+/// </summary>
+public sealed class Resealer
+{
+    // A batch uses at most half of a commit, so that other changes need not wait for the next one.
+    private const int MaxRecords = Committer.ChangesPerProposal / 2;
+    private const int MaxBytes = StoreLimits.TransactionBytes / 2;
+    private const int PageRecords = 16 * MaxRecords;
+
+    private readonly IStore _store;
+    private readonly RecordVault _vault;
+    private readonly IRecordConsumer _consumer;
+    private readonly VerifiedStore _state;
+    private readonly Committer _committer;
+
+    // The rest of the page that was read last, and the start of the next page.
+    private Queue<StoredRecord> _page = [];
+    private string? _next;
+
+    internal Resealer(IStore store, RecordVault vault, IRecordConsumer consumer, VerifiedStore state, Committer committer) =>
+        (_store, _vault, _consumer, _state, _committer) = (store, vault, consumer, state, committer);
+
+    /// <summary>How many records need the key of an earlier epoch than the current one.</summary>
+    public int Left => CountBefore(_vault.CurrentEpoch);
+
+    /// <summary>Returns how many records need a key from before this epoch. The head is not counted; see <see cref="SealedStore.Position"/>.</summary>
+    public int CountBefore(ulong epoch) => _state.CountBefore(epoch);
+
+    /// <summary>Re-encrypts the next batch in one commit. Only one call may run at a time.</summary>
+    /// <param name="rewrite">Returns the new content of a record with separately encrypted parts. By default the content stays the same.</param>
+    /// <returns>Whether the pass continues. If records are <see cref="Left"/> after its end, the next call starts another pass.</returns>
+    /// <exception cref="StoreException">See <see cref="Committer.CommitAsync"/>.</exception>
+    public async Task<bool> ResealBatchAsync(CancellationToken cancel, Func<RecordChange, ReadOnlyMemory<byte>>? rewrite = null)
+    {
+        if (Left == 0)
+        {
+            (_page, _next) = ([], null);
+            return false;
+        }
+        if (_page.Count == 0)
+        {
+            var page = await _store.ReadAsync(new("", After: _next, Limit: PageRecords), cancel);
+            (_page, _next) = (new(page.Records ?? []), page.Next);
+        }
+        if (TakeBatch(rewrite ?? (record => record.Content!.Value)) is { Count: > 0 } batch)
+        {
+            // The tag proves that the record is the current version. Without this check, a deleted or older one could become valid again.
+            await _committer.CommitAsync(
+                _ => Proposal.Write(true, [.. batch.Where(one => _state.Index.Find(one.Change.Path)?.Tag == one.Tag).Select(one => one.Change)]),
+                cancel
+            );
+        }
+        return _page.Count > 0 || _next is not null;
+    }
+
+    private List<(Change Change, ContentSum Tag)> TakeBatch(Func<RecordChange, ReadOnlyMemory<byte>> rewrite)
+    {
+        var batch = new List<(Change, ContentSum)>();
+        var bytes = 0;
+        while (batch.Count < MaxRecords && _page.TryPeek(out var stored) && (batch.Count == 0 || bytes + stored.Value.Length <= MaxBytes))
+        {
+            _page.Dequeue();
+            if (stored.Path != Head.Path && TryOpen(stored) is var (record, tag) && record.Epoch < _vault.CurrentEpoch)
+            {
+                batch.Add((Change.Put(stored.Path, rewrite(record)), tag));
+                bytes += stored.Value.Length;
+            }
+        }
+        return batch;
+    }
+
+    // A record does not open if it is damaged, or belongs to an epoch that has just begun. A damaged one stays in the count.
+    private (RecordChange Record, ContentSum Tag)? TryOpen(StoredRecord stored)
+    {
+        try
+        {
+            var (opened, tag) = _vault.Open(stored.Path, stored.Value);
+            return (Preparation.Run(_consumer, stored.Path, opened.Epoch, opened.Version, opened.Content), tag);
+        }
+        catch (StoreDamagedException)
+        {
+            return null;
+        }
+    }
+}
