@@ -45,7 +45,7 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
         var troubles = new Troubles(time);
         _watch = new ClusterWatch(records, fleet, account, region, time);
         _work = new BackgroundWork(troubles, time, log);
-        _regionSteps = new RegionSteps(records, files, account, time, log);
+        _regionSteps = new RegionSteps(records, files, account, time, passed, log);
         _backupSteps = new BackupSteps(records, fleet, files, _regionSteps, account, time, passed, log);
         _clusterSteps = new ClusterSteps(
             records,

@@ -281,7 +281,7 @@ public sealed class BackupTests
             records,
             fleet,
             fleet,
-            new RegionSteps(records, fleet, ApiWorld.Account, clock, NullLogger.Instance),
+            new RegionSteps(records, fleet, ApiWorld.Account, clock, passed, NullLogger.Instance),
             ApiWorld.Account,
             clock,
             passed,

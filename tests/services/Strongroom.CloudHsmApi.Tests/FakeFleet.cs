@@ -234,6 +234,9 @@ internal sealed class FakeFleet : IHsmFleet, IBackupFiles
         return Task.CompletedTask;
     }
 
+    public Task<IReadOnlyList<string>> DeleteLostAsync(string region, ApiRecord record, Strongroom.Files.PassedTime passed, CancellationToken cancel) =>
+        Task.FromResult<IReadOnlyList<string>>([]);
+
     public void DeleteUnusedKeys(IEnumerable<BackupEntry> kept) { }
 
     public IReadOnlyList<string> StoredRegions => [];

@@ -22,6 +22,7 @@ internal sealed class FolderRegionStore(string folder) : IRegionStore
     public Task DeleteAsync(string name, CancellationToken cancel)
     {
         File.Delete(Path.Combine(folder, name));
+        DiskSync.Directory(folder);
         return Task.CompletedTask;
     }
 

@@ -89,7 +89,7 @@ internal sealed class FormerStores(Layout layout, string region)
                 File.Delete(copy);
             }
 
-            await RegionUpload.DeleteAsync(from, backup, cancel);
+            await RegionUpload.DeleteAsync(from, backup.Backup, cancel);
         }
     }
 

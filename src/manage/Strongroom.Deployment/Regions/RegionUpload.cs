@@ -21,10 +21,10 @@ internal static class RegionUpload
         File.Delete(card);
     }
 
-    public static async Task DeleteAsync(IRegionStore store, BackupEntry backup, CancellationToken cancel)
+    public static async Task DeleteAsync(IRegionStore store, string backup, CancellationToken cancel)
     {
-        await store.DeleteAsync(backup.Backup + StoredBackupCard.Ending, cancel);
-        await store.DeleteAsync(backup.Backup + Ending, cancel);
+        await store.DeleteAsync(backup + StoredBackupCard.Ending, cancel);
+        await store.DeleteAsync(backup + Ending, cancel);
     }
 
     /// <summary>Whether the names of a store's files include a backup and its card.</summary>

@@ -29,6 +29,7 @@ public static class Doctor
                 [
                     .. Check(status),
                     .. await certificates.FindingsAsync(status.Hsms, time.GetUtcNow(), cancel),
+                    .. UnexpiringBackups.Find(layout, time.GetUtcNow()),
                     .. Clock(layout),
                     .. ServiceFolders.Check(layout),
                 ],

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Supervision;
 
@@ -36,6 +37,20 @@ internal static class RegionCommand
         Description = "the access key for S3, in a file in the format of ~/.aws/credentials; read again at each use",
         HelpName = "FILE",
     };
+    private static readonly Option<string> Cluster = new("--cluster")
+    {
+        Description = "id of the cluster in the backups; strongroom doctor names it",
+        HelpName = "CLUSTER",
+        Required = true,
+    };
+    private static readonly Option<int> KeepDays = new("--keep-days")
+    {
+        Description = "the age at which each backup is deleted; none is deleted in the next 7 days",
+        HelpName = "DAYS",
+        DefaultValueFactory = _ => ClusterEntry.DefaultRetentionDays,
+    };
+    private static readonly Option<bool> IncludingLast = new("--including-last") { Description = "also delete the last backups that can restore the cluster" };
+    private static readonly Option<bool> Yes = new("--yes") { Description = "do not ask for confirmation" };
 
     public static Command Create() =>
         ExampleHelp.Add(
@@ -53,6 +68,27 @@ internal static class RegionCommand
                     Endpoint,
                     SignedFor,
                     Credentials
+                ),
+                CommandLineOptions.Command(
+                    "expire",
+                    "Let the backups of a lost deployment expire, after you have confirmed it. Backups of a deployment that still uses the store stay.",
+                    "strongroom region expire --region xx-central-1 --cluster cluster-abcdefghijk",
+                    ExpireAsync,
+                    CommandLineOptions.Directory,
+                    Region,
+                    Cluster,
+                    KeepDays,
+                    IncludingLast,
+                    Yes
+                ),
+                CommandLineOptions.Command(
+                    "keep",
+                    "Cancel the expiry of a lost deployment's backups.",
+                    "strongroom region keep --region xx-central-1 --cluster cluster-abcdefghijk",
+                    KeepAsync,
+                    CommandLineOptions.Directory,
+                    Region,
+                    Cluster
                 ),
                 CommandLineOptions.Command(
                     "list",
@@ -90,6 +126,29 @@ internal static class RegionCommand
             );
         }
 
+        return 0;
+    }
+
+    private static async Task<int> ExpireAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        await new LostBackups(parsed.Layout(), parsed.GetValue(Region)!).RequestAsync(
+            parsed.GetValue(Cluster)!,
+            parsed.GetValue(KeepDays),
+            parsed.GetValue(IncludingLast),
+            () =>
+                parsed.GetValue(Yes)
+                || Question.Confirm("Is the deployment that made them permanently lost?", "Nothing was changed: there is no terminal to confirm it on. Add --yes."),
+            Screen.Progress,
+            TimeProvider.System,
+            cancel
+        );
+        return 0;
+    }
+
+    private static async Task<int> KeepAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        await new LostBackups(parsed.Layout(), parsed.GetValue(Region)!).CancelAsync(parsed.GetValue(Cluster)!, cancel);
+        Screen.Done($"the remaining backups of {parsed.GetValue(Cluster)} by lost deployments do not expire");
         return 0;
     }
 

@@ -65,6 +65,7 @@ internal sealed class BackupOperations(ApiFile records, BackgroundWork work, Tim
                 State = BackupState.Creating,
                 Origin = new BackupOrigin(source.Region, source.Backup, now),
                 NeverExpires = false,
+                IsForeign = false,
                 Tags = tags ?? source.Tags,
                 Policy = null,
                 PolicyIds = null,

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.Api.Backups;
+using Strongroom.Files;
 
 namespace Strongroom.CloudHsmApi.Work;
 
@@ -8,7 +9,7 @@ namespace Strongroom.CloudHsmApi.Work;
 /// <param name="files">Moves and finds the backups.</param>
 /// <param name="account">The account that owns backups of other deployments.</param>
 /// <param name="log">Receives why a backup can't be used.</param>
-internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string account, TimeProvider time, ILogger log)
+internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string account, TimeProvider time, PassedTime passed, ILogger log)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
@@ -79,6 +80,12 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
         if (snapshot.Unreadable.Length > 0)
         {
             log.StepFailed(region, snapshot.Unreadable);
+        }
+
+        foreach (var lost in await files.DeleteLostAsync(region, records.Current, passed, cancel))
+        {
+            records.Change(record => record.WithoutBackup(lost));
+            log.BackupDeleted(lost, "`strongroom region expire` has declared its deployment lost");
         }
     }
 

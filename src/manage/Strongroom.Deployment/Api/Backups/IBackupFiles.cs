@@ -38,4 +38,7 @@ public interface IBackupFiles
     /// <param name="region">One of <see cref="StoredRegions"/>.</param>
     /// <param name="known">The region's backups that this deployment already knows.</param>
     Task<RegionSnapshot> StoreAsync(string region, IReadOnlyList<BackupEntry> known, CancellationToken cancel);
+
+    /// <inheritdoc cref="Regions.LostBackups.DeleteDueAsync"/>
+    Task<IReadOnlyList<string>> DeleteLostAsync(string region, ApiRecord record, PassedTime passed, CancellationToken cancel);
 }

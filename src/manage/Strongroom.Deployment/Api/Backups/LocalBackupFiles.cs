@@ -103,7 +103,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         if (_regions.Read(backup.Region) is { } stored)
         {
             using var store = RegionFiles.Open(stored);
-            await RegionUpload.DeleteAsync(store, backup, cancel);
+            await RegionUpload.DeleteAsync(store, backup.Backup, cancel);
         }
 
         if (Directory.Exists(layout.RegionBackups(backup.Region)))
@@ -167,6 +167,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         }
 
         var names = (await store.ListAsync(cancel)).ToHashSet();
+        await LostBackups.ObjectAsync(store, names, known, cancel);
         var there = names
             .Where(name => name.EndsWith(StoredBackupCard.Ending, StringComparison.Ordinal))
             .Select(name => name[..^StoredBackupCard.Ending.Length])
@@ -198,6 +199,9 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
             ],
         };
     }
+
+    public Task<IReadOnlyList<string>> DeleteLostAsync(string region, ApiRecord record, PassedTime passed, CancellationToken cancel) =>
+        new LostBackups(layout, region).DeleteDueAsync(record, passed, cancel);
 
     /// <summary>Calls the function with the path of the backup's file. A file in a store is downloaded first, and deleted afterwards.</summary>
     public async Task<T> UseAsync<T>(BackupEntry backup, Func<string, Task<T>> use, CancellationToken cancel)

@@ -1,0 +1,81 @@
+using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.Deployment.Status;
+
+/// <summary>Finds backups that nothing will delete. Keys that were deleted after such a backup can still be restored from it.</summary>
+public static class UnexpiringBackups
+{
+    private const int MaxNamed = 3;
+
+    public static DoctorFinding[] Find(Layout layout, DateTimeOffset now)
+    {
+        try
+        {
+            var record = ApiFile.ReadFrom(layout);
+            return [.. new RegionFiles(layout).Stored.SelectMany(region => OfOthers(layout, record, region, now)), .. Own(layout, record, now)];
+        }
+        catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
+        {
+            return [new($"the expiry of backups can't be checked: {broken.Message}", "Put back a good copy of the file, or correct its permissions.")];
+        }
+    }
+
+    private static IEnumerable<DoctorFinding> OfOthers(Layout layout, ApiRecord record, string region, DateTimeOffset now)
+    {
+        var (requests, lost) = (ExpiryRequest.ReadAll(layout, region), new LostBackups(layout, region));
+        foreach (var made in ForeignBackups.In(record, region).Where(made => made.IsSilent(now)))
+        {
+            var subject = $"backups of {made.Newest.Content} by a deployment that has stored none for {(now - made.Newest.Created).Days} days";
+            var expire = OwnCommand.In(layout, "region expire", "--region", region, "--cluster", made.Newest.Content);
+            var ready = made.Backups.Where(IsMeantToExpire).ToArray();
+            if (Names(ready.Select(backup => backup.Backup).Except(requests.Keys)) is { } unrequested)
+            {
+                yield return new($"{subject} do not expire: {unrequested}", $"If that deployment is lost: {expire}");
+            }
+            else if (Names(ready.Where(backup => lost.WhyKept(made, backup, requests[backup.Backup], record) is not null).Select(backup => backup.Backup)) is { } last)
+            {
+                yield return new($"the last {subject} do not expire: {last}", $"Restore the cluster here. Or give up its keys: {expire} --including-last");
+            }
+            else if (Names(ready.Select(backup => backup.Backup).Where(id => now > requests[id].Due.AddDays(1))) is { } late)
+            {
+                yield return new($"{subject} are due, but not deleted yet: {late}", OwnCommand.In(layout, "logs"));
+            }
+            else if (ready.Length > 0)
+            {
+                yield return new($"{subject} will expire");
+            }
+        }
+    }
+
+    private static IEnumerable<DoctorFinding> Own(Layout layout, ApiRecord record, DateTimeOffset now)
+    {
+        var listed = record.Backups.Where(backup => !backup.IsForeign && IsMeantToExpire(backup) && IsOld(backup.Content, backup.Restored ?? backup.Created));
+        if (Names(listed.Select(backup => $"{backup.Backup} in {backup.Region}")) is { } ids)
+        {
+            yield return new(
+                $"backups are past their retention time, but do not expire, because they are copies or no newer backup replaces them: {ids}",
+                "If you no longer need their keys, delete them with `aws cloudhsmv2 delete-backup`. Otherwise, mark them with `aws cloudhsmv2 modify-backup-attributes --never-expires`."
+            );
+        }
+
+        var manual = (Directory.Exists(layout.Backups) ? Directory.GetFiles(layout.Backups, "*.backup") : []).Order(StringComparer.Ordinal);
+        if (Names(manual.Where(file => BackupFile.ReadOrNull(file) is { Made: { } made } backup && IsOld(backup.Cluster, made))) is { } files)
+        {
+            yield return new(
+                $"manual backups are past their retention time, and never expire: {files}",
+                "Delete those that you no longer need, and move the others to your archive. Backups that you make with `strongroom backup --region REGION` expire."
+            );
+        }
+
+        // The servers get one more day to expire a backup.
+        bool IsOld(string cluster, DateTimeOffset since) => (now - since).TotalDays > 1 + (record.Find(cluster)?.RetentionDays ?? ClusterEntry.DefaultRetentionDays);
+    }
+
+    private static bool IsMeantToExpire(BackupEntry backup) => backup is { State: BackupState.Ready, NeverExpires: false, IsMissing: false };
+
+    private static string? Names(IEnumerable<string> names) =>
+        names.ToArray() is { Length: > 0 } all ? string.Join(", ", all.Take(MaxNamed)) + (all.Length > MaxNamed ? $" and {all.Length - MaxNamed} more" : "") : null;
+}
