@@ -17,6 +17,8 @@ tests:
       - { series: 'strongroom_disk_full{job="strongroom",instance="a",disk="store"}', values: "0x5 1x16" }
       - { series: 'strongroom_disk_full{job="strongroom",instance="a",disk="state"}', values: "0x22" }
       - { series: 'strongroom_store_away{job="strongroom",instance="a"}', values: "0x5 1x16" }
+      - { series: 'strongroom_kms_server_lag_seconds{job="strongroom",instance="a",server="kms-dead"}', values: "3600+60x20" }
+      - { series: 'strongroom_kms_server_lag_seconds{job="strongroom",instance="a",server="kms-new"}', values: "90000 0x19" }
       - { series: 'strongroom_store_member_up{job="strongroom",instance="a",member="etcd-a",address="10.0.0.1:2379"}', values: "1x5 0x16" }
       - { series: 'strongroom_store_member_up{job="strongroom",instance="b",member="etcd-a",address="10.0.0.1:2379"}', values: "1x22" }
       - { series: 'strongroom_store_member_up{job="strongroom",instance="a",member="etcd-c",address="10.0.0.3:2379"}', values: "1x5 0x16" }
@@ -42,6 +44,13 @@ tests:
             exp_annotations:
               summary: a is sealed
               description: It waits for its passphrase since its last start. `strongroom unseal` on its host asks for it.
+      - alertname: KmsServerLagging
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { server: kms-dead, severity: warning }
+            exp_annotations:
+              summary: The KMS server kms-dead keeps the HSMs from destroying old keys
+              description: Start it. If it is lost, run `strongroom kms withdraw --name kms-dead`.
       - alertname: HsmStoreAway
         eval_time: 5m
       - alertname: HsmStoreAway

@@ -120,6 +120,16 @@ groups:
         labels: { severity: critical }
         annotations: *ends
 
+  - name: strongroom-kms
+    rules:
+      - alert: KmsServerLagging
+        expr: max by (server) (strongroom_kms_server_lag_seconds) > 3600
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The KMS server {{ $labels.server }} keeps the HSMs from destroying old keys"
+          description: "Start it. If it is lost, run `strongroom kms withdraw --name {{ $labels.server }}`."
+
   - name: strongroom-backups
     rules:
       - alert: HsmBackupMissed

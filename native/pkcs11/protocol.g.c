@@ -3366,6 +3366,154 @@ bool sr_read_list_key_ends(sr_reader *r, sr_arena *a, sr_list_key_ends_reply *ou
     return true;
 }
 
+bool sr_write_rotate_kms_key(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_rotate_kms_key_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 6u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_ROTATE_KMS_KEY);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_text(w, r->name.data, r->name.size);
+    sr_put_bytes(w, r->public_key.data, r->public_key.size);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_rotate_kms_key(sr_reader *r, sr_arena *a, sr_rotate_kms_key_reply *out)
+{
+    (void)r;
+    (void)out;
+    (void)a;
+    return true;
+}
+
+bool sr_write_schedule_kms_rotation(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_schedule_kms_rotation_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 5u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_SCHEDULE_KMS_ROTATION);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_uint(w, r->days);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_schedule_kms_rotation(sr_reader *r, sr_arena *a, sr_schedule_kms_rotation_reply *out)
+{
+    (void)r;
+    (void)out;
+    (void)a;
+    return true;
+}
+
+bool sr_write_get_kms_rotation(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_kms_rotation_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 4u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_GET_KMS_ROTATION);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    (void)r;
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_get_kms_rotation(sr_reader *r, sr_arena *a, sr_get_kms_rotation_reply *out)
+{
+    (void)a;
+    if (!sr_get_uint(r, &out->wanted)) {
+        return false;
+    }
+    if (!sr_get_uint(r, &out->reached)) {
+        return false;
+    }
+    if (!sr_get_uint(r, &out->days)) {
+        return false;
+    }
+    return true;
+}
+
+bool sr_write_follow_kms_rotation(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_follow_kms_rotation_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 5u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_FOLLOW_KMS_ROTATION);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_uint(w, r->reached);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_follow_kms_rotation(sr_reader *r, sr_arena *a, sr_follow_kms_rotation_reply *out)
+{
+    (void)a;
+    if (!sr_get_uint(r, &out->epoch)) {
+        return false;
+    }
+    if (!sr_get_uint(r, &out->reached)) {
+        return false;
+    }
+    if (!sr_get_uint(r, &out->oldest)) {
+        return false;
+    }
+    if (!sr_get_bytes(r, &out->next_key, 32u)) {
+        return false;
+    }
+    if (!sr_get_bool(r, &out->is_due)) {
+        return false;
+    }
+    return true;
+}
+
+bool sr_write_get_metadata_keys(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_metadata_keys_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 5u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_GET_METADATA_KEYS);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_uint(w, r->newest);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_get_metadata_keys(sr_reader *r, sr_arena *a, sr_get_metadata_keys_reply *out)
+{
+    (void)a;
+    if (!sr_get_bytes(r, &out->keys, 1048576u)) {
+        return false;
+    }
+    return true;
+}
+
+bool sr_write_replace_kms_identity(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_replace_kms_identity_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 5u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_REPLACE_KMS_IDENTITY);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_bytes(w, r->public_key.data, r->public_key.size);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_replace_kms_identity(sr_reader *r, sr_arena *a, sr_replace_kms_identity_reply *out)
+{
+    (void)r;
+    (void)out;
+    (void)a;
+    return true;
+}
+
 bool sr_write_send_replica(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_send_replica_request *r)
 {
     size_t mark = sr_frame_begin(w);

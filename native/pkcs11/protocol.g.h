@@ -83,6 +83,8 @@
 #define SR_APPROVED_OPERATION_ENROL_KEY_PARTNER 6u
 #define SR_APPROVED_OPERATION_WITHDRAW_KEY_PARTNER 7u
 #define SR_APPROVED_OPERATION_DELETE_KEY_OWNER 8u
+#define SR_APPROVED_OPERATION_ROTATE_KMS_KEY 11u
+#define SR_APPROVED_OPERATION_SCHEDULE_KMS_ROTATION 12u
 
 /* Values that a reply can have instead of a PKCS#11 return value, from version 2 on. They concern only the client. Behind: this HSM has not yet seen a write that the client knows of, so the client asks another HSM. LastHsm, LastHolder: the HSM is not removed and keeps its keys, because no other HSM has the keys of the cluster or of its KMS. */
 #define SR_STATUS_BEHIND 65536u
@@ -187,6 +189,12 @@
 #define SR_FUNCTION_RECEIVE_KEY_TOKENS 164u
 #define SR_FUNCTION_SET_KEY_END 165u
 #define SR_FUNCTION_LIST_KEY_ENDS 166u
+#define SR_FUNCTION_ROTATE_KMS_KEY 190u
+#define SR_FUNCTION_SCHEDULE_KMS_ROTATION 191u
+#define SR_FUNCTION_GET_KMS_ROTATION 192u
+#define SR_FUNCTION_FOLLOW_KMS_ROTATION 193u
+#define SR_FUNCTION_GET_METADATA_KEYS 194u
+#define SR_FUNCTION_REPLACE_KMS_IDENTITY 195u
 #define SR_FUNCTION_SEND_REPLICA 160u
 #define SR_FUNCTION_RECEIVE_REPLICA 161u
 #define SR_FUNCTION_GET_SETTINGS 170u
@@ -307,6 +315,12 @@
 #define SR_RETRY_OF_receive_key_tokens SR_RETRY_ALWAYS
 #define SR_RETRY_OF_set_key_end SR_RETRY_UNSENT
 #define SR_RETRY_OF_list_key_ends SR_RETRY_ALWAYS
+#define SR_RETRY_OF_rotate_kms_key SR_RETRY_UNSENT
+#define SR_RETRY_OF_schedule_kms_rotation SR_RETRY_UNSENT
+#define SR_RETRY_OF_get_kms_rotation SR_RETRY_ALWAYS
+#define SR_RETRY_OF_follow_kms_rotation SR_RETRY_ALWAYS
+#define SR_RETRY_OF_get_metadata_keys SR_RETRY_ALWAYS
+#define SR_RETRY_OF_replace_kms_identity SR_RETRY_ALWAYS
 #define SR_RETRY_OF_send_replica SR_RETRY_ALWAYS
 #define SR_RETRY_OF_receive_replica SR_RETRY_UNSENT
 #define SR_RETRY_OF_get_settings SR_RETRY_ALWAYS
@@ -1875,6 +1889,85 @@ typedef struct sr_list_key_ends_reply {
 } sr_list_key_ends_reply;
 bool sr_write_list_key_ends(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_list_key_ends_request *r);
 bool sr_read_list_key_ends(sr_reader *r, sr_arena *a, sr_list_key_ends_reply *out);
+
+/* Enrols the next identity of a KMS server. When the server confirms it, the HSMs withdraw the old identity and replace the KMS's metadata key. For admins, with approvals for the service Cluster. */
+typedef struct sr_rotate_kms_key_request {
+    sr_bytes name; /* as enrolled */
+    sr_bytes public_key; /* the server's next instance key */
+} sr_rotate_kms_key_request;
+
+/* Answers RotateKmsKey. */
+typedef struct sr_rotate_kms_key_reply {
+    char unused; /* no fields */
+} sr_rotate_kms_key_reply;
+bool sr_write_rotate_kms_key(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_rotate_kms_key_request *r);
+bool sr_read_rotate_kms_key(sr_reader *r, sr_arena *a, sr_rotate_kms_key_reply *out);
+
+/* Lets each KMS server replace its identity, and with it the metadata key, at an interval. For admins, with approvals for the service Cluster. */
+typedef struct sr_schedule_kms_rotation_request {
+    uint64_t days; /* 1 to 3650; 0: never */
+} sr_schedule_kms_rotation_request;
+
+/* Answers ScheduleKmsRotation. */
+typedef struct sr_schedule_kms_rotation_reply {
+    char unused; /* no fields */
+} sr_schedule_kms_rotation_reply;
+bool sr_write_schedule_kms_rotation(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_schedule_kms_rotation_request *r);
+bool sr_read_schedule_kms_rotation(sr_reader *r, sr_arena *a, sr_schedule_kms_rotation_reply *out);
+
+/* Returns how far the replacement of the KMS's metadata key has come. For admins. */
+typedef struct sr_get_kms_rotation_request {
+    char unused; /* no fields */
+} sr_get_kms_rotation_request;
+
+/* Answers GetKmsRotation. */
+typedef struct sr_get_kms_rotation_reply {
+    uint64_t wanted; /* the first epoch whose metadata key no replaced identity could get; 0: no rotation so far */
+    uint64_t reached; /* the epoch that the head of the KMS's records has reached; 0: no rotation so far */
+    uint64_t days; /* the schedule; 0: never */
+} sr_get_kms_rotation_reply;
+bool sr_write_get_kms_rotation(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_kms_rotation_request *r);
+bool sr_read_get_kms_rotation(sr_reader *r, sr_arena *a, sr_get_kms_rotation_reply *out);
+
+/* A KMS server reports the epoch of its records, and asks what it must replace. */
+typedef struct sr_follow_kms_rotation_request {
+    uint64_t reached; /* the epoch of the records' head; 0: the server only asks */
+} sr_follow_kms_rotation_request;
+
+/* Answers FollowKmsRotation. */
+typedef struct sr_follow_kms_rotation_reply {
+    uint64_t epoch; /* the epoch whose metadata key must encrypt the records */
+    uint64_t reached; /* records with a head of an earlier epoch are an older copy, or forged */
+    uint64_t oldest; /* the keys of earlier epochs were destroyed */
+    sr_bytes next_key; /* the server's next instance key, which it must confirm; empty: none */
+    bool is_due; /* whether the schedule requires a new identity */
+} sr_follow_kms_rotation_reply;
+bool sr_write_follow_kms_rotation(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_follow_kms_rotation_request *r);
+bool sr_read_follow_kms_rotation(sr_reader *r, sr_arena *a, sr_follow_kms_rotation_reply *out);
+
+/* Returns the metadata keys from epoch 2 on that still exist. GetMetadataKey returns that of epoch 1. For KMS servers. */
+typedef struct sr_get_metadata_keys_request {
+    uint64_t newest; /* the last epoch to return */
+} sr_get_metadata_keys_request;
+
+/* Answers GetMetadataKeys. */
+typedef struct sr_get_metadata_keys_reply {
+    sr_bytes keys; /* for each epoch, oldest first: its number (8 bytes, big-endian) and its key (32 bytes) */
+} sr_get_metadata_keys_reply;
+bool sr_write_get_metadata_keys(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_metadata_keys_request *r);
+bool sr_read_get_metadata_keys(sr_reader *r, sr_arena *a, sr_get_metadata_keys_reply *out);
+
+/* A KMS server that calls with its next identity confirms it. With another key, the server enrols that key as its next identity, if the schedule requires one. */
+typedef struct sr_replace_kms_identity_request {
+    sr_bytes public_key; /* the server's next instance key */
+} sr_replace_kms_identity_request;
+
+/* Answers ReplaceKmsIdentity. */
+typedef struct sr_replace_kms_identity_reply {
+    char unused; /* no fields */
+} sr_replace_kms_identity_reply;
+bool sr_write_replace_kms_identity(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_replace_kms_identity_request *r);
+bool sr_read_replace_kms_identity(sr_reader *r, sr_arena *a, sr_replace_kms_identity_reply *out);
 
 /* Exports a user or a key for a clone of this cluster, which is a cluster that was created from its backup. Only HSMs of these two clusters can decrypt it. For admins, with approvals for the service Cluster. */
 typedef struct sr_send_replica_request {

@@ -88,6 +88,7 @@ public sealed partial class Module : IAsyncDisposable
             parts.KeyTokenRing,
             parts.Mode
         );
+        KmsRotation = new KmsRotationRequests(parts.State, parts.Committer, parts.Logins, parts.Journal, parts.Gate, parts.KeyTokenRing, parts.TokenEpochs, parts.Passed);
         KmsServers = new KmsServerRequests(
             parts.State,
             parts.Committer,
@@ -147,6 +148,9 @@ public sealed partial class Module : IAsyncDisposable
 
     /// <summary>Enrols and withdraws KMS servers.</summary>
     public KmsServerRequests KmsServers { get; }
+
+    /// <summary>Replaces the KMS's metadata key and the identities of its servers.</summary>
+    public KmsRotationRequests KmsRotation { get; }
 
     /// <summary>Sends multi-Region KMS keys to other clusters, and receives keys from them.</summary>
     public KeyPartnerRequests KeyPartners { get; }
@@ -272,6 +276,11 @@ public sealed partial class Module : IAsyncDisposable
             new Counter("strongroom_users", (ulong)_parts.State.Users.Count, IsGauge: true),
             new Counter("strongroom_users_max", Accounts.MaxUsers, IsGauge: true),
             new Counter("strongroom_kms_servers", (ulong)_parts.State.Kms.Servers.Count, IsGauge: true),
+            .. _parts.State.Kms.Servers.Keys.Select(server => new Counter(
+                $"strongroom_kms_server_lag_seconds{{server=\"{server}\"}}",
+                (ulong)_parts.TokenEpochs.LagOf(server).TotalSeconds,
+                IsGauge: true
+            )),
             new Counter("strongroom_keys", (ulong)_parts.State.Objects.Count, IsGauge: true),
             new Counter("strongroom_sessions", (ulong)_parts.Budget.Sessions.Count, IsGauge: true),
             new Counter("strongroom_session_objects", (ulong)_parts.Budget.Objects.Count, IsGauge: true),

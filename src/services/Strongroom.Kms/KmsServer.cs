@@ -15,6 +15,7 @@ using Strongroom.Kms.Trail;
 using Strongroom.Kms.Work;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
+using Strongroom.Store.Sealing;
 
 namespace Strongroom.Kms;
 
@@ -29,7 +30,13 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 {
     /// <summary>Why a server does not serve after admins have withdrawn it, or after they have accepted a store from before its enrolment.</summary>
     public const string NotEnrolled =
-        "this KMS server was withdrawn, or is not enrolled in its cluster. To enrol it with a new identity, run: strongroom kms create";
+        "this KMS server was withdrawn, or is not enrolled in its cluster. If `strongroom kms servers` still lists it, run `strongroom kms rotate-key`. "
+        + "Otherwise, run: strongroom kms create";
+
+    /// <summary>Why a server does not serve a copy of its records from another time than its cluster.</summary>
+    public const string KeyMissing =
+        "its records are encrypted under a metadata key that the HSMs have destroyed, or don't have. Start all HSMs, and put the newest records back. "
+        + "If these are lost, restore a backup with its KMS: strongroom restore";
 
     // HSMs that are just starting serve within a second.
     private static readonly RetryPause FirstPause = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(5));
@@ -177,9 +184,11 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
             throw new StoreException(NotEnrolled);
         }
 
+        using var keys = new MetadataKeys(fleet, known.Hsms.ClusterId!, metadataKey, stop);
         var passed = new PassedTime(Path.Combine(known.Folder, "time.json"), time, known.BootClock);
         _trouble = "it is reading its records";
-        await using var records = await OpenRecordsAsync(known, fleet, metadataKey, stop);
+        await using var records = await OpenRecordsAsync(known, fleet, keys, stop);
+        using var rotation = new RotationWork(known, fleet, keys, records, log);
         var enrolment = new Enrolment(fleet, records.IsShared);
         records.RequirePermission = enrolment.RequireAsync;
         identities?.Thaw();
@@ -192,7 +201,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         var check = new KeyCheck(known.Folder);
         var (ends, renewal) = (
             new ScheduledDeletions(state, changes, fleet, passed, time),
-            new KeyTokenRenewal(records, state, fleet, check, new DamagedRecords(known.Folder), passed, time, log)
+            new KeyTokenRenewal(records, state, fleet, rotation, check, new DamagedRecords(known.Folder), passed, time, log)
         );
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var work = new KmsWork(
@@ -214,6 +223,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         var working = Task.WhenAll(
             work.RunAsync(ending.Token),
             enrolment.RunAsync(ending.Token),
+            rotation.RunAsync(ending.Token),
             connector.RunAsync(ending.Token),
             known.Seed is null ? Task.CompletedTask : new Seeding(records, state, fleet, time, known.Seed, log).RunAsync(ending.Token),
             known.Shared is null ? Task.CompletedTask : new IdentityExchange(records, known.Shared, log).RunAsync(ending.Token)
@@ -241,7 +251,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         );
         try
         {
-            if (await Task.WhenAny(records.Stopped, fleet.Unknown, enrolment.Withdrawn).WaitAsync(stop) == records.Stopped)
+            if (await Task.WhenAny(records.Stopped, fleet.Unknown, enrolment.Withdrawn, rotation.Outdated).WaitAsync(stop) == records.Stopped)
             {
                 var cause = await records.Stopped;
                 throw new StoreException(cause.Message, cause);
@@ -254,7 +264,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
                 return;
             }
 
-            // The cluster has another TLS key or other HSMs now. The KMS starts again with these.
+            // The cluster has another TLS key or other HSMs now, or the records must be checked again. So the KMS starts again.
             _trouble = Starting;
         }
         finally
@@ -265,17 +275,24 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         }
     }
 
-    private async Task<RecordStore> OpenRecordsAsync(KmsSetup known, KeyFleet fleet, SecretBuffer metadataKey, CancellationToken stop)
+    private async Task<RecordStore> OpenRecordsAsync(KmsSetup known, KeyFleet fleet, MetadataKeys keys, CancellationToken stop)
     {
+        var orders = await fleet.FollowRotationAsync(0, stop);
+        await keys.FetchAsync(orders.Epoch, stop);
         using var anchorKey = Hkdf.DeriveKey((known.FirstInstanceKey ?? known.Hsms.InstanceKey!.Value).Span, default, "strongroom kms anchor v1"u8, 32);
         try
         {
-            return await RecordStore.OpenAsync(Path.Combine(known.Folder, "records"), known.Shared, known.Hsms.ClusterId!, metadataKey, anchorKey, time, stop);
+            return await RecordStore.OpenAsync(Path.Combine(known.Folder, "records"), known.Shared, keys.Keys, orders.Reached, anchorKey, time, stop);
         }
         catch (StoreException unread) when (unread.Fatal)
         {
             // These records may need every epoch, whatever this server has reported before.
             await ((Task)fleet.KeepFromAsync(1, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (unread.GetBaseException() is UnknownEpochException)
+            {
+                throw new StoreException(KeyMissing, unread);
+            }
+
             throw;
         }
     }

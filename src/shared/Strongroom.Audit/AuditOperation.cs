@@ -110,4 +110,8 @@ public enum AuditOperation
     SendKeyTokens = 143, // sends a multi-Region key to another cluster
     ReceiveKeyTokens = 144,
     ApproveRepair = 145, // of the KMS, by admins
+    RotateKmsKey = 150, // enrols the next identity of a KMS server
+    ScheduleKmsRotation = 151,
+    ReplaceKmsIdentity = 152, // withdraws the old identity
+    UseMetadataKey = 153, // from now on, the KMS's records are encrypted under a new key
 }

@@ -107,6 +107,8 @@ public enum ApprovedOperation : ulong
     EnrolKeyPartner = 6,
     WithdrawKeyPartner = 7,
     DeleteKeyOwner = 8,
+    RotateKmsKey = 11,
+    ScheduleKmsRotation = 12,
 }
 
 /// <summary>Values that a reply can have instead of a PKCS#11 return value, from version 2 on. They concern only the client. Behind: this HSM has not yet seen a write that the client knows of, so the client asks another HSM. LastHsm, LastHolder: the HSM is not removed and keeps its keys, because no other HSM has the keys of the cluster or of its KMS.</summary>
@@ -221,6 +223,12 @@ public enum Function : ulong
     ReceiveKeyTokens = 164,
     SetKeyEnd = 165,
     ListKeyEnds = 166,
+    RotateKmsKey = 190,
+    ScheduleKmsRotation = 191,
+    GetKmsRotation = 192,
+    FollowKmsRotation = 193,
+    GetMetadataKeys = 194,
+    ReplaceKmsIdentity = 195,
     SendReplica = 160,
     ReceiveReplica = 161,
     GetSettings = 170,
@@ -305,6 +313,8 @@ public static class ProtocolRepeats
         Function.EnrolKeyPartner => false,
         Function.WithdrawKeyPartner => false,
         Function.SetKeyEnd => false,
+        Function.RotateKmsKey => false,
+        Function.ScheduleKmsRotation => false,
         Function.ReceiveReplica => false,
         Function.ZeroizeAsAdmin => false,
         Function.GenerateQuorumToken => false,
@@ -5432,6 +5442,267 @@ public readonly record struct ListKeyEndsReply(WireKeyEnd[] Ends) : IWireFields<
     public void Write(CborWriter writer)
     {
         Fields.WriteList(writer, Ends, static (w, item) => item.Write(w));
+    }
+}
+
+/// <summary>Enrols the next identity of a KMS server. When the server confirms it, the HSMs withdraw the old identity and replace the KMS's metadata key. For admins, with approvals for the service Cluster.</summary>
+/// <param name="Name">as enrolled</param>
+/// <param name="PublicKey">the server's next instance key</param>
+public readonly record struct RotateKmsKeyRequest(string Name, ReadOnlyMemory<byte> PublicKey) : IWireRequest<RotateKmsKeyRequest, RotateKmsKeyReply>
+{
+    public const int FieldCount = 2;
+
+    static int IWireFields<RotateKmsKeyRequest>.Count => FieldCount;
+
+    static Function IWireRequest<RotateKmsKeyRequest, RotateKmsKeyReply>.Function => Function.RotateKmsKey;
+
+    public static RotateKmsKeyRequest Read(CborReader reader)
+    {
+        var @name = Fields.Text(reader, 64, "RotateKmsKeyRequest.Name");
+        var @publicKey = Fields.Bytes(reader, 32, "RotateKmsKeyRequest.PublicKey");
+        return new RotateKmsKeyRequest(@name, @publicKey);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Name);
+        Fields.Write(writer, PublicKey);
+    }
+}
+
+/// <summary>Answers RotateKmsKey.</summary>
+public readonly record struct RotateKmsKeyReply() : IWireFields<RotateKmsKeyReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<RotateKmsKeyReply>.Count => FieldCount;
+
+    public static RotateKmsKeyReply Read(CborReader reader)
+    {
+        return new RotateKmsKeyReply();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Lets each KMS server replace its identity, and with it the metadata key, at an interval. For admins, with approvals for the service Cluster.</summary>
+/// <param name="Days">1 to 3650; 0: never</param>
+public readonly record struct ScheduleKmsRotationRequest(ulong Days) : IWireRequest<ScheduleKmsRotationRequest, ScheduleKmsRotationReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<ScheduleKmsRotationRequest>.Count => FieldCount;
+
+    static Function IWireRequest<ScheduleKmsRotationRequest, ScheduleKmsRotationReply>.Function => Function.ScheduleKmsRotation;
+
+    public static ScheduleKmsRotationRequest Read(CborReader reader)
+    {
+        var @days = Fields.UInt(reader);
+        return new ScheduleKmsRotationRequest(@days);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Days);
+    }
+}
+
+/// <summary>Answers ScheduleKmsRotation.</summary>
+public readonly record struct ScheduleKmsRotationReply() : IWireFields<ScheduleKmsRotationReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<ScheduleKmsRotationReply>.Count => FieldCount;
+
+    public static ScheduleKmsRotationReply Read(CborReader reader)
+    {
+        return new ScheduleKmsRotationReply();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Returns how far the replacement of the KMS's metadata key has come. For admins.</summary>
+public readonly record struct GetKmsRotationRequest() : IWireRequest<GetKmsRotationRequest, GetKmsRotationReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<GetKmsRotationRequest>.Count => FieldCount;
+
+    static Function IWireRequest<GetKmsRotationRequest, GetKmsRotationReply>.Function => Function.GetKmsRotation;
+
+    public static GetKmsRotationRequest Read(CborReader reader)
+    {
+        return new GetKmsRotationRequest();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Answers GetKmsRotation.</summary>
+/// <param name="Wanted">the first epoch whose metadata key no replaced identity could get; 0: no rotation so far</param>
+/// <param name="Reached">the epoch that the head of the KMS's records has reached; 0: no rotation so far</param>
+/// <param name="Days">the schedule; 0: never</param>
+public readonly record struct GetKmsRotationReply(ulong Wanted, ulong Reached, ulong Days) : IWireFields<GetKmsRotationReply>
+{
+    public const int FieldCount = 3;
+
+    static int IWireFields<GetKmsRotationReply>.Count => FieldCount;
+
+    public static GetKmsRotationReply Read(CborReader reader)
+    {
+        var @wanted = Fields.UInt(reader);
+        var @reached = Fields.UInt(reader);
+        var @days = Fields.UInt(reader);
+        return new GetKmsRotationReply(@wanted, @reached, @days);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Wanted);
+        Fields.Write(writer, Reached);
+        Fields.Write(writer, Days);
+    }
+}
+
+/// <summary>A KMS server reports the epoch of its records, and asks what it must replace.</summary>
+/// <param name="Reached">the epoch of the records' head; 0: the server only asks</param>
+public readonly record struct FollowKmsRotationRequest(ulong Reached) : IWireRequest<FollowKmsRotationRequest, FollowKmsRotationReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<FollowKmsRotationRequest>.Count => FieldCount;
+
+    static Function IWireRequest<FollowKmsRotationRequest, FollowKmsRotationReply>.Function => Function.FollowKmsRotation;
+
+    public static FollowKmsRotationRequest Read(CborReader reader)
+    {
+        var @reached = Fields.UInt(reader);
+        return new FollowKmsRotationRequest(@reached);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Reached);
+    }
+}
+
+/// <summary>Answers FollowKmsRotation.</summary>
+/// <param name="Epoch">the epoch whose metadata key must encrypt the records</param>
+/// <param name="Reached">records with a head of an earlier epoch are an older copy, or forged</param>
+/// <param name="Oldest">the keys of earlier epochs were destroyed</param>
+/// <param name="NextKey">the server's next instance key, which it must confirm; empty: none</param>
+/// <param name="IsDue">whether the schedule requires a new identity</param>
+public readonly record struct FollowKmsRotationReply(ulong Epoch, ulong Reached, ulong Oldest, ReadOnlyMemory<byte> NextKey, bool IsDue) : IWireFields<FollowKmsRotationReply>
+{
+    public const int FieldCount = 5;
+
+    static int IWireFields<FollowKmsRotationReply>.Count => FieldCount;
+
+    public static FollowKmsRotationReply Read(CborReader reader)
+    {
+        var @epoch = Fields.UInt(reader);
+        var @reached = Fields.UInt(reader);
+        var @oldest = Fields.UInt(reader);
+        var @nextKey = Fields.Bytes(reader, 32, "FollowKmsRotationReply.NextKey");
+        var @isDue = reader.ReadBoolean();
+        return new FollowKmsRotationReply(@epoch, @reached, @oldest, @nextKey, @isDue);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Epoch);
+        Fields.Write(writer, Reached);
+        Fields.Write(writer, Oldest);
+        Fields.Write(writer, NextKey);
+        Fields.Write(writer, IsDue);
+    }
+}
+
+/// <summary>Returns the metadata keys from epoch 2 on that still exist. GetMetadataKey returns that of epoch 1. For KMS servers.</summary>
+/// <param name="Newest">the last epoch to return</param>
+public readonly record struct GetMetadataKeysRequest(ulong Newest) : IWireRequest<GetMetadataKeysRequest, GetMetadataKeysReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<GetMetadataKeysRequest>.Count => FieldCount;
+
+    static Function IWireRequest<GetMetadataKeysRequest, GetMetadataKeysReply>.Function => Function.GetMetadataKeys;
+
+    public static GetMetadataKeysRequest Read(CborReader reader)
+    {
+        var @newest = Fields.UInt(reader);
+        return new GetMetadataKeysRequest(@newest);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Newest);
+    }
+}
+
+/// <summary>Answers GetMetadataKeys.</summary>
+/// <param name="Keys">for each epoch, oldest first: its number (8 bytes, big-endian) and its key (32 bytes)</param>
+public readonly record struct GetMetadataKeysReply(ReadOnlyMemory<byte> Keys) : IWireFields<GetMetadataKeysReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<GetMetadataKeysReply>.Count => FieldCount;
+
+    public static GetMetadataKeysReply Read(CborReader reader)
+    {
+        var @keys = Fields.Bytes(reader, 1048576, "GetMetadataKeysReply.Keys");
+        return new GetMetadataKeysReply(@keys);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Keys);
+    }
+}
+
+/// <summary>A KMS server that calls with its next identity confirms it. With another key, the server enrols that key as its next identity, if the schedule requires one.</summary>
+/// <param name="PublicKey">the server's next instance key</param>
+public readonly record struct ReplaceKmsIdentityRequest(ReadOnlyMemory<byte> PublicKey) : IWireRequest<ReplaceKmsIdentityRequest, ReplaceKmsIdentityReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<ReplaceKmsIdentityRequest>.Count => FieldCount;
+
+    static Function IWireRequest<ReplaceKmsIdentityRequest, ReplaceKmsIdentityReply>.Function => Function.ReplaceKmsIdentity;
+
+    public static ReplaceKmsIdentityRequest Read(CborReader reader)
+    {
+        var @publicKey = Fields.Bytes(reader, 32, "ReplaceKmsIdentityRequest.PublicKey");
+        return new ReplaceKmsIdentityRequest(@publicKey);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, PublicKey);
+    }
+}
+
+/// <summary>Answers ReplaceKmsIdentity.</summary>
+public readonly record struct ReplaceKmsIdentityReply() : IWireFields<ReplaceKmsIdentityReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<ReplaceKmsIdentityReply>.Count => FieldCount;
+
+    public static ReplaceKmsIdentityReply Read(CborReader reader)
+    {
+        return new ReplaceKmsIdentityReply();
+    }
+
+    public void Write(CborWriter writer)
+    {
     }
 }
 

@@ -162,6 +162,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
         using var other = new TestDeployment();
         using var restored = new TestDeployment();
         using var scratch = new Scratch();
+        own.Strongroom("kms", "rotate-key", "--as-password-file", Path.Combine(own.Dir, "customer", "admin.password")).MustSucceed();
         own.Strongroom("backup", "--out", scratch["cluster.backup"]).MustSucceed();
         var rootKey = Path.Combine(own.Dir, "hsms", own.OnlyHsm().GetProperty("hsm").GetString()!, "root.key");
         string[] restore = ["restore", "--backup", scratch["cluster.backup"], "--root-key", rootKey, "--ceremony", Path.Combine(own.Dir, "ceremony")];
@@ -235,6 +236,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
         other.Strongroom("backup").MustFail($"machine that has the address {own.Address()}");
         other.Strongroom("endpoint", "create", "--name", Balancer).MustSucceed();
         other.Strongroom(["kms", "create", .. byAdmin]).MustSucceed();
+        other.Strongroom(["kms", "rotate-key", .. byAdmin]).MustSucceed();
         const string Kms = """
             . "$0/env"
             key=$(aws kms create-key --query KeyMetadata.KeyId --output text)

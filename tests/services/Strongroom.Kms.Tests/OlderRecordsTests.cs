@@ -142,7 +142,7 @@ public sealed class OlderRecordsTests : IAsyncLifetime
         }
     }
 
-    private static void CopyDatabase(string from, string to)
+    internal static void CopyDatabase(string from, string to)
     {
         Array.ForEach(Directory.CreateDirectory(to).GetFiles("kms.db*"), file => file.Delete());
         Array.ForEach(Directory.GetFiles(from, "kms.db*"), file => File.Copy(file, Path.Combine(to, Path.GetFileName(file))));

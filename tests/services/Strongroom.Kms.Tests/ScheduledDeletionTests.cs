@@ -57,8 +57,8 @@ public sealed class ScheduledDeletionTests : IAsyncLifetime
             var store = await RecordStore.OpenAsync(
                 Path.Combine(folder, "records"),
                 null,
-                "cluster-testtesttes",
-                SecretBuffer.Random(ClusterKeys.KeyLength),
+                epochs,
+                reachedEpoch: 0,
                 anchorKey,
                 TimeProvider.System,
                 Cancel

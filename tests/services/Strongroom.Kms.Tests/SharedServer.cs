@@ -10,7 +10,7 @@ using Strongroom.Store;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>A KMS server that shares its records with others. It has an endpoint and users of its own, and uses the HSM of a world.</summary>
-internal sealed class SharedServer : IAsyncDisposable
+internal sealed class SharedServer : IAsyncDisposable, IServerIdentity
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("sr-kms-").FullName;
     private readonly KmsWorld _world;
@@ -27,10 +27,11 @@ internal sealed class SharedServer : IAsyncDisposable
         Kms = new KmsServer(
             _ =>
                 Task.FromResult<KmsSetup?>(
-                    new KmsSetup(Folder, world.Hsm.Options with { InstanceKey = _instanceKey })
+                    new KmsSetup(Folder, Options)
                     {
                         Clusters = world.Clusters,
                         FirstInstanceKey = _firstKey,
+                        Identity = this,
                         Shared = new SharedRecords(kind, location, new IdentityStore(_folder)),
                     }
                 ),
@@ -48,7 +49,9 @@ internal sealed class SharedServer : IAsyncDisposable
 
     public string Folder => Path.Combine(_folder, "kms");
 
-    private string Name => $"kms-{Convert.ToHexStringLower(_instanceKey.AsSpan(0, 4))}";
+    public string Name { get; private set; } = "";
+
+    public HsmClientOptions Options => _world.Hsm.Options with { InstanceKey = _instanceKey };
 
     public static async Task<SharedServer> StartAsync(KmsWorld world, string name, IStoreKind kind, string location)
     {
@@ -63,9 +66,27 @@ internal sealed class SharedServer : IAsyncDisposable
     {
         _instanceKey = RandomNumberGenerator.GetBytes(32);
         _firstKey ??= _instanceKey;
+        Name = $"kms-{Convert.ToHexStringLower(_instanceKey.AsSpan(0, 4))}";
         await AsAdminAsync(admin => admin.EnrolKmsServerAsync(Name, HsmClient.PublicKeyOf(_instanceKey)));
         Kms.Wake();
     }
+
+    /// <summary>Replaces the server's identity and the metadata key.</summary>
+    public async Task RotateAsync(CancellationToken cancel)
+    {
+        await RotateAsync(next => AsAdminAsync(admin => admin.CallAsync<Wire.RotateKmsKeyRequest, Wire.RotateKmsKeyReply>(new(Name, next), cancel)), cancel);
+        await Kms.DoDueAsync(cancel);
+    }
+
+    public async Task RotateAsync(Func<byte[], Task> enrol, CancellationToken cancel)
+    {
+        var next = RandomNumberGenerator.GetBytes(32);
+        await enrol(HsmClient.PublicKeyOf(next));
+        _instanceKey = next;
+    }
+
+    public Task<byte[]?> AdoptAsync(ReadOnlyMemory<byte> publicKey, CancellationToken cancel) =>
+        Task.FromResult(_instanceKey is var key && publicKey.Span.SequenceEqual(HsmClient.PublicKeyOf(key)) ? key : null);
 
     public Task WithdrawAsync() => AsAdminAsync(admin => admin.WithdrawKmsServerAsync(Name));
 

@@ -68,6 +68,9 @@ internal sealed class KeyTokenKeys : IDisposable
         return check.Span.ToArray();
     }
 
+    /// <summary>Derives the key that encrypts the KMS's records in an epoch after the first. The caller must dispose it.</summary>
+    public SecretBuffer DeriveMetadataKey(ulong epoch) => _opened.Keys.Derive("kms metadata", epoch);
+
     /// <summary>Adds a key that is in the store. Nothing is written to the file.</summary>
     public void Open(ulong epoch, ReadOnlySpan<byte> key)
     {

@@ -26,7 +26,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
     /// <summary>Checks whether the caller is an enrolled KMS server.</summary>
     public Outcome Admit(CallingInstance caller)
     {
-        state.Kms.Servers.TryGetValue(caller.Instance, out EnrolledKmsServer? server);
+        EnrolledKmsServer? server = state.Kms.ServerWith(caller.Instance);
         caller.Server = server;
         Outcome permitted = Permissions.Check(server, Permission.UseKeyTokens);
         return !permitted.IsOk ? permitted

@@ -133,6 +133,14 @@ internal sealed class TokenEpochs : IDisposable
                 .Order(StringComparer.Ordinal),
         ];
 
+    /// <summary>Returns for how long a server has held up the end of an old epoch; zero if it does not.</summary>
+    public TimeSpan LagOf(string server) =>
+        _view.Epochs.Values.Where(epoch => epoch.Number >= _view.Renewals.GetValueOrDefault(server)).MinBy(epoch => epoch.Number) is { } needed
+        && Next(needed) is { Begun: { } over }
+        && _clock.Wall - over is { Ticks: > 0 } lag
+            ? lag
+            : TimeSpan.Zero;
+
     public void Dispose()
     {
         _view.Changed = () => { };
@@ -243,6 +251,7 @@ internal sealed class TokenEpochs : IDisposable
 
     private bool IsDue(TokenEpoch? newest) =>
         newest is null
+        || (newest.Begun is not null && newest.Number < _view.Rotation.Wanted)
         || (
             newest.Begun is { } begun
             && _passed.Look().Since(begun) is var age

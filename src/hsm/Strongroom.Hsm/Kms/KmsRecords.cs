@@ -12,6 +12,8 @@ namespace Strongroom.Hsm.Kms;
 /// <c>holders/HSM</c> is [1, newest epoch, question, answer], and <c>renewals/NAME</c> is [1, oldest epoch].
 /// From form 5 on: <c>partners/NAME</c> is [1, public key].
 /// From form 6 on: <c>ends/KEY</c> is [2, seconds since 1970, version, is cancelled].
+/// From form 7 on: <c>rotation</c> is [1, wanted epoch, reached epoch, days, scheduled], and <c>servers/NAME</c> of a server whose identity was
+/// rotated is [2, instance key, next instance key or nothing, rotated].
 /// </summary>
 internal static class KmsRecords
 {
@@ -29,8 +31,14 @@ internal static class KmsRecords
     /// <summary>The first record form in which messages about the deletion of a key have versions.</summary>
     public const int FormOfOrderedEnds = 6;
 
+    /// <summary>The first record form in which the metadata key and the servers' identities can be rotated.</summary>
+    public const int FormOfRotation = 7;
+
+    public const string PathOfRotation = "kms/rotation";
+
     private const int Format = 1,
         FormatOfKeptEpochs = 2,
+        FormatOfRotatedServers = 2,
         FormatOfOrderedEnds = 2;
     private const string Secret = "kms/secret",
         Servers = "kms/servers/",
@@ -67,7 +75,24 @@ internal static class KmsRecords
 
     public static bool IsPartner(string path) => path.StartsWith(Partners, StringComparison.Ordinal);
 
-    public static byte[] Write(EnrolledKmsServer server) => Write(Format, writer => writer.WriteByteString(server.Key.ToArray()));
+    public static byte[] Write(EnrolledKmsServer server) =>
+        server.Rotated is not { } rotated
+            ? Write(Format, writer => writer.WriteByteString(server.Key.ToArray()))
+            : Write(
+                FormatOfRotatedServers,
+                writer => writer.WriteByteString(server.Key.ToArray()),
+                writer => writer.WriteByteString(server.NextKey?.ToArray() ?? []),
+                writer => writer.WriteInt64(rotated.ToUnixTimeSeconds())
+            );
+
+    public static byte[] Write(MetadataRotation rotation) =>
+        Write(
+            Format,
+            writer => writer.WriteUInt64(rotation.Wanted),
+            writer => writer.WriteUInt64(rotation.Reached),
+            writer => writer.WriteInt32(rotation.Days),
+            writer => writer.WriteInt64(rotation.Scheduled.ToUnixTimeSeconds())
+        );
 
     public static byte[] Write(KeyPartner partner) => Write(Format, writer => writer.WriteByteString(partner.Key.Span));
 
@@ -122,6 +147,17 @@ internal static class KmsRecords
                 (2, Format) when isEpoch => new KmsSecret(NumberIn(path), reader.ReadByteString()),
                 (2, Format) when path == Secret => new KmsSecret(0, reader.ReadByteString()),
                 (2, Format) when IsServer(path) => new EnrolledKmsServer(NameIn(path), new InstanceKey(reader.ReadByteString())),
+                (4, FormatOfRotatedServers) when IsServer(path) => new EnrolledKmsServer(NameIn(path), new InstanceKey(reader.ReadByteString()))
+                {
+                    NextKey = reader.ReadByteString() is { Length: > 0 } next ? new InstanceKey(next) : null,
+                    Rotated = Time(reader.ReadInt64()),
+                },
+                (5, Format) when path == PathOfRotation => new MetadataRotation(
+                    reader.ReadUInt64(),
+                    reader.ReadUInt64(),
+                    reader.ReadInt32(),
+                    Time(reader.ReadInt64())
+                ),
                 (2, Format) when IsPartner(path) => new KeyPartner(NameIn(path), reader.ReadByteString()),
                 (4, FormatOfOrderedEnds) when IsEnd(path) => new ScheduledDeletion(
                     NameIn(path),

@@ -8,8 +8,16 @@ internal sealed class KmsView
     private ulong _sealing,
         _newestInStore;
 
-    /// <summary>Servers that may use key tokens, by their instance key.</summary>
-    public ConcurrentDictionary<InstanceKey, EnrolledKmsServer> Servers { get; } = new();
+    private volatile Dictionary<InstanceKey, EnrolledKmsServer> _serversByKey = []; // replaced as a whole
+    private volatile MetadataRotation _rotation = MetadataRotation.None;
+
+    /// <summary>Servers that may use key tokens, by name.</summary>
+    public ConcurrentDictionary<string, EnrolledKmsServer> Servers { get; } = new(StringComparer.Ordinal);
+
+    public MetadataRotation Rotation => _rotation;
+
+    /// <summary>The epoch whose metadata key must encrypt the KMS's records.</summary>
+    public ulong MetadataEpoch => Rotation is { Wanted: 0, Reached: 0 } ? 1 : SealingEpoch;
 
     /// <summary>Secrets that are in the store, by epoch; see <see cref="KmsSecret.Epoch"/>.</summary>
     public ConcurrentDictionary<ulong, KmsSecret> Secrets { get; } = new();
@@ -44,6 +52,9 @@ internal sealed class KmsView
     /// <summary>Called when an HSM may have to do something for the epochs, on the thread that applies commits.</summary>
     public Action Changed { get; set; } = () => { };
 
+    /// <summary>Returns the server that has this instance key, or has it as its next one.</summary>
+    public EnrolledKmsServer? ServerWith(InstanceKey key) => _serversByKey.GetValueOrDefault(key);
+
     /// <summary>Adds a record that <see cref="KmsRecords.Read"/> has decoded.</summary>
     /// <returns>False if it is a record of another type.</returns>
     public bool TryPut(object? record)
@@ -51,7 +62,11 @@ internal sealed class KmsView
         switch (record)
         {
             case EnrolledKmsServer server:
-                Servers[server.Key] = server;
+                Servers[server.Name] = server;
+                IndexServers();
+                break;
+            case MetadataRotation rotation:
+                _rotation = rotation;
                 break;
             case KmsSecret secret:
                 Secrets[secret.Epoch] = secret;
@@ -95,10 +110,8 @@ internal sealed class KmsView
         string name = KmsRecords.NameIn(path);
         if (KmsRecords.IsServer(path))
         {
-            foreach (EnrolledKmsServer server in Servers.Values.Where(server => server.Name == name))
-            {
-                Servers.TryRemove(server.Key, out _);
-            }
+            Servers.TryRemove(name, out _);
+            IndexServers();
         }
         else if (KmsRecords.IsEnd(path))
         {
@@ -123,6 +136,17 @@ internal sealed class KmsView
             Epochs.TryRemove(epoch, out _);
             Follow();
         }
+    }
+
+    private void IndexServers()
+    {
+        var byKey = new Dictionary<InstanceKey, EnrolledKmsServer>();
+        foreach (EnrolledKmsServer server in Servers.Values)
+        {
+            byKey[server.Key] = byKey[server.NextKey ?? server.Key] = server;
+        }
+
+        _serversByKey = byKey;
     }
 
     private void Follow()

@@ -302,6 +302,12 @@ public static class Refusals
         "this HSM is waiting for the epoch keys of the KMS, which another HSM of the cluster will send"
     ); // the protocol's Status.Behind: clients ask another HSM
     public static readonly Cause KmsEpochUnknown = new(Rv.ArgumentsBad, "this epoch of key tokens does not exist yet");
+    public static readonly Cause KmsRotationTooNew = new(
+        Rv.ActionProhibited,
+        "an HSM of the cluster runs a program that can't replace the KMS's metadata key: upgrade every HSM and KMS server first"
+    );
+    public static readonly Cause KmsRotationDays = new(Rv.ArgumentsBad, "the interval must be 1 to 3650 days, or 0 for never");
+    public static readonly Cause KmsRotationNotDue = new(Rv.ActionProhibited, "no schedule requires a new identity now: run strongroom kms rotate-key");
     public static readonly Cause KeyTokenWrong = new(Rv.WrappedKeyInvalid, "the key token belongs to another cluster or another key, or its epoch has ended");
     public static readonly Cause KmsKeyEnding = new(Rv.KeyHandleInvalid, "the KMS key is scheduled for deletion");
     public static readonly Cause KmsKeyEnded = new(Rv.KeyHandleInvalid, "the KMS key was deleted");

@@ -11,4 +11,6 @@ public enum ApprovedOperation
     EnrolKeyPartner = 6,
     WithdrawKeyPartner = 7,
     DeleteKeyOwner = 8,
+    RotateKmsKey = 11,
+    ScheduleKmsRotation = 12,
 }

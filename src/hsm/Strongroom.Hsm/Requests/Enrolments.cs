@@ -50,6 +50,8 @@ internal sealed partial class Enrolments(QuorumGate gate, Journal journal)
         {
             AuditOperation.EnrolKmsServer => ApprovedOperation.EnrolKmsServer,
             AuditOperation.WithdrawKmsServer => ApprovedOperation.WithdrawKmsServer,
+            AuditOperation.RotateKmsKey => ApprovedOperation.RotateKmsKey,
+            AuditOperation.ScheduleKmsRotation => ApprovedOperation.ScheduleKmsRotation,
             AuditOperation.EnrolKeyPartner => ApprovedOperation.EnrolKeyPartner,
             AuditOperation.WithdrawKeyPartner => ApprovedOperation.WithdrawKeyPartner,
             _ => throw new ArgumentOutOfRangeException(nameof(operation), operation, null),

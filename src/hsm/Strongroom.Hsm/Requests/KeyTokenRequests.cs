@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using System.Diagnostics;
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
@@ -56,7 +57,7 @@ public sealed partial class KeyTokenRequests
         _maker = new KeyTokenMaker(_secrets, _clock, mode);
     }
 
-    /// <summary>Returns the key under which the KMS encrypts its own records. It is the only key that leaves the HSM.</summary>
+    /// <summary>Returns the first key under which the KMS encrypts its own records. Metadata keys are the only keys that leave the HSM.</summary>
     public Outcome GetMetadataKey(CallingInstance caller, IBufferWriter<byte> output) => Noted(caller, AuditOperation.GetMetadataKey, null, () =>
         {
             using SecretBuffer key = _secrets.Derive("metadata");
@@ -64,11 +65,31 @@ public sealed partial class KeyTokenRequests
             return Outcome.Ok;
         });
 
+    /// <summary>Returns the later metadata keys up to an epoch, each after its epoch's number.</summary>
+    public Outcome GetMetadataKeys(CallingInstance caller, ulong newest, IBufferWriter<byte> output)
+    {
+        // The epochs are listed before the caller is checked. So an identity never gets the key of an epoch from after its withdrawal.
+        ulong[] epochs = MetadataEpochs(newest);
+        return Noted(caller, AuditOperation.GetMetadataKey, null, () =>
+        {
+            foreach (ulong epoch in epochs)
+            {
+                using SecretBuffer key = _secrets.Epochs.DeriveMetadataKey(epoch);
+                BinaryPrimitives.WriteUInt64BigEndian(output.GetSpan(sizeof(ulong)), epoch);
+                output.Advance(sizeof(ulong));
+                output.Write(key.Span);
+            }
+
+            return Outcome.Ok;
+        });
+    }
+
     /// <summary>
     /// Returns the keys of these records for this HSM itself, which verifies a copy of them. The caller must dispose the result. Null if
     /// the cluster has no KMS.
     /// </summary>
-    public ClusterKeys? OwnRecordKeys()
+    /// <param name="newest">The last epoch to include.</param>
+    public ClusterKeys? OwnRecordKeys(ulong newest = ulong.MaxValue)
     {
         if (!_secrets.Follow())
         {
@@ -77,6 +98,11 @@ public sealed partial class KeyTokenRequests
 
         var keys = new ClusterKeys(_cluster);
         keys.Add(1, _secrets.Derive("metadata"));
+        foreach (ulong epoch in MetadataEpochs(newest))
+        {
+            keys.Add(epoch, _secrets.Epochs.DeriveMetadataKey(epoch));
+        }
+
         return keys;
     }
 
@@ -266,6 +292,14 @@ public sealed partial class KeyTokenRequests
 
         return done.IsOk ? _state.Kms.SealingEpoch : done.Cause;
     }
+
+    private ulong[] MetadataEpochs(ulong newest) =>
+        [
+            .. _state
+                .Kms.Epochs.Values.Where(epoch => epoch.Number > 1 && epoch.Number <= newest && _secrets.Epochs.Has(epoch.Number, epoch.Check))
+                .Select(epoch => epoch.Number)
+                .Order(),
+        ];
 
     private static bool IsSymmetric(KeyToken key) => key.Key is SecretKey;
 

@@ -114,7 +114,7 @@ public sealed class KmsServerRequests
     /// <returns>The proof of the approval for the KMS.</returns>
     public async ValueTask<Outcome<ReadOnlyMemory<byte>>> ApproveRepairAsync(string statement, IReadOnlyList<AdminCredential> words, CancellationToken cancel)
     {
-        using ClusterKeys? keys = _tokens.OwnRecordKeys();
+        using ClusterKeys? keys = _tokens.OwnRecordKeys(_state.Kms.MetadataEpoch);
         if (keys is null)
         {
             return Refusals.KmsNone;
@@ -146,8 +146,8 @@ public sealed class KmsServerRequests
                     .. _secrets.Draw(withEpoch: _state.Membership.WrittenForm < KmsRecords.FormOfKeptEpochs),
                 ];
                 return _state.Membership.WrittenForm < KmsRecords.Form ? Proposal.Refuse<Outcome>(Refusals.KmsHsmsTooOld)
-                    : _state.Kms.Servers.Values.Contains(server) ? Proposal.Refuse(Outcome.Ok)
-                    : _state.Kms.Servers.Values.Any(other => other.Name == server.Name || other.Key == server.Key)
+                    : _state.Kms.ServerWith(server.Key)?.Name == server.Name ? Proposal.Refuse(Outcome.Ok)
+                    : _state.Kms.Servers.ContainsKey(server.Name) || _state.Kms.ServerWith(server.Key) is not null
                         ? Proposal.Refuse<Outcome>(Refusals.KmsServerThere)
                     : _state.Kms.Servers.Count >= MaxServers ? Proposal.Refuse<Outcome>(Refusals.TooManyKmsServers)
                     : Proposal.Write(Outcome.Ok, changes);

@@ -95,6 +95,8 @@ public sealed class QuorumRequests
                 : Refusals.UserNameInvalid,
             ApprovedOperation.EnrolKmsServer
             or ApprovedOperation.WithdrawKmsServer
+            or ApprovedOperation.RotateKmsKey
+            or ApprovedOperation.ScheduleKmsRotation
             or ApprovedOperation.EnrolKeyPartner
             or ApprovedOperation.WithdrawKeyPartner => Enrolments.IsName(operation.Target)
                 ? _gate.Generate(caller, QuorumService.Cluster, null, operation with { Role = Role.None })

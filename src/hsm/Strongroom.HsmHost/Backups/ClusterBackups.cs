@@ -7,7 +7,7 @@ namespace Strongroom.HsmHost.Backups;
 /// <summary>Writes the backup file of a cluster, and restores a blank HSM from one. The caller must check that this is allowed.</summary>
 internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> trust, TimeProvider clock)
 {
-    private const int Attempts = 3;
+    private const int Attempts = 5;
 
     // An empty file, whose modification time is the time of the last backup.
     private const string LastItem = "last-backup";
@@ -138,6 +138,8 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
             writer.WriteItem(BackupReader.TokenKeys, tokenKeys is null ? [] : tokenKeys.Span);
         }
 
+        var kmsRotation = cluster.Module.KmsRotation.Current;
+
         // Copy the KMS before the cluster, so that the cluster's copy contains every token epoch that the KMS's records need.
         if (kms is not null)
         {
@@ -157,6 +159,11 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         if (tokenKeysNow is not null && (tokenKeys is null || !tokenKeysNow.Span.SequenceEqual(tokenKeys.Span)))
         {
             throw new StoreException("an epoch of the KMS's tokens began or ended during the backup");
+        }
+
+        if (kms is { HasKms: true } && cluster.Module.KmsRotation.Current != kmsRotation)
+        {
+            throw new StoreException("the KMS's identity or metadata key was replaced during the backup");
         }
 
         var draft = writer.Finish();

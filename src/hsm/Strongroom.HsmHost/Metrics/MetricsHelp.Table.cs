@@ -28,6 +28,7 @@ internal static class MetricsHelp
         // ---- Users, keys and sessions ----
         ["strongroom_users"] = "Users of the cluster.",
         ["strongroom_kms_servers"] = "KMS servers that are enrolled in the cluster.",
+        ["strongroom_kms_server_lag_seconds"] = "For how long a KMS server has not confirmed a new epoch. The HSMs keep the old keys until it does.",
         ["strongroom_users_max"] = "Maximum number of users in the cluster.",
         ["strongroom_keys"] = "Token objects of the cluster: keys, certificates, data.",
         ["strongroom_sessions"] = "Sessions open at this HSM.",

@@ -8,7 +8,7 @@ internal static class KmsServers
 {
     private const int MaxEpochs = 128,
         MaxNames = 1024;
-    private static readonly Cause KeyLength = new(Rv.ArgumentsBad, "a KMS server's public key has 32 bytes");
+    public static readonly Cause KeyLength = new(Rv.ArgumentsBad, "a KMS server's public key has 32 bytes");
 
     public static async ValueTask<Outcome<EnrolKmsServerReply>> EnrolAsync(Exchange exchange, EnrolKmsServerRequest request, CancellationToken cancel) =>
         request.PublicKey.Length != InstanceKey.Size

@@ -68,8 +68,8 @@ public sealed class KmsEnrolment(
         if (files.IsAmong(enrolled))
         {
             throw new RefusalException(
-                $"{exists} To give its server a new identity, first withdraw the server:",
-                OwnCommand.In(layout, "kms withdraw", "--cluster", kms.Cluster, "--name", files.Read()!.Server)
+                $"{exists} To give its server a new identity, run:",
+                OwnCommand.In(layout, "kms rotate-key")
             );
         }
 

@@ -4,6 +4,7 @@ using Strongroom.Aws.Identities;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Kms;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Kms;
@@ -12,7 +13,7 @@ namespace Strongroom.Deployment.Kms;
 /// DIR/kms: the KMS's own records, its log of calls, and its identity. The identity is an instance key, encrypted under a root key of its own. The cluster's
 /// admins have enrolled it. It lets this server use KMS keys, and nothing else.
 /// </summary>
-public sealed class KmsFiles(Layout layout)
+public sealed class KmsFiles(Layout layout) : IServerIdentity
 {
     private const string Purpose = "kms instance key";
     private const int KeySize = 32;
@@ -31,7 +32,7 @@ public sealed class KmsFiles(Layout layout)
 
     private string IdentityFile => Path.Combine(Folder, "identity.sealed");
 
-    // The identity that will replace a withdrawn one, until the admins have enrolled it.
+    // The identity that will replace the present one, until the admins have enrolled it.
     private string NextIdentityFile => Path.Combine(Folder, "identity.next");
 
     // The first identity of a server that has another one now. It is kept, because the anchor of the records is encrypted with it.
@@ -96,7 +97,7 @@ public sealed class KmsFiles(Layout layout)
     /// <summary>Whether this server's identity is one of the enrolled ones.</summary>
     public bool IsAmong(IEnumerable<WireKmsServer> enrolled)
     {
-        var publicKey = HsmClient.PublicKeyOf(InstanceKey());
+        var publicKey = PublicKeyIn(IdentityFile);
         return enrolled.Any(server => server.PublicKey.Span.SequenceEqual(publicKey));
     }
 
@@ -107,14 +108,32 @@ public sealed class KmsFiles(Layout layout)
     {
         var name = await ServerNameAsync(cluster, admin, cancel);
         await admin.EnrolKmsServerAsync(name, MakeIdentity(NextIdentityFile), cancel);
-        if (!File.Exists(FirstIdentityFile))
+        Write(Read()! with { Server = name });
+        await UseNextIdentityAsync(cancel);
+    }
+
+    public async Task RotateAsync(Func<byte[], Task> enrol, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(enrol);
+        using var turn = TakeTurn();
+
+        // The key of an interrupted run may have been copied since.
+        File.Delete(NextIdentityFile);
+        await enrol(MakeIdentity(NextIdentityFile));
+        await UseNextIdentityAsync(cancel);
+    }
+
+    public async Task<byte[]?> AdoptAsync(ReadOnlyMemory<byte> publicKey, CancellationToken cancel)
+    {
+        using var turn = TakeTurn();
+        if (File.Exists(NextIdentityFile) && publicKey.Span.SequenceEqual(PublicKeyIn(NextIdentityFile)))
         {
-            DurableFile.Replace(FirstIdentityFile, await File.ReadAllBytesAsync(IdentityFile, cancel), PrivateFile.OwnerOnly);
+            await UseNextIdentityAsync(cancel);
         }
 
-        Write(Read()! with { Server = name });
-        File.Move(NextIdentityFile, IdentityFile, overwrite: true);
+        // A command may have been interrupted just after it renamed the file.
         DiskSync.DirectoryOf(IdentityFile);
+        return publicKey.Span.SequenceEqual(PublicKeyIn(IdentityFile)) ? InstanceKey() : null;
     }
 
     /// <summary>
@@ -151,6 +170,25 @@ public sealed class KmsFiles(Layout layout)
     /// <exception cref="DeploymentException">The file with the key is damaged.</exception>
     public ReadOnlyMemory<byte>? FirstInstanceKey() => File.Exists(FirstIdentityFile) ? KeyIn(FirstIdentityFile) : default(ReadOnlyMemory<byte>?);
 
+    private async Task UseNextIdentityAsync(CancellationToken cancel)
+    {
+        if (!File.Exists(FirstIdentityFile))
+        {
+            DurableFile.Replace(FirstIdentityFile, await File.ReadAllBytesAsync(IdentityFile, cancel), PrivateFile.OwnerOnly);
+        }
+
+        File.Move(NextIdentityFile, IdentityFile, overwrite: true);
+        DiskSync.DirectoryOf(IdentityFile);
+    }
+
+    private byte[] PublicKeyIn(string file)
+    {
+        var key = KeyIn(file);
+        var publicKey = HsmClient.PublicKeyOf(key);
+        CryptographicOperations.ZeroMemory(key);
+        return publicKey;
+    }
+
     private byte[] KeyIn(string file)
     {
         using var root = ServerRoot.Open(RootFile);
@@ -171,7 +209,7 @@ public sealed class KmsFiles(Layout layout)
             CryptographicOperations.ZeroMemory(drawn);
         }
 
-        return HsmClient.PublicKeyOf(KeyIn(file));
+        return PublicKeyIn(file);
     }
 
     private void Write(KmsRecord record) => PrivateFile.Write(RecordFile, JsonSerializer.Serialize(record, DeploymentJson.Default.KmsRecord) + "\n");

@@ -155,6 +155,11 @@ public static class Doctor
                 : new DoctorFinding($"the KMS does not serve: {kms.Text}", "docs/operate/troubleshooting.md explains the message.", IsFault: true);
         }
 
+        foreach (var finding in LaggingKmsServers.Find(status))
+        {
+            yield return finding;
+        }
+
         foreach (var server in status.Servers)
         {
             yield return server.IsServing

@@ -26,13 +26,17 @@ internal static class Actor
     public static Task<HsmClient> LoginAdminAsync(ParseResult parsed, CancellationToken cancel) => LoginAsync(parsed, Role.Admin, cancel);
 
     /// <summary>Logs in to the cluster that the command line names.</summary>
-    public static Task<HsmClient> LoginAsync(ParseResult parsed, Role role, CancellationToken cancel)
+    public static Task<HsmClient> LoginAsync(ParseResult parsed, Role role, CancellationToken cancel) =>
+        LoginAsync(parsed, parsed.GetValue(ClusterCommand.Cluster), role, cancel);
+
+    /// <summary>Logs in to a cluster. Null stands for the deployment's only one.</summary>
+    public static Task<HsmClient> LoginAsync(ParseResult parsed, string? cluster, Role role, CancellationToken cancel)
     {
         var clusters = new ClusterControl(parsed.Layout());
         var name = parsed.GetValue(Name)!;
         return UserLogin.LoginAsync(
             clusters,
-            clusters.Find(parsed.GetValue(ClusterCommand.Cluster)),
+            clusters.Find(cluster),
             role,
             name,
             SecretInput.ReadExisting(parsed.GetValue(PasswordFile), $"Password of {name}"),

@@ -35,6 +35,7 @@ internal static class KmsCommand
                     [.. admin, ApprovalPrompt.File]
                 ),
                 KmsSeedCommand.Create(),
+                KmsRotateCommand.Create(),
                 CommandLineOptions.Command(
                     "servers",
                     "List the KMS servers that may use keys in a cluster.",
@@ -51,7 +52,7 @@ internal static class KmsCommand
                 ),
                 CommandLineOptions.Command(
                     "withdraw",
-                    "Revoke a KMS server's access to a cluster. It can then neither use keys nor change anything.",
+                    "Revoke a KMS server's access to a cluster. It can then use no keys. Run `kms rotate-key` afterwards.",
                     "strongroom kms withdraw --name kms-0123abcd",
                     WithdrawAsync,
                     [.. admin, Name, ApprovalPrompt.File]
@@ -142,13 +143,15 @@ internal static class KmsCommand
         await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
         var name = parsed.GetValue(Name)!;
         await ChangeAsync(parsed, admin, ApprovedOperation.WithdrawKmsServer, name, () => admin.WithdrawKmsServerAsync(name, cancel), cancel);
-        Screen.Done($"{parsed.GetValue(Name)} may no longer use keys or change the KMS");
+        Screen.Done($"{parsed.GetValue(Name)} may no longer use keys");
         if (new KmsFiles(parsed.Layout()).Read() is { } own && own.Server == name)
         {
             Screen.Line("This is the server of this machine. To enrol it again with a new identity:");
             Screen.Command(OwnCommand.In(parsed.Layout(), "kms create", "--cluster", own.Cluster));
         }
 
+        Screen.Line("The withdrawn server still knows the key of the KMS's records. To replace that key, run this on a machine with an enrolled server:");
+        Screen.Command(OwnCommand.In(parsed.Layout(), "kms rotate-key"));
         return 0;
     }
 }

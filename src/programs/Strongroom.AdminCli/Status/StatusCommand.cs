@@ -110,6 +110,11 @@ internal static class StatusCommand
             Screen.Warning($"{hsm}: the disk of its {disk} is full. Keys are used and users log in, but changes are refused until there is room.");
         }
 
+        foreach (var finding in LaggingKmsServers.Find(status))
+        {
+            Screen.Warning($"{finding.Text}. {finding.Remedy}");
+        }
+
         if (ClockStatus.Read(new Layout(status.Directory)) is { } clock)
         {
             Screen.Warning($"{clock.Text}.");

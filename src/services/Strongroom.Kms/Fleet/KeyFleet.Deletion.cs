@@ -19,7 +19,7 @@ internal sealed partial class KeyFleet
     {
         try
         {
-            await hsms.CallAsync<SetKeyEndRequest, SetKeyEndReply>(new(request, key, (ulong)days, (ulong)version), cancel);
+            await Hsms.CallAsync<SetKeyEndRequest, SetKeyEndReply>(new(request, key, (ulong)days, (ulong)version), cancel);
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {
@@ -42,7 +42,7 @@ internal sealed partial class KeyFleet
         try
         {
             // The list is ordered, and begins after the given text.
-            var page = await hsms.CallAsync<ListKeyEndsRequest, ListKeyEndsReply>(new(key[..^1]), cancel);
+            var page = await Hsms.CallAsync<ListKeyEndsRequest, ListKeyEndsReply>(new(key[..^1]), cancel);
             return Array.Exists(page.Ends, end => end.Key == key);
         }
         catch (Exception failed) when (ErrorOf(failed) is { } error)
@@ -59,7 +59,7 @@ internal sealed partial class KeyFleet
         {
             for (
                 var last = "";
-                (await hsms.CallAsync<ListKeyEndsRequest, ListKeyEndsReply>(new(last), cancel)).Ends is { Length: > 0 } page;
+                (await Hsms.CallAsync<ListKeyEndsRequest, ListKeyEndsReply>(new(last), cancel)).Ends is { Length: > 0 } page;
                 last = page[^1].Key
             )
             {
@@ -90,7 +90,7 @@ internal sealed partial class KeyFleet
     {
         try
         {
-            return (await hsms.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(epoch), cancel)).Epoch;
+            return (await Hsms.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(epoch), cancel)).Epoch;
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {

@@ -15,7 +15,7 @@ internal sealed partial class KeyFleet
     {
         try
         {
-            return await hsms.CallAsync<TRequest, TReply>(request, cancel);
+            return await Hsms.CallAsync<TRequest, TReply>(request, cancel);
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.ArgumentsBad or Ckr.ActionProhibited or Ckr.PinExpired or Ckr.WrappedKeyInvalid)
         {
@@ -27,13 +27,14 @@ internal sealed partial class KeyFleet
         }
     }
 
-    private async Task<TReply> AskAsync<TRequest, TReply>(TRequest request, CancellationToken cancel)
+    /// <exception cref="AwsException">The HSMs refuse the request, or can't be reached.</exception>
+    public async Task<TReply> AskAsync<TRequest, TReply>(TRequest request, CancellationToken cancel)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
         try
         {
-            return await hsms.CallAsync<TRequest, TReply>(request, cancel);
+            return await Hsms.CallAsync<TRequest, TReply>(request, cancel);
         }
         catch (Exception failed) when (ErrorOf(failed) is { } error)
         {

@@ -28,6 +28,8 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     /// </summary>
     public Task Unknown => _unknown.Task;
 
+    public FleetClient Hsms { get; } = new(hsms);
+
     /// <summary>A key and its sealed material, for one request.</summary>
     public readonly record struct Sealed(AwsCall Call, KeyRecord Key, Material Material);
 
@@ -40,7 +42,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
             await KeepFromAsync(0, cancel);
             if (_hadNoRoom)
             {
-                var health = await hsms.CallAsync<GetHealthRequest, GetHealthReply>(new(), cancel);
+                var health = await Hsms.CallAsync<GetHealthRequest, GetHealthReply>(new(), cancel);
                 _hadNoRoom = health.AuditFull || health.AuditFailing;
             }
 
@@ -63,7 +65,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     {
         try
         {
-            await hsms.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(0), cancel);
+            await Hsms.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(0), cancel);
             return true;
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.UserNotLoggedIn or Ckr.FunctionNotSupported)
@@ -77,17 +79,48 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         }
     }
 
-    /// <summary>Returns the key with which the KMS seals its records; null if this server is not enrolled.</summary>
+    /// <summary>Returns the first key with which the KMS seals its records; null if this server is not enrolled.</summary>
     public async Task<SecretBuffer?> GetMetadataKeyAsync(CancellationToken cancel)
     {
         try
         {
-            var reply = await hsms.CallAsync<GetMetadataKeyRequest, GetMetadataKeyReply>(new(), cancel);
+            var reply = await Hsms.CallAsync<GetMetadataKeyRequest, GetMetadataKeyReply>(new(), cancel);
             return SecretBuffer.CopyOf(reply.Key.Span);
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserNotLoggedIn)
         {
             return null;
+        }
+    }
+
+    /// <summary>Reports the epoch of the records' head, and returns what this server must replace.</summary>
+    /// <param name="reached">The epoch; 0 only asks.</param>
+    public async Task<FollowKmsRotationReply> FollowRotationAsync(ulong reached, CancellationToken cancel)
+    {
+        try
+        {
+            return await Hsms.CallAsync<FollowKmsRotationRequest, FollowKmsRotationReply>(new(reached), cancel);
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
+        {
+            return new(Epoch: 1, Reached: 0, Oldest: 0, NextKey: default, IsDue: false);
+        }
+        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        {
+            throw error;
+        }
+    }
+
+    /// <summary>Lets all further calls use another identity, once the HSMs accept it.</summary>
+    public async Task SwitchAsync(HsmClientOptions next, CancellationToken cancel)
+    {
+        try
+        {
+            await Hsms.SwitchAsync(next, cancel);
+        }
+        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        {
+            throw error;
         }
     }
 
@@ -104,7 +137,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         try
         {
             var request = new SealDataRequest(key.Call.RequestId, key.Key.Id, key.Material.Token, context, data, 0, false);
-            return (await hsms.CallAsync<SealDataRequest, SealDataReply>(request, cancel)).Ciphertext;
+            return (await Hsms.CallAsync<SealDataRequest, SealDataReply>(request, cancel)).Ciphertext;
         }
         catch (Exception failed) when (ErrorOf(failed) is { } error)
         {
@@ -179,7 +212,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     {
         try
         {
-            await hsms.CallAsync<UseKeyTokenRequest, UseKeyTokenReply>(
+            await Hsms.CallAsync<UseKeyTokenRequest, UseKeyTokenReply>(
                 new(key.Call.RequestId, key.Key.Id, key.Material.Token, (ulong)Wire.Use.Verify, algorithm, isDigest, data, signature),
                 cancel
             );
@@ -209,7 +242,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     {
         try
         {
-            var made = await hsms.CallAsync<FinishKeyImportRequest, FinishKeyImportReply>(
+            var made = await Hsms.CallAsync<FinishKeyImportRequest, FinishKeyImportReply>(
                 new(request, key.Id, importToken, algorithm, wrapped, key.Spec, key.Usage),
                 cancel
             );
@@ -246,5 +279,5 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     public async Task<ReadOnlyMemory<byte>> DrawRandomAsync(int length, CancellationToken cancel) =>
         (await AskAsync<GenerateRandomRequest, GenerateRandomReply>(new((ulong)length), cancel)).Data;
 
-    public ValueTask DisposeAsync() => hsms.DisposeAsync();
+    public ValueTask DisposeAsync() => Hsms.DisposeAsync();
 }

@@ -92,6 +92,9 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
                 var known = _keys[key.Name] = new KnownKey(key);
                 IndexOf(key.Region, key.Account).Put(known);
                 break;
+            case AliasRecord same when same == _aliases.GetValueOrDefault(path):
+                // It was only re-encrypted. Calls must find it at every moment.
+                break;
             case AliasRecord alias:
                 RemoveAlias(path);
                 _aliases[path] = alias;

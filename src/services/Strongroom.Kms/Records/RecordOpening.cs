@@ -11,9 +11,10 @@ namespace Strongroom.Kms.Records;
 /// <summary>Opens or creates the KMS's records, and carries out the admins' decisions about older or damaged ones.</summary>
 /// <param name="folder">The absolute path of the records' folder.</param>
 /// <param name="shared">Where the records are, if they are not in the folder.</param>
-/// <param name="keys">The key that seals the records.</param>
+/// <param name="keys">The keys that seal the records.</param>
+/// <param name="reachedEpoch">The epoch that the records have reached, as the HSMs know it.</param>
 /// <param name="time">The wall clock.</param>
-internal sealed class RecordOpening(string folder, SharedRecords? shared, ClusterKeys keys, SecretBuffer anchorKey, TimeProvider time)
+internal sealed class RecordOpening(string folder, SharedRecords? shared, ClusterKeys keys, ulong reachedEpoch, SecretBuffer anchorKey, TimeProvider time)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
     private static readonly StoreHsmId Server = new("kms");
@@ -32,9 +33,9 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
         var opened = await VerifyAsync(state, accepted, cancel);
         try
         {
-            if (accepted is { IsOfBackup: false } && opened.Newest == (accepted.Head, accepted.HeadHash))
+            if (accepted is not null && (!accepted.IsOfBackup || accepted.Head.Epoch < reachedEpoch) && opened.Newest == (accepted.Head, accepted.HeadHash))
             {
-                opened.SkipPast(accepted.Anchor);
+                opened.SkipPast(accepted.IsOfBackup ? default : accepted.Anchor);
                 await CommitAsync(opened, state, set => GoOn(set, opened.Damaged), cancel);
             }
             else if (opened.Damaged.Count > 0)
@@ -142,6 +143,12 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
         IStore store;
         try
         {
+            // This server may have been down during a rotation. A withdrawn server can forge records under the key from before it.
+            if (anchor.Position.Epoch < reachedEpoch && anchor.Position != older?.Head)
+            {
+                anchor.Remember(new(reachedEpoch, anchor.Position.Sequence), default);
+            }
+
             store = shared is null
                 ? await SqliteStore.OpenAsync(DatabaseIn(folder), new SqliteStoreOptions(), cancel)
                 : await shared.Kind.OpenAsync(shared.Location, cancel);
@@ -172,25 +179,31 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
     // Without a usable anchor, the records need an acceptance, like a restored cluster. The old file stays until then.
     private Anchor OpenAnchor(Acceptance? accepted)
     {
-        var path = AnchorIn(folder);
+        var (path, draft) = (AnchorIn(folder), AnchorIn(folder) + ".new");
+        File.Delete(draft);
         try
         {
-            return Anchor.Open(path, anchorKey, keys.Cluster, Server);
+            var anchor = Anchor.Open(path, anchorKey, keys.Cluster, Server);
+            if (accepted?.Anchor != anchor.Position || anchor.Position.Epoch <= keys.CurrentEpoch)
+            {
+                return anchor;
+            }
+
+            // The cluster has gone back to an earlier metadata key too, so no commit could advance this anchor.
+            anchor.Dispose();
         }
         catch (StoreDamagedException)
         {
-            var draft = path + ".new";
-            File.Delete(draft);
             if (accepted is not { IsOfBackup: true })
             {
-                return Anchor.CreateForBackup(draft, anchorKey, keys.Cluster, Server, keys.CurrentEpoch);
+                return Anchor.CreateForBackup(draft, anchorKey, keys.Cluster, Server, ulong.MaxValue);
             }
-
-            Anchor.CreateAt(draft, anchorKey, keys.Cluster, Server, accepted.Head, accepted.HeadHash).Dispose();
-            File.Move(draft, path, overwrite: true);
-            Files.DiskSync.DirectoryOf(path);
-            return Anchor.Open(path, anchorKey, keys.Cluster, Server);
         }
+
+        Anchor.CreateAt(draft, anchorKey, keys.Cluster, Server, accepted.Head, accepted.HeadHash).Dispose();
+        File.Move(draft, path, overwrite: true);
+        Files.DiskSync.DirectoryOf(path);
+        return Anchor.Open(path, anchorKey, keys.Cluster, Server);
     }
 
     private async Task CreateSharedAsync(SharedRecords place, CancellationToken cancel)

@@ -13,7 +13,6 @@ namespace Strongroom.Kms.Records;
 /// </summary>
 internal sealed class RecordStore : IAsyncDisposable
 {
-    private const ulong OnlyEpoch = 1;
     private const long Fresh = 1000;
 
     private readonly ClusterKeys _keys;
@@ -30,6 +29,9 @@ internal sealed class RecordStore : IAsyncDisposable
         (_keys, _store, State, IsShared) = (keys, store, state, isShared);
 
     public KmsState State { get; }
+
+    /// <summary>The epoch of the metadata key that encrypts the head.</summary>
+    public ulong Epoch => _store.Position.Epoch;
 
     /// <summary>
     /// The oldest epoch of which key material is still written. Material that was sealed in an earlier epoch is refused, because the HSMs
@@ -53,34 +55,43 @@ internal sealed class RecordStore : IAsyncDisposable
     /// <summary>Opens the records in a folder, or creates them.</summary>
     /// <param name="folder">The absolute path of the folder. Nothing else may use its files.</param>
     /// <param name="shared">Where the records are, if they are not in the folder.</param>
-    /// <param name="cluster">The cluster to which the metadata key belongs.</param>
-    /// <param name="metadataKey">The key that seals the records. This method becomes its owner.</param>
+    /// <param name="keys">The keys that seal the records. The caller remains their owner.</param>
+    /// <param name="reachedEpoch">Records with a head of an earlier epoch count as an older copy.</param>
     /// <param name="anchorKey">The key of the anchor, which only this server has. It is copied.</param>
     /// <param name="time">The wall clock.</param>
     /// <exception cref="StoreException">The records are damaged, belong to another cluster, or were replaced by an older copy.</exception>
     public static async Task<RecordStore> OpenAsync(
         string folder,
         SharedRecords? shared,
-        string cluster,
-        SecretBuffer metadataKey,
+        ClusterKeys keys,
+        ulong reachedEpoch,
         SecretBuffer anchorKey,
         TimeProvider time,
         CancellationToken cancel
     )
     {
-        var keys = new ClusterKeys(new StoreClusterId(cluster));
-        keys.Add(OnlyEpoch, metadataKey);
-        try
+        var state = new KmsState(time);
+        var opened = await new RecordOpening(folder, shared, keys, reachedEpoch, anchorKey, time).OpenAsync(state, cancel);
+        return new RecordStore(keys, opened, state, isShared: shared is not null);
+    }
+
+    /// <summary>Encrypts the head and the next batch of records under the newest key.</summary>
+    /// <returns>The number of records that are still encrypted under older keys.</returns>
+    /// <exception cref="StoreException">The records can't be written, or some are damaged.</exception>
+    public async Task<int> ResealAsync(CancellationToken cancel)
+    {
+        while (Epoch < _keys.CurrentEpoch)
         {
-            var state = new KmsState(time);
-            var opened = await new RecordOpening(folder, shared, keys, anchorKey, time).OpenAsync(state, cancel);
-            return new RecordStore(keys, opened, state, isShared: shared is not null);
+            await _store.Resealer.ResealHeadAsync(cancel);
         }
-        catch
-        {
-            keys.Dispose();
-            throw;
-        }
+
+        var epoch = Epoch;
+        var continues = await _store.Resealer.ResealBatchAsync(cancel);
+
+        // Another server may have re-encrypted the last records.
+        await _store.LookAsync();
+        var left = _store.Resealer.CountBefore(epoch);
+        return continues || left == 0 ? left : throw new StoreException($"{left} records were not re-encrypted. If this lasts, restart the KMS to check them for damage");
     }
 
     /// <summary>Whether admins of the cluster have approved a repair; see <see cref="RepairApproval"/>.</summary>
@@ -176,11 +187,7 @@ internal sealed class RecordStore : IAsyncDisposable
         }
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await _store.DisposeAsync();
-        _keys.Dispose();
-    }
+    public ValueTask DisposeAsync() => _store.DisposeAsync();
 
     // Returns a refusal as a value, because an exception would end the committer's thread.
     private static Proposal<(T Value, AwsException? Refusal)> Propose<T>(Func<ChangeSet, T> change, ChangeSet set)

@@ -15,6 +15,7 @@ internal sealed class KeyTokenRenewal(
     RecordStore records,
     KmsState state,
     KeyFleet fleet,
+    RotationWork rotation,
     KeyCheck check,
     DamagedRecords damaged,
     PassedTime passed,
@@ -48,6 +49,8 @@ internal sealed class KeyTokenRenewal(
             return;
         }
 
+        await rotation.DoDueAsync(cancel);
+
         // From now on, no older material is written. After this reading, the state includes all material that was written before.
         records.OldestEpoch = epoch;
         await records.LookAsync();
@@ -75,6 +78,7 @@ internal sealed class KeyTokenRenewal(
             .SelectMany(key => key.Materials.Where(material => material.IsThere))
             .Select(material => Sealer.EpochOf(material.Token))
             .Append(newest)
+            .Append(rotation.OldestNeeded)
             .Min();
 
         // A key that was set aside may be restored, and its epoch is unknown. Without a new report, the HSMs keep what the last one needed.

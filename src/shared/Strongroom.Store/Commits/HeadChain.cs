@@ -29,9 +29,11 @@ internal static class HeadChain
                 {
                     head = vault.OpenHead(sealedHead, change.Revision);
                 }
-                catch (StoreDamagedException old) when (last is null && vault.IsOfDroppedEpoch(old))
+                catch (StoreDamagedException old) when (last is null or { Position.Epoch: 1 } && vault.IsOfDroppedEpoch(old))
                 {
-                    continue; // History whose key was destroyed counts as compacted.
+                    // History whose key was destroyed counts as compacted. A KMS still has its first key after later ones were destroyed.
+                    last = null;
+                    continue;
                 }
                 if (last is not null && head.Head.Previous != last.Hash)
                 {

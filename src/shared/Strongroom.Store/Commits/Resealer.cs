@@ -31,6 +31,21 @@ public sealed class Resealer
     /// <summary>Returns how many records need a key from before this epoch. The head is not counted; see <see cref="SealedStore.Position"/>.</summary>
     public int CountBefore(ulong epoch) => _state.CountBefore(epoch);
 
+    /// <summary>Writes a head under the current epoch, if the store has none yet. This also works in a store without records.</summary>
+    /// <exception cref="StoreException">See <see cref="Committer.CommitAsync"/>.</exception>
+    public async Task ResealHeadAsync(CancellationToken cancel) =>
+        await _committer.CommitAsync(
+            view =>
+            {
+                if (view.Position.Epoch < _vault.CurrentEpoch)
+                {
+                    _state.MinSequence = Math.Max(_state.MinSequence, view.Position.Sequence + 1);
+                }
+                return Proposal.Refuse(true);
+            },
+            cancel
+        );
+
     /// <summary>Re-encrypts the next batch in one commit. Only one call may run at a time.</summary>
     /// <param name="rewrite">Returns the new content of a record with separately encrypted parts. By default the content stays the same.</param>
     /// <returns>Whether the pass continues. If records are <see cref="Left"/> after its end, the next call starts another pass.</returns>

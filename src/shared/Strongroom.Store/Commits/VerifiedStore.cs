@@ -33,7 +33,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
     /// <summary>Records that were damaged when the store was opened. Admins have accepted the store without them. The first commit must delete them.</summary>
     public IReadOnlyList<string> Damaged { get; private set; } = [];
 
-    /// <summary>The lowest sequence of the next commit; see <see cref="SealedStore.SkipPast"/>. Set only before the first change is queued.</summary>
+    /// <summary>The lowest sequence of the next commit; see <see cref="SealedStore.SkipPast"/>. Set before the first change, or on the committer's thread.</summary>
     public ulong MinSequence { get; set; }
 
     public RecordIndex Index => _index;

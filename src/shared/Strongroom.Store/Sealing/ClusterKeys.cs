@@ -25,6 +25,9 @@ public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
 
     public StoreClusterId Cluster { get; } = cluster;
 
+    /// <summary>Called when the key of an epoch is needed but missing. It may block, and may add the key.</summary>
+    public Action<ulong>? FetchMissing { get; init; }
+
     /// <summary>The epoch that encrypts new records. It is the highest one that was added; 0 before the first.</summary>
     public ulong CurrentEpoch => Volatile.Read(ref _currentEpoch);
 
@@ -68,6 +71,10 @@ public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
     /// <exception cref="UnknownEpochException">This HSM has not received the epoch's key yet, or the key was destroyed.</exception>
     public SecretBuffer Derive(string purpose, ulong epoch, WriterId writer = default)
     {
+        if (FetchMissing is not null && !Has(epoch))
+        {
+            FetchMissing(epoch);
+        }
         using var held = _dropping.EnterScope();
         if (!_epochs.TryGetValue(epoch, out var root))
         {

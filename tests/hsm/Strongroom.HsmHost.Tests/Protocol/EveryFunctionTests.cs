@@ -182,6 +182,13 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
             AskAsync<ReceiveReplicaRequest, ReceiveReplicaReply>(hsm, new("objects/0000000000000001", new byte[99]))
         ),
         (Function.ListKmsServers, In, Ok, In, (hsm, _, _) => AskAsync<ListKmsServersRequest, ListKmsServersReply>(hsm, new())),
+        (Function.RotateKmsKey, In, Bad, In, (hsm, _, _) => AskAsync<RotateKmsKeyRequest, RotateKmsKeyReply>(hsm, new("unknown", new byte[32]))),
+        (Function.ScheduleKmsRotation, In, Bad, In, (hsm, _, _) => AskAsync<ScheduleKmsRotationRequest, ScheduleKmsRotationReply>(hsm, new(3651))),
+        (Function.ScheduleKmsRotation, In, Ok, In, (hsm, _, _) => AskAsync<ScheduleKmsRotationRequest, ScheduleKmsRotationReply>(hsm, new(0))),
+        (Function.GetKmsRotation, In, Ok, In, (hsm, _, _) => AskAsync<GetKmsRotationRequest, GetKmsRotationReply>(hsm, new())),
+        (Function.FollowKmsRotation, In, In, In, (hsm, _, _) => AskAsync<FollowKmsRotationRequest, FollowKmsRotationReply>(hsm, new(2))),
+        (Function.GetMetadataKeys, In, In, In, (hsm, _, _) => AskAsync<GetMetadataKeysRequest, GetMetadataKeysReply>(hsm, new(2))),
+        (Function.ReplaceKmsIdentity, In, In, In, (hsm, _, _) => AskAsync<ReplaceKmsIdentityRequest, ReplaceKmsIdentityReply>(hsm, new(new byte[32]))),
         (Function.WithdrawKmsServer, In, Ok, In, (hsm, _, _) => AskAsync<WithdrawKmsServerRequest, WithdrawKmsServerReply>(hsm, new("kms"))),
         (Function.GetMetadataKey, In, In, In, (hsm, _, _) => AskAsync<GetMetadataKeyRequest, GetMetadataKeyReply>(hsm, new())),
         (Function.MakeKeyToken, In, In, In, (hsm, _, _) =>

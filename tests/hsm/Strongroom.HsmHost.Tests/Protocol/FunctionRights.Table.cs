@@ -31,6 +31,7 @@ internal static class FunctionRights
         Approved(Permission.SetMtlsEnforcement, QuorumService.Cluster, SetMtlsEnforcement),
         Approved(Permission.ZeroizeHsm, QuorumService.Cluster, ZeroizeAsAdmin),
         Approved(Permission.ManageKmsServers, QuorumService.Cluster, EnrolKmsServer, WithdrawKmsServer, EnrolKeyPartner, WithdrawKeyPartner),
+        Approved(Permission.ManageKmsServers, QuorumService.Cluster, RotateKmsKey, ScheduleKmsRotation),
         Approved(Permission.Replicate, QuorumService.Cluster, SendReplica, ReceiveReplica),
         Approved(
             null,
@@ -52,7 +53,7 @@ internal static class FunctionRights
         Alone(Permission.RegisterQuorumKey, "the user still counts as one approver", BeginQuorumRegistration, RegisterQuorumKey),
         Alone(Permission.CheckTpm, Reads, GetTpmCertificate, OpenTpmChallenge),
         Alone(Permission.ReadAudit, Reads, ListAudit, ReadAudit),
-        Alone(Permission.ListKmsServers, Reads, ListKmsServers, ListTokenEpochs, ListKeyPartners),
+        Alone(Permission.ListKmsServers, Reads, ListKmsServers, ListTokenEpochs, ListKeyPartners, GetKmsRotation),
         Alone(Permission.ListKmsServers, "the address is public, and partners are enrolled with approvals", MakeKeyAddress),
         Alone(Permission.ListTokens, Reads, ListQuorumTokens),
         Alone(Permission.ReadSettings, Reads, GetSettings),
@@ -66,10 +67,13 @@ internal static class FunctionRights
         Alone(Permission.DestroyObjects, KeysDecide, DestroyObject),
         Alone(Permission.ShareKeys, KeysDecide, ShareKey, UnshareKey),
         // KMS servers.
+        Alone(Permission.UseKeyTokens, "admins have approved the next identity, or the schedule", ReplaceKmsIdentity),
         Alone(
             Permission.UseKeyTokens,
             "admins have approved the server's enrolment",
             GetMetadataKey,
+            GetMetadataKeys,
+            FollowKmsRotation,
             MakeKeyToken,
             SealData,
             SealKeyPair,

@@ -1,0 +1,201 @@
+using System.Globalization;
+using Strongroom.Audit;
+using Strongroom.Files;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.KeyTokens;
+using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.Requests;
+
+/// <summary>
+/// Replaces the identity of a KMS server, and then the KMS's metadata key. Admins enrol the next identity, or the server does so under a
+/// schedule that they have approved. The server confirms that identity when it has stored it, so an interruption never locks it out. The
+/// confirmation withdraws the old identity and starts a new epoch, whose key the old identity can't get.
+/// </summary>
+public sealed class KmsRotationRequests
+{
+    private const int MaxDays = 3650;
+
+    private readonly ClusterView _state;
+    private readonly Committer _committer;
+    private readonly Logins _logins;
+    private readonly Journal _journal;
+    private readonly Enrolments _enrolments;
+    private readonly KeyTokenRing _ring;
+    private readonly TokenEpochs _epochs;
+    private readonly PassedTime _passed;
+
+    internal KmsRotationRequests(
+        ClusterView state,
+        Committer committer,
+        Logins logins,
+        Journal journal,
+        QuorumGate gate,
+        KeyTokenRing ring,
+        TokenEpochs epochs,
+        PassedTime passed
+    )
+    {
+        (_state, _committer, _logins, _journal) = (state, committer, logins, journal);
+        (_enrolments, _ring, _epochs, _passed) = (new Enrolments(gate, journal), ring, epochs, passed);
+    }
+
+    /// <summary>The state of the rotation, for this HSM itself.</summary>
+    public MetadataRotation Current => _state.Kms.Rotation;
+
+    private bool CanWrite => _state.Membership.WrittenForm >= KmsRecords.FormOfRotation;
+
+    /// <summary>Returns the state of the rotation. For admins.</summary>
+    public Outcome<MetadataRotation> Read(CallingInstance caller) =>
+        Permissions.Check(_logins.Current(caller), Permission.ListKmsServers) is { IsOk: false } refusal ? refusal.Cause : Current;
+
+    /// <summary>Enrols the next identity of a server. For admins.</summary>
+    public ValueTask<Outcome> BeginAsync(CallingInstance caller, string name, InstanceKey next, CancellationToken cancel) =>
+        _enrolments.ChangeAsync(caller, AuditOperation.RotateKmsKey, name, Refusals.KmsServerName, name, mandate =>
+            _committer.TryAsync(
+                mandate,
+                view => Find(view, name) is { } server ? EnrolNext(server, next) : Proposal.Refuse<Outcome>(Refusals.KmsServerUnknown),
+                cancel
+            )
+        );
+
+    /// <summary>Sets the interval at which servers replace their identities. For admins.</summary>
+    /// <param name="days">The interval; 0: never.</param>
+    public ValueTask<Outcome> ScheduleAsync(CallingInstance caller, ulong days, CancellationToken cancel)
+    {
+        string target = days.ToString(CultureInfo.InvariantCulture);
+        string detail = days == 0 ? "never" : $"every {target} days";
+        return _enrolments.ChangeAsync(caller, AuditOperation.ScheduleKmsRotation, target, Refusals.KmsRotationDays, detail, mandate =>
+            _committer.TryAsync(
+                mandate,
+                view =>
+                    days > MaxDays ? Proposal.Refuse<Outcome>(Refusals.KmsRotationDays)
+                    : RotationIn(view).Days == (int)days ? Proposal.Refuse(Outcome.Ok)
+                    : Write(Put(Current with { Days = (int)days, Scheduled = _passed.Look().Wall })),
+                cancel
+            )
+        );
+    }
+
+    /// <summary>Receives the epoch of the head of a server's records, and tells the server what it must replace.</summary>
+    public async ValueTask<Outcome<RotationOrders>> FollowAsync(CallingInstance caller, ulong reached, CancellationToken cancel)
+    {
+        Outcome done = _ring.Admit(caller);
+
+        // After admins have accepted an older store, the records can be in an epoch that has not begun again yet.
+        reached = Math.Min(reached, _state.Kms.SealingEpoch);
+        if (done.IsOk && reached > Math.Max(1, Current.Reached) && CanWrite)
+        {
+            done = await ChangeAsync(
+                caller,
+                AuditOperation.UseMetadataKey,
+                $"epoch {reached}",
+                _ => Write(Put(Current with { Reached = Math.Max(reached, Current.Reached) })),
+                cancel
+            );
+        }
+
+        // The rotation is read before the epoch, so that the epoch is never the older one.
+        ulong known = Current.Reached;
+        return !done.IsOk ? done.Cause
+            : caller.Server is not { } server ? Refusals.NotAKmsServer
+            : new RotationOrders(_state.Kms.MetadataEpoch, known, _state.Kms.Epochs.Keys.DefaultIfEmpty().Min(), server.NextKey, IsDue(server));
+    }
+
+    /// <summary>Confirms the caller's own key as the server's only identity. Enrols another key as its next identity, if one is due.</summary>
+    public async ValueTask<Outcome> ReplaceIdentityAsync(CallingInstance caller, InstanceKey next, CancellationToken cancel)
+    {
+        if (next != caller.Instance)
+        {
+            return await ChangeAsync(
+                caller,
+                AuditOperation.RotateKmsKey,
+                "by schedule",
+                server => IsDue(server) ? EnrolNext(server, next) : Proposal.Refuse(server.NextKey == next ? Outcome.Ok : Refusals.KmsRotationNotDue),
+                cancel
+            );
+        }
+
+        Outcome done = await ChangeAsync(
+            caller,
+            AuditOperation.ReplaceKmsIdentity,
+            null,
+            server =>
+                server.NextKey != next
+                    ? Proposal.Refuse(Outcome.Ok)
+                    : Write(Put(server with { Key = next, NextKey = null }), Put(Current with { Wanted = _state.Kms.NewestEpoch + 1 })),
+            cancel
+        );
+        if (done.IsOk)
+        {
+            await _epochs.FollowAsync(cancel);
+        }
+
+        return done;
+    }
+
+    private static Change Put(MetadataRotation rotation) => Change.Put(KmsRecords.PathOfRotation, KmsRecords.Write(rotation));
+
+    private static Change Put(EnrolledKmsServer server) => Change.Put(KmsRecords.PathOfServer(server.Name), KmsRecords.Write(server));
+
+    private bool IsDue(EnrolledKmsServer server) =>
+        Current is { Days: > 0 } rotation && _passed.Look().Since(server.Rotated ?? rotation.Scheduled) >= TimeSpan.FromDays(rotation.Days);
+
+    private Proposal<Outcome> EnrolNext(EnrolledKmsServer server, InstanceKey next) =>
+        server.NextKey != next && _state.Kms.ServerWith(next) is not null
+            ? Proposal.Refuse<Outcome>(Refusals.KmsServerThere)
+            : Write(Put(server with { NextKey = next, Rotated = _passed.Look().Wall }));
+
+    private Proposal<Outcome> Write(params Change[] changes) =>
+        CanWrite ? Proposal.Write(Outcome.Ok, changes) : Proposal.Refuse<Outcome>(Refusals.KmsRotationTooNew);
+
+    private EnrolledKmsServer? Find(ISealedView view, string name) =>
+        view.Version(KmsRecords.PathOfServer(name)) is null ? null : _state.Kms.Servers.GetValueOrDefault(name);
+
+    private MetadataRotation RotationIn(ISealedView view)
+    {
+        view.Version(KmsRecords.PathOfRotation);
+        view.Version(KmsRecords.PathOfEpoch(_state.Kms.NewestEpoch + 1));
+        return Current;
+    }
+
+    // Makes and logs a change for a KMS server, if it is still enrolled in the transaction.
+    private async ValueTask<Outcome> ChangeAsync(
+        CallingInstance caller,
+        AuditOperation operation,
+        string? detail,
+        Func<EnrolledKmsServer, Proposal<Outcome>> change,
+        CancellationToken cancel
+    )
+    {
+        Outcome done = _ring.Admit(caller);
+        if (done.IsOk)
+        {
+            done = await _committer.TryAsync(
+                view =>
+                {
+                    RotationIn(view);
+                    return _state.Kms.ServerWith(caller.Instance) is { } server && Find(view, server.Name) is not null
+                        ? change(server)
+                        : Proposal.Refuse<Outcome>(Refusals.NotAKmsServer);
+                },
+                cancel
+            );
+        }
+
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = operation,
+                Subject = caller.Subject,
+                Detail = detail,
+                Result = done.Rv,
+            }
+        );
+        return done;
+    }
+}

@@ -1,0 +1,21 @@
+using Strongroom.Deployment.Status;
+
+namespace Strongroom.Manage.Tests.Deployment.Status;
+
+public sealed class LaggingKmsServersTests
+{
+    [Fact]
+    public void Dead_server_is_named_once_with_the_command_that_withdraws_it()
+    {
+        var counters = new Dictionary<string, ulong>
+        {
+            ["strongroom_kms_server_lag_seconds{server=\"kms-dead\"}"] = 7200,
+            ["strongroom_kms_server_lag_seconds{server=\"kms-live\"}"] = 60,
+        };
+        var hsm = new HsmStatus("hsm-a", "cluster-a", HsmRunState.Active, "", "file", "127.0.0.1", "", true, 1, 1, 1, 1, 1, counters);
+
+        var finding = Assert.Single(LaggingKmsServers.Find(new DeploymentStatus("/d", 1, [hsm, hsm with { Hsm = "hsm-b" }])));
+
+        Assert.EndsWith("kms withdraw --dir /d --cluster cluster-a --name kms-dead", finding.Remedy, StringComparison.Ordinal);
+    }
+}
