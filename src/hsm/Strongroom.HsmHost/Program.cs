@@ -11,6 +11,19 @@ try
 {
     KeypadMode.LeaveUnchanged();
     var arguments = Arguments.Parse(args);
+
+    // The other two commands read no secret.
+    if (arguments.Verb is not ("zeroize" or "help"))
+    {
+        // Only the launcher starts these two. People also type the others in a shell.
+        if (arguments.Verb is not ("run" or "create"))
+        {
+            Restart.WithCleanEnvironment();
+        }
+
+        ClosedStart.Require();
+    }
+
     return arguments.Verb switch
     {
         "run" => await RunCommand.RunAsync(arguments),

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
-using Strongroom.HsmHost.Start;
 using Strongroom.HsmHost.Trust.Shares;
 using Strongroom.HsmHost.Trust.Tpm;
 using Strongroom.Store;
@@ -14,7 +13,6 @@ internal static class CreateCommand
 {
     public static async Task<int> RunAsync(Arguments arguments)
     {
-        ClosedStart.Require();
         var fips = ReadFips(arguments);
         fips?.Load();
         SecretArena.Initialize();

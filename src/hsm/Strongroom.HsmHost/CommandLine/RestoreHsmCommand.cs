@@ -1,6 +1,5 @@
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Control;
-using Strongroom.HsmHost.Start;
 using Strongroom.HsmHost.Trust.Shares;
 
 namespace Strongroom.HsmHost.CommandLine;
@@ -13,8 +12,6 @@ internal static class RestoreHsmCommand
 {
     public static async Task<int> RunAsync(Arguments arguments)
     {
-        Restart.WithCleanEnvironment();
-        ClosedStart.Require();
         var path = Path.GetFullPath(arguments["--backup"]);
         var rootKey = arguments.Find("--root-key") is { } file ? Path.GetFullPath(file) : "";
         using var reader = BackupReader.Open(path);

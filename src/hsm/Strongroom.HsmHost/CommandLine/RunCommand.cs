@@ -22,7 +22,6 @@ internal static class RunCommand
 
     public static async Task<int> RunAsync(Arguments arguments)
     {
-        ClosedStart.Require();
         FreedMemory.Overwrite();
         using var loggers = LoggerFactory.Create(Configure);
         var logger = loggers.CreateLogger("Strongroom.Life");

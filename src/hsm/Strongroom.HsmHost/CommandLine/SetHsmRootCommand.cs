@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Strongroom.HsmHost.Control;
-using Strongroom.HsmHost.Start;
 
 namespace Strongroom.HsmHost.CommandLine;
 
@@ -12,8 +11,6 @@ internal static class SetHsmRootCommand
 {
     public static async Task<int> RunAsync(Arguments arguments)
     {
-        Restart.WithCleanEnvironment();
-        ClosedStart.Require();
         var (state, fromPipe) = (Path.GetFullPath(arguments["--state"]), arguments.Has("--passphrase-stdin"));
         var hsm = HsmFile.Read(Path.Combine(state, StateDirectory.HsmFileName));
         var present = RootOfTrust.Of(hsm.RootOfTrust, state, hsm.Hsm);

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using Strongroom.Files;
-using Strongroom.HsmHost.Start;
 using Strongroom.HsmHost.Trust.Shares;
 
 namespace Strongroom.HsmHost.CommandLine;
@@ -11,8 +10,6 @@ internal static class SplitKeyCommand
 {
     public static int Run(Arguments arguments)
     {
-        Restart.WithCleanEnvironment();
-        ClosedStart.Require();
         var holders = arguments["--holders"].Split(',', StringSplitOptions.TrimEntries).Select(ParseHolder).ToArray();
         if (holders.Length > ShareSet.MaxHolders || holders.DistinctBy(holder => holder.Name, StringComparer.OrdinalIgnoreCase).Count() < holders.Length)
         {

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Strongroom.Files;
 using Strongroom.HsmHost.Control;
-using Strongroom.HsmHost.Start;
 using Strongroom.HsmHost.Trust.Shares;
 
 namespace Strongroom.HsmHost.CommandLine;
@@ -11,8 +10,6 @@ internal static class UnsealHsmCommand
 {
     public static async Task<int> RunAsync(Arguments arguments)
     {
-        Restart.WithCleanEnvironment();
-        ClosedStart.Require();
         var (state, fromPipe) = (Path.TrimEndingDirectorySeparator(Path.GetFullPath(arguments["--state"])), arguments.Has("--passphrase-stdin"));
         if (RootFile.Find(state) is { Shares.Set: var set } file && (arguments.Has("--shares") || !file.Kind.HasPassphrase()))
         {

@@ -45,4 +45,8 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
     /// <summary>How many commits an HSM is behind the newest commit that any HSM of its cluster has. Null if the HSM does not report it.</summary>
     public ulong? BehindOf(HsmStatus hsm) =>
         hsm.Sequence == 0 ? null : Hsms.Where(other => other.Cluster == hsm.Cluster).Max(other => other.Sequence) - hsm.Sequence;
+
+    /// <summary>Whether <c>strongroom status</c> exits with 0.</summary>
+    public bool IsHealthy(IEnumerable<Certificates.DatedCertificate> certificates, DateTimeOffset now) =>
+        IsServing && ServersServe && SupervisorPid != 0 && !certificates.Any(one => one.HasExpired(now)) && !Backups.Any(backups => backups.IsFailing);
 }

@@ -155,12 +155,7 @@ internal static class StatusCommand
             CertificateCommand.Warn(parsed.Layout(), certificates);
         }
 
-        return
-            status is { IsServing: true, ServersServe: true, SupervisorPid: not 0 }
-            && !certificates.Any(one => one.HasExpired(now))
-            && !status.Backups.Any(backups => backups.IsFailing)
-            ? 0
-            : 1;
+        return status.IsHealthy(certificates, now) ? 0 : 1;
     }
 
     private static string Describe(HsmStatus hsm, ulong behind)

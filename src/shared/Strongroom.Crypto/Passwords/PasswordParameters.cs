@@ -49,8 +49,8 @@ public readonly struct PasswordParameters
         encoded[7] = 1;
         var count = (fips, cost) switch
         {
-            (true, PasswordCost.Login) when AreCheap => 1000u,
-            (false, PasswordCost.Login) when AreCheap => 1u << 5,
+            (true, _) when AreCheap => 1000u,
+            (false, _) when AreCheap => 1u << 5,
             (true, PasswordCost.Login) => 210_000u, // the value that OWASP recommends for PBKDF2-HMAC-SHA-512
             (true, PasswordCost.DevelopmentLogin) => 10_000u,
             (true, _) => 1_000_000u,
