@@ -1,0 +1,111 @@
+using Strongroom.Audit;
+using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Restore;
+
+namespace Strongroom.Simulation.Acts;
+
+/// <summary>Backups, their store, and the way back after the loss of the machine.</summary>
+internal static class BackupActs
+{
+    public static Act[] All =>
+        [
+            new("back-up", 6, 60, (site, _) => site.IsRegionAway ? null : new("back up", cancel => BackUpAsync(site, cancel)) { Logs = AuditOperation.BackupEnd }),
+            new("unmount-region", 3, 0, (site, _) => site.IsRegionAway ? null : Plan.Event("the region's store is unreachable", () => Task.Run(() => Directory.Move(Site.RegionStore, Site.UnmountedRegionStore)))),
+            new("mount-region", 20, 0, (site, _) => site.IsRegionAway ? Plan.Event("the region's store is back", () => Task.Run(() => Mount(site))) : null),
+            new("lose-machine", 2, 400, (site, _) => Restore(site)) { RunsAlone = true },
+            new("collect-evidence", 3, 0, (site, number) => Plan.Event("collect evidence", () => EvidenceRules.CheckAsync(site, lastActs: number % 2 == 0 ? null : number))),
+        ];
+
+    public static Task BackUpAsync(Site site, CancellationToken cancel) =>
+        new ManualBackups(site.Layout).StoreAsync(site.Cluster, EndpointRecord.DefaultRegion, withKms: true, null, TimeProvider.System, cancel);
+
+    public static void Mount(Site site)
+    {
+        if (site.IsRegionAway)
+        {
+            Directory.Move(Site.UnmountedRegionStore, Site.RegionStore);
+        }
+    }
+
+    /// <summary>Plans the restore of the last complete backup on an empty machine.</summary>
+    public static Plan Restore(Site site)
+    {
+        var (backup, model) = (site.Backups.Last!, site.Model);
+        return new($"the machine is lost; restore {backup.Id}", async cancel =>
+        {
+            await RestoreAsync(site, site.Backups.FileOf(backup), cancel);
+            await AcceptAsync(site, cancel);
+        })
+        {
+            BeforeAsync = async () =>
+            {
+                await site.StopAsync();
+                model.Removed.UnionWith(site.Hsms.Select(hsm => hsm.Hsm));
+                Folders.Delete(site.Layout.Root);
+                Folders.Delete(EtcdServer.Data);
+                Mount(site);
+                site.Copies.Clear();
+                model.LeftSealed.Clear();
+                (model.Facts, model.MayLackLogs) = (backup.Facts, true);
+                RestartWaitingPeriods(model);
+                await site.Machine.StartAsync();
+            },
+            CheckAsync = EvidenceRules.ExpectAcceptance(site),
+        };
+    }
+
+    public static async Task AcceptAsync(Site site, CancellationToken cancel)
+    {
+        site.Operator.MayEnrolKms = true;
+        try
+        {
+            await new StoreAcceptance(site.Layout, site.Cluster, () => site.Admins.Credentials, Transcript.Commands, TimeProvider.System).RunAsync(cancel);
+        }
+        catch (RefusalException refusal) when (NamesNextStep(refusal.Message))
+        {
+            Transcript.Add(refusal.Message);
+        }
+
+        // The operator does these steps next.
+        static bool NamesNextStep(string message) => message.Contains(Kms.KmsServer.NotEnrolled, StringComparison.Ordinal) || message.Contains("expired", StringComparison.Ordinal);
+    }
+
+    /// <summary>An older state may lack a cancellation, so no key may be deleted for another week: docs/operate/kms-servers.md.</summary>
+    public static void RestartWaitingPeriods(Model model)
+    {
+        foreach (var key in model.Facts.In(KmsKeyActs.Keys))
+        {
+            model.Scheduled[key] = Clock.Passed;
+        }
+    }
+
+    private static async Task RestoreAsync(Site site, string file, CancellationToken cancel)
+    {
+        var backup = BackupFile.Read(file);
+        var restore = new ClusterRestore(site.Layout, site.Passphrases, Transcript.Commands, TimeProvider.System, new RestoreOptions(FindRootKey(file, backup), null, false, false, false));
+        var wanted = new NewHsm(null, "a", Site.Safe, Store: site.Machine.Etcd?.Access.StoreOf(ClusterId.Parse(backup.Cluster)));
+        var done = Path.Combine(site.Layout.Root, "restore-has-succeeded");
+        if (!File.Exists(done))
+        {
+            _ = await restore.RunAsync(file, backup, wanted, [], [], cancel) is [var missing, ..] ? throw missing : 0;
+            PrivateFile.Write(done, "");
+        }
+    }
+
+    // The backup's card in the store has the root key, unless the key was moved to the safe before.
+    private static string? FindRootKey(string file, BackupFile backup)
+    {
+        var regionKey = Convert.FromHexString(File.ReadAllText(Path.Combine(Disk.Root, "backups.key")).Trim());
+        var copy = Path.Combine(Site.Safe, $"{backup.Hsm}.root.key");
+        if (StoredBackupCard.Read(File.ReadAllBytes(Path.ChangeExtension(file, StoredBackupCard.Ending)), regionKey).RootKey is { } key)
+        {
+            Files.DurableFile.Replace(copy, key, PrivateFile.OwnerOnly);
+        }
+
+        return backup.RootOfTrust == RootsOfTrust.InFile ? copy : null;
+    }
+}

@@ -1,0 +1,113 @@
+using System.Text.Json.Nodes;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Provisioning;
+using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Supervision;
+
+namespace Strongroom.Simulation.Acts;
+
+/// <summary>The life of the cluster's HSMs.</summary>
+internal static class HsmActs
+{
+    private const int MaxHsms = 3;
+    private const string DurableAudit = $"{Model.Host}/durable-audit";
+
+    public static Act[] All =>
+        [
+            new("add-hsm", 8, 250, (site, _) => site.Hsms.Length < MaxHsms ? new("add an HSM", cancel => AddAsync(site, cancel)) : null) { NeedsApprovals = true },
+            new("remove-hsm", 5, 200, (site, number) => Act.On(Spare(site), number, hsm => Remove(site, hsm.Hsm))) { NeedsApprovals = true },
+            new("restart-hsm", 4, 40, (site, number) => Act.On(site.Hsms.Length == 1 ? site.Hsms : Spare(site), number, hsm => Restart(site, hsm.Hsm))),
+            new("seal-hsm", 4, 0, (site, number) => Act.On(Spare(site).Where(hsm => RootsOfTrust.NeedsPerson(hsm.RootOfTrust)), number, hsm => Seal(site, hsm.Hsm))),
+            new("unseal-hsms", 12, 40, (site, _) => site.Model.LeftSealed.Count > 0 ? new("unseal all HSMs", _ => UnsealAllAsync(site)) : null),
+            new("zeroize-hsm", 2, 20, (site, number) => Act.On(Spare(site), number, hsm => Zeroize(site, hsm.Hsm))) { RunsAlone = true },
+            new("make-audit-durable", 3, 0, (site, _) => site.Model.Is(DurableAudit, Facts.Absent) ? MakeAuditDurable(site) : null),
+        ];
+
+    public static async Task CheckAsync(Site site)
+    {
+        var members = (await site.Programs.Owner.Client.CallAsync<ListHsmsRequest, ListHsmsReply>(new())).Hsms.Select(member => member.Hsm).ToArray();
+        BrokenRuleException.ThrowIf(site.Model.Removed.Overlaps(members), "a removed HSM is a member again", string.Join(", ", site.Model.Removed.Intersect(members)));
+        foreach (var hsm in site.Hsms)
+        {
+            var mode = (string?)JsonNode.Parse(await File.ReadAllTextAsync(site.Layout.HsmSettings(HsmId.Parse(hsm.Hsm))))!["audit"]!["mode"];
+            site.Model.See(DurableAudit, mode == "durable" ? Model.Present : Facts.Absent);
+        }
+    }
+
+    public static Task AddAsync(Site site, CancellationToken cancel) =>
+        new HsmAddition(site.Layout, site.Passphrases, Transcript.Commands, TimeProvider.System).AddAsync(null, new NewHsm(null, "a", Site.Safe), default, site.Admins.Credentials, [], cancel);
+
+    public static async Task RemoveAsync(Site site, string hsm, CancellationToken cancel)
+    {
+        _ = site.Admins.AreTooFew || site.Model.Expendable.Add(hsm);
+        await new HsmRemoval(site.Layout, Transcript.Commands, TimeProvider.System).RunAsync(null, hsm, null, site.Admins.Credentials, cancel);
+        site.Model.LeftSealed.Remove(hsm);
+
+        // An HSM that is down while all HSMs that it knows are replaced can't start: docs/operate/hsms.md.
+        site.Model.Expendable.UnionWith(site.Model.LeftSealed);
+    }
+
+    public static Task UnsealAllAsync(Site site)
+    {
+        site.Model.LeftSealed.Clear();
+        return site.Operator.UnsealAsync();
+    }
+
+    public static async Task<ulong> EpochAsync(Site site) => (await new StatusReader(site.Layout).ReadHsmsAsync(CancellationToken.None)).Hsms.Max(hsm => hsm.Epoch);
+
+    // The HSMs without which another one still serves.
+    private static IEnumerable<HsmRecord> Spare(Site site) => site.Hsms.Where(hsm => site.UnsealedHsms.Any(other => other.Hsm != hsm.Hsm));
+
+    private static Plan Remove(Site site, string hsm)
+    {
+        var before = EpochAsync(site);
+        site.Model.MayLackLogs |= site.Model.LeftSealed.Contains(hsm);
+        return new($"remove {hsm}", async cancel =>
+        {
+            await before;
+            await RemoveAsync(site, hsm, cancel);
+        })
+        {
+            Acknowledged = () => site.Model.Removed.Add(hsm),
+            CheckAsync = async () => BrokenRuleException.ThrowIf(await EpochAsync(site) <= await before, "the cluster keeps the key of a removed HSM", hsm),
+        };
+    }
+
+    private static Plan? Restart(Site site, string hsm) =>
+        site.Model.LeftSealed.Contains(hsm) ? null
+            : new($"restart {hsm}", cancel => new HsmRestart(site.Layout, site.Passphrases, Transcript.Commands, TimeProvider.System, _ => { }).RunAsync(null, hsm, cancel));
+
+    private static Plan Seal(Site site, string hsm) =>
+        Plan.Event($"{hsm} restarts, and stays sealed", () =>
+        {
+            site.Model.LeftSealed.Add(hsm);
+            return new SupervisorControl(site.Layout).RestartAsync(hsm, CancellationToken.None);
+        });
+
+    private static Plan Zeroize(Site site, string hsm) =>
+        new($"zeroize {hsm}", async cancel =>
+            _ = await site.Passphrases.RunAsync(["zeroize", "--state", site.FolderOf(hsm), "--hsm", hsm], takesPassphrase: false, cancel) ? 0 : throw new RefusalException("not zeroized"))
+        {
+            BeforeAsync = () =>
+            {
+                site.Model.MayLackLogs = true;
+                site.Model.Expendable.Add(hsm);
+                site.Model.LeftSealed.Remove(hsm);
+                return Task.CompletedTask;
+            },
+            Acknowledged = () => site.Model.Removed.Add(hsm),
+        };
+
+    private static Plan MakeAuditDurable(Site site) =>
+        Plan.Event("set the audit mode of all HSMs to durable", async () =>
+        {
+            foreach (var file in site.Hsms.Select(hsm => site.Layout.HsmSettings(HsmId.Parse(hsm.Hsm))))
+            {
+                var settings = JsonNode.Parse(await File.ReadAllTextAsync(file))!;
+                settings["audit"]!["mode"] = "durable";
+                PrivateFile.Write(file, settings.ToJsonString());
+            }
+
+            site.Model.Set(DurableAudit, Model.Present);
+        });
+}

@@ -1,0 +1,10 @@
+namespace Strongroom.Simulation.Acts;
+
+/// <summary>A copy of the whole disk, and what was true when it was made.</summary>
+internal sealed record OldCopy(string Folder, Facts Facts, TimeSpan Made, BackupRules.Backup Backup)
+{
+    /// <summary>Returns where the copy has a file or folder of the disk.</summary>
+    public string Of(string path) => Path.Combine(Folder, Path.GetRelativePath(Disk.Root, path));
+
+    public override string ToString() => $"{Path.GetFileName(Folder)}, which is {(Clock.Passed - Made).TotalDays:0} days old";
+}

@@ -1,0 +1,125 @@
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Kms;
+
+namespace Strongroom.Simulation.Acts;
+
+/// <summary>Somebody copies the disk, and later puts one folder back.</summary>
+internal static class OldCopyActs
+{
+    private const int MaxCopies = 2;
+
+    public static Act[] All =>
+        [
+            new("copy-disk", 10, 0, (site, _) => site.IsRegionAway ? null : Plan.Event("copy the disk", () => CopyAsync(site))),
+            OnCopy("old-cluster-store", 5, 150, (site, copy, _) => ClusterStore(site, copy)),
+            OnCopy("old-kms-store", 2, 80, (site, copy, _) => site.Machine.Etcd is null ? KmsStore(site, copy) : null),
+            OnCopy("old-kms-folder", 1, 0, (site, copy, _) => site.Machine.Etcd is null ? KmsFolder(site, copy) : null),
+            OnCopy("old-hsm-folder", 2, 0, (site, copy, number) => Act.On(site.Hsms.Where(hsm => Directory.Exists(copy.Of(site.FolderOf(hsm.Hsm)))), number, hsm => HsmFolder(site, copy, hsm.Hsm))),
+            OnCopy("old-endpoint-folder", 1, 0, (site, copy, _) => EndpointFolder(site, copy)),
+            OnCopy("old-region-store", 1, 0, (site, copy, _) => site.IsRegionAway ? null : RegionStore(site, copy)),
+            OnCopy("old-backup", 3, 0, (site, copy, _) => Backup(site, copy)),
+        ];
+
+    private static Act OnCopy(string name, int weight, int writes, Func<Site, OldCopy, int, Plan?> plan) =>
+        new(name, weight, writes, (site, number) => Act.On(site.Copies, number, copy => plan(site, copy, number / MaxCopies)));
+
+    private static async Task CopyAsync(Site site)
+    {
+        if (site.Copies.Count == MaxCopies)
+        {
+            Folders.Delete(site.Copies[0].Folder);
+            site.Copies.RemoveAt(0);
+        }
+
+        var copy = new OldCopy(Path.Combine(Site.Scratch, site.Model.NewName("copy")), site.Model.Facts, Clock.Passed, site.Backups.Last!);
+        await site.Machine.PauseAsync(() => Folders.Copy(Disk.Root, copy.Folder));
+        site.Copies.Add(copy);
+    }
+
+    private static Plan ClusterStore(Site site, OldCopy copy)
+    {
+        var plan = site.Machine.Etcd is null
+            ? PutBack(site, copy, site.Layout.Cluster(ClusterId.Parse(site.Cluster.Cluster)), Model.Cluster)
+            : PutBack(site, copy, EtcdServer.Data, Model.Cluster, Model.Kms);
+        var isOlder = !site.Model.Facts.BackTo(copy.Facts, Model.Cluster).States.Keys.SequenceEqual(site.Model.Facts.States.Keys);
+        site.Model.Scheduled.Clear();
+        return plan with
+        {
+            RunAsync = cancel => BackupActs.AcceptAsync(site, cancel),
+            CheckAsync = isOlder ? EvidenceRules.ExpectAcceptance(site) : null,
+            MayNeedRestore = site.Machine.Etcd is not null && MayHaveUnusableKeys(copy),
+        };
+    }
+
+    private static Plan KmsStore(Site site, OldCopy copy) =>
+        KmsFolder(site, copy) with
+        {
+            Text = $"put back the KMS's store from {copy}",
+            BeforeAsync = () => WhileStoppedAsync(site, () =>
+            {
+                var store = new KmsFiles(site.Layout).Store;
+                Array.ForEach([store, store + "-wal", store + "-shm"], File.Delete);
+                Array.ForEach(Array.FindAll([store, store + "-wal"], file => File.Exists(copy.Of(file))), file => Folders.CopyFile(copy.Of(file), file));
+                site.Model.Facts = site.Model.Facts.BackTo(copy.Facts, Model.Kms);
+            }),
+        };
+
+    private static Plan KmsFolder(Site site, OldCopy copy)
+    {
+        site.Model.Scheduled.Clear();
+        return PutBack(site, copy, new KmsFiles(site.Layout).Folder, Model.Kms) with
+        {
+            RunAsync = cancel => BackupActs.AcceptAsync(site, cancel),
+            MayNeedRestore = MayHaveUnusableKeys(copy),
+        };
+    }
+
+    // The HSMs may have deleted one of its keys, or the epoch key of all. The shortest retention in the stories is two days.
+    private static bool MayHaveUnusableKeys(OldCopy copy) =>
+        Clock.Passed - copy.Made > TimeSpan.FromDays(2) || copy.Facts.In(KmsKeyActs.Keys).Any(key => copy.Facts[key].Contains(KmsKeyActs.Pending));
+
+    private static Plan HsmFolder(Site site, OldCopy copy, string hsm)
+    {
+        // People edit this file themselves.
+        var settings = site.Layout.HsmSettings(HsmId.Parse(hsm));
+        var text = File.ReadAllText(settings).Contains("\"durable\"", StringComparison.Ordinal) ? "\"durable\"" : "\"kernel\"";
+        File.WriteAllText(copy.Of(settings), File.ReadAllText(copy.Of(settings)).Replace("\"kernel\"", text, StringComparison.OrdinalIgnoreCase));
+        site.Model.Expendable.Add(hsm);
+        return PutBack(site, copy, site.FolderOf(hsm)) with { MayNeedRestore = site.UnsealedHsms.All(other => other.Hsm == hsm) };
+    }
+
+    private static Plan EndpointFolder(Site site, OldCopy copy) => PutBack(site, copy, new EndpointFiles(site.Layout).Folder, site.Machine.Etcd is null ? [Model.Iam] : []);
+
+    private static Plan RegionStore(Site site, OldCopy copy)
+    {
+        site.Backups.ForgetLast();
+        return PutBack(site, copy, Site.RegionStore);
+    }
+
+    private static Plan Backup(Site site, OldCopy copy) =>
+        Plan.Event($"copy the backup from {copy} into DIR/regions", async () =>
+        {
+            var id = $"backup-{ResourceName.Draw()}";
+            var content = await File.ReadAllBytesAsync(copy.Of(Path.Combine(Site.RegionStore, $"{copy.Backup.Id}.backup")));
+            site.Backups.AddCopy(copy.Backup, id);
+            Files.DurableFile.Replace(Path.Combine(site.Layout.RegionBackups(EndpointRecord.DefaultRegion), $"{id}.backup"), content, PrivateFile.OwnerOnly);
+            await site.Machine.PassAsync(TimeSpan.FromSeconds(5));
+        });
+
+    private static Plan PutBack(Site site, OldCopy copy, string folder, params string[] subjects) =>
+        Plan.Event($"put back {Path.GetRelativePath(Disk.Root, folder)} from {copy}", () => WhileStoppedAsync(site, () =>
+        {
+            Folders.Copy(copy.Of(folder), folder);
+            site.Model.Facts = subjects.Aggregate(site.Model.Facts, (facts, path) => facts.BackTo(copy.Facts, path));
+        }));
+
+    private static async Task WhileStoppedAsync(Site site, Action change)
+    {
+        await site.StopAsync();
+        change();
+        Disk.SyncAll();
+        site.Model.MayLackLogs = true;
+        await site.Machine.StartAsync();
+        await HsmActs.UnsealAllAsync(site);
+    }
+}

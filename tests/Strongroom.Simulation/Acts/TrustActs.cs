@@ -1,0 +1,91 @@
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Audit;
+using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Certificates;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Users;
+
+namespace Strongroom.Simulation.Acts;
+
+/// <summary>The replacement of certificates, roots of trust, identities and the keys that protect other keys.</summary>
+internal static class TrustActs
+{
+    private const string WithdrawnServers = $"{Model.Cluster}/withdrawn";
+
+    public static Act[] All =>
+        [
+            new("renew-certificates", 1, 150, (site, _) => new("renew all certificates", cancel => RenewAsync(site, cancel)) { BeforeAsync = () => HsmActs.UnsealAllAsync(site) }) { RunsAlone = true, NeedsApprovals = true },
+            new("install-certificate", 3, 60, (site, _) => new("install a certificate over the network", cancel => InstallAsync(site, cancel))) { NeedsApprovals = true },
+            new("change-root", 5, 200, (site, number) => Act.On(site.UnsealedHsms, number, hsm => new($"give {hsm.Hsm} a new passphrase", cancel => ChangeRootAsync(site, hsm.Hsm, cancel)))),
+            new("withdraw-kms-server", 3, 30, (site, _) => Withdraw(site)) { NeedsApprovals = true },
+        ];
+
+    public static async Task RenewAsync(Site site, CancellationToken cancel)
+    {
+        var (renewal, roots, authority, now) = (new ClusterRenewal(site.Layout, site.Cluster), new CeremonyRoots(Site.Safe), new CustomerAuthority(Site.Safe), DateTimeOffset.UtcNow);
+        using var old = X509Certificate2.CreateFromPemFile(authority.CertificateFile, authority.KeyFile);
+        var anchor = RootRenewal.Extend(old, now.AddYears(10));
+        PrivateFile.Write(authority.CertificateFile, anchor);
+        await renewal.RenewCertificateAsync(authority.SignCluster(await renewal.RequestAsync(cancel), [], now), anchor, site.Admins.Credentials, cancel);
+        roots.Renew([], now);
+        foreach (var hsm in renewal.FindHsms(null))
+        {
+            await renewal.RenewIdentityAsync(hsm, roots, default, now, cancel);
+        }
+
+        await new EndpointChanges(site.Layout, Transcript.Commands, TimeProvider.System).CertifyAsync([], cancel);
+    }
+
+    public static Task EnrolKmsAsync(Site site, CancellationToken cancel) =>
+        new KmsEnrolment(site.Layout, site.Admins.LoginAsync, (admin, name, enrol) => site.Admins.ApproveAsync(admin, new(ApprovedOperation.EnrolKmsServer, name), enrol), Transcript.Commands, TimeProvider.System)
+            .RunAsync(null, cancel);
+
+    private static async Task InstallAsync(Site site, CancellationToken cancel)
+    {
+        var authority = new CustomerAuthority(Site.Safe);
+        var certificate = authority.SignCluster(await new ClusterRenewal(site.Layout, site.Cluster).RequestAsync(cancel), [], DateTimeOffset.UtcNow);
+        var request = new InstallCertificateRequest(certificate, await File.ReadAllTextAsync(authority.CertificateFile, cancel));
+        await site.Admins.ChangeAsync(QuorumService.Cluster, admin => admin.CallAsync<InstallCertificateRequest, InstallCertificateReply>(request, cancel));
+    }
+
+    private static Task ChangeRootAsync(Site site, string hsm, CancellationToken cancel)
+    {
+        if (RootsOfTrust.FindRootKeyCopy(site.Layout, hsm) is { } copy)
+        {
+            File.Move(copy, Path.Combine(Site.Safe, Path.GetFileName(copy)), overwrite: true);
+        }
+
+        return new RootOfTrustChange(site.Layout, site.Passphrases, Transcript.Commands, TimeProvider.System).RunAsync(null, hsm, ["--root-of-trust", RootsOfTrust.Passphrase], cancel);
+    }
+
+    // The operator then enrols the server with a new identity.
+    private static Plan Withdraw(Site site)
+    {
+        var files = new KmsFiles(site.Layout);
+        var (name, identity) = (files.Require().Server, files.InstanceKey());
+        site.Operator.MayEnrolKms = true;
+        return new($"withdraw {name}", cancel => site.Admins.ChangeAsync(new ApprovedChange(ApprovedOperation.WithdrawKmsServer, name), admin => admin.WithdrawKmsServerAsync(name, cancel)))
+        {
+            Change = (WithdrawnServers, name),
+            Logs = AuditOperation.WithdrawKmsServer,
+            CheckAsync = () => RequireRefusedAsync(site, identity),
+        };
+    }
+
+    private static async Task RequireRefusedAsync(Site site, byte[] identity)
+    {
+        await using var server = new HsmClient(await site.Clusters.ClientOptionsAsync(site.Cluster, CancellationToken.None) with { InstanceKey = identity });
+        try
+        {
+            await server.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(0));
+        }
+        catch (HsmRefusedException)
+        {
+            return;
+        }
+
+        throw new BrokenRuleException("the old identity of a KMS server still works", "");
+    }
+}

@@ -1,0 +1,136 @@
+using System.IO.Pipes;
+using System.Runtime.InteropServices;
+using Strongroom.Deployment.Supervision;
+using Strongroom.HsmHost.CommandLine;
+using Strongroom.HsmHost.Control;
+using Strongroom.HsmHost.Lifecycle;
+using Strongroom.HsmHost.State;
+using Strongroom.ServiceHost;
+
+namespace Strongroom.Simulation.Machines;
+
+/// <summary>Takes the supervisor's place, and runs the HSMs and the servers in this process.</summary>
+internal sealed partial class OneProcess(Layout layout) : IMachine
+{
+    // Standard input belongs to one command at a time.
+    private static readonly SemaphoreSlim Input = new(1);
+
+    private readonly Dictionary<string, SimulatedProcess> _children = [];
+    private (CancellationTokenSource Stop, Task Run)? _supervisor;
+
+    public EtcdServer? Etcd => null;
+
+    public Task StartAsync()
+    {
+        var stop = new CancellationTokenSource();
+        _supervisor = (stop, SuperviseAsync(stop.Token));
+        return Clock.IdleAsync();
+    }
+
+    public async Task StopAsync()
+    {
+        if (_supervisor is var (stop, run))
+        {
+            _supervisor = null;
+            await stop.CancelAsync();
+            await run;
+            await Clock.IdleAsync();
+        }
+    }
+
+    public async Task PauseAsync(Action action)
+    {
+        await Clock.IdleAsync();
+        Disk.FailAt(0, MachineState.NoFault, action);
+        Disk.EndFault();
+    }
+
+    public async Task PassAsync(TimeSpan time)
+    {
+        await Clock.IdleAsync();
+        Clock.Skip(time);
+        await Clock.IdleAsync();
+    }
+
+    public async Task<bool> RunHsmCommandAsync(string[] arguments, string input)
+    {
+        await Input.WaitAsync();
+        try
+        {
+            using (var pipe = new AnonymousPipeServerStream())
+            {
+                pipe.Write(Encoding.UTF8.GetBytes(input));
+                _ = dup2(pipe.ClientSafePipeHandle, 0);
+                pipe.DisposeLocalCopyOfClientHandle();
+            }
+
+            var parsed = Arguments.Parse(arguments);
+            var command = parsed.Verb switch
+            {
+                "create" => CreateCommand.RunAsync(parsed),
+                "unseal" => UnsealHsmCommand.RunAsync(parsed),
+                "restore" => RestoreHsmCommand.RunAsync(parsed),
+                "set-root-of-trust" => SetHsmRootCommand.RunAsync(parsed),
+                "zeroize" => ZeroizeHsmCommand.RunAsync(parsed),
+                _ => throw new NotSupportedException(parsed.Verb),
+            };
+            return await command == 0;
+        }
+        catch (StateException refusal)
+        {
+            Transcript.Add(refusal.Message);
+            return false;
+        }
+        finally
+        {
+            Input.Release();
+        }
+    }
+
+    private async Task SuperviseAsync(CancellationToken stop)
+    {
+        layout.Create();
+        using var pidFile = PidFile.TryTake(layout, TimeProvider.System);
+        using var socket = new SupervisorSocket(layout.SupervisorSocket, (verb, _) => Task.FromResult(Answer(verb)), new Transcript("supervisor"));
+        Answer(SupervisorVerb.Reload);
+        await socket.ServeAsync(stop);
+        await Task.WhenAll(_children.Values.Select(child => child.StopAsync()));
+        _children.Clear();
+    }
+
+    private ChildReport[] Answer(SupervisorVerb verb)
+    {
+        if (verb == SupervisorVerb.Reload)
+        {
+            string[] wanted = [.. DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Hsm), ServersProgram.Name];
+            foreach (var name in wanted.Except(_children.Keys).ToArray())
+            {
+                _children[name] = new(name, stop =>
+                    name == ServersProgram.Name ? ServersProcess.RunAsync(layout, new Transcript(name), TimeProvider.System, stop) : RunHsmAsync(name, stop));
+            }
+
+            foreach (var name in _children.Keys.Except(wanted).Where(name => _children[name].StopAsync().IsCompleted).ToArray())
+            {
+                _children.Remove(name);
+            }
+        }
+
+        return [.. _children.Values.Select(child => child.Report)];
+    }
+
+    // RunCommand does the same, but also handles signals and ends the process.
+    private async Task RunHsmAsync(string id, CancellationToken stop)
+    {
+        using var log = new Transcript(id);
+        using var state = StateDirectory.Open(layout.Hsm(HsmId.Parse(id)));
+        await using var hsm = new HsmLifecycle(state, log, TimeProvider.System);
+        await using var control = ControlListener.Start(state.ControlSocket, hsm, log);
+        await hsm.StartAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var cause = await hsm.Failed.WaitAsync(stop);
+        await Task.Delay(TimeSpan.FromSeconds(5), stop);
+        throw new StateException(cause);
+    }
+
+    [LibraryImport("libc")]
+    private static partial int dup2(SafeHandle from, int to);
+}

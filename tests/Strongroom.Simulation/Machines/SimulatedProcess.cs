@@ -1,0 +1,41 @@
+using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
+using Strongroom.Deployment.Supervision;
+
+namespace Strongroom.Simulation.Machines;
+
+/// <summary>Runs a program as a task, and starts it again when it ends. Commands send signals to a process id, so a real <c>cat</c> receives them.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The token source has no timer and no handle.")]
+internal sealed class SimulatedProcess
+{
+    private readonly CancellationTokenSource _stop = new();
+    private readonly Task _running;
+
+    public SimulatedProcess(string name, Func<CancellationToken, Task> program)
+    {
+        Report = new(name, ChildState.Waiting, 0, 0, "");
+        _running = Task.Run(() => Files.Background.RepeatAsync(TimeSpan.FromSeconds(1), TimeProvider.System, stop => RunOnceAsync(program, stop), _stop.Token));
+    }
+
+    public ChildReport Report { get; private set; }
+
+    public Task StopAsync()
+    {
+        _ = _stop.CancelAsync();
+        return _running;
+    }
+
+    private async Task RunOnceAsync(Func<CancellationToken, Task> program, CancellationToken stop)
+    {
+        using var receiver = Process.Start(new ProcessStartInfo("cat") { RedirectStandardInput = true })!;
+        using var input = receiver.StandardInput;
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        Report = Report with { State = ChildState.Running, Pid = receiver.Id, Starts = Report.Starts + 1 };
+        var running = program(ending.Token);
+        await Task.WhenAny(running, receiver.WaitForExitAsync(ending.Token));
+        await ending.CancelAsync();
+        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Report = Report with { State = ChildState.Waiting, Pid = 0, Cause = running.Exception?.InnerException?.Message ?? "" };
+        Transcript.Add($"{Report.Name} has ended. {Report.Cause}");
+    }
+}

@@ -1,0 +1,76 @@
+using System.Globalization;
+using Strongroom.Deployment.Users;
+
+namespace Strongroom.Simulation.People;
+
+/// <summary>The cluster's three admins, who give their passwords and sign approvals.</summary>
+internal sealed class Admins(Site site)
+{
+    public const string Quorum = $"{Model.Cluster}/quorum";
+
+    public static readonly string[] Names = ["admin", "alice", "bob"];
+
+    private readonly Dictionary<string, byte[]> _keys = [];
+
+    /// <summary>A new array each time, because the commands clear it.</summary>
+    public static byte[] Password => "a password"u8.ToArray();
+
+    /// <summary>If set, one admin fewer than the quorum takes part in each act.</summary>
+    public bool AreTooFew { get; set; }
+
+    public WireAdminWord[] Credentials => [.. Taking(QuorumService.Cluster).Select(name => new WireAdminWord(name, Password, null))];
+
+    public void CreateKeys()
+    {
+        foreach (var name in Names)
+        {
+            using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+            PrivateFile.Write(Path.Combine(Site.Safe, $"{name}.key"), key.ExportPkcs8PrivateKeyPem());
+            _keys[name] = key.ExportPkcs8PrivateKey();
+        }
+    }
+
+    public Task<HsmClient> LoginAsync() => UserLogin.LoginAsync(site.Clusters, site.Cluster, Role.Admin, Names[0], [Password], Task.FromResult, CancellationToken.None);
+
+    public async Task ChangeAsync(ApprovedChange change, Func<HsmClient, Task> act)
+    {
+        await using var admin = await LoginAsync();
+        await ApproveAsync(admin, change, () => act(admin));
+    }
+
+    public async Task ChangeAsync(QuorumService service, Func<HsmClient, Task> act)
+    {
+        await using var admin = await LoginAsync();
+        await SignAsync(admin, service, await admin.GenerateQuorumTokenAsync(service, key: null));
+        await act(admin);
+    }
+
+    public async Task ApproveAsync(HsmClient admin, ApprovedChange change, Func<Task> act)
+    {
+        var service = change.Role is null ? QuorumService.Cluster : QuorumService.User;
+        await SignAsync(admin, service, await admin.GenerateQuorumTokenAsync(change.Operation, change.Target, change.Role));
+        await act();
+    }
+
+    private async Task SignAsync(HsmClient admin, QuorumService service, ReadOnlyMemory<byte> request)
+    {
+        try
+        {
+            await admin.ApproveQuorumTokenAsync(request, [.. Taking(service).Select(Approval)]);
+        }
+        catch (HsmRefusedException) when (AreTooFew)
+        {
+            // They try the act anyway.
+        }
+
+        WireApproval Approval(string name)
+        {
+            using var key = ApprovalKey.FromPkcs8(_keys[name]);
+            return new(name, (ulong)Role.Admin, key.Sign(SHA256.HashData(request.Span)));
+        }
+    }
+
+    // The stories change only the quorum of the service "cluster".
+    private string[] Taking(QuorumService service) =>
+        !AreTooFew ? Names : Names[..(service == QuorumService.Cluster ? site.Model.Facts[Quorum].Min(value => int.Parse(value, CultureInfo.InvariantCulture)) - 1 : 1)];
+}

@@ -1,0 +1,64 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Files;
+
+namespace Strongroom.Simulation.People;
+
+/// <summary>Programs that call the KMS over HTTPS, as different IAM users.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "Disconnect disposes the client.")]
+internal sealed class AwsPrograms(Site site)
+{
+    /// <summary>The IAM user whose access keys the stories create and delete.</summary>
+    public const string Employee = "employee";
+
+    private HttpClient? _http;
+
+    public string Account { get; private set; } = "";
+
+    public AccessKey Admin { get; private set; } = null!;
+
+    /// <summary>A user without an IAM policy.</summary>
+    public AccessKey Guest { get; } = UniqueId.AccessKey(DateTimeOffset.UtcNow);
+
+    public string GuestArn => $"arn:aws:iam::{Account}:user/guest";
+
+    /// <summary>All access keys that <see cref="Employee"/> was ever to get.</summary>
+    public List<AccessKey> EmployeeKeys { get; } = [];
+
+    public void CreateUsers() =>
+        ChangeIdentities(record =>
+        {
+            Account = record.Accounts[0];
+            Admin = record.Find(Account, EndpointSetup.Administrator).Keys[0];
+            record = record.WithUser(Account, "guest", DateTimeOffset.UtcNow).WithUser(Account, Employee, DateTimeOffset.UtcNow);
+            record = record.WithPolicy(record.Find(Account, Employee), record.Find(Account, EndpointSetup.Administrator).Policies[0]);
+            return record.WithKey(record.Find(Account, "guest"), Guest);
+        });
+
+    public void ChangeIdentities(Func<IdentityRecord, IdentityRecord> change)
+    {
+        using var identities = new IdentityStore(new EndpointFiles(site.Layout).Folder);
+        identities.Change(change);
+    }
+
+    public async Task<JsonNode> CallAsync(string operation, object input) => (await TryAsync(Admin, operation, input))!;
+
+    /// <returns>Null if the KMS answers with one of the <paramref name="refusals"/>.</returns>
+    public async Task<JsonNode?> TryAsync(AccessKey caller, string operation, object input, params string[] refusals)
+    {
+        var files = new EndpointFiles(site.Layout);
+        _http ??= new HttpClient(PrivateCa.Handler(files.Authority)) { BaseAddress = new(files.Read()!.Url) };
+        using var request = new RequestSigner(caller.Id, caller.Secret, EndpointRecord.DefaultRegion, "kms")
+            .Post(_http.BaseAddress!, JsonSerializer.SerializeToUtf8Bytes(input), DateTimeOffset.UtcNow, $"TrentService.{operation}");
+        using var response = await _http.SendAsync(request);
+        var answer = await response.Content.ReadAsStringAsync();
+        return response.IsSuccessStatusCode ? JsonNode.Parse(answer.Length == 0 ? "{}" : answer)
+            : refusals.Any(answer.Contains) ? null
+            : throw new HttpRequestException($"{operation}: {answer}");
+    }
+
+    public void Disconnect() => Interlocked.Exchange(ref _http, null)?.Dispose();
+}

@@ -1,0 +1,37 @@
+namespace Strongroom.Simulation.People;
+
+/// <summary>Two programs that use the cluster as different crypto users, and a third client that tries passwords.</summary>
+internal sealed class HsmPrograms(Site site)
+{
+    public static readonly string[] Users = ["owner", "partner"];
+
+    private readonly List<HsmClient> _clients = [];
+
+    public HsmSession Owner { get; private set; } = null!;
+
+    public HsmSession Partner { get; private set; } = null!;
+
+    public HsmClient Visitor { get; private set; } = null!;
+
+    public async Task ConnectAsync()
+    {
+        if (_clients.Count == 0)
+        {
+            var options = await site.Clusters.ClientOptionsAsync(site.Cluster, CancellationToken.None) with { Connections = 1, ReachWithin = TimeSpan.FromSeconds(5) };
+            _clients.AddRange(new(options), new(options), new(options));
+            (Owner, Partner, Visitor) = (await OpenAsync(0), await OpenAsync(1), _clients[2]);
+        }
+
+        async Task<HsmSession> OpenAsync(int user)
+        {
+            await _clients[user].LoginAsync(UserType.User, Users[user], Admins.Password);
+            return await _clients[user].OpenSessionAsync(readWrite: true);
+        }
+    }
+
+    public async Task DisconnectAsync()
+    {
+        await Task.WhenAll(_clients.Select(client => client.DisposeAsync().AsTask()));
+        _clients.Clear();
+    }
+}

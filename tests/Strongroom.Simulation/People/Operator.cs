@@ -1,0 +1,102 @@
+using Strongroom.Deployment.Certificates;
+using Strongroom.Deployment.Status;
+using Strongroom.Kms;
+using Strongroom.Simulation.Acts;
+
+namespace Strongroom.Simulation.People;
+
+/// <summary>Reads <c>strongroom status</c>, and does what the manual says. A repair that no fault explains counts as a defect.</summary>
+internal sealed class Operator(Site site)
+{
+    private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(10);
+
+    private DateTimeOffset _withoutWarning;
+
+    /// <summary>Whether the present step may have left the KMS server without an enrolment.</summary>
+    public bool MayEnrolKms { get; set; }
+
+    /// <summary>Waits until every HSM has started, and unseals those that need it.</summary>
+    public async Task UnsealAsync()
+    {
+        for (var attempt = 0; attempt < 10; attempt++)
+        {
+            var hsms = Wanted(await new StatusReader(site.Layout).ReadHsmsAsync(CancellationToken.None));
+            if (!hsms.Any(hsm => hsm.State is HsmRunState.Down or HsmRunState.Starting or HsmRunState.Sealed or HsmRunState.Failed))
+            {
+                return;
+            }
+
+            foreach (var hsm in hsms.Where(hsm => hsm.State == HsmRunState.Sealed))
+            {
+                await site.Passphrases.RunAsync(["unseal", "--state", site.FolderOf(hsm.Hsm)], takesPassphrase: true, CancellationToken.None);
+            }
+
+            await site.Machine.PassAsync(TimeSpan.FromSeconds(2));
+        }
+    }
+
+    /// <summary>Returns when status reports no other problems than those that the story maintains.</summary>
+    public async Task<DeploymentStatus> RepairAsync()
+    {
+        for (var pause = TimeSpan.FromSeconds(1); ; pause *= 2)
+        {
+            var (status, now) = (await new StatusReader(site.Layout).ReadAsync(CancellationToken.None), DateTimeOffset.UtcNow);
+            var certificates = await new CertificateTable(site.Layout, () => []).ReadAsync(status.Hsms, CancellationToken.None);
+            if ((status with { Hsms = Wanted(status), Backups = site.IsRegionAway ? [] : status.Backups }).IsHealthy(certificates, now))
+            {
+                _withoutWarning = certificates.Any(one => one.NeedsAttention(now)) ? default : now;
+                return status;
+            }
+
+            var expired = certificates.Where(one => one.HasExpired(now)).Select(one => one.Describe(now)).ToArray();
+            var problems = string.Join("; ", Problems(status).Concat(expired));
+            Transcript.Add($"status: {problems}");
+            BrokenRuleException.ThrowIf(pause > MaxPause, "the deployment does not recover", problems);
+            BrokenRuleException.ThrowIf(expired.Length > 0 && _withoutWarning.AddDays(89) > now, "a certificate expires unannounced", problems);
+            await TakeNextStepAsync(status, expired.Length > 0);
+            await site.Machine.PassAsync(pause);
+        }
+    }
+
+    private async Task TakeNextStepAsync(DeploymentStatus status, bool hasExpired)
+    {
+        var hsms = Wanted(status);
+        if (hsms.Any(hsm => hsm.State == HsmRunState.Sealed))
+        {
+            await UnsealAsync();
+        }
+        else if (hsms.Any(hsm => hsm.IsServing) && hsms.FirstOrDefault(hsm => !hsm.IsServing && site.Model.Expendable.Contains(hsm.Hsm)) is { } dead)
+        {
+            await HsmActs.RemoveAsync(site, dead.Hsm, CancellationToken.None);
+        }
+        else if (hasExpired && site.Model.LeftSealed.Count > 0)
+        {
+            site.Model.LeftSealed.Clear();
+        }
+        else if (hasExpired && status.IsServing)
+        {
+            await TrustActs.RenewAsync(site, CancellationToken.None);
+        }
+        else if (hsms.Any(hsm => hsm.JoinsHere))
+        {
+            await HsmActs.AddAsync(site, CancellationToken.None);
+        }
+        else if (MayEnrolKms && status.Kms?.Text == KmsServer.NotEnrolled)
+        {
+            await TrustActs.EnrolKmsAsync(site, CancellationToken.None);
+        }
+        else if (!site.IsRegionAway && status.Backups.SelectMany(backups => backups.Problems).Any(problem => problem is { Kind: BackupProblemKind.Missing, IsFault: true }))
+        {
+            await BackupActs.BackUpAsync(site, CancellationToken.None);
+        }
+    }
+
+    private HsmStatus[] Wanted(DeploymentStatus status) => [.. status.Hsms.Where(hsm => !site.Model.LeftSealed.Contains(hsm.Hsm))];
+
+    private IEnumerable<string> Problems(DeploymentStatus status) =>
+        [
+            .. Wanted(status).Where(hsm => !hsm.IsServing).Select(hsm => $"{hsm.Hsm} is {hsm.State}: {hsm.Cause}"),
+            .. status.ServersServe ? [] : new[] { $"KMS: {status.Kms?.Text}", $"endpoint: {status.Endpoint?.Cause}" },
+            .. status.Backups.SelectMany(backups => backups.Problems).Where(problem => problem.IsFault).Select(problem => problem.Text),
+        ];
+}

@@ -1,0 +1,56 @@
+using System.Globalization;
+using Strongroom.Crypto;
+using Strongroom.Simulation;
+using Strongroom.Simulation.Stories;
+
+// The script "run" starts this program, and describes its arguments. The first one is a temporary folder.
+var (folder, store) = (args[0], args is [_, "--processes", var named, ..] ? named : null);
+string[] stories = [.. args.Skip(store is null ? 1 : 3).Where(word => word is not ("--verbose" or "--no-shrink"))];
+if (store is not (null or "sqlite" or "etcd") || stories.Length == 0 || !stories.All(story => File.Exists(story) || Generated(story) is not null))
+{
+    Console.WriteLine("usage: run [--processes sqlite|etcd] [--verbose] [--no-shrink] FILE|SEED:ACTS…");
+    return 2;
+}
+
+Transcript.IsVerbose = args.Contains("--verbose");
+Console.SetError(Transcript.Commands);
+PasswordParameters.AreCheap = true;
+Disk.Watch(Path.Combine(folder, "disk"));
+
+// The deployment library looks for the programs beside itself. In one process, it only creates links to them.
+var programs = Directory.CreateDirectory(Path.Combine(folder, "programs")).FullName;
+AppContext.SetData("APP_CONTEXT_BASE_DIRECTORY", programs);
+if (store is null)
+{
+    Array.ForEach(["strongroom", "strongroom-hsm", "cloudhsm-cli", "libstrongroom_pkcs11.so"], name => File.WriteAllBytes(Path.Combine(programs, name), []));
+    Clock.SkipIdleTime();
+}
+
+var layout = new Layout(Path.Combine(Disk.Root, "d"));
+var runner = new StoryRunner(layout, store is null ? new OneProcess(layout) : new RealProcesses(layout, store == "etcd" ? new EtcdServer(folder) : null));
+var failures = 0;
+foreach (var story in stories)
+{
+    var (real, simulated) = (Clock.Real, Clock.Passed);
+    var result = await (Generated(story) is var (seed, acts) ? runner.RunAsync(Step.Generate(seed), acts) : runner.RunAsync(Step.Read(story)));
+    var summary = $"{Path.GetFileName(story)}: {result.Steps.Count} acts and {(Clock.Passed - simulated).TotalDays / 365:0.0} years in {(Clock.Real - real).TotalSeconds:0} s";
+    if (result.Failure is null)
+    {
+        Console.WriteLine($"ok   {summary}; {result.Details}");
+        continue;
+    }
+
+    Console.WriteLine($"FAIL {summary}: {result.Failure.Message}");
+    result = args.Contains("--no-shrink") || result.Steps.Count == 0 || failures > 0 ? result : await new Shrinker(runner, result).RunAsync();
+    Console.WriteLine($"{result.Details}\nTo replay, save these lines and give the file to tests/Strongroom.Simulation/run --verbose:");
+    Console.WriteLine($"# {result.Failure!.Rule}\n{string.Join('\n', result.Lines)}\n");
+    failures++;
+}
+
+Console.WriteLine($"{stories.Length - failures} passed, {failures} failed");
+return failures == 0 ? 0 : 1;
+
+static (uint Seed, int Acts)? Generated(string story) =>
+    story.Split(':') is [var seed, var acts] && uint.TryParse(seed, CultureInfo.InvariantCulture, out var number) && int.TryParse(acts, CultureInfo.InvariantCulture, out var count)
+        ? (number, count)
+        : null;

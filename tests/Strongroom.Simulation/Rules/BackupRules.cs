@@ -1,0 +1,53 @@
+using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Status;
+
+namespace Strongroom.Simulation.Rules;
+
+/// <summary>Remembers what each backup must contain, and compares the deployment's reports with the files in the region's store.</summary>
+internal sealed class BackupRules(Site site)
+{
+    // docs/operate/backups.md: 30 hours, and one more after a start of the servers.
+    private static readonly TimeSpan MaxAge = TimeSpan.FromHours(31);
+
+    private readonly Dictionary<string, Backup> _known = [];
+
+    /// <param name="Seen">When the backup was first listed, by <see cref="Clock.Passed"/>.</param>
+    public sealed record Backup(string Id, TimeSpan Seen, Facts Facts, bool IsFinished = false);
+
+    /// <summary>The last backup that the deployment has reported as complete.</summary>
+    public Backup? Last { get; private set; }
+
+    public string FileOf(Backup backup) => Path.Combine(site.IsRegionAway ? Site.UnmountedRegionStore : Site.RegionStore, $"{backup.Id}.backup");
+
+    public void AddCopy(Backup original, string id) => _known[id] = original with { Id = id };
+
+    /// <summary>Call this when the region's store has lost files.</summary>
+    public void ForgetLast() => Last = null;
+
+    /// <param name="possible">All states since the last call.</param>
+    public void Follow(Facts possible)
+    {
+        var record = ApiFile.ReadFrom(site.Layout);
+        foreach (var entry in record.Backups)
+        {
+            var backup = _known.GetValueOrDefault(entry.Backup) ?? new(entry.Backup, Clock.Passed, possible);
+            _known[entry.Backup] = backup.IsFinished ? backup : backup with { Facts = backup.Facts.Or(possible), IsFinished = entry.State != BackupState.Creating };
+        }
+
+        var newest = (record.Find(site.Cluster.Cluster) is { } cluster ? record.BackupsOf(cluster) : [])
+            .Where(entry => entry.State == BackupState.Ready)
+            .Select(entry => _known[entry.Backup])
+            .LastOrDefault(backup => File.Exists(FileOf(backup)) && BackupFile.Read(FileOf(backup)).HasKms);
+        BrokenRuleException.ThrowIf(newest?.Seen < Last?.Seen && !newest!.Facts.States.Keys.SequenceEqual(Last!.Facts.States.Keys), "an older backup counts as the newest", $"{newest?.Id} instead of {Last?.Id}");
+        Last = newest?.Seen < Last?.Seen ? Last : newest ?? Last;
+        BrokenRuleException.ThrowIf(Last is not null && !File.Exists(FileOf(Last)), "the newest complete backup is deleted", $"{Last?.Id}");
+    }
+
+    public void Check(DeploymentStatus status) =>
+        BrokenRuleException.ThrowIf(
+            !status.Backups.Any(backups => backups.IsFailing) && !(Clock.Passed - Last?.Seen < MaxAge),
+            "status is ok although no backup arrives",
+            Last is null ? "the region's store has no complete backup" : $"the newest complete one is {(Clock.Passed - Last.Seen).TotalDays:0.#} days old"
+        );
+}

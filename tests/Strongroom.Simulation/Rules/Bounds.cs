@@ -1,0 +1,37 @@
+using System.Diagnostics;
+
+namespace Strongroom.Simulation.Rules;
+
+/// <summary>The stories keep few keys and users at a time. So nothing but the logs, which have their own limits, may grow with the years.</summary>
+internal static class Bounds
+{
+    private static readonly string[] Logs = ["audit", "audit-of-lost-hsms", "trail"];
+
+    public static (string What, long Value, long Max)[] Measure(Site site)
+    {
+        var files = FilesIn(new DirectoryInfo(site.Layout.Root)).ToArray();
+        var backups = new DirectoryInfo(site.IsRegionAway ? Site.UnmountedRegionStore : Site.RegionStore).GetFiles("*.backup");
+        using var process = Process.GetCurrentProcess();
+        return
+        [
+            ("files", files.Length, 400),
+            ("MiB of files", files.Sum(file => file.Length) >> 20, 100),
+            ("backups", backups.Length, 300),
+            ("KiB in a backup", backups.Select(file => file.Length).DefaultIfEmpty().Max() >> 10, 300),
+            ("MiB of objects", GC.GetTotalMemory(forceFullCollection: true) >> 20, 200),
+            ("threads", process.Threads.Count, 100),
+            ("open files", process.HandleCount, 800),
+        ];
+    }
+
+    public static void Check(Site site)
+    {
+        foreach (var (what, value, max) in Measure(site))
+        {
+            BrokenRuleException.ThrowIf(value > max, $"there are more than {max} {what}", $"{value}");
+        }
+    }
+
+    private static IEnumerable<FileInfo> FilesIn(DirectoryInfo folder) =>
+        folder.GetFiles().Where(file => file.LinkTarget is null).Concat(folder.GetDirectories().Where(inner => !Logs.Contains(inner.Name)).SelectMany(FilesIn));
+}

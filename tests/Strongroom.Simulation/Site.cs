@@ -1,0 +1,107 @@
+using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Init;
+using Strongroom.Deployment.Users;
+
+namespace Strongroom.Simulation;
+
+/// <summary>One deployment with its people and its model, for one story. It begins as <c>strongroom init</c> leaves it.</summary>
+internal sealed class Site
+{
+    public Site(Layout layout, IMachine machine)
+    {
+        (Layout, Machine) = (layout, machine);
+        (Admins, Operator, Programs, Aws, Backups, Passphrases) = (new(this), new(this), new(this), new(this), new(this), new(machine));
+    }
+
+    /// <summary>The folder for everything that people keep away from the machine.</summary>
+    public static string Safe => Path.Combine(Disk.Root, "safe");
+
+    public static string RegionStore => Path.Combine(Disk.Root, "region");
+
+    public static string UnmountedRegionStore => RegionStore + ".away";
+
+    /// <summary>A folder that no fault affects.</summary>
+    public static string Scratch => Disk.Root + ".scratch";
+
+    public Layout Layout { get; }
+
+    public IMachine Machine { get; }
+
+    public Model Model { get; } = new();
+
+    public Admins Admins { get; }
+
+    public Operator Operator { get; }
+
+    public Passphrases Passphrases { get; }
+
+    public HsmPrograms Programs { get; }
+
+    public AwsPrograms Aws { get; }
+
+    public BackupRules Backups { get; }
+
+    public List<Acts.OldCopy> Copies { get; } = [];
+
+    public ClusterControl Clusters => new(Layout);
+
+    public DeployedCluster Cluster => Clusters.Find(null);
+
+    public HsmRecord[] Hsms => DeploymentFile.Read(Layout).Hsms;
+
+    public HsmRecord[] UnsealedHsms => [.. Hsms.Where(hsm => !Model.LeftSealed.Contains(hsm.Hsm))];
+
+    public bool IsRegionAway => !Directory.Exists(RegionStore);
+
+    public string FolderOf(string hsm) => Layout.Hsm(HsmId.Parse(hsm));
+
+    public async Task CreateAsync()
+    {
+        Disk.Reset();
+        Folders.Delete(Disk.Root);
+        Folders.Delete(Scratch);
+        Clock.Jump(Clock.Real - DateTimeOffset.UtcNow);
+        Directory.CreateDirectory(RegionStore);
+        Directory.CreateDirectory(Scratch);
+
+        // Without passphrases, which would take a second to check.
+        new CeremonyRoots(Safe).Create("Example", [], DateTimeOffset.UtcNow);
+        new CustomerAuthority(Safe).CreateMissing(DateTimeOffset.UtcNow, "Example CA");
+        Admins.CreateKeys();
+        var answers = new InitAnswers
+        {
+            Ceremony = Safe, Ca = Safe, AdminKeys = Safe, Mode = "NON_FIPS", RootOfTrust = RootsOfTrust.InFile,
+            Hsms = [InitAnswers.Local, InitAnswers.Local], Admins = Admins.Names, Applications = [], Kms = InitAnswers.Local, Backups = RegionStore,
+            Etcd = Machine.Etcd?.Access,
+        };
+        var setup = new ProductionSetup(Layout, Passphrases, Transcript.Commands, TimeProvider.System, answers, (_, _, _) => [Admins.Password]);
+        await Machine.StartAsync();
+        await setup.RunAsync(CancellationToken.None);
+        foreach (var user in HsmPrograms.Users)
+        {
+            await Admins.ChangeAsync(new ApprovedChange(ApprovedOperation.CreateUser, user, Role.CryptoUser), admin => admin.CreateUserAsync(user, Role.CryptoUser, Admins.Password));
+        }
+
+        Aws.CreateUsers();
+        await setup.BackUpAsync(CancellationToken.None);
+        Model.Set(Admins.Quorum, "2");
+        Model.Set(Acts.UserActs.Retention, "30d");
+        Backups.Follow(Model.Facts);
+    }
+
+    /// <summary>Makes all programs connect again, as after their restart.</summary>
+    public async Task ReconnectAsync()
+    {
+        await Programs.DisconnectAsync();
+        Aws.Disconnect();
+    }
+
+    public async Task StopAsync()
+    {
+        await ReconnectAsync();
+        await Machine.StopAsync();
+    }
+}

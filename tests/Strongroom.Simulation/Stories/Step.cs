@@ -1,0 +1,51 @@
+using System.Globalization;
+using CsCheck;
+using Strongroom.Simulation.Acts;
+
+namespace Strongroom.Simulation.Stories;
+
+/// <summary>One line of a story, such as <c>remove-hsm 1 PowerLoss 37</c>. Any sequence of steps is a story, because impossible acts are left out.</summary>
+/// <param name="Number">Chooses a key, an HSM or a duration.</param>
+/// <param name="Write">The write at which the fault begins.</param>
+internal sealed record Step(Act Act, int Number, Fault Fault = Fault.None, int Write = 0)
+{
+    // Acts with many writes are rare, and have the most ways to fail. So more of them get a fault.
+    private static readonly Gen<Step> Any =
+        from act in Gen.Frequency([.. Act.All.Select(act => (act.Weight, act))])
+        from number in Gen.Int.Uniform.Select(any => (int)((uint)any % 36))
+        from fault in Gen.Frequency(
+            (act.Writes > 30 ? 16 : 200, Fault.None), (2, Fault.Kill), (3, Fault.PowerLoss), (1, Fault.CtrlC), (2, Fault.FullDisk), (1, Fault.StoreFails), (3, Fault.TogetherWithNext))
+        from isUnapproved in Gen.Frequency((1, act.NeedsApprovals), (5, false))
+        from write in Gen.Int.Uniform.Select(any => 1 + (int)((uint)any % Math.Max(1, act.Writes)))
+        select isUnapproved ? new Step(act, number, Fault.TooFewAdmins)
+        : act.Writes == 0 || fault == Fault.None ? new Step(act, number)
+        : new Step(act, number, fault, fault == Fault.TogetherWithNext ? 0 : write);
+
+    /// <summary>Generates an endless story.</summary>
+    public static IEnumerable<Step> Generate(uint seed)
+    {
+        for (var random = new PCG(seed, seed); ; )
+        {
+            var step = Any.Generate(random, null, out _);
+            yield return step;
+            if (step.Fault == Fault.TogetherWithNext && random.Next(2) == 0)
+            {
+                yield return new Step(step.Act, step.Number + (int)random.Next(2));
+            }
+        }
+    }
+
+    /// <summary>Reads a story. <c>#</c> begins a comment.</summary>
+    public static Step[] Read(string file) =>
+        [.. File.ReadLines(file).Select(line => line.Split('#')[0].Split(' ', StringSplitOptions.RemoveEmptyEntries)).Where(words => words.Length > 0).Select(Parse)];
+
+    public override string ToString() => $"{Act.Name} {Number}{(Fault == Fault.None ? "" : $" {Fault}")}{(Write == 0 ? "" : $" {Write}")}";
+
+    private static Step Parse(string[] words) =>
+        new(
+            Act.All.FirstOrDefault(act => act.Name == words[0]) ?? throw new FormatException($"There is no act {words[0]}."),
+            int.Parse(words.ElementAtOrDefault(1) ?? "0", CultureInfo.InvariantCulture),
+            Enum.Parse<Fault>(words.ElementAtOrDefault(2) ?? nameof(Fault.None)),
+            int.Parse(words.ElementAtOrDefault(3) ?? "0", CultureInfo.InvariantCulture)
+        );
+}

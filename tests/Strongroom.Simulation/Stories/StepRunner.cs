@@ -1,0 +1,191 @@
+using Strongroom.Simulation.Acts;
+
+namespace Strongroom.Simulation.Stories;
+
+/// <summary>Runs acts with their faults, tells the model what was acknowledged, and checks the rules afterwards.</summary>
+internal sealed class StepRunner(Site site)
+{
+    // The default of the setting revocation-within.
+    private static readonly TimeSpan KnownEverywhere = TimeSpan.FromSeconds(1.1);
+
+    private readonly Model _model = site.Model;
+
+    // Every state that a backup may have seen since the last check.
+    private Facts _possible = site.Model.Facts;
+
+    public async Task RunAsync(Step step, Plan plan)
+    {
+        try
+        {
+            await (plan.BeforeAsync?.Invoke() ?? Task.CompletedTask);
+            if (step.Fault == Fault.TooFewAdmins)
+            {
+                await RequireRefusalAsync(plan);
+                await CheckAsync();
+            }
+            else if (step.Write > 0 && await TryWithFaultAsync(step, plan))
+            {
+                await CheckAsync(plan);
+            }
+            else
+            {
+                await FinishAsync(plan, isRepeated: step.Write > 0);
+            }
+        }
+        catch (Exception failed) when (plan.MayNeedRestore && failed is RefusalException or BrokenRuleException { Rule: "the deployment does not recover" })
+        {
+            Transcript.Add(failed.Message);
+            await RunAsync(step with { Fault = Fault.None, Write = 0 }, BackupActs.Restore(site));
+        }
+
+        site.Operator.MayEnrolKms = false;
+    }
+
+    /// <summary>Each act may fail because of the other. If both change one subject, either may be the last.</summary>
+    public async Task RunTogetherAsync(Plan one, Plan other)
+    {
+        var (began, plans) = (DateTimeOffset.UtcNow, new[] { one, other });
+        var results = await Task.WhenAll(plans.Select(plan => TryAsync(plan, CancellationToken.None)));
+        var isConflict = one.Change is { } change && change.Subject == other.Change?.Subject;
+        Plan[] acknowledged = [.. plans.Where((_, index) => results[index] && !isConflict).OrderBy(plan => plan.Change?.State == Facts.Absent)];
+        Array.ForEach(acknowledged, plan => Acknowledge(plan, began));
+        await CheckAsync(acknowledged);
+    }
+
+    public async Task CheckAsync(params Plan[] acknowledged)
+    {
+        await site.Machine.PassAsync(KnownEverywhere);
+        var status = await site.Operator.RepairAsync();
+        site.Backups.Follow(_possible.Or(_model.Facts));
+        site.Backups.Check(status);
+        try
+        {
+            await ObserveAsync();
+        }
+        catch (Exception lost) when (lost is not BrokenRuleException)
+        {
+            // Logins end, and HSMs get other addresses. A program that starts now must work.
+            await site.ReconnectAsync();
+            await ObserveAsync();
+        }
+
+        foreach (var plan in acknowledged)
+        {
+            await (plan.CheckAsync?.Invoke() ?? Task.CompletedTask);
+        }
+
+        _possible = _model.Facts;
+    }
+
+    private async Task ObserveAsync()
+    {
+        await site.Programs.ConnectAsync();
+        await ClusterKeyActs.CheckAsync(site);
+        await KmsKeyActs.CheckAsync(site);
+        await UserActs.CheckAsync(site);
+        await HsmActs.CheckAsync(site);
+    }
+
+    private async Task FinishAsync(Plan plan, bool isRepeated)
+    {
+        // Programs look before they repeat a change. People just repeat a command.
+        if (isRepeated && plan.Change is var (subject, state))
+        {
+            await CheckAsync();
+            if (_model.Facts[subject].Contains(state))
+            {
+                return;
+            }
+        }
+
+        var began = DateTimeOffset.UtcNow;
+        await plan.RunAsync(CancellationToken.None);
+        Acknowledge(plan, began);
+        await CheckAsync(plan);
+    }
+
+    private async Task RequireRefusalAsync(Plan plan)
+    {
+        site.Admins.AreTooFew = true;
+        BrokenRuleException.ThrowIf(await TryAsync(plan with { Change = null }, CancellationToken.None), "an act happened without its approvals", plan.Text);
+        site.Admins.AreTooFew = false;
+    }
+
+    // Returns whether the act was acknowledged.
+    private async Task<bool> TryWithFaultAsync(Step step, Plan plan)
+    {
+        using var ending = new CancellationTokenSource();
+        var (began, crashes) = (DateTimeOffset.UtcNow, step.Fault is Fault.Kill or Fault.PowerLoss && site.Machine is OneProcess);
+        var fault = step.Fault switch
+        {
+            Fault.FullDisk => MachineState.DiskFull,
+            Fault.StoreFails => MachineState.StoreFails,
+            Fault.CtrlC => MachineState.NoFault,
+            _ => MachineState.Kill,
+        };
+        _model.MayLackLogs = true;
+        Disk.FailAt(step.Write, fault, () =>
+        {
+            Transcript.Add($"{step.Fault} begins");
+            _ = crashes || step.Fault == Fault.CtrlC ? ending.CancelAsync() : null;
+            if (crashes)
+            {
+                Disk.Crash(losesUnsynced: step.Fault == Fault.PowerLoss);
+            }
+        });
+        (step.Fault == Fault.StoreFails ? site.Machine.Etcd : null)?.Kill();
+
+        // Some commands wait until the fault has ended.
+        var running = TryAsync(plan, ending.Token);
+        await Task.WhenAny(running, Task.Delay(TimeSpan.FromSeconds(20)));
+        var isBeforeCrash = running.IsCompleted && !ending.IsCancellationRequested;
+        Disk.EndFault();
+        await (site.Machine.Etcd?.StartAsync() ?? Task.CompletedTask);
+        var isAcknowledged = await running && (isBeforeCrash || !crashes);
+        if (isAcknowledged)
+        {
+            Acknowledge(plan, began);
+        }
+
+        await (crashes ? RestartAsync(step.Fault) : site.ReconnectAsync());
+        await site.Machine.PassAsync(TimeSpan.FromSeconds(5));
+        await site.Operator.UnsealAsync();
+        await site.Machine.PassAsync(TimeSpan.FromSeconds(5));
+        return isAcknowledged;
+    }
+
+    private async Task RestartAsync(Fault crash)
+    {
+        await site.StopAsync();
+        Disk.ReturnToCrash();
+        if (crash == Fault.PowerLoss)
+        {
+            Clock.Reboot();
+        }
+
+        Transcript.Add("the programs start with the disk as the crash has left it");
+        await site.Machine.StartAsync();
+    }
+
+    private async Task<bool> TryAsync(Plan plan, CancellationToken cancel)
+    {
+        _model.Facts = plan.Change is var (subject, state) ? _model.Facts.Allowing(subject, state) : _model.Facts;
+        try
+        {
+            await Task.Run(() => plan.RunAsync(cancel), CancellationToken.None);
+            return true;
+        }
+        catch (Exception failed) when (failed is not BrokenRuleException)
+        {
+            Transcript.Add($"the act has failed: {failed.Message}");
+            return false;
+        }
+    }
+
+    private void Acknowledge(Plan plan, DateTimeOffset began)
+    {
+        _model.Facts = plan.Change is var (subject, state) ? _model.Facts.With(subject, state) : _model.Facts;
+        _model.Logged.AddRange(plan.Logs is { } operation ? [(operation, began)] : []);
+        plan.Acknowledged?.Invoke();
+    }
+}

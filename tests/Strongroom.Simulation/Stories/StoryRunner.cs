@@ -1,0 +1,76 @@
+using Strongroom.Simulation.Acts;
+
+namespace Strongroom.Simulation.Stories;
+
+/// <summary>Runs stories, each on a new deployment.</summary>
+internal sealed class StoryRunner(Layout layout, IMachine machine)
+{
+    private const int MeasureEvery = 250;
+
+    // Only for a step that hangs.
+    private static readonly TimeSpan MaxRealTime = TimeSpan.FromMinutes(5);
+
+    public async Task<StoryResult> RunAsync(IEnumerable<Step> story, int maxActs = int.MaxValue)
+    {
+        var (site, done) = (new Site(layout, machine), new List<(Step Step, string Text)>());
+        try
+        {
+            await LimitAsync(site.CreateAsync());
+            var runner = new StepRunner(site);
+            await LimitAsync(runner.CheckAsync());
+            var steps = new Queue<Step>(story.Take((int)Math.Min(int.MaxValue, 5L * maxActs)));
+            while (done.Count < maxActs && steps.TryDequeue(out var step))
+            {
+                if (Begin(step) is not { } plan)
+                {
+                    continue;
+                }
+
+                var other = step.Fault == Fault.TogetherWithNext && !step.Act.RunsAlone && steps.TryPeek(out var next) && !next.Act.RunsAlone
+                    ? Begin(steps.Dequeue() with { Fault = Fault.None, Write = 0 })
+                    : null;
+                done[^1] = step.Fault == Fault.TogetherWithNext && other is null ? (step with { Fault = Fault.None }, plan.Text) : done[^1];
+                await LimitAsync(other is null ? runner.RunAsync(step, plan) : runner.RunTogetherAsync(plan, other));
+                if (done.Count % MeasureEvery == 0)
+                {
+                    Bounds.Check(site);
+                }
+            }
+
+            Bounds.Check(site);
+            return new(done, null, string.Join(", ", Bounds.Measure(site).Select(size => $"{size.Value} {size.What}")));
+        }
+        catch (Exception failed)
+        {
+            var rule = $"{done.LastOrDefault().Step?.Act.Name ?? "init"} or its check ends with {failed.GetType().Name}";
+            return new(done, failed as BrokenRuleException ?? new(rule, Transcript.IsVerbose ? $"{failed}" : failed.Message), Transcript.LastLines);
+        }
+        finally
+        {
+            Disk.FailAt(0, MachineState.NoFault);
+            await LimitAsync(site.StopAsync());
+        }
+
+        Plan? Begin(Step step)
+        {
+            var plan = step.Act.Plan(site, step.Number);
+            if (plan is not null)
+            {
+                done.Add((step, plan.Text));
+                Transcript.Add($"== {done.Count}: {step}: {plan.Text}");
+            }
+
+            return plan;
+        }
+    }
+
+    private static async Task LimitAsync(Task work)
+    {
+        for (var end = Clock.Real + MaxRealTime; !work.IsCompleted; await work.WaitAsync(TimeSpan.FromMinutes(1)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing))
+        {
+            BrokenRuleException.ThrowIf(Clock.Real > end, "a step never ends", "");
+        }
+
+        await work;
+    }
+}
