@@ -55,7 +55,8 @@ internal sealed class IdentityExchange(RecordStore store, SharedRecords shared, 
                 var others = set.Identities();
                 var joined = others is null ? own : IdentityMerge.Join(common, own, IdentityMerge.Read(others.Content));
                 var content = IdentityMerge.Write(joined);
-                var first = others?.Authority is { } theirs && !IsRenewal(authority, theirs) ? theirs : authority;
+                var isReplaced = common is not null && AuthorityGeneration.Of(authority) > AuthorityGeneration.Of(others?.Authority);
+                var first = others?.Authority is { } theirs && !isReplaced && !IsRenewal(authority, theirs) ? theirs : authority;
                 if (others is null || !content.AsSpan().SequenceEqual(others.Content) || others.Authority != first)
                 {
                     set.Put(new IdentitiesRecord(content) { Authority = first });

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Certificates;
+using Strongroom.Kms;
 
 namespace Strongroom.Deployment.Endpoint;
 
@@ -19,13 +20,25 @@ internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
     private string KeyFile { get; } = Path.Combine(files.Folder, "authority.key");
 
     /// <summary>The certificate and the private key in PEM. Null if there is no CA yet.</summary>
-    public string? Text =>
-        File.Exists(CertificateFile) && File.Exists(KeyFile) ? File.ReadAllText(CertificateFile).Trim() + "\n" + File.ReadAllText(KeyFile).Trim() + "\n" : null;
+    public string? Text
+    {
+        get
+        {
+            if (!File.Exists(CertificateFile) || !File.Exists(KeyFile))
+            {
+                return null;
+            }
+
+            using var turn = TakeTurn();
+            return File.ReadAllText(CertificateFile).Trim() + "\n" + File.ReadAllText(KeyFile).Trim() + "\n";
+        }
+    }
 
     /// <summary>Replaces the CA. Certificates that the previous CA has signed are kept.</summary>
     /// <param name="text">The new CA, in the form of <see cref="Text"/>.</param>
     public void Replace(string text)
     {
+        using var turn = TakeTurn();
         var key = text.LastIndexOf("-----BEGIN ", StringComparison.Ordinal);
         PrivateFile.Write(KeyFile, text[key..]);
         PrivateFile.Write(CertificateFile, text[..key], PrivateFile.Everyone);
@@ -48,8 +61,15 @@ internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
             return;
         }
 
+        Create(now);
+    }
+
+    /// <summary>Creates a CA with a new key. It replaces the present one, also on the other servers of the KMS.</summary>
+    public void Create(DateTimeOffset now)
+    {
+        var name = Text is { } present ? AuthorityGeneration.NameAfter(present) : AuthorityGeneration.FirstName;
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP384);
-        var request = new CertificateRequest("CN=Strongroom endpoint CA", key, HashAlgorithmName.SHA384);
+        var request = new CertificateRequest(name, key, HashAlgorithmName.SHA384);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: false, 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
@@ -83,6 +103,9 @@ internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
         PrivateFile.Write(files.Key, key.ExportPkcs8PrivateKeyPem() + "\n");
         PrivateFile.Write(files.Certificate, certificate.ExportCertificatePem() + "\n", PrivateFile.Everyone);
     }
+
+    // A KMS server must not read the key of one CA with the certificate of another.
+    private IDisposable TakeTurn() => FileLock.Take(Path.Combine(files.Folder, "authority.lock"));
 
     // The endpoint's certificate can't outlast its CA.
     private void RenewIfEnding(DateTimeOffset now)

@@ -1,6 +1,5 @@
 using System.Net;
 using Strongroom.Aws.Signatures;
-using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
 
@@ -43,7 +42,8 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
     }
 
     /// <summary>Issues a new certificate. Without names, the certificate keeps its present ones.</summary>
-    public async Task CertifyAsync(string[] names, CancellationToken cancel)
+    /// <param name="replacesAuthority">Whether a new CA, with a new key, signs it.</param>
+    public async Task CertifyAsync(string[] names, bool replacesAuthority, CancellationToken cancel)
     {
         if (!new EndpointFiles(layout).Exist)
         {
@@ -51,14 +51,25 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
         }
 
         var authority = new EndpointFiles(layout).Authority;
-        var trustedUntil = CertificateDates.OfChain(authority);
-        var record = new EndpointSetup(layout, time).Certify(JoinNames(names));
+        var (trusted, joined) = (File.Exists(authority) ? await File.ReadAllTextAsync(authority, cancel) : "", JoinNames(names));
+        if (replacesAuthority)
+        {
+            new EndpointAuthority(layout, new EndpointFiles(layout)).Create(time.GetUtcNow());
+        }
+
+        var record = new EndpointSetup(layout, time).Certify(joined);
         await new SupervisorControl(layout, time).StartAsync(cancel);
         progress.Done($"the endpoint has a new certificate for {string.Join(", ", record.AllNames.Prepend(record.Address))}");
         progress.Line($"Clients verify it with {authority}.");
-        if (CertificateDates.OfChain(authority) != trustedUntil)
+        if ((await File.ReadAllTextAsync(authority, cancel)).Trim() != trusted.Trim())
         {
             progress.Warning("The CA in this file has changed. Copy the file to the clients on other machines.");
+        }
+
+        if (replacesAuthority && new Kms.KmsFiles(layout).Read() is { IsShared: true })
+        {
+            progress.Line("The other KMS servers get the new CA while this one serves. Then run this on each of their machines:");
+            progress.Command(OwnCommand.Elsewhere(layout.Root, "endpoint certificate"));
         }
     }
 

@@ -34,6 +34,13 @@ internal static class IamCommand
                 AccountCommands.Create(),
                 IamUserCommands.Create(),
                 KeyCommands.Create(),
+                CommandLineOptions.Command(
+                    "end-sessions",
+                    "End all temporary credentials that this machine's endpoint has issued, and replace the key that protects them.",
+                    "strongroom iam end-sessions",
+                    EndSessionsAsync,
+                    CommandLineOptions.Directory
+                ),
                 RoleCommands.Create(),
                 GroupCommands.Create(),
                 PolicyCommands.Create(),
@@ -62,4 +69,12 @@ internal static class IamCommand
 
     /// <summary>Returns the user that the options name.</summary>
     public static User Find(this IdentityRecord record, ParseResult parsed) => record.Find(record.Account(parsed.GetValue(Account)), parsed.GetValue(User)!);
+
+    private static Task<int> EndSessionsAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        using var identities = Open(parsed);
+        identities.EndSessions();
+        Screen.Done("all sessions of this machine's endpoint have ended");
+        return Task.FromResult(0);
+    }
 }

@@ -30,6 +30,10 @@ internal static class EndpointCommand
             "another DNS name or IP address by which clients reach the endpoint, such as that of a load balancer. It is added to the certificate. Repeat the option for several names",
         HelpName = "NAME",
     };
+    private static readonly Option<bool> NewCa = new("--new-ca")
+    {
+        Description = "first replace the CA and its key, for example after a theft. Clients refuse the endpoint until they have the new CA file",
+    };
     private static readonly Option<bool> PlainHttp = new("--plain-http") { Description = "serve without TLS. Allowed only on loopback addresses" };
 
     public static Command Create() =>
@@ -54,7 +58,8 @@ internal static class EndpointCommand
                     "strongroom endpoint certificate --name kms.example.com",
                     CertifyAsync,
                     CommandLineOptions.Directory,
-                    Names
+                    Names,
+                    NewCa
                 ),
                 OriginsCommand.Create(),
             },
@@ -81,7 +86,7 @@ internal static class EndpointCommand
 
     private static async Task<int> CertifyAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await Changes(parsed).CertifyAsync(parsed.GetValue(Names) ?? [], cancel);
+        await Changes(parsed).CertifyAsync(parsed.GetValue(Names) ?? [], parsed.GetValue(NewCa), cancel);
         return 0;
     }
 

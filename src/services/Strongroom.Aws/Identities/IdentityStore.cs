@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text.Json;
 using Strongroom.Files;
 
@@ -45,8 +46,18 @@ public sealed class IdentityStore(string folder) : IDisposable
     /// <summary>Where the files are.</summary>
     public string Folder => folder;
 
-    /// <summary>The key that session tokens are sealed under too.</summary>
+    /// <summary>The key that session tokens are sealed under too, until <see cref="EndSessions"/> is called.</summary>
     internal ServerRoot Root => _root;
+
+    internal string SessionKeyFile { get; } = Path.Combine(folder, "sessions.key");
+
+    /// <summary>Replaces the key of this server's session tokens. All sessions end, and an earlier copy of the folder can't create valid tokens.</summary>
+    public void EndSessions()
+    {
+        var key = RandomNumberGenerator.GetBytes(ServerRoot.KeySize);
+        DurableFile.Replace(SessionKeyFile, key, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        CryptographicOperations.ZeroMemory(key);
+    }
 
     /// <summary>Returns the current identities.</summary>
     /// <exception cref="IdentityException">The file is missing, damaged, or not encrypted under this server's root key.</exception>

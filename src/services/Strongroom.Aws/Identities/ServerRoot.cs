@@ -13,7 +13,7 @@ namespace Strongroom.Aws.Identities;
 public sealed class ServerRoot : IDisposable
 {
     private const byte Version = 1;
-    private const int KeySize = 32;
+    internal const int KeySize = 32;
     private const int SaltSize = 16;
     private const int NonceSize = 12;
     private const int TagSize = 16;

@@ -5,17 +5,18 @@ namespace Strongroom.Aws.Identities;
 
 /// <summary>
 /// Issues the temporary credentials of GetSessionToken and AssumeRole. The server does not store them: the token itself contains the
-/// session's secret, encrypted under the server's root key. A session ends when it expires. It also ends when the access key is deleted
+/// session's secret, encrypted under the server's root key, or under the key of <see cref="IdentityStore.EndSessions"/>.
+/// A session ends when it expires. It also ends when the access key is deleted
 /// that began it, directly or through other sessions. A role's session also ends when the role is deleted.
 /// </summary>
-internal sealed class SessionTokens(ServerRoot root)
+internal sealed class SessionTokens(IdentityStore identities)
 {
     public const string KeyPrefix = "ASIA";
     private const string Purpose = "session";
     private const int MaxKept = 1000;
 
-    // Tokens that were opened, because a session sends the same token with each request. The caller checks each time whether it has ended.
-    private readonly ConcurrentDictionary<string, Session> _opened = new(StringComparer.Ordinal);
+    // Any request can replace it. Each request compares it with the file, so a lost update does no harm.
+    private volatile TokenKey? _key;
 
     /// <summary>The content of a token.</summary>
     /// <param name="KeyId">The access key id that belongs to the token, ASIA…</param>
@@ -51,30 +52,47 @@ internal sealed class SessionTokens(ServerRoot root)
     )
     {
         var session = new Session(UniqueId.Of(KeyPrefix), UniqueId.Secret(), parentKeyId, now + lifetime, roleId, name, takenOnBy, now);
-        return (session, Convert.ToBase64String(root.Seal(Purpose, JsonSerializer.SerializeToUtf8Bytes(session, IdentityJson.Default.Session))));
+        return (session, Convert.ToBase64String(Current().Key.Seal(Purpose, JsonSerializer.SerializeToUtf8Bytes(session, IdentityJson.Default.Session))));
     }
 
     /// <returns>Null if this server did not issue the token, or if it belongs to another access key.</returns>
-    public Session? Open(string token, string keyId) =>
-        (_opened.GetValueOrDefault(token) ?? Decrypt(token)) is { } session && session.KeyId == keyId ? session : null;
+    public Session? Open(string token, string keyId)
+    {
+        var key = Current();
+        return (key.Opened.GetValueOrDefault(token) ?? Decrypt(key, token)) is { } session && session.KeyId == keyId ? session : null;
+    }
 
-    private Session? Decrypt(string token)
+    private TokenKey Current()
+    {
+        var file = new FileInfo(identities.SessionKeyFile);
+        return _key is { } known && known.Written == file.LastWriteTimeUtc
+            ? known
+            : _key = new(file.Exists ? ServerRoot.Open(file.FullName) : identities.Root, file.LastWriteTimeUtc);
+    }
+
+    private static Session? Decrypt(TokenKey key, string token)
     {
         var content = new byte[token.Length];
         if (
             !Convert.TryFromBase64String(token, content, out var length)
-            || root.Open(Purpose, content.AsSpan(0, length)) is not { } plaintext
+            || key.Key.Open(Purpose, content.AsSpan(0, length)) is not { } plaintext
             || JsonSerializer.Deserialize(plaintext, IdentityJson.Default.Session) is not { } session
         )
         {
             return null;
         }
 
-        if (_opened.Count >= MaxKept)
+        if (key.Opened.Count >= MaxKept)
         {
-            _opened.Clear();
+            key.Opened.Clear();
         }
 
-        return _opened[token] = session;
+        return key.Opened[token] = session;
+    }
+
+    private sealed record TokenKey(ServerRoot Key, DateTime Written)
+    {
+        // Tokens that were opened, because a session sends the same token with each request. The caller checks each time whether it has ended.
+        public ConcurrentDictionary<string, Session> Opened { get; } = new(StringComparer.Ordinal);
     }
 }

@@ -8,7 +8,7 @@ namespace Strongroom.Aws.Serving;
 /// <summary>Finds out who sent a request, and reads its body.</summary>
 internal sealed class Authentication(IdentityStore identities, AccessKeyUses uses, TimeProvider time)
 {
-    private readonly SessionTokens _sessions = new(identities.Root);
+    private readonly SessionTokens _sessions = new(identities);
 
     /// <summary>A request with a valid signature.</summary>
     /// <param name="Caller">The principal that signed the request.</param>

@@ -216,9 +216,28 @@ public sealed class StsTests(ServedApi api)
     [Fact]
     public async Task Expired_session_is_refused()
     {
-        var (session, token) = new SessionTokens(api.Identities.Root).Issue(api.Admin.Id, DateTimeOffset.UtcNow, TimeSpan.FromSeconds(-1));
+        var (session, token) = new SessionTokens(api.Identities).Issue(api.Admin.Id, DateTimeOffset.UtcNow, TimeSpan.FromSeconds(-1));
         var request = With(token, TestRequest.Sts(new AccessKey(session.KeyId, session.Secret, DateTimeOffset.UtcNow), "GetCallerIdentity"));
         Assert.Equal("ExpiredToken", Value((await request.SendAsync(api.Url)).Text, "Code"));
+    }
+
+    [Fact]
+    public void Ending_sessions_refuses_earlier_tokens_and_those_from_a_copy_of_the_folder()
+    {
+        using TemporaryDirectory folder = new(), copy = new();
+        using var identities = new IdentityStore(folder.Path);
+        File.Copy(Path.Combine(folder.Path, "root.key"), Path.Combine(copy.Path, "root.key"));
+        using var copied = new IdentityStore(copy.Path);
+        var (server, other) = (new SessionTokens(identities), new SessionTokens(copied));
+        var earlier = Issue(other);
+        Assert.True(IsValid(earlier));
+
+        identities.EndSessions();
+
+        Assert.Equal((false, false, true), (IsValid(earlier), IsValid(Issue(other)), IsValid(Issue(server))));
+
+        static (SessionTokens.Session, string) Issue(SessionTokens by) => by.Issue("AKIA", DateTimeOffset.UtcNow, TimeSpan.FromHours(1));
+        bool IsValid((SessionTokens.Session Session, string Token) issued) => server.Open(issued.Token, issued.Session.KeyId) is not null;
     }
 
     private static TestRequest With(string token, TestRequest request)
