@@ -17,7 +17,15 @@ public sealed class Layout
         }
     }
 
+    private Layout(Layout parent, string folder) => Root = Path.Combine(parent.Root, folder);
+
     public string Root { get; }
+
+    /// <summary>The temporary folder into which <c>strongroom backup test</c> restores.</summary>
+    internal Layout BackupTest => new(this, "backup-test");
+
+    /// <summary>The audit logs of the HSMs on which a backup has passed its test.</summary>
+    public string TestedBackups => Path.Combine(Root, "tested-backups");
 
     public string EnvironmentFile => Path.Combine(Root, "env");
 

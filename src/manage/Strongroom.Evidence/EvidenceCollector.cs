@@ -36,6 +36,7 @@ public sealed class EvidenceCollector(Layout layout, string cluster, TimeProvide
             .. Exports.SelectMany(export => StoredLog.InExport(export, cluster, isRestoreTest: false)),
             .. RestoreTests.SelectMany(export => StoredLog.InExport(export, cluster, isRestoreTest: true)),
             .. StoredLog.OfRemovedHsms(layout, cluster),
+            .. StoredLog.OfBackupTests(layout, cluster),
         ];
         using var folder = new EvidenceFolder(path);
         await using var admin = await logIn();

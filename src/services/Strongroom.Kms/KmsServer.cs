@@ -187,7 +187,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         using var keys = new MetadataKeys(fleet, known.Hsms.ClusterId!, metadataKey, stop);
         var passed = new PassedTime(Path.Combine(known.Folder, "time.json"), time, known.BootClock);
         _trouble = "it is reading its records";
-        await using var records = await OpenRecordsAsync(known, fleet, keys, stop);
+        await using var records = await OpenRecordsAsync(known, fleet, keys, time, stop);
         using var rotation = new RotationWork(known, fleet, keys, records, log);
         var enrolment = new Enrolment(fleet, records.IsShared);
         records.RequirePermission = enrolment.RequireAsync;
@@ -275,7 +275,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         }
     }
 
-    private async Task<RecordStore> OpenRecordsAsync(KmsSetup known, KeyFleet fleet, MetadataKeys keys, CancellationToken stop)
+    internal static async Task<RecordStore> OpenRecordsAsync(KmsSetup known, KeyFleet fleet, MetadataKeys keys, TimeProvider time, CancellationToken stop)
     {
         var orders = await fleet.FollowRotationAsync(0, stop);
         await keys.FetchAsync(orders.Epoch, stop);

@@ -42,7 +42,7 @@ internal static class RestoreHsmCommand
         };
         var refused = await PassphraseInput.SendEachAsync(secrets, SendAsync);
         await Console.Error.WriteLineAsync(
-            refused is null ? "restored; it serves once an admin has accepted it: strongroom store accept" : $"strongroom-hsm: {refused}"
+            refused is null ? "restored; it serves once an admin has accepted it" : $"strongroom-hsm: {refused}"
         );
         return refused is null ? 0 : 1;
     }

@@ -52,6 +52,9 @@ internal sealed class LogHistory
     /// <summary>The restores in the logs of restore tests, in the period.</summary>
     public List<AuditEntry> RestoreTests { get; } = [];
 
+    /// <summary>For each HSM of a restore test, the first successful use of a cluster key and of a KMS key.</summary>
+    public Dictionary<(string Hsm, bool IsKms), AuditEntry> TestedKeys { get; } = [];
+
     /// <summary>Neighbouring entries in the period between which an HSM's clock was set back.</summary>
     public List<(AuditEntry Before, AuditEntry After)> ClockSteps { get; } = [];
 
@@ -85,6 +88,9 @@ internal sealed class LogHistory
     }
 
     private static ulong? CreatedKey(EventRecord e) => e.Operation == AuditOperation.EncapsulateKey ? e.SecondKey : e.Key;
+
+    private static bool IsKeyUse(EventRecord e) =>
+        e is { Result: 0, Operation: AuditOperation.Encrypt or AuditOperation.Sign or AuditOperation.OpenData or AuditOperation.UseKeyToken };
 
     private static bool BeginsLoss(EventRecord e) =>
         e.Operation == AuditOperation.AuditAlarm && e.Detail.EndsWith("without being logged", StringComparison.Ordinal);
@@ -135,6 +141,10 @@ internal sealed class LogHistory
             else if (isInPeriod && entry.Event.Operation == AuditOperation.RestoreEnd)
             {
                 RestoreTests.Add(entry);
+            }
+            else if (log.IsRestoreTest && IsKeyUse(entry.Event))
+            {
+                TestedKeys.TryAdd((log.Hsm, entry.Subject.Role == KmsServerRole), entry);
             }
         }
 

@@ -28,17 +28,19 @@ internal sealed record StoredLog(HsmId Hsm, string Folder, AuditHead? End, bool 
     }
 
     /// <summary>Returns the logs that the deployment has kept of the cluster's removed HSMs.</summary>
-    public static IReadOnlyList<StoredLog> OfRemovedHsms(Layout layout, string cluster)
-    {
-        var kept = Path.GetDirectoryName(layout.LostAudit(HsmId.New()))!;
-        return
+    public static IReadOnlyList<StoredLog> OfRemovedHsms(Layout layout, string cluster) =>
+        KeptIn(Path.GetDirectoryName(layout.LostAudit(HsmId.New()))!, cluster, isRestoreTest: false);
+
+    /// <summary>Returns the logs that <c>strongroom backup test</c> has kept.</summary>
+    public static IReadOnlyList<StoredLog> OfBackupTests(Layout layout, string cluster) => KeptIn(layout.TestedBackups, cluster, isRestoreTest: true);
+
+    private static StoredLog[] KeptIn(string kept, string cluster, bool isRestoreTest) =>
         [
             .. (Directory.Exists(kept) ? Directory.GetDirectories(kept) : [])
-                .Select(folder => Read(folder, isRestoreTest: false))
+                .Select(folder => Read(folder, isRestoreTest))
                 .Where(found => found?.Cluster == cluster)
                 .Select(found => found!.Value.Log),
         ];
-    }
 
     // Returns null if the folder has no segments.
     private static (StoredLog Log, string Cluster)? Read(string folder, bool isRestoreTest)

@@ -27,8 +27,23 @@ internal static class BackupStatements
             Count("backups", "Backups that the HSMs wrote and then verified by reading them", made),
             Count("restores", "Restores of a backup that an admin accepted, including tests", restores),
             .. history.InPeriod(Topic.Backups).Where(entry => !finished.Contains(entry)).Select(Of),
-            .. history.RestoreTests.Select(EventStatement.Of).Select(test => test with { Text = $"{test.Text} This was a test on a separate HSM." }),
+            .. history.RestoreTests.SelectMany(restore => OfTest(restore, history)),
         ];
+    }
+
+    private static IEnumerable<EvidenceStatement> OfTest(AuditEntry restore, LogHistory history)
+    {
+        var test = EventStatement.Of(restore);
+        yield return test with { Text = $"{test.Text} This was a test on a separate HSM." };
+        foreach (var ((hsm, isKms), use) in history.TestedKeys.Where(tested => tested.Key.Hsm == restore.Log.Hsm))
+        {
+            yield return new(
+                $"{Period.Text(use.Event.Time)}: The test on {hsm} used a key of the {(isKms ? "KMS" : "cluster")}.",
+                EvidenceStatement.Logged,
+                new JsonObject { ["tested"] = isKms ? "kms" : "cluster" },
+                use
+            );
+        }
     }
 
     private static EvidenceStatement Of(AuditEntry entry)

@@ -20,8 +20,9 @@ internal static class BackupCommand
 
     private static readonly Option<bool> WithoutKms = new("--without-kms") { Description = "leave out the KMS that stores its keys in the cluster" };
 
-    public static Command Create() =>
-        CommandLineOptions.Command(
+    public static Command Create()
+    {
+        var command = CommandLineOptions.Command(
             "backup",
             "Back up a running cluster. One file contains users, keys, certificates and the KMS. It is encrypted under the HSM's root of trust, and verified by reading it back.",
             "strongroom backup --out /media/vault/cluster.backup",
@@ -33,6 +34,9 @@ internal static class BackupCommand
             WithoutKms,
             CommandLineOptions.Json
         );
+        command.Add(BackupTestCommand.Create());
+        return command;
+    }
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {

@@ -58,10 +58,6 @@ internal static class Screen
     /// <summary>Runs one step of a longer command, with a spinner on a terminal. Then prints the result and how long the step took.</summary>
     public static Task<T> StepAsync<T>(string doing, Func<Task<T>> work, Func<T, string?> done) => Progress.StepAsync(TimeProvider.System, doing, work, done);
 
-    /// <summary>Does the same as <see cref="StepAsync"/>, and shows the progress that the work reports next to the spinner.</summary>
-    public static Task<T> ProgressAsync<T>(string doing, Func<Action<string>, Task<T>> work, Func<T, string> done) =>
-        StepAsync(doing, () => work(Progress.Working), done);
-
     /// <summary>Returns how many columns of a terminal a table needs.</summary>
     public static int WidthOf(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows) =>
         headings.Select((heading, column) => Gap + rows.Select(row => row[column].Text.Length).Append(heading.Length).Max()).Sum();

@@ -1,0 +1,22 @@
+using System.Security.Cryptography;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Restore;
+
+/// <summary>The secrets for a backup test, except the one that opens the backup. The passwords are those of the backup's time.</summary>
+public sealed class BackupTestSecrets : IDisposable
+{
+    /// <summary>Empty if the keys of the ceremony's roots are not encrypted.</summary>
+    public byte[] RootsPassphrase { get; set; } = [];
+
+    public List<WireAdminWord> Admins { get; } = [];
+
+    public byte[] UserPassword { get; set; } = [];
+
+    public void Dispose()
+    {
+        CryptographicOperations.ZeroMemory(RootsPassphrase);
+        CryptographicOperations.ZeroMemory(UserPassword);
+        Admins.ForEach(admin => CryptographicOperations.ZeroMemory(System.Runtime.InteropServices.MemoryMarshal.AsMemory(admin.Password).Span));
+    }
+}

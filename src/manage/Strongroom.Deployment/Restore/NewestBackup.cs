@@ -1,0 +1,79 @@
+using System.Security.Cryptography;
+using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.Deployment.Restore;
+
+/// <summary>A cluster's newest backup, read from where it would be after the loss of this machine.</summary>
+internal sealed class NewestBackup(Layout layout, BackupEntry entry)
+{
+    // The servers look for new files every 5 s.
+    private static readonly TimeSpan ListedWithin = TimeSpan.FromSeconds(20);
+    private readonly RegionFiles _regions = new(layout);
+
+    public BackupEntry Entry => entry;
+
+    /// <summary>Null if the region's backups stay in DIR.</summary>
+    public RegionRecord? Store => _regions.Read(entry.Region);
+
+    /// <summary>Waits briefly for a backup that has just been made.</summary>
+    /// <exception cref="RefusalException">There is none, or the newest one is not in the region's store.</exception>
+    public static async Task<NewestBackup> FindAsync(Layout layout, DeployedCluster cluster, TimeProvider time, CancellationToken cancel)
+    {
+        var regions = new RegionFiles(layout);
+        var region = regions.RegionOf(cluster);
+        var (folder, backUp) = (layout.RegionBackups(region), OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", region));
+        for (var poll = new PollTimer(ListedWithin, time); ; await poll.PauseAsync(cancel))
+        {
+            var files = Directory.Exists(folder) ? Directory.GetFiles(folder, "backup-*" + RegionUpload.Ending) : [];
+            var record = ApiFile.ReadFrom(layout);
+            var newest = record.Find(cluster.Cluster) is { Deleted: null } known
+                ? record.BackupsOf(known).LastOrDefault(backup => backup.State == BackupState.Ready && BackupHistory.IsSinceCreation(known, backup))
+                : null;
+            var isWaiting = newest is not null && regions.IsWaiting(newest);
+            var isAnyUnlisted = files.Select(Path.GetFileNameWithoutExtension).Except(record.Backups.Select(backup => backup.Backup)).Any();
+            if (!(isWaiting || isAnyUnlisted) || poll.IsOver)
+            {
+                return newest is null ? throw new RefusalException($"{cluster.Cluster} has no backup in {region}. Make one:", backUp)
+                    : isWaiting ? throw new RefusalException($"{newest.Backup} has not reached the store of {region}.", OwnCommand.In(layout, "status"))
+                    : new(layout, newest);
+            }
+        }
+    }
+
+    /// <summary>Copies the backup into a folder.</summary>
+    /// <returns>The copy, and the file with its root key. The latter is null if a passphrase or shares open the backup.</returns>
+    public async Task<(string File, string? RootKey)> FetchAsync(string folder, CancellationToken cancel)
+    {
+        var name = entry.Backup + RegionUpload.Ending;
+        var (file, card, keyFile) = (Path.Combine(folder, name), Path.Combine(folder, "card.json"), Path.Combine(folder, "root.key"));
+        var place = Store ?? new RegionRecord(RegionRecord.CurrentFormat, layout.RegionBackups(entry.Region));
+        try
+        {
+            using var store = RegionFiles.Open(place);
+            await store.GetAsync(name, file, cancel);
+            if (BackupFile.Read(file) is not { RootOfTrust: Hsms.RootsOfTrust.InFile, Hsm: var maker })
+            {
+                return (file, null);
+            }
+
+            if (Store is null)
+            {
+                return (file, new RootKeyCopies(layout).FileOf(maker));
+            }
+
+            await store.GetAsync(entry.Backup + StoredBackupCard.Ending, card, cancel);
+            var key = StoredBackupCard.Read(await File.ReadAllBytesAsync(card, cancel), _regions.ReadKey(entry.Region)).RootKey
+                ?? throw new IOException("the store does not have its root key");
+            DurableFile.Replace(keyFile, key, PrivateFile.OwnerOnly);
+            CryptographicOperations.ZeroMemory(key);
+            return (file, keyFile);
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            throw new RefusalException($"Cannot fetch {entry.Backup} from {place.Store}: {failed.Message}", "Repair the store, and make a new backup.", failed);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+using System.CommandLine.Parsing;
+using System.Runtime.InteropServices;
+using Strongroom.AdminCli.Ceremony;
+using Strongroom.AdminCli.Clusters;
+using Strongroom.AdminCli.Supervision;
+using Strongroom.Deployment.Restore;
+
+namespace Strongroom.AdminCli.Backups;
+
+/// <summary><c>strongroom backup test</c> shows that the newest backup can be restored, and that its keys work.</summary>
+internal static class BackupTestCommand
+{
+    private static readonly Option<string?> User = new("--user")
+    {
+        Description = "crypto user whose key is used; required if the cluster has keys of its own",
+        HelpName = "USER",
+    };
+    private static readonly Option<string?> PasswordFile = new("--password-file")
+    {
+        Description = "file whose first line is that user's password",
+        HelpName = "FILE",
+    };
+
+    public static Command Create() =>
+        CommandLineOptions.Command(
+            "test",
+            "Restore the newest backup from the region's store into a temporary HSM, and use a key of the cluster and of its KMS. Needs the same secrets and admins as a real restore. Does not change the running cluster. Keeps a proof for `strongroom evidence`.",
+            "strongroom backup test --as alice --as bob --user web",
+            RunAsync,
+            [CommandLineOptions.Directory, ClusterCommand.Cluster, .. RootsOption.All, .. AdminCredentialsInput.Options, User, PasswordFile]
+        );
+
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        RefuseUnusedOptions(parsed);
+        var (layout, user) = (parsed.Layout(), parsed.GetValue(User));
+        var cluster = new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster));
+        var ceremony = RootsOption.Find(parsed, cluster.Cluster);
+        var test = new BackupTest(layout, cluster, ceremony, user, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
+        await test.CheckAsync(cancel);
+
+        using var secrets = new BackupTestSecrets();
+        secrets.RootsPassphrase = RootsOption.ReadPassphrase(parsed, ceremony);
+        AdminCredentialsInput.Read(parsed, secrets.Admins, "to accept the restored copy");
+        secrets.UserPassword = user is null ? [] : SecretInput.Read(parsed.GetValue(PasswordFile), $"Password of {user}");
+
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
+        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop);
+        try
+        {
+            await test.RunAsync(secrets, stop.Token);
+            return 0;
+        }
+        catch (Exception cause) when (stop.IsCancellationRequested)
+        {
+            throw new RefusalException("The test was interrupted.", "Repeat the command.", cause);
+        }
+
+        // A second signal ends the process, in case a store hangs.
+        void Stop(PosixSignalContext signal)
+        {
+            signal.Cancel = !stop.IsCancellationRequested;
+            _ = stop.CancelAsync();
+        }
+    }
+
+    private static void RefuseUnusedOptions(ParseResult parsed)
+    {
+        var before = ((CommandResult)parsed.CommandResult.Parent!).Children.OfType<OptionResult>();
+        if (before.FirstOrDefault(given => !given.Implicit && !parsed.CommandResult.Command.Options.Contains(given.Option)) is { } unused)
+        {
+            throw new RefusalException($"backup test takes no {unused.Option.Name}.", $"See: {OwnCommand.Of("backup test --help")}");
+        }
+
+        if (parsed.GetValue(User) is null && parsed.GetValue(PasswordFile) is not null)
+        {
+            throw new RefusalException("--password-file is for a crypto user.", "Name the user with --user.");
+        }
+    }
+}

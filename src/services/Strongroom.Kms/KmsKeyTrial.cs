@@ -1,0 +1,61 @@
+using Strongroom.Client;
+using Strongroom.Crypto;
+using Strongroom.Kms.Fleet;
+using Strongroom.Store;
+using Strongroom.Wire;
+
+namespace Strongroom.Kms;
+
+/// <summary>
+/// Uses one key of a restored KMS. It does none of a server's background work, which would connect to the custom key stores of production and could delete
+/// keys there.
+/// </summary>
+public static class KmsKeyTrial
+{
+    private static readonly byte[] Message = "strongroom backup test"u8.ToArray();
+
+    /// <summary>Verifies all records, and uses the oldest suitable key. The parameters are those of <see cref="KmsSetup"/>.</summary>
+    /// <returns>The key's ARN. Null if the KMS has no keys.</returns>
+    /// <exception cref="StoreException">The records can't be opened, or have no suitable key.</exception>
+    public static async Task<string?> RunAsync(string folder, HsmClientOptions hsms, ReadOnlyMemory<byte>? firstInstanceKey, TimeProvider time, CancellationToken cancel)
+    {
+        var client = new HsmClient(hsms);
+        await using var fleet = new KeyFleet(client);
+        var metadataKey = await fleet.GetMetadataKeyAsync(cancel) ?? throw new StoreException(KmsServer.NotEnrolled);
+        using var keys = new MetadataKeys(fleet, hsms.ClusterId!, metadataKey, cancel);
+        var withoutKeyStores = new KmsSetup(folder, hsms) { FirstInstanceKey = firstInstanceKey, Clusters = null! };
+        await using var records = await KmsServer.OpenRecordsAsync(withoutKeyStores, fleet, keys, time, cancel);
+        if (!records.State.Keys.Any())
+        {
+            return null;
+        }
+
+        var key = records.State.Keys.Select(known => known.Record).Where(IsSuitable).MinBy(record => record.Created)
+            ?? throw new StoreException("it has no enabled symmetric, signing or HMAC key outside custom key stores");
+        await UseAsync(client, key, cancel);
+        return key.Arn;
+    }
+
+    private static bool IsSuitable(KeyRecord key) =>
+        key.Store is null
+        && KeyStates.Of(key) == KeyState.Enabled
+        && key is { Spec: KmsKeySpec.Symmetric } or { Usage: KmsKeySpec.SignVerify or KmsKeySpec.GenerateVerifyMac };
+
+    // The HSM refuses the second request if the ciphertext or the signature is not valid.
+    private static async Task UseAsync(HsmClient hsm, KeyRecord key, CancellationToken cancel)
+    {
+        var (request, token, none) = (Guid.NewGuid().ToString(), key.Current!.Token, Array.Empty<byte>());
+        if (key.Spec == KmsKeySpec.Symmetric)
+        {
+            var encrypted = await hsm.CallAsync<SealDataRequest, SealDataReply>(new(request, key.Id, token, none, Message, 0, false), cancel);
+            await hsm.CallAsync<OpenDataRequest, OpenDataReply>(new(request, key.Id, token, none, encrypted.Ciphertext), cancel);
+            return;
+        }
+
+        var algorithm = KmsKeySpec.Find(key.Spec)!.AlgorithmsFor(key.Usage)[0];
+        await CallAsync(Wire.Use.Verify, (await CallAsync(Wire.Use.Sign, none)).Data);
+
+        Task<UseKeyTokenReply> CallAsync(Wire.Use use, ReadOnlyMemory<byte> signature) =>
+            hsm.CallAsync<UseKeyTokenRequest, UseKeyTokenReply>(new(request, key.Id, token, (ulong)use, algorithm, false, Message, signature), cancel);
+    }
+}
