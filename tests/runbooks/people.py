@@ -1,0 +1,62 @@
+#!/usr/bin/python3
+"""people.py COMMANDS runs shell commands on a terminal, and answers their prompts as the admins and the holders of shares would.
+
+The secrets are in the folder `secrets`. NAME.new is the successor of the secret NAME. The terminal's text goes to standard error."""
+import itertools
+import os
+import pty
+import re
+import select
+import subprocess
+import sys
+from pathlib import Path
+
+SILENCE_SECONDS = int(os.environ.get("STORY_PATIENCE", "300"))
+holders = itertools.cycle(["share-1-ana.txt", "share-2-ben.txt"])
+
+
+def path(name, is_new=False):
+    successor = Path("secrets", name + ".new")
+    return successor if is_new and successor.exists() else Path("secrets", name)
+
+
+def last_line(file):
+    return file.read_text("utf-8").strip().splitlines()[-1]
+
+
+def approve(token):
+    for admin in ("alice", "bob"):
+        subprocess.run(["strongroom", "approve", token, "--yes", "--as", admin, "--key", f"vault/admins/{admin}.key"], check=True, stdout=sys.stderr)
+    return ""
+
+
+ANSWERS = {
+    r"Set up the cluster\? \[y/N\] ?": lambda: "y",
+    r"When (\S+) is signed, press Enter: ": approve,
+    r"New password of (\w+).*: ": lambda user: last_line(path(user, True)),
+    r"Password of (\w+).*: ": lambda user: last_line(path(user)),
+    r"Passphrase of the roots' keys: |Enter pass phrase for .*:": lambda: last_line(path("roots")),
+    r"New passphrase: |The same again: ": lambda: last_line(path("hsm", True)),
+    r"Present passphrase: |Passphrase(?: of hsm-.*)?: ": lambda: last_line(path("hsm")),
+    r"Share (?:\d of|of) (.*): ": lambda purpose: last_line(path("shares", "new set" in purpose) / next(holders)),
+}
+
+output = os.dup(1)
+child, terminal = pty.fork()
+if child == 0:
+    os.dup2(output, 1)
+    os.execvpe("bash", ["bash", "-euo", "pipefail", "-c", sys.argv[1]], {**os.environ, "TERM": "dumb"})
+
+line = ""
+while select.select([terminal], [], [], SILENCE_SECONDS)[0]:
+    try:
+        text = os.read(terminal, 65536).decode(errors="replace")
+    except OSError:  # The commands have ended.
+        sys.exit(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]))
+    print(text, end="", file=sys.stderr, flush=True)
+    line = (line + text).rpartition("\n")[2]
+    for prompt, answer in ANSWERS.items():
+        if found := re.search(f"(?:{prompt})$", line):
+            os.write(terminal, answer(*found.groups()).encode() + b"\r")
+            line = ""
+sys.exit(f"Nothing happened after: {line}")
