@@ -140,6 +140,9 @@ public sealed class MetadataRotationTests : IAsyncLifetime
         var decrypt = await EncryptAsync(server);
         await server.RotateAsync(Cancel);
         await RestartAsync(() => OlderRecordsTests.CopyDatabase(Shared, _folder.File("older")));
+        var anchor = Path.Combine(server.Folder, "records", "anchor");
+        byte[] olderAnchor = [];
+        await RestartAsync(() => olderAnchor = File.ReadAllBytes(anchor));
         await using (var admin = await AdminAsync())
         {
             await admin.CallAsync<ScheduleKmsRotationRequest, ScheduleKmsRotationReply>(new(7), Cancel);
@@ -154,7 +157,8 @@ public sealed class MetadataRotationTests : IAsyncLifetime
             Assert.False(await replaced.IsEnrolledAsync(Cancel));
         }
 
-        await RestartAsync(() => { });
+        // With an older anchor, the server checks the history. It has the key of the first heads, but not of those that follow.
+        await RestartAsync(() => File.WriteAllBytes(anchor, olderAnchor));
         await Waiting.UntilAsync(() => server.Kms.Status.IsServing);
         Assert.Equal("OK", (await server.CallAsync(server.Admin, "Decrypt", decrypt)).Result);
         await RestartAsync(() => OlderRecordsTests.CopyDatabase(_folder.File("older"), Shared));

@@ -29,6 +29,11 @@ public sealed class KmsRotation(Layout layout, HsmClient admin, Func<ApprovedCha
             progress.Line($"These servers keep their identities, and also get the new key: {string.Join(", ", others)}.");
         }
 
+        if ((await ReadAsync(cancel)).Days is > 0 and var days)
+        {
+            progress.Line($"The schedule repeats this in {days} days.");
+        }
+
         progress.Line("To see when the HSMs destroy the keys of older epochs:");
         progress.Command(OwnCommand.In(layout, "kms epochs", "--cluster", _files.Require().Cluster));
     }

@@ -1,6 +1,8 @@
 using System.Buffers;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Tests.Cluster;
+using Strongroom.Hsm.Tests.Quorum;
 using Strongroom.Store.Sealing;
 
 namespace Strongroom.Hsm.Tests.KeyTokens;
@@ -39,6 +41,28 @@ public sealed class KmsRotationTests
         await hsm.Module.KmsServers.WithdrawAsync(admin.Caller, "kms", Cancel);
 
         Assert.Equal(Refusals.NotAKmsServer, (await hsm.Module.KmsRotation.ReplaceIdentityAsync(next.Caller, next.Key, Cancel)).Cause);
+    }
+
+    [Fact]
+    public async Task Approvals_are_valid_only_for_the_interval_or_server_that_they_name()
+    {
+        await using QuorumWorld world = await QuorumWorld.StartAsync();
+        await world.Module.Membership.FoundAsync(KmsHsm.Member(TestHsm.HsmName), KmsHsm.Certificate);
+        await KmsHsm.EnrolAsync(world.Hsm, "kms");
+        await world.TurnOnAsync();
+
+        Approve(ApprovedOperation.ScheduleKmsRotation, "90");
+        Assert.Equal(Refusals.QuorumNeeded, (await world.Module.KmsRotation.ScheduleAsync(world.Admin.Caller, 1, Cancel)).Cause);
+        Assert.Equal(Outcome.Ok, await world.Module.KmsRotation.ScheduleAsync(world.Admin.Caller, 90, Cancel));
+        Approve(ApprovedOperation.RotateKmsKey, "kms");
+        Assert.Equal(Refusals.QuorumNeeded, (await world.Module.KmsRotation.BeginAsync(world.Admin.Caller, "other", world.Hsm.Nobody().Key, Cancel)).Cause);
+        Assert.Equal(Outcome.Ok, await world.Module.KmsRotation.BeginAsync(world.Admin.Caller, "kms", world.Hsm.Nobody().Key, Cancel));
+
+        void Approve(ApprovedOperation operation, string target)
+        {
+            ReadOnlyMemory<byte> token = world.Module.Quorum.GenerateToken(world.Admin.Caller, new NamedOperation(operation, target, default)).Value;
+            Assert.Null(world.Show(world.Admin, token, world.Signature("admin2", token), world.Signature("admin3", token)));
+        }
     }
 
     [Theory]
