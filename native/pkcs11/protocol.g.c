@@ -3669,6 +3669,89 @@ bool sr_read_change_settings(sr_reader *r, sr_arena *a, sr_change_settings_reply
     return true;
 }
 
+bool sr_write_rotate_cluster_key(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_rotate_cluster_key_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 4u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_ROTATE_CLUSTER_KEY);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    (void)r;
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_rotate_cluster_key(sr_reader *r, sr_arena *a, sr_rotate_cluster_key_reply *out)
+{
+    (void)a;
+    if (!sr_get_uint(r, &out->epoch)) {
+        return false;
+    }
+    return true;
+}
+
+bool sr_write_schedule_cluster_rotation(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_schedule_cluster_rotation_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 5u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_SCHEDULE_CLUSTER_ROTATION);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_uint(w, r->days);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_schedule_cluster_rotation(sr_reader *r, sr_arena *a, sr_schedule_cluster_rotation_reply *out)
+{
+    (void)r;
+    (void)out;
+    (void)a;
+    return true;
+}
+
+bool sr_write_get_cluster_rotation(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_cluster_rotation_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 4u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_GET_CLUSTER_ROTATION);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    (void)r;
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_get_cluster_rotation(sr_reader *r, sr_arena *a, sr_get_cluster_rotation_reply *out)
+{
+    (void)a;
+    if (!sr_get_uint(r, &out->epoch)) {
+        return false;
+    }
+    if (!sr_get_uint(r, &out->records_left)) {
+        return false;
+    }
+    if (!sr_get_uint(r, &out->old_keys)) {
+        return false;
+    }
+    if (!sr_get_uint(r, &out->kept_until)) {
+        return false;
+    }
+    if (!sr_get_text(r, &out->lacking, 1024u)) {
+        return false;
+    }
+    if (!sr_get_bool(r, &out->waits_for_token_epoch)) {
+        return false;
+    }
+    if (!sr_get_uint(r, &out->next)) {
+        return false;
+    }
+    return true;
+}
+
 bool sr_write_list_hsms(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_list_hsms_request *r)
 {
     size_t mark = sr_frame_begin(w);

@@ -83,6 +83,8 @@
 #define SR_APPROVED_OPERATION_ENROL_KEY_PARTNER 6u
 #define SR_APPROVED_OPERATION_WITHDRAW_KEY_PARTNER 7u
 #define SR_APPROVED_OPERATION_DELETE_KEY_OWNER 8u
+#define SR_APPROVED_OPERATION_ROTATE_CLUSTER_KEY 9u
+#define SR_APPROVED_OPERATION_SCHEDULE_CLUSTER_ROTATION 10u
 #define SR_APPROVED_OPERATION_ROTATE_KMS_KEY 11u
 #define SR_APPROVED_OPERATION_SCHEDULE_KMS_ROTATION 12u
 
@@ -201,6 +203,9 @@
 #define SR_FUNCTION_SET_SETTINGS 171u
 #define SR_FUNCTION_LIST_SETTINGS 172u
 #define SR_FUNCTION_CHANGE_SETTINGS 173u
+#define SR_FUNCTION_ROTATE_CLUSTER_KEY 174u
+#define SR_FUNCTION_SCHEDULE_CLUSTER_ROTATION 175u
+#define SR_FUNCTION_GET_CLUSTER_ROTATION 176u
 #define SR_FUNCTION_LIST_HSMS 180u
 #define SR_FUNCTION_GET_CLUSTER_HEALTH 181u
 #define SR_FUNCTION_GET_STORE_MEMBERS 184u
@@ -327,6 +332,9 @@
 #define SR_RETRY_OF_set_settings SR_RETRY_ALWAYS
 #define SR_RETRY_OF_list_settings SR_RETRY_ALWAYS
 #define SR_RETRY_OF_change_settings SR_RETRY_ALWAYS
+#define SR_RETRY_OF_rotate_cluster_key SR_RETRY_UNSENT
+#define SR_RETRY_OF_schedule_cluster_rotation SR_RETRY_ALWAYS
+#define SR_RETRY_OF_get_cluster_rotation SR_RETRY_ALWAYS
 #define SR_RETRY_OF_list_hsms SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_cluster_health SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_store_members SR_RETRY_ALWAYS
@@ -2044,6 +2052,48 @@ typedef struct sr_change_settings_reply {
 } sr_change_settings_reply;
 bool sr_write_change_settings(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_change_settings_request *r);
 bool sr_read_change_settings(sr_reader *r, sr_arena *a, sr_change_settings_reply *out);
+
+/* Begins an epoch with a new cluster key. The HSMs then encrypt all records again. For admins, with approvals for the service Cluster. */
+typedef struct sr_rotate_cluster_key_request {
+    char unused; /* no fields */
+} sr_rotate_cluster_key_request;
+
+/* Answers RotateClusterKey. */
+typedef struct sr_rotate_cluster_key_reply {
+    uint64_t epoch; /* the new epoch */
+} sr_rotate_cluster_key_reply;
+bool sr_write_rotate_cluster_key(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_rotate_cluster_key_request *r);
+bool sr_read_rotate_cluster_key(sr_reader *r, sr_arena *a, sr_rotate_cluster_key_reply *out);
+
+/* Lets the HSMs replace the cluster key at an interval. For admins, with approvals for the service Cluster. */
+typedef struct sr_schedule_cluster_rotation_request {
+    uint64_t days; /* at most 3650; 0: never */
+} sr_schedule_cluster_rotation_request;
+
+/* Answers ScheduleClusterRotation. */
+typedef struct sr_schedule_cluster_rotation_reply {
+    char unused; /* no fields */
+} sr_schedule_cluster_rotation_reply;
+bool sr_write_schedule_cluster_rotation(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_schedule_cluster_rotation_request *r);
+bool sr_read_schedule_cluster_rotation(sr_reader *r, sr_arena *a, sr_schedule_cluster_rotation_reply *out);
+
+/* Returns the progress of the cluster key's rotation. No login needed. */
+typedef struct sr_get_cluster_rotation_request {
+    char unused; /* no fields */
+} sr_get_cluster_rotation_request;
+
+/* Answers GetClusterRotation. */
+typedef struct sr_get_cluster_rotation_reply {
+    uint64_t epoch; /* the newest epoch */
+    uint64_t records_left; /* records that still need an older key */
+    uint64_t old_keys; /* older keys that this HSM keeps */
+    uint64_t kept_until; /* when they can be destroyed, in seconds since 1970; 0: not known yet */
+    sr_bytes lacking; /* the HSMs that have not confirmed the newest key, separated by commas */
+    bool waits_for_token_epoch; /* whether new KMS keys are still encrypted under a key from before the rotation */
+    uint64_t next; /* when the schedule begins the next epoch, in seconds since 1970; 0: never */
+} sr_get_cluster_rotation_reply;
+bool sr_write_get_cluster_rotation(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_cluster_rotation_request *r);
+bool sr_read_get_cluster_rotation(sr_reader *r, sr_arena *a, sr_get_cluster_rotation_reply *out);
 
 /* Lists the present HSMs of the cluster, so that clients learn which were added or removed. No login needed. */
 typedef struct sr_list_hsms_request {

@@ -1,6 +1,7 @@
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Requests;
+using Strongroom.Hsm.Rotation;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Metrics;
 using Strongroom.Store;
@@ -22,6 +23,7 @@ public sealed partial class Module : IAsyncDisposable
     private readonly SealedStore _store;
     private readonly ModuleParts _parts;
     private readonly Freshness _freshness;
+    private readonly RotationWork _rotation;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task[] _background;
     private Task<Exception>? _fault;
@@ -76,7 +78,7 @@ public sealed partial class Module : IAsyncDisposable
             parts.Options,
             parts.Mode
         );
-        Replicas = new ReplicaRequests(parts.State, parts.Keys, parts.SealedKeys, parts.Committer, parts.Gate, parts.Journal);
+        Replicas = new ReplicaRequests(parts.State, parts.Lasting, parts.SealedKeys, parts.Committer, parts.Gate, parts.Journal);
         KeyTokens = new KeyTokenRequests(
             parts.State,
             parts.Committer,
@@ -100,8 +102,14 @@ public sealed partial class Module : IAsyncDisposable
             parts.TokenEpochs,
             KeyTokens
         );
+        var newKeys = new NewKeys(parts.Options, parts.State, parts.Keys, parts.Lasting, parts.Passed);
+        var oldKeys = new OldKeys(parts.State, parts.Keys, store.Resealer, parts.Passed);
+        _rotation = new RotationWork(parts.Options, store, parts.Keys, newKeys, oldKeys, new InnerSecrets(parts.Keys, parts.SealedKeys), parts.Journal);
+        Rotation = new RotationRequests(parts.State, store, parts.Keys, newKeys, oldKeys, _rotation, parts.Gate, parts.Journal);
+        parts.State.Membership.RotationChanged = (Action)_rotation.Wake + parts.TokenEpochs.Wake;
         _background =
         [
+            Task.Run(() => _rotation.RunAsync(_stopping.Token)),
             new Sweeper(parts.Instances, parts.State, parts.Committer, parts.Options.Clock).RunAsync(_stopping.Token),
             parts.TokenEpochs.RunAsync(_stopping.Token),
         ];
@@ -142,6 +150,9 @@ public sealed partial class Module : IAsyncDisposable
 
     /// <summary>Admits and removes HSMs of the cluster, and distributes certificate and keys to them.</summary>
     public MembershipRequests Membership { get; }
+
+    /// <summary>Replaces the cluster key.</summary>
+    public RotationRequests Rotation { get; }
 
     /// <summary>Decides whether an admin may zeroize this HSM.</summary>
     public ZeroizationRequests Zeroization { get; }
@@ -260,6 +271,7 @@ public sealed partial class Module : IAsyncDisposable
             _parts.Sessions.CloseAll(caller);
         }
 
+        _rotation.Dispose();
         _parts.Dispose();
         if (_parts.Log is not null)
         {
@@ -273,6 +285,7 @@ public sealed partial class Module : IAsyncDisposable
         [
             .. _parts.Log is null ? [] : AuditCounters.Of(_parts.Log.ReadStatus()),
             .. Logins.ReadCounters(),
+            .. Rotation.Status.ToCounters(),
             new Counter("strongroom_users", (ulong)_parts.State.Users.Count, IsGauge: true),
             new Counter("strongroom_users_max", Accounts.MaxUsers, IsGauge: true),
             new Counter("strongroom_kms_servers", (ulong)_parts.State.Kms.Servers.Count, IsGauge: true),

@@ -41,6 +41,12 @@ public sealed record ModuleOptions(string Cluster, string Hsm)
     /// </summary>
     public Action<EpochKey, IReadOnlyDictionary<string, Member>> TakeEpochKey { get; init; } = (_, _) => { };
 
+    /// <summary>Generates the key of an epoch, and encrypts it for these members. If it is committed, <see cref="TakeEpochKey"/> receives it.</summary>
+    public Func<ulong, IReadOnlyList<Member>, EpochKey> DrawEpochKey { get; init; } = (_, _) => throw new NotSupportedException("This module has no identity.");
+
+    /// <summary>Stores the cluster keys from an epoch on durably, and no earlier ones. Returns false if the disk is full.</summary>
+    public Func<ulong, bool> KeepClusterKeys { get; init; } = _ => true;
+
     /// <summary>Stores the epoch keys of the KMS's tokens. By default they are lost when the process ends.</summary>
     public ITokenKeyFile TokenKeys { get; init; } = new KeyTokens.MemoryKeyFile();
 

@@ -9,6 +9,7 @@ using Strongroom.Hsm.Operations;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Requests;
+using Strongroom.Hsm.Rotation;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Time;
 using Strongroom.Hsm.Users;
@@ -30,7 +31,8 @@ internal sealed class ModuleParts : IDisposable
         var clock = new Clock(wall, options.BootClock);
         Live = live;
         SealedKeys = new SealedKeys(keys);
-        Handles = new HandleSource(keys);
+        Lasting = new LastingKeys(keys, state.Membership);
+        Handles = new HandleSource(Lasting);
         Tickets = new Tickets(keys, clock, state.Membership);
         Logins = new Logins(state, clock, live.Forget, options.Notice);
         Sessions = new SessionTable(Logins, live.Forget);
@@ -45,7 +47,7 @@ internal sealed class ModuleParts : IDisposable
         Handover = new KeyHandover(state, committer, Accounts);
         var passwords = new PasswordCheck(state, committer, Mode, options.Passwords, clock);
         AdminCredentials = new AdminCredentials(passwords, state);
-        Attempts = new LoginAttempts(keys);
+        Attempts = new LoginAttempts(Lasting);
         LoginService = new LoginService(Logins, Accounts, passwords, new LoginThrottle(options.BootClock, wall), Attempts, state.Users, Gate, Tickets, clock);
         Keeper = new ObjectKeeper(state.Objects, state.Recent, Handles, Ring, Logins, committer, live, clock);
         Sharing = new KeySharing(Ring, state.Users, committer);
@@ -144,6 +146,8 @@ internal sealed class ModuleParts : IDisposable
     public TokenEpochs TokenEpochs { get; }
 
     public SealedKeys SealedKeys { get; }
+
+    public LastingKeys Lasting { get; }
 
     private LoginAttempts Attempts { get; }
 

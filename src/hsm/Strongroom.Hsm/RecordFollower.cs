@@ -6,6 +6,7 @@ using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Mtls;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Rotation;
 using Strongroom.Hsm.Time;
 using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;
@@ -47,6 +48,8 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
                 ],
             prefix => path.StartsWith(prefix, StringComparison.Ordinal)
         );
+
+    public ulong EpochNeededBy(object? prepared, ulong sealedUnder) => InnerSecrets.EpochNeededBy(prepared, sealedUnder);
 
     public void Apply(IReadOnlyList<RecordChange> changes, HeadPosition position)
     {

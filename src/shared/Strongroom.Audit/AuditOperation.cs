@@ -63,6 +63,7 @@ public enum AuditOperation
     BackupEnd = 81,
     RestoreBegin = 82,
     RestoreEnd = 83,
+    DestroyClusterKeys = 95, // of earlier epochs, after a rotation
     CreateCluster = 96,
     InitializeCluster = 97,
     InstallIdentity = 98,

@@ -107,6 +107,8 @@ public enum ApprovedOperation : ulong
     EnrolKeyPartner = 6,
     WithdrawKeyPartner = 7,
     DeleteKeyOwner = 8,
+    RotateClusterKey = 9,
+    ScheduleClusterRotation = 10,
     RotateKmsKey = 11,
     ScheduleKmsRotation = 12,
 }
@@ -235,6 +237,9 @@ public enum Function : ulong
     SetSettings = 171,
     ListSettings = 172,
     ChangeSettings = 173,
+    RotateClusterKey = 174,
+    ScheduleClusterRotation = 175,
+    GetClusterRotation = 176,
     ListHsms = 180,
     GetClusterHealth = 181,
     GetStoreMembers = 184,
@@ -316,6 +321,7 @@ public static class ProtocolRepeats
         Function.RotateKmsKey => false,
         Function.ScheduleKmsRotation => false,
         Function.ReceiveReplica => false,
+        Function.RotateClusterKey => false,
         Function.ZeroizeAsAdmin => false,
         Function.GenerateQuorumToken => false,
         Function.SetQuorumValue => false,
@@ -5955,6 +5961,141 @@ public readonly record struct ChangeSettingsReply() : IWireFields<ChangeSettings
 
     public void Write(CborWriter writer)
     {
+    }
+}
+
+/// <summary>Begins an epoch with a new cluster key. The HSMs then encrypt all records again. For admins, with approvals for the service Cluster.</summary>
+public readonly record struct RotateClusterKeyRequest() : IWireRequest<RotateClusterKeyRequest, RotateClusterKeyReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<RotateClusterKeyRequest>.Count => FieldCount;
+
+    static Function IWireRequest<RotateClusterKeyRequest, RotateClusterKeyReply>.Function => Function.RotateClusterKey;
+
+    public static RotateClusterKeyRequest Read(CborReader reader)
+    {
+        return new RotateClusterKeyRequest();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Answers RotateClusterKey.</summary>
+/// <param name="Epoch">the new epoch</param>
+public readonly record struct RotateClusterKeyReply(ulong Epoch) : IWireFields<RotateClusterKeyReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<RotateClusterKeyReply>.Count => FieldCount;
+
+    public static RotateClusterKeyReply Read(CborReader reader)
+    {
+        var @epoch = Fields.UInt(reader);
+        return new RotateClusterKeyReply(@epoch);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Epoch);
+    }
+}
+
+/// <summary>Lets the HSMs replace the cluster key at an interval. For admins, with approvals for the service Cluster.</summary>
+/// <param name="Days">at most 3650; 0: never</param>
+public readonly record struct ScheduleClusterRotationRequest(ulong Days) : IWireRequest<ScheduleClusterRotationRequest, ScheduleClusterRotationReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<ScheduleClusterRotationRequest>.Count => FieldCount;
+
+    static Function IWireRequest<ScheduleClusterRotationRequest, ScheduleClusterRotationReply>.Function => Function.ScheduleClusterRotation;
+
+    public static ScheduleClusterRotationRequest Read(CborReader reader)
+    {
+        var @days = Fields.UInt(reader);
+        return new ScheduleClusterRotationRequest(@days);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Days);
+    }
+}
+
+/// <summary>Answers ScheduleClusterRotation.</summary>
+public readonly record struct ScheduleClusterRotationReply() : IWireFields<ScheduleClusterRotationReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<ScheduleClusterRotationReply>.Count => FieldCount;
+
+    public static ScheduleClusterRotationReply Read(CborReader reader)
+    {
+        return new ScheduleClusterRotationReply();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Returns the progress of the cluster key's rotation. No login needed.</summary>
+public readonly record struct GetClusterRotationRequest() : IWireRequest<GetClusterRotationRequest, GetClusterRotationReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<GetClusterRotationRequest>.Count => FieldCount;
+
+    static Function IWireRequest<GetClusterRotationRequest, GetClusterRotationReply>.Function => Function.GetClusterRotation;
+
+    public static GetClusterRotationRequest Read(CborReader reader)
+    {
+        return new GetClusterRotationRequest();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Answers GetClusterRotation.</summary>
+/// <param name="Epoch">the newest epoch</param>
+/// <param name="RecordsLeft">records that still need an older key</param>
+/// <param name="OldKeys">older keys that this HSM keeps</param>
+/// <param name="KeptUntil">when they can be destroyed, in seconds since 1970; 0: not known yet</param>
+/// <param name="Lacking">the HSMs that have not confirmed the newest key, separated by commas</param>
+/// <param name="WaitsForTokenEpoch">whether new KMS keys are still encrypted under a key from before the rotation</param>
+/// <param name="Next">when the schedule begins the next epoch, in seconds since 1970; 0: never</param>
+public readonly record struct GetClusterRotationReply(ulong Epoch, ulong RecordsLeft, ulong OldKeys, ulong KeptUntil, string Lacking, bool WaitsForTokenEpoch, ulong Next) : IWireFields<GetClusterRotationReply>
+{
+    public const int FieldCount = 7;
+
+    static int IWireFields<GetClusterRotationReply>.Count => FieldCount;
+
+    public static GetClusterRotationReply Read(CborReader reader)
+    {
+        var @epoch = Fields.UInt(reader);
+        var @recordsLeft = Fields.UInt(reader);
+        var @oldKeys = Fields.UInt(reader);
+        var @keptUntil = Fields.UInt(reader);
+        var @lacking = Fields.Text(reader, 1024, "GetClusterRotationReply.Lacking");
+        var @waitsForTokenEpoch = reader.ReadBoolean();
+        var @next = Fields.UInt(reader);
+        return new GetClusterRotationReply(@epoch, @recordsLeft, @oldKeys, @keptUntil, @lacking, @waitsForTokenEpoch, @next);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Epoch);
+        Fields.Write(writer, RecordsLeft);
+        Fields.Write(writer, OldKeys);
+        Fields.Write(writer, KeptUntil);
+        Fields.Write(writer, Lacking);
+        Fields.Write(writer, WaitsForTokenEpoch);
+        Fields.Write(writer, Next);
     }
 }
 

@@ -10,9 +10,10 @@ namespace Strongroom.Hsm.KeyTokens;
 /// </summary>
 internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenKeyFile file) : IDisposable
 {
+    public const string SealingPurpose = "kms secret";
     private const int Length = ClusterKeys.KeyLength;
 
-    private readonly Sealer _sealer = new(cluster, "kms secret");
+    private readonly Sealer _sealer = new(cluster, SealingPurpose);
     private readonly Lock _opening = new();
 
     // Written under the lock. If a reader finds null, it must open the secrets first.

@@ -147,7 +147,7 @@ internal sealed class TokenEpochs : IDisposable
         _exchange.Dispose();
     }
 
-    private void Wake()
+    public void Wake()
     {
         try
         {
@@ -261,7 +261,8 @@ internal sealed class TokenEpochs : IDisposable
                 || _view.Ends.Values.Any(end => end > begun && _ring.HasEnded(end))
                 || _state.Membership.Removed.Any(removed => removed.At > begun)
             )
-        );
+        )
+        || (newest.Begun is not null && newest.Number < _state.Membership.Rotation?.TokenEpoch);
 
     private async ValueTask<bool> NoteUsesAsync(CancellationToken cancel)
     {

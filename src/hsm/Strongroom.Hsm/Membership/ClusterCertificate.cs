@@ -5,4 +5,11 @@ namespace Strongroom.Hsm.Membership;
 /// into locked memory.</param>
 /// <param name="Certificate">PEM, signed by the customer's CA.</param>
 /// <param name="CustomerCa">PEM of that CA, issuing CA first.</param>
-public sealed record ClusterCertificate(ReadOnlyMemory<byte> SealedKey, string Certificate, string CustomerCa);
+public sealed record ClusterCertificate(ReadOnlyMemory<byte> SealedKey, string Certificate, string CustomerCa)
+{
+    /// <summary>The purpose with which TLS keys are encrypted.</summary>
+    public const string SealingPurpose = "tls";
+
+    /// <summary>The name that is authenticated with an encrypted TLS key.</summary>
+    public const string SealedName = "cluster-tls-key";
+}

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Strongroom.Hsm.Rotation;
 
 namespace Strongroom.Hsm.Membership;
 
@@ -17,6 +19,15 @@ internal sealed class MembershipView
 
     /// <summary>The next TLS key, encrypted as in <see cref="Certificate"/>; null if none was generated.</summary>
     public NextKeyRecord? NextKey { get; private set; }
+
+    /// <summary>Null until the cluster has had a second epoch or a schedule.</summary>
+    public RotationRecord? Rotation { get; private set; }
+
+    /// <summary>The epochs whose records are in the store.</summary>
+    public ImmutableSortedSet<ulong> Epochs { get; private set; } = [];
+
+    /// <summary>Called when a rotation of the cluster key may have work to do, on the thread that applies commits.</summary>
+    public Action RotationChanged { get; set; } = () => { };
 
     /// <summary>The oldest epoch whose login tickets are valid.</summary>
     public ulong OldestTicketEpoch { get; private set; }
@@ -62,6 +73,7 @@ internal sealed class MembershipView
         : path.StartsWith(EpochRecord.Prefix, StringComparison.Ordinal) ? EpochRecord.Read(path, content)
         : path.StartsWith(WithdrawnRecord.Prefix, StringComparison.Ordinal) ? WithdrawnRecord.Read(path, content)
         : path == CertificateRecord.Path ? CertificateRecord.Read(content)
+        : path == RotationRecord.Path ? RotationRecord.Read(content)
         : path == FormRecord.Path ? FormRecord.Read(content)
         : path == NextKeyRecord.Path ? NextKeyRecord.Read(content)
         : null;
@@ -81,6 +93,13 @@ internal sealed class MembershipView
             case EpochKey key:
                 TakeKey(key, Members);
                 OldestTicketEpoch = key.EndsTickets ? Math.Max(OldestTicketEpoch, key.Epoch) : OldestTicketEpoch;
+                Epochs = Epochs.Add(key.Epoch);
+                RotationChanged();
+                return true;
+            case RotationRecord rotation:
+                Rotation = rotation;
+                OldestTicketEpoch = Math.Max(OldestTicketEpoch, rotation.TicketEpoch);
+                RotationChanged();
                 return true;
             case WithdrawnRecord withdrawn:
                 _withdrawn[withdrawn.Path] = withdrawn;
@@ -109,9 +128,15 @@ internal sealed class MembershipView
             return true;
         }
 
+        if (path.StartsWith(EpochRecord.Prefix, StringComparison.Ordinal))
+        {
+            Epochs = Epochs.Except(Epochs.Where(epoch => EpochRecord.PathOf(epoch) == path));
+            return true;
+        }
+
         if (!path.StartsWith(MemberRecord.Prefix, StringComparison.Ordinal))
         {
-            return path.StartsWith(EpochRecord.Prefix, StringComparison.Ordinal) || _withdrawn.TryRemove(path, out _);
+            return _withdrawn.TryRemove(path, out _);
         }
 
         Members.TryRemove(path[MemberRecord.Prefix.Length..], out _);

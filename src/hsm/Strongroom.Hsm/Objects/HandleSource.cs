@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Strongroom.Store.Sealing;
+using Strongroom.Hsm.Rotation;
 
 namespace Strongroom.Hsm.Objects;
 
@@ -8,11 +8,11 @@ namespace Strongroom.Hsm.Objects;
 /// So if a request is repeated, even on another HSM, it leads to the same record, and only one object is stored. Without that key nobody
 /// can choose a handle, and the handle of a destroyed object is not used again.
 /// </summary>
-internal sealed class HandleSource(ClusterKeys keys) : IDisposable
+internal sealed class HandleSource(LastingKeys keys) : IDisposable
 {
     private const ulong TokenMask = (1UL << 62) - 1;
 
-    private readonly SecretBuffer _key = keys.Derive("handle", 1);
+    private readonly SecretBuffer _key = keys.Open(LastingKeys.Handle);
     private readonly ulong _sessionBase = DrawBase();
     private long _sessions;
 

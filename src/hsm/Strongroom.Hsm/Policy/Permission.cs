@@ -76,6 +76,9 @@ internal enum Permission
     /// <summary>Destroy the root key of the HSM that gets the request.</summary>
     ZeroizeHsm,
 
+    /// <summary>Replace the cluster key, or change the schedule for this.</summary>
+    RotateClusterKey,
+
     /// <summary>Enrol and withdraw KMS servers, and the clusters with which KMS keys can be exchanged.</summary>
     ManageKmsServers,
     ListKmsServers,

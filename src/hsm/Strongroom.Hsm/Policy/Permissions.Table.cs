@@ -47,6 +47,7 @@ internal static partial class Permissions
             new(Permission.RequestCertificate, false, true, false, false, QuorumService.None),
             new(Permission.RenewCertificate, false, true, false, false, QuorumService.Cluster),
             new(Permission.CheckTpm, false, true, false, false, QuorumService.None),
+            new(Permission.RotateClusterKey, false, true, false, false, QuorumService.Cluster),
             new(Permission.ZeroizeHsm, false, true, false, false, QuorumService.Cluster),
             new(Permission.ManageKmsServers, false, true, false, false, QuorumService.Cluster),
             new(Permission.Replicate, false, true, false, false, QuorumService.Cluster),

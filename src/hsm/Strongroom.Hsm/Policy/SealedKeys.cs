@@ -9,28 +9,49 @@ namespace Strongroom.Hsm.Policy;
 /// record, and stays encrypted in memory. The object's handle is authenticated with it, so that an encrypted key can't be moved to another
 /// object.
 /// </summary>
-internal sealed class SealedKeys(ClusterKeys keys) : IDisposable
+internal sealed class SealedKeys : IDisposable
 {
-    private readonly Sealer _sealer = new(keys, "key");
+    private readonly Sealer _tokenObjects;
+
+    // Session objects can outlive a cluster key, and never leave this process. So they have a key of their own.
+    private readonly ClusterKeys _processKey;
+    private readonly Sealer _sessionObjects;
+
+    public SealedKeys(ClusterKeys keys)
+    {
+        _processKey = new(keys.Cluster);
+        _processKey.Add(1, SecretBuffer.Random(ClusterKeys.KeyLength));
+        (_tokenObjects, _sessionObjects) = (new(keys, "key"), new(_processKey, "key"));
+    }
 
     public byte[] Seal(ObjectHandle handle, KeyMaterial material)
     {
         using SecretBuffer components = material.Encode();
-        return _sealer.Seal(PathOf(handle), 0, components.Span);
+        return SealerOf(handle).Seal(PathOf(handle), 0, components.Span);
     }
 
     /// <summary>Opens the key of an object. The caller must dispose it.</summary>
     /// <exception cref="FormatException">The encrypted data is not the key of this object. The store is damaged.</exception>
     public KeyMaterial Open(HsmObject item)
     {
-        using SecretBuffer components = _sealer.OpenSecret(
+        using SecretBuffer components = SealerOf(item.Handle).OpenSecret(
             PathOf(item.Handle),
             item.Sealed ?? throw new FormatException($"The key {item.Handle} has no key bytes.")
         );
         return KeyEncoding.Open(components.Span);
     }
 
-    public void Dispose() => _sealer.Dispose();
+    /// <summary>Returns a token object with its key encrypted under the current epoch.</summary>
+    public HsmObject Reseal(HsmObject item) => item with { Sealed = _tokenObjects.Reseal(PathOf(item.Handle), item.Sealed) };
+
+    public void Dispose()
+    {
+        _tokenObjects.Dispose();
+        _sessionObjects.Dispose();
+        _processKey.Dispose();
+    }
+
+    private Sealer SealerOf(ObjectHandle handle) => handle.IsSession ? _sessionObjects : _tokenObjects;
 
     private static string PathOf(ObjectHandle handle) => string.Create(CultureInfo.InvariantCulture, $"keys/{handle.Value:x16}");
 }

@@ -11,6 +11,8 @@ public enum ApprovedOperation
     EnrolKeyPartner = 6,
     WithdrawKeyPartner = 7,
     DeleteKeyOwner = 8,
+    RotateClusterKey = 9,
+    ScheduleClusterRotation = 10,
     RotateKmsKey = 11,
     ScheduleKmsRotation = 12,
 }

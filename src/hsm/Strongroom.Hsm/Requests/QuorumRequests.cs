@@ -98,6 +98,8 @@ public sealed class QuorumRequests
             or ApprovedOperation.RotateKmsKey
             or ApprovedOperation.ScheduleKmsRotation
             or ApprovedOperation.EnrolKeyPartner
+            or ApprovedOperation.RotateClusterKey
+            or ApprovedOperation.ScheduleClusterRotation
             or ApprovedOperation.WithdrawKeyPartner => Enrolments.IsName(operation.Target)
                 ? _gate.Generate(caller, QuorumService.Cluster, null, operation with { Role = Role.None })
                 : Refusals.KmsServerName,

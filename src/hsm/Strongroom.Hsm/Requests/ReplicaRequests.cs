@@ -3,32 +3,29 @@ using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Rotation;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;
-using Strongroom.Store.Sealing;
 
 namespace Strongroom.Hsm.Requests;
 
 /// <summary>
-/// Copies users and keys from a cluster to its clone, or back. A clone was created from a backup, so both clusters have the key of the
+/// Copies users and keys from a cluster to its clone, or back. A clone was created from a backup, so both clusters have a subkey of the
 /// first epoch. They encrypt the copies with it, and nobody else can decrypt them.
 /// Format of the encrypted data: nonce (12 bytes), AES-256-GCM ciphertext, tag. The path of the record is authenticated with it. The secret
 /// components of a key are encrypted a second time inside the record, so that they are only decrypted into locked memory.
 /// </summary>
 public sealed class ReplicaRequests
 {
-    private const ulong FirstEpoch = 1;
-    private const string Purpose = "replica";
-
     private readonly ClusterView _state;
-    private readonly ClusterKeys _keys;
+    private readonly LastingKeys _keys;
     private readonly SealedKeys _sealedKeys;
     private readonly Committer _committer;
     private readonly QuorumGate _gate;
     private readonly Journal _journal;
 
-    internal ReplicaRequests(ClusterView state, ClusterKeys keys, SealedKeys sealedKeys, Committer committer, QuorumGate gate, Journal journal) =>
+    internal ReplicaRequests(ClusterView state, LastingKeys keys, SealedKeys sealedKeys, Committer committer, QuorumGate gate, Journal journal) =>
         (_state, _keys, _sealedKeys, _committer, _gate, _journal) = (state, keys, sealedKeys, committer, gate, journal);
 
     /// <summary>Exports a user with the password. For admins.</summary>
@@ -171,7 +168,7 @@ public sealed class ReplicaRequests
     {
         byte[] all = new byte[Aead.NonceSize + content.Length + Aead.TagSize];
         RandomSource.Fill(all.AsSpan(0, Aead.NonceSize));
-        using SecretBuffer key = _keys.Derive(Purpose, FirstEpoch);
+        using SecretBuffer key = _keys.Open(LastingKeys.Replica);
         Aead.Seal(key.Span, all.AsSpan(0, Aead.NonceSize), Encoding.ASCII.GetBytes(path), content, all.AsSpan(Aead.NonceSize));
         return all;
     }
@@ -185,7 +182,7 @@ public sealed class ReplicaRequests
         }
 
         SecretBuffer content = SecretBuffer.Allocate(all.Length - Aead.NonceSize - Aead.TagSize);
-        using SecretBuffer key = _keys.Derive(Purpose, FirstEpoch);
+        using SecretBuffer key = _keys.Open(LastingKeys.Replica);
         if (Aead.TryOpen(key.Span, all[..Aead.NonceSize], Encoding.UTF8.GetBytes(path), all[Aead.NonceSize..], content.Span))
         {
             return content;

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
-using Strongroom.Store.Sealing;
+using Strongroom.Hsm.Rotation;
 
 namespace Strongroom.Hsm.Users;
 
@@ -9,10 +9,10 @@ namespace Strongroom.Hsm.Users;
 /// number and password. It counts as one wrong password, even if several HSMs receive it. The same request number with another password is
 /// a new attempt.
 /// </summary>
-internal sealed class LoginAttempts(ClusterKeys keys) : IDisposable
+internal sealed class LoginAttempts(LastingKeys keys) : IDisposable
 {
     // Each tag is stored with its wrong password until the user logs in or is unlocked.
-    private readonly SecretBuffer _key = keys.Derive("attempt", 1);
+    private readonly SecretBuffer _key = keys.Open(LastingKeys.Attempt);
 
     /// <summary>Returns the tag of an attempt; 0 if the request has no number.</summary>
     public ulong TagOf(InstanceKey instance, ulong request, string user, ReadOnlySpan<byte> password)

@@ -95,7 +95,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
 
             if (epochKey is not null)
             {
-                identity.KeepEpoch(module.Position.Epoch, epochKey.Span);
+                identity.TryKeepKeys(0);
             }
 
             var cluster = new OpenCluster(state, root, hardware, identity, opened!, module, clock);
@@ -229,6 +229,8 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
                     hardware.AuditSigner
                 ),
             TokenKeys = new TokenKeyItem(state, root),
+            KeepClusterKeys = identity.TryKeepKeys,
+            DrawEpochKey = (epoch, members) => new EpochKeys(state, root, hardware, identity).Draw(epoch, members, endsTickets: false),
             TakeEpochKey = (key, members) => new EpochKeys(state, root, hardware, identity).Take(key, members),
         };
     }

@@ -189,7 +189,7 @@ internal sealed partial class ClusterIdentity : IDisposable
     /// Returns the cluster keys of all epochs, in the format that <see cref="EpochKeyItem.Read(SecretBuffer, StoreClusterId, string)"/> reads.
     /// The caller must dispose them.
     /// </summary>
-    public SecretBuffer CopyKeys() => _state.ReadSealed(_root, EpochKeyItem.Name);
+    public SecretBuffer CopyKeys() => Keys.Export(0);
 
     /// <summary>Adds the key of a new epoch, which another HSM has begun.</summary>
     public void AddEpoch(ulong epoch, ReadOnlySpan<byte> key)
@@ -201,17 +201,32 @@ internal sealed partial class ClusterIdentity : IDisposable
                 return;
             }
 
-            EpochKeyItem.Add(_state, _root, epoch, key);
             Keys.Add(epoch, SecretBuffer.CopyOf(key));
+
+            // A full disk must not stop the HSM. The store keeps the key for this HSM until the HSM confirms that it has stored it.
+            TryKeepKeys(0);
         }
     }
 
-    /// <summary>Stores the key of an epoch that this HSM has begun, so that it is available after a restart.</summary>
-    public void KeepEpoch(ulong epoch, ReadOnlySpan<byte> key)
+    /// <summary>Stores the keys from an epoch on, so that they are available after a restart. Destroys all earlier keys.</summary>
+    /// <returns>False if the disk is full. Nothing is changed then.</returns>
+    public bool TryKeepKeys(ulong oldest)
     {
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(oldest, Keys.CurrentEpoch);
         lock (_changing)
         {
-            EpochKeyItem.Add(_state, _root, epoch, key);
+            try
+            {
+                using var kept = Keys.Export(oldest);
+                EpochKeyItem.Replace(_state, _root, kept.Span);
+            }
+            catch (StateException failed) when (failed.IsFullDisk)
+            {
+                return false;
+            }
+
+            Keys.DropBefore(oldest);
+            return true;
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Strongroom.Hsm.Membership;
 using Strongroom.Store;
 using Strongroom.Store.Sealing;
 
@@ -14,8 +15,8 @@ internal sealed class ClusterTlsKey : IDisposable
     /// <summary>The encrypted file in the state directory.</summary>
     public const string Item = "cluster-tls-key.sealed";
 
-    private const string SealedName = "cluster-tls-key";
-    private const string SealingPurpose = "tls";
+    private const string SealedName = ClusterCertificate.SealedName;
+    private const string SealingPurpose = ClusterCertificate.SealingPurpose;
 
     private readonly EvpKey _key;
     private readonly KeySignatures _signatures;

@@ -23,11 +23,14 @@ internal static class EpochKeyItem
         state.WriteSealed(root, Name, record.Span);
     }
 
-    /// <summary>Adds the key of a later epoch.</summary>
-    public static void Add(StateDirectory state, RootKey root, ulong epoch, ReadOnlySpan<byte> key)
+    /// <summary>Replaces the keys if they differ. The item must exist, so that an erased HSM never writes it again.</summary>
+    public static void Replace(StateDirectory state, RootKey root, ReadOnlySpan<byte> keys)
     {
         using var before = state.ReadSealed(root, Name);
-        Append(state, root, before, epoch, key);
+        if (!keys.SequenceEqual(before.Span))
+        {
+            state.WriteSealed(root, Name, keys);
+        }
     }
 
     /// <summary>Reads the keys from a state directory.</summary>
@@ -56,14 +59,5 @@ internal static class EpochKeyItem
         }
 
         return keys;
-    }
-
-    private static void Append(StateDirectory state, RootKey root, SecretBuffer before, ulong epoch, ReadOnlySpan<byte> key)
-    {
-        using var with = SecretBuffer.Allocate(before.Length + EntrySize);
-        before.Span.CopyTo(with.Span);
-        BinaryPrimitives.WriteUInt64BigEndian(with.Span[before.Length..], epoch);
-        key.CopyTo(with.Span[(before.Length + sizeof(ulong))..]);
-        state.WriteSealed(root, Name, with.Span);
     }
 }

@@ -3,6 +3,7 @@ using Strongroom.Hsm.Authentication;
 using Strongroom.HsmHost.Clusters;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
+using Strongroom.Store.Sealing;
 
 namespace Strongroom.HsmHost.Lifecycle;
 
@@ -61,6 +62,10 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
             // The admins knew that the store is older, but not yet that some of its records are damaged.
             running.WaitForAcceptance(more.Acceptable!, more.Message, root);
             throw new NotNowException($"nothing was accepted yet: {more.Message.TrimEnd('.')}. Accept that, too");
+        }
+        catch (StoreException old) when (old.GetBaseException() is UnknownEpochException { IsDestroyed: true } destroyed)
+        {
+            throw new NotNowException($"nothing was accepted: {destroyed.Message.TrimEnd('.')}");
         }
         catch (StoreException changed) when (changed.Fatal)
         {

@@ -5,7 +5,6 @@ using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.Membership;
 using Strongroom.Store;
-using Strongroom.Store.Sealing;
 
 namespace Strongroom.HsmHost.Lifecycle;
 
@@ -154,11 +153,7 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
                     ErasureSteps.RequireReceipt(proof, leaving, cluster.Identity.Cluster.Value);
                 }
 
-                EpochKey NextEpoch(IEnumerable<Member> staying)
-                {
-                    using var key = SecretBuffer.Random(ClusterKeys.KeyLength);
-                    return cluster.EpochKeys.Write(cluster.Identity.Keys.CurrentEpoch + 1, key.Span, staying, endsTickets: receipt is null);
-                }
+                EpochKey NextEpoch(IEnumerable<Member> staying) => cluster.EpochKeys.Draw(cluster.Identity.Keys.CurrentEpoch + 1, staying, endsTickets: receipt is null);
 
                 var withdrawn = await membership.WithdrawAsync(hsm, isErased: receipt is not null, credentials, NextEpoch, cancel);
                 if (!withdrawn.IsOk)

@@ -1,5 +1,6 @@
 using Strongroom.Hsm.Membership;
 using Strongroom.Store;
+using Strongroom.Store.Sealing;
 
 namespace Strongroom.HsmHost.Membership;
 
@@ -7,6 +8,13 @@ namespace Strongroom.HsmHost.Membership;
 internal sealed class EpochKeys(StateDirectory state, RootKey root, HardwareIdentity identity, ClusterIdentity cluster)
 {
     private string Cluster => cluster.Cluster.Value;
+
+    /// <summary>Generates the key of an epoch. This HSM gets it from the store, like the other members.</summary>
+    public EpochKey Draw(ulong epoch, IEnumerable<Member> members, bool endsTickets)
+    {
+        using var key = SecretBuffer.Random(ClusterKeys.KeyLength);
+        return Write(epoch, key.Span, members, endsTickets);
+    }
 
     /// <summary>Encrypts the key of an epoch for each member, and signs the result.</summary>
     public EpochKey Write(ulong epoch, ReadOnlySpan<byte> key, IEnumerable<Member> members, bool endsTickets)
@@ -43,13 +51,12 @@ internal sealed class EpochKeys(StateDirectory state, RootKey root, HardwareIden
             );
         }
 
-        if (!sent.Envelopes.TryGetValue(state.Hsm.Hsm, out var envelope))
+        if (!sent.Envelopes.ContainsKey(state.Hsm.Hsm))
         {
             throw new StoreException($"{state.Hsm.Hsm} was taken out of {Cluster} and gets no keys any more: delete it");
         }
 
-        using var wrapping = MemberKey.Open(state, root);
-        using var key = KeyEnvelope.TryOpen(wrapping, Purpose(sent.Epoch), envelope.Span)
+        using var key = TryOpen(sent)
             ?? throw new StoreDamagedException($"the key of epoch {sent.Epoch}", "this HSM's envelope does not open");
         cluster.AddEpoch(sent.Epoch, key.Span);
     }
@@ -57,17 +64,35 @@ internal sealed class EpochKeys(StateDirectory state, RootKey root, HardwareIden
     /// <summary>Takes over the keys of epochs that began while this HSM was down. Call this before the store is opened.</summary>
     public async Task CatchUpAsync(IStore store, CancellationToken cancel)
     {
-        // The record with the key of an epoch is encrypted under the key of the previous epoch, so several rounds may be needed.
-        for (var before = 0UL; before < cluster.Keys.CurrentEpoch; )
+        // The record with the key of an epoch is encrypted under the key of the previous epoch, so several rounds may be needed. The record of
+        // the member that signed it may already be encrypted under the newest key. So the keys are only tried first, and verified at the end.
+        using var tried = EpochKeyItem.Read(cluster.CopyKeys(), cluster.Cluster, EpochKeyItem.Name);
+        StoredMembership stored;
+        int before;
+        do
         {
-            before = cluster.Keys.CurrentEpoch;
-            var stored = await StoredMembership.ReadAsync(store, cluster.Keys, cancel);
-            var trusted = new KnownMembers(state, root).Signers(Cluster, identity.PublicKey, stored.Members);
+            before = tried.Count;
+            stored = await StoredMembership.ReadAsync(store, tried, cancel);
             foreach (var epoch in stored.Epochs)
             {
-                Take(epoch, trusted);
+                if (!tried.Has(epoch.Epoch) && TryOpen(epoch) is { } key)
+                {
+                    tried.Add(epoch.Epoch, key);
+                }
             }
+        } while (tried.Count > before);
+
+        var trusted = new KnownMembers(state, root).Signers(Cluster, identity.PublicKey, stored.Members);
+        foreach (var epoch in stored.Epochs)
+        {
+            Take(epoch, trusted);
         }
+    }
+
+    private SecretBuffer? TryOpen(EpochKey sent)
+    {
+        using var wrapping = MemberKey.Open(state, root);
+        return sent.Envelopes.TryGetValue(state.Hsm.Hsm, out var envelope) ? KeyEnvelope.TryOpen(wrapping, Purpose(sent.Epoch), envelope.Span) : null;
     }
 
     private string Purpose(ulong epoch) => $"epoch {epoch} of {Cluster}";

@@ -17,6 +17,8 @@ internal static class ShownEvents
             [AuditOperation.AdmitHsm] = (Topic.Hsms, "Admission of an HSM"),
             [AuditOperation.WithdrawHsm] = (Topic.Hsms, "Removal of an HSM"),
             [AuditOperation.EraseHsm] = (Topic.Hsms, "Erasure of an HSM"),
+            [AuditOperation.AdvanceEpoch] = (Topic.Hsms, "Replacement of the cluster key"),
+            [AuditOperation.DestroyClusterKeys] = (Topic.Hsms, "Destruction of old cluster keys in {hsm}"),
             [AuditOperation.RenewCertificate] = (Topic.Hsms, "Change of the cluster's certificate"),
             [AuditOperation.AuditAlarm] = (Topic.Logs, "Warning that the log is nearly full"),
             [AuditOperation.AuditRefusals] = (Topic.Logs, "Count of operations that were refused or not logged while the log was full"),

@@ -18,6 +18,9 @@ internal static class ApprovalText
             ApprovedOperation.DeleteKeyOwner when target.Split(' ') is [var owner, var heir] =>
                 $"delete the crypto-user {owner} and give its keys to the crypto-user {heir}",
             ApprovedOperation.ChangePassword => $"set a new password for {user}",
+            ApprovedOperation.RotateClusterKey => $"replace the cluster key of {target}",
+            ApprovedOperation.ScheduleClusterRotation when target == "0" => "end the schedule that replaces the cluster key",
+            ApprovedOperation.ScheduleClusterRotation => $"let the HSMs replace the cluster key every {target} days",
             ApprovedOperation.EnrolKmsServer => $"let the KMS server {target} make and use KMS keys",
             ApprovedOperation.WithdrawKmsServer => $"cut off the KMS server {target}",
             ApprovedOperation.RotateKmsKey => $"replace the KMS's metadata key, and give the KMS server {target} a new identity",
@@ -36,7 +39,7 @@ internal static class ApprovalText
             QuorumService.User => "ANY one change of users: create or delete one, set a password, or change a second factor",
             QuorumService.Quorum => "ANY one change of how many admins must approve",
             QuorumService.Cluster =>
-                "ANY one change of the cluster: its settings, its clients' certificates (mTLS), who uses or gets KMS keys, or a copy of users and keys to a clone",
+                "ANY one change of the cluster: its settings, its key, its clients' certificates (mTLS), who uses or gets KMS keys, or a copy of users and keys to a clone",
             QuorumService.KeyUsage => $"one use of the key 0x{request.Key:x16}",
             QuorumService.KeyManagement => $"one change of the key 0x{request.Key:x16}: wrap it or with it, share it, or set an attribute",
             _ => throw new InvalidDataException($"The token is for a service that this release does not know ({(ulong)request.Service})."),

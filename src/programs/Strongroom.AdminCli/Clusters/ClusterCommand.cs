@@ -93,6 +93,7 @@ internal static class ClusterCommand
             ),
             DeleteClusterCommand.Create(),
             describe,
+            RotateKeyCommand.Create(),
         };
         foreach (var users in UserCommands.Create())
         {

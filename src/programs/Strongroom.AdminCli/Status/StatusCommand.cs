@@ -115,6 +115,7 @@ internal static class StatusCommand
             Screen.Warning($"{finding.Text}. {finding.Remedy}");
         }
 
+        ClusterKeyStatus.Report(status.Hsms, Screen.Progress);
         if (ClockStatus.Read(new Layout(status.Directory)) is { } clock)
         {
             Screen.Warning($"{clock.Text}.");

@@ -34,6 +34,8 @@ public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
     /// <summary>The oldest epoch whose key is present; 0 if there is none.</summary>
     public ulong OldestEpoch => _epochs.Keys.DefaultIfEmpty().Min();
 
+    public int Count => _epochs.Count;
+
     /// <summary>Adds the key of an epoch, and takes ownership of it. Epochs count from 1.</summary>
     public void Add(ulong epoch, SecretBuffer key)
     {
@@ -65,6 +67,22 @@ public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
         Dropped?.Invoke();
     }
 
+    /// <summary>Returns the keys from an epoch on, oldest first, each after its number (8 bytes, big-endian). The caller must dispose them.</summary>
+    public SecretBuffer Export(ulong from)
+    {
+        using var held = _dropping.EnterScope();
+        ulong[] epochs = [.. _epochs.Keys.Where(epoch => epoch >= from).Order()];
+        var all = SecretBuffer.Allocate(epochs.Length * (sizeof(ulong) + KeyLength));
+        var rest = all.Span;
+        foreach (var epoch in epochs)
+        {
+            BinaryPrimitives.WriteUInt64BigEndian(rest, epoch);
+            _epochs[epoch].Span.CopyTo(rest[sizeof(ulong)..]);
+            rest = rest[(sizeof(ulong) + KeyLength)..];
+        }
+        return all;
+    }
+
     /// <summary>Derives a subkey. The caller must dispose it.</summary>
     /// <param name="purpose">A short name in ASCII: "record", "head", "sum", "key", "ticket"…</param>
     /// <param name="writer">Omit it for keys that do not encrypt.</param>
@@ -78,7 +96,7 @@ public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
         using var held = _dropping.EnterScope();
         if (!_epochs.TryGetValue(epoch, out var root))
         {
-            throw new UnknownEpochException(epoch);
+            throw new UnknownEpochException(epoch, isDestroyed: epoch > 0 && epoch < OldestEpoch);
         }
         Span<byte> salt = stackalloc byte[64];
         salt = salt[..Encoding.UTF8.GetBytes(Cluster.Value, salt)];

@@ -145,7 +145,7 @@ public sealed class Sealer : IDisposable
     {
         if (!_keys.Has(epoch))
         {
-            throw new UnknownEpochException(epoch);
+            throw new UnknownEpochException(epoch, isDestroyed: true);
         }
     }
 

@@ -70,6 +70,15 @@ internal sealed class TestHsm : IAsyncDisposable
             Passwords = PasswordCost.DevelopmentLogin,
             Notice = Notices.Enqueue,
             TokenKeys = TokenKeys,
+            KeepClusterKeys = _ => !DiskIsFull,
+            DrawEpochKey = (epoch, _) => new(epoch, HsmName, EndsTickets: false, new Dictionary<string, ReadOnlyMemory<byte>>()),
+            TakeEpochKey = (key, _) =>
+            {
+                if (!Keys.Has(key.Epoch))
+                {
+                    Keys.Add(key.Epoch, SecretBuffer.Random(ClusterKeys.KeyLength));
+                }
+            },
         };
 
     /// <summary>Returns a cluster that is not activated yet.</summary>

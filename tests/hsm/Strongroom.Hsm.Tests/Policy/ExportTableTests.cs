@@ -205,6 +205,7 @@ public sealed class ExportTableTests
             [Permission.RenewCertificate] = admin,
             [Permission.CheckTpm] = admin,
             [Permission.ZeroizeHsm] = admin,
+            [Permission.RotateClusterKey] = admin,
             [Permission.ManageKmsServers] = admin,
             [Permission.Replicate] = admin,
             [Permission.ListKmsServers] = admin,

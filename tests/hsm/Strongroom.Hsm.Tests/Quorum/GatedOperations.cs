@@ -49,6 +49,12 @@ internal static class GatedOperations
             ["change a setting"] = (QuorumService.Cluster, true, world =>
                 world.Module.Cluster.ChangeSettingsAsync(world.Admin.Caller, [("auto-join", "on")], TestHsm.Cancel)
             ),
+            ["rotate the cluster key"] = (QuorumService.Cluster, true, async world =>
+                (await world.Module.Rotation.RotateAsync(world.Admin.Caller, TestHsm.Cancel)).WithoutValue()
+            ),
+            ["schedule the cluster key's rotation"] = (QuorumService.Cluster, true, async world =>
+                await world.Module.Rotation.ScheduleAsync(world.Admin.Caller, 90, TestHsm.Cancel)
+            ),
             ["mark a key as trusted"] = (QuorumService.Cluster, true, world => world.Hsm.SetAsync(world.Admin, world.FreeKey, AttributeType.Trusted.Is(true))),
             ["renew the cluster's certificate"] = (QuorumService.Cluster, true, world =>
                 world.Module.Cluster.RenewCertificateAsync(world.Admin.Caller, async mandate =>

@@ -29,6 +29,7 @@ internal static class FunctionRights
         Approved(Permission.RenewCertificate, QuorumService.Cluster, InstallCertificate),
         Approved(Permission.ChangeTrustAnchors, QuorumService.Cluster, RegisterTrustAnchor, DeregisterTrustAnchor),
         Approved(Permission.SetMtlsEnforcement, QuorumService.Cluster, SetMtlsEnforcement),
+        Approved(Permission.RotateClusterKey, QuorumService.Cluster, RotateClusterKey, ScheduleClusterRotation),
         Approved(Permission.ZeroizeHsm, QuorumService.Cluster, ZeroizeAsAdmin),
         Approved(Permission.ManageKmsServers, QuorumService.Cluster, EnrolKmsServer, WithdrawKmsServer, EnrolKeyPartner, WithdrawKeyPartner),
         Approved(Permission.ManageKmsServers, QuorumService.Cluster, RotateKmsKey, ScheduleKmsRotation),
@@ -102,7 +103,7 @@ internal static class FunctionRights
         Alone(Permission.ListUsers, Reads, ListUsers),
         Alone(Permission.ReadQuorumSettings, Reads, GetQuorumSettings),
         Alone(Permission.ReadTrustAnchors, Reads, ListTrustAnchors),
-        Alone(Permission.ReadClusterInfo, Reads, GetTokenInfo, GetMechanisms, GetClusterInfo, ListSettings, ListHsms, GetFipsModule, GetQuote),
+        Alone(Permission.ReadClusterInfo, Reads, GetTokenInfo, GetMechanisms, GetClusterInfo, ListSettings, ListHsms, GetClusterRotation, GetFipsModule, GetQuote),
         Alone(Permission.ReadClusterInfo, Reads, GetHealth, GetFullDisks, GetClusterHealth, GetEarlierGcmUse, GetStoreMembers),
         // The administrator of the host.
         Alone(null, Reads, DescribeHsm, GetIdentityRequests, GetCertificates),

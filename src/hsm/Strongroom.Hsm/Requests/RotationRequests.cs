@@ -1,0 +1,101 @@
+using System.Globalization;
+using Strongroom.Audit;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Rotation;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Store;
+using Strongroom.Store.Commits;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.Hsm.Requests;
+
+/// <summary>Replaces the cluster key, now or on a schedule. <see cref="RotationWork"/> does the rest in the background.</summary>
+public sealed class RotationRequests
+{
+    private const int MaxDays = 3650;
+
+    private readonly ClusterView _state;
+    private readonly SealedStore _store;
+    private readonly ClusterKeys _keys;
+    private readonly NewKeys _newKeys;
+    private readonly OldKeys _oldKeys;
+    private readonly RotationWork _work;
+    private readonly QuorumGate _gate;
+    private readonly Journal _journal;
+
+    internal RotationRequests(ClusterView state, SealedStore store, ClusterKeys keys, NewKeys newKeys, OldKeys oldKeys, RotationWork work, QuorumGate gate, Journal journal) =>
+        (_state, _store, _keys, _newKeys, _oldKeys, _work, _gate, _journal) = (state, store, keys, newKeys, oldKeys, work, gate, journal);
+
+    public RotationStatus Status =>
+        new(
+            _keys.CurrentEpoch,
+            _store.Resealer.Left,
+            _keys.Count - 1,
+            _oldKeys.KeptUntil,
+            _newKeys.IsSupported ? [.. _oldKeys.Lacking(_keys.CurrentEpoch)] : [],
+            !_state.Kms.Servers.IsEmpty && _state.Kms.SealingEpoch < _state.Membership.Rotation?.TokenEpoch,
+            _state.Membership.Rotation is { Days: > 0 } rotation ? rotation.Begun.AddDays(rotation.Days) : null
+        );
+
+    /// <summary>Begins a new epoch. For admins, with the approvals that changes of the cluster need.</summary>
+    /// <returns>The new epoch.</returns>
+    public async ValueTask<Outcome<ulong>> RotateAsync(CallingInstance caller, CancellationToken cancel)
+    {
+        AuditSubject who = caller.Subject;
+        var operation = new NamedOperation(ApprovedOperation.RotateClusterKey, _keys.Cluster.Value, Role.None);
+        Outcome<ulong> done = await _gate.RunAsync(caller, Permission.RotateClusterKey, mandate => BeginAsync(mandate, cancel), operation);
+        Record(caller, who, AuditOperation.AdvanceEpoch, done.IsOk ? $"epoch {done.Value}" : null, done.Rv);
+        return done;
+    }
+
+    /// <summary>Begins a new epoch for this HSM itself, for example after its root of trust has changed. The caller must check that this is allowed.</summary>
+    /// <param name="reason">For the audit log.</param>
+    /// <returns>The new epoch.</returns>
+    public async ValueTask<Outcome<ulong>> BeginAsync(string reason, CancellationToken cancel)
+    {
+        Outcome<ulong> done = await BeginAsync(new Mandate(_ => null), cancel);
+        await _journal.RecordAsync(AuditOperation.AdvanceEpoch, done.IsOk ? $"epoch {done.Value}, {reason}" : reason, done.Rv);
+        return done;
+    }
+
+    /// <summary>Lets the HSMs rotate the key at an interval. For admins, with the approvals that changes of the cluster need.</summary>
+    /// <param name="days">The interval; 0: never.</param>
+    public async ValueTask<Outcome> ScheduleAsync(CallingInstance caller, ulong days, CancellationToken cancel)
+    {
+        AuditSubject who = caller.Subject;
+        Outcome done = await _gate.RunAsync(
+            caller,
+            Permission.RotateClusterKey,
+            mandate =>
+                _store.Committer.TryAsync(
+                    mandate,
+                    _ =>
+                        days > MaxDays ? Proposal.Refuse<Outcome>(Refusals.RotationDays)
+                        : !_newKeys.IsSupported ? Proposal.Refuse<Outcome>(Refusals.RotationTooNew)
+                        : Proposal.Write(Outcome.Ok, _newKeys.Schedule((int)days)),
+                    cancel
+                ),
+            new NamedOperation(ApprovedOperation.ScheduleClusterRotation, days.ToString(CultureInfo.InvariantCulture), Role.None)
+        );
+        Record(caller, who, AuditOperation.ChangeSetting, days == 0 ? "cluster-key-rotation=never" : $"cluster-key-rotation={days}d", done.Rv);
+        return done;
+    }
+
+    /// <inheritdoc cref="RotationWork.FollowAsync"/>
+    public Task FollowAsync(CancellationToken cancel) => _work.FollowAsync(cancel);
+
+    private ValueTask<Outcome<ulong>> BeginAsync(Mandate mandate, CancellationToken cancel) =>
+        _store.Committer.TryAsync(
+            mandate,
+            view =>
+                _newKeys.IsSupported
+                    ? Proposal.Write<Outcome<ulong>>(_keys.CurrentEpoch + 1, _newKeys.Begin(view, isOrdered: true))
+                    : Proposal.Refuse<Outcome<ulong>>(Refusals.RotationTooNew),
+            cancel
+        );
+
+    private void Record(CallingInstance caller, AuditSubject who, AuditOperation operation, string? detail, Rv result) =>
+        _journal.Management(caller, new AuditEvent { Operation = operation, Subject = who, Detail = detail, Result = result });
+}

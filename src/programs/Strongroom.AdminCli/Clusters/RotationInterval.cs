@@ -1,0 +1,22 @@
+using System.Globalization;
+
+namespace Strongroom.AdminCli.Clusters;
+
+/// <summary>The option that makes a rotate-key command store a schedule.</summary>
+internal static class RotationInterval
+{
+    public static Option<string?> Every { get; } =
+        new("--every") { Description = "don't rotate now, but automatically at this interval (1 to 3650 days); 'never' ends the schedule", HelpName = "DAYS|never" };
+
+    /// <summary>Returns whether the option is given.</summary>
+    /// <param name="days">The interval; null: never.</param>
+    public static bool TryRead(ParseResult parsed, out int? days)
+    {
+        var every = parsed.GetValue(Every);
+        days =
+            every is null or "never" ? null
+            : int.TryParse(every, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number is >= 1 and <= 3650 ? number
+            : throw new RefusalException($"--every must be a number of days from 1 to 3650, or never, not '{every}'.");
+        return every is not null;
+    }
+}
