@@ -51,6 +51,8 @@ public sealed class SealedStore : IAsyncDisposable
 
     public Committer Committer { get; }
 
+    public Anchor Anchor => _anchor;
+
     /// <summary>Moves the records to the current epoch, so that older keys can be dropped (<see cref="ClusterKeys.DropBefore"/>).</summary>
     public Resealer Resealer { get; }
 

@@ -8112,7 +8112,7 @@ public readonly record struct GiveShareReply(string Holder, ulong Given, ulong N
     }
 }
 
-/// <summary>Encrypts the root key of an unsealed HSM under another root of trust. The caller must be able to open the present one.</summary>
+/// <summary>Gives an unsealed HSM a new root key under another root of trust. The caller must be able to open the present one.</summary>
 /// <param name="RootOfTrust">passphrase, shares, tpm2 or tpm2+passphrase</param>
 /// <param name="ShareSet">content of share-set.json; the present set if absent</param>
 /// <param name="Tpm">how the TPM is reached; as before if absent</param>

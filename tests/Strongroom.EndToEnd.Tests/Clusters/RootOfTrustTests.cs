@@ -22,9 +22,12 @@ public sealed class RootOfTrustTests : IDisposable
             )
             .MustSucceed();
         var (ana, cem) = (File.ReadAllText(_scratch["shares/share-1-ana.txt"]), File.ReadAllText(_scratch["shares/share-3-cem.txt"]));
+        _deployment.Strongroom("backup").MustSucceed();
+        var rootKey = File.ReadAllBytes(Path.Combine(_deployment.Dir, "hsms", first, "root.key"));
         _deployment
             .StrongroomWith(ana + cem, "hsm", "set-root-of-trust", "--root-of-trust", "tpm2", "--tpm", _tpm.Device, "--share-set", _scratch["shares"])
             .MustSucceed();
+        Assert.Equal(rootKey, File.ReadAllBytes(Path.Combine(_deployment.Dir, "backup-keys", $"{first}.root.key")));
 
         // The new HSM takes the TPM and the recovery shares from the first one.
         var password = Path.Combine(_deployment.Dir, "customer", "admin.password");
@@ -155,7 +158,7 @@ public sealed class RootOfTrustTests : IDisposable
 
         Shell(ChangeStore).MustSucceed();
         Assert.Contains(
-            "epoch 2 has begun",
+            "epoch 3 has begun",
             _deployment.Strongroom("store", "accept", "--as-password-file", password).MustSucceed().Output,
             StringComparison.Ordinal
         );

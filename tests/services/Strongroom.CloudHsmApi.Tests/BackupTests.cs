@@ -49,6 +49,19 @@ public sealed class BackupTests
     }
 
     [Fact]
+    public async Task One_backup_follows_each_change_of_a_root_of_trust()
+    {
+        using var world = new ApiWorld();
+        await world.ActiveClusterAsync();
+        foreach (var (root, backups) in new[] { ("first", 2), ("first", 2), ("second", 3) })
+        {
+            world.Fleet.Roots = [root];
+            await world.SettleAsync();
+            Assert.Equal(backups, (await world.BackupsAsync()).Length);
+        }
+    }
+
+    [Fact]
     public async Task Lowering_the_retention_can_be_undone_for_seven_days()
     {
         using var world = new ApiWorld();

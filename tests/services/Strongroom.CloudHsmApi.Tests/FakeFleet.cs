@@ -212,6 +212,10 @@ internal sealed class FakeFleet : IHsmFleet, IBackupFiles
 
     public bool HasKms(string cluster) => IsKmsCreated;
 
+    public string[] Roots { get; set; } = [];
+
+    public string[] RootVersions(IEnumerable<string> hsms) => Roots;
+
     public bool IsWaiting(BackupEntry backup) => false;
 
     public DateTime StoreSet(string region) => default;

@@ -35,10 +35,18 @@ public sealed record Member(
     /// <summary>The signature of that member over <see cref="Statement"/>, by its hardware identity.</summary>
     public ReadOnlyMemory<byte> Endorsement { get; init; }
 
+    /// <summary>The wrapping key with which it was admitted, and which the endorsement covers. Empty if that is still <see cref="WrappingKey"/>.</summary>
+    public ReadOnlyMemory<byte> FirstWrappingKey { get; init; }
+
+    private ReadOnlyMemory<byte> EndorsedKey => FirstWrappingKey.IsEmpty ? WrappingKey : FirstWrappingKey;
+
+    /// <summary>Returns this member with another wrapping key. Its endorsement stays valid.</summary>
+    public Member WithWrappingKey(ReadOnlyMemory<byte> key) => this with { WrappingKey = key, FirstWrappingKey = EndorsedKey };
+
     /// <summary>
     /// Returns the data that the endorsement signs. It states which keys belong to this HSM. Address and zone are not included, so they can
     /// change.
     /// </summary>
     public byte[] Statement(string cluster) =>
-        [.. "strongroom member v1\0"u8, .. System.Text.Encoding.ASCII.GetBytes($"{cluster}\0{Hsm}\0{AdmittedBy}\0"), .. IdentityKey.Span, .. WrappingKey.Span];
+        [.. "strongroom member v1\0"u8, .. System.Text.Encoding.ASCII.GetBytes($"{cluster}\0{Hsm}\0{AdmittedBy}\0"), .. IdentityKey.Span, .. EndorsedKey.Span];
 }

@@ -4,7 +4,7 @@ namespace Strongroom.Hsm.Membership;
 
 /// <summary>
 /// The record of a member: <c>[1, HSM, identity key, wrapping key, address, port, zone, admitted (Unix ms), admitted by, endorsement,
-/// record format]</c> under <c>members/</c> and its id.
+/// record format]</c> under <c>members/</c> and its id. From record format 7 on, a member that has replaced its wrapping key adds its first one.
 /// </summary>
 public static class MemberRecord
 {
@@ -18,7 +18,7 @@ public static class MemberRecord
     public static byte[] Write(Member member)
     {
         var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(Fields);
+        writer.WriteStartArray(member.FirstWrappingKey.IsEmpty ? Fields : Fields + 1);
         writer.WriteInt32(Format);
         writer.WriteTextString(member.Hsm);
         writer.WriteByteString(member.IdentityKey.Span);
@@ -30,6 +30,11 @@ public static class MemberRecord
         writer.WriteTextString(member.AdmittedBy);
         writer.WriteByteString(member.Endorsement.Span);
         writer.WriteInt32(member.RecordForm);
+        if (!member.FirstWrappingKey.IsEmpty)
+        {
+            writer.WriteByteString(member.FirstWrappingKey.Span);
+        }
+
         writer.WriteEndArray();
         return writer.Encode();
     }
@@ -40,7 +45,8 @@ public static class MemberRecord
         try
         {
             var reader = new CborReader(content, CborConformanceMode.Canonical);
-            if (reader.ReadStartArray() != Fields || reader.ReadInt32() != Format)
+            int? fields = reader.ReadStartArray();
+            if (fields is not (Fields or Fields + 1) || reader.ReadInt32() != Format)
             {
                 throw new FormatException($"{path} has a format that this version does not know.");
             }
@@ -58,6 +64,7 @@ public static class MemberRecord
                 AdmittedBy = reader.ReadTextString(),
                 Endorsement = reader.ReadByteString(),
                 RecordForm = reader.ReadInt32(),
+                FirstWrappingKey = fields > Fields ? reader.ReadByteString() : default,
             };
             return PathOf(member.Hsm) == path ? member : throw new FormatException($"{path} contains another HSM.");
         }

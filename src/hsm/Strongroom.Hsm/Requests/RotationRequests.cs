@@ -1,6 +1,7 @@
 using System.Globalization;
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Rotation;
@@ -50,13 +51,28 @@ public sealed class RotationRequests
         return done;
     }
 
-    /// <summary>Begins a new epoch for this HSM itself, for example after its root of trust has changed. The caller must check that this is allowed.</summary>
-    /// <param name="reason">For the audit log.</param>
-    /// <returns>The new epoch.</returns>
-    public async ValueTask<Outcome<ulong>> BeginAsync(string reason, CancellationToken cancel)
+    /// <summary>
+    /// Stores this HSM's new wrapping key after its root of trust has changed. The same commit begins a new epoch, so a store that names the
+    /// new key never uses a cluster key that the former one opens.
+    /// </summary>
+    public async ValueTask<Outcome> ReplaceWrappingKeyAsync(string hsm, ReadOnlyMemory<byte> key, CancellationToken cancel)
     {
-        Outcome<ulong> done = await BeginAsync(new Mandate(_ => null), cancel);
-        await _journal.RecordAsync(AuditOperation.AdvanceEpoch, done.IsOk ? $"epoch {done.Value}, {reason}" : reason, done.Rv);
+        Outcome done = await _store.Committer.TryAsync(
+            view =>
+            {
+                view.Version(MemberRecord.PathOf(hsm));
+                Member? changed = _state.Membership.Members.GetValueOrDefault(hsm)?.WithWrappingKey(key);
+                return changed is null ? Proposal.Refuse<Outcome>(Refusals.HsmUnknown)
+                    : !_newKeys.IsSupported ? Proposal.Refuse<Outcome>(Refusals.RotationTooNew)
+                    : Proposal.Write(Outcome.Ok, [Change.Put(MemberRecord.PathOf(hsm), MemberRecord.Write(changed)), .. _newKeys.Begin(view, isOrdered: true, changed)]);
+            },
+            cancel
+        );
+        if (done.IsOk)
+        {
+            await _journal.RecordAsync(AuditOperation.AdvanceEpoch, $"epoch {_keys.CurrentEpoch}, after a change of the root of trust");
+        }
+
         return done;
     }
 

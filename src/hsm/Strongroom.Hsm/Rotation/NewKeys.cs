@@ -33,9 +33,10 @@ internal sealed class NewKeys(ModuleOptions options, ClusterView state, ClusterK
 
     /// <summary>Begins the next epoch. Its key is random, and only the members' own wrapping keys decrypt it.</summary>
     /// <param name="isOrdered">Whether a person has ordered it. Then the old key may have leaked, with the next TLS key.</param>
-    public Change[] Begin(ISealedView view, bool isOrdered)
+    /// <param name="changed">A member whose record the same commit replaces.</param>
+    public Change[] Begin(ISealedView view, bool isOrdered, Member? changed = null)
     {
-        EpochKey key = options.DrawEpochKey(keys.CurrentEpoch + 1, [.. _membership.Members.Values]);
+        EpochKey key = options.DrawEpochKey(keys.CurrentEpoch + 1, [.. _membership.Members.Values.Select(member => member.Hsm == changed?.Hsm ? changed : member)]);
         RotationRecord rotation = lasting.RecordOrFirst(Now);
         return
         [

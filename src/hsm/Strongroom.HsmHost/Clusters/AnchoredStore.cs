@@ -10,7 +10,7 @@ namespace Strongroom.HsmHost.Clusters;
 /// <summary>Creates and opens the cluster's store together with the anchor, in which this HSM remembers the newest head.</summary>
 internal static class AnchoredStore
 {
-    private const string AnchorItem = "anchor";
+    public const string AnchorItem = "anchor";
 
     /// <summary>Creates the store and the anchor of a new cluster.</summary>
     public static async Task<SealedStore> CreateAsync(
@@ -26,6 +26,12 @@ internal static class AnchoredStore
         await SealedStore.CreateAsync(store, identity.Keys, cancel);
         var anchor = Anchor.Create(state.File(AnchorItem), anchorKey, identity.Cluster, new StoreHsmId(state.Hsm.Hsm));
         return await SealedStore.OpenAsync(store, identity.Keys, anchor, consumer, cancel);
+    }
+
+    public static Anchor OpenAnchor(StateDirectory state, RootKey root, StoreClusterId cluster)
+    {
+        using var anchorKey = root.Derive(AnchorItem);
+        return Anchor.Open(state.File(AnchorItem), anchorKey, cluster, new StoreHsmId(state.Hsm.Hsm));
     }
 
     public static void RemoveAnchor(StateDirectory state) => state.Remove(AnchorItem);
@@ -74,8 +80,7 @@ internal static class AnchoredStore
         CancellationToken cancel
     )
     {
-        using var anchorKey = root.Derive(AnchorItem);
-        var anchor = Anchor.Open(state.File(AnchorItem), anchorKey, identity.Cluster, new StoreHsmId(state.Hsm.Hsm));
+        var anchor = OpenAnchor(state, root, identity.Cluster);
         IStore store;
         try
         {

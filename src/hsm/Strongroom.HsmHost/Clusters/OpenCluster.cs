@@ -1,7 +1,9 @@
 using Strongroom.Hsm;
 using Strongroom.Hsm.Membership;
+using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.Membership;
 using Strongroom.Store;
+using Strongroom.Store.Anchors;
 
 namespace Strongroom.HsmHost.Clusters;
 
@@ -18,7 +20,16 @@ internal sealed class OpenCluster(
 {
     public const string AuditItem = "audit";
 
+    // This HSM's public wrapping key, if it has ever replaced it. Steps write it, and status requests read it.
+    private volatile byte[]? _newMemberKey;
+
     public Module Module => module;
+
+    public Anchor Anchor => store.Anchor;
+
+    /// <summary>Whether the cluster key is encrypted for a wrapping key that an earlier root of trust of this HSM opens.</summary>
+    public bool UsesFormerMemberKey =>
+        _newMemberKey is { } key && Module.Membership.Members.Any(member => member.Hsm == state.Hsm.Hsm && !member.WrappingKey.Span.SequenceEqual(key));
 
     public string AuditFolder => state.File(AuditItem);
 
@@ -37,6 +48,24 @@ internal sealed class OpenCluster(
         using var wrapping = MemberKey.Open(state, root);
         var self = new Member(state.Hsm.Hsm, hardware.PublicKey, wrapping.ReadPoint(), state.Hsm.Address, state.Hsm.DataEndPoint.Port, state.Hsm.Zone, now);
         return self with { Endorsement = hardware.AuditSigner.Sign(self.Statement(cluster.Value)) };
+    }
+
+    /// <summary>If the store names a former wrapping key of this HSM, replaces that key and the cluster key.</summary>
+    /// <returns>Null, or why this is not possible now.</returns>
+    public async Task<string?> PublishMemberKeyAsync()
+    {
+        using var key = MemberKey.WasReplaced(state) ? MemberKey.Open(state, root) : null;
+        _newMemberKey = key?.ReadPoint();
+        try
+        {
+            return UsesFormerMemberKey && await Module.Rotation.ReplaceWrappingKeyAsync(state.Hsm.Hsm, _newMemberKey, CancellationToken.None) is { IsOk: false } refused
+                ? refused.Cause.Text
+                : null;
+        }
+        catch (Exception passing) when (PassingFault.Is(passing))
+        {
+            return PassingFault.Describe(passing);
+        }
     }
 
     /// <summary>Takes over the current members and certificate from the store.</summary>

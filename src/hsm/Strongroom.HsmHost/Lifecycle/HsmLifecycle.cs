@@ -133,6 +133,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
                             ? [new Counter("strongroom_tpm_unused", _trust.IsRecovered || _trust.TpmTrouble is not null ? 1ul : 0, IsGauge: true)]
                             : []
                     )
+                    .Concat(_running.Cluster is { UsesFormerMemberKey: true } ? [new Counter("strongroom_former_root_opens_store", 1, IsGauge: true)] : [])
                     .Take(256)
                     .Select(c => new WireCounter(c.Name, c.Value)),
             ]

@@ -1,8 +1,11 @@
+using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Strongroom.Audit;
 using Strongroom.HsmHost.Clusters;
+using Strongroom.HsmHost.Membership;
 using Strongroom.HsmHost.Trust.Shares;
 using Strongroom.HsmHost.Trust.Tpm;
+using Strongroom.Store;
 
 namespace Strongroom.HsmHost.Lifecycle;
 
@@ -17,7 +20,7 @@ internal sealed class RootOfTrustSteps(
     ILogger logger
 )
 {
-    /// <summary>Encrypts the root key under another root of trust. The caller must prove that it can open the present one.</summary>
+    /// <summary>Replaces the root of trust, the root key and the cluster key. The caller must prove that it can open the present root of trust.</summary>
     /// <returns>Null if the proof is wrong.</returns>
     public Task<SetRootOfTrustReply?> SetAsync(SetRootOfTrustRequest request, CancellationToken cancel) =>
         steps.RunAsync<SetRootOfTrustReply?>(
@@ -37,11 +40,18 @@ internal sealed class RootOfTrustSteps(
                     }
 
                     guesses.Forgive();
-                    await ChangeAsync(request, choice, change + choice, cancel);
+                    var remaining = await ChangeAsync(request, choice, change + choice, cancel);
                     Log.RootOfTrustChanged(logger, choice.ToString());
-                    return new SetRootOfTrustReply(choice.ToString(), StepRunner.Shorten(TpmLeftovers.RemoveUnused(state.Path) ?? ""));
+                    var warnings = remaining.Append(TpmLeftovers.RemoveUnused(state.Path)).OfType<string>();
+                    return new SetRootOfTrustReply(choice.ToString(), StepRunner.Shorten(string.Join('\n', warnings)));
                 }
-                catch (Exception refused) when (refused is StateException or TpmException && IsInstalled(previous))
+                catch (Exception failed) when (state.IsBetweenKeys)
+                {
+                    var cause = $"the new root of trust is installed, but the change is not complete: {failed.Message}. The next start completes it";
+                    steps.Fail(new StateException(cause));
+                    throw new NotNowException(StepRunner.Shorten(cause));
+                }
+                catch (Exception refused) when (refused is StateException or TpmException or StoreException or IOException && IsInstalled(previous))
                 {
                     throw new NotNowException(StepRunner.Shorten($"the root of trust was not changed: {refused.Message}"));
                 }
@@ -88,17 +98,26 @@ internal sealed class RootOfTrustSteps(
         }
     }
 
-    private async Task ChangeAsync(SetRootOfTrustRequest request, RootChoice choice, string change, CancellationToken cancel)
+    // Returns warnings about what the earlier secret still opens.
+    private async Task<string?[]> ChangeAsync(SetRootOfTrustRequest request, RootChoice choice, string change, CancellationToken cancel)
     {
         if (choice.NeedsProofOfShares(trust.Current.Described, arePresentSharesGiven: !request.Shares.IsEmpty))
         {
             ShareSlot.RequireWorking(choice.Set!, request.NewShares.Span, state.Hsm.Hsm);
         }
 
+        var previous = trust.Current;
+        var keepsShares = choice.Set is not null && choice.Set.Statement == previous.Described?.Shares?.Set.Statement;
+        var keepsPassphrase = !choice.Kind.HasPassphrase() || CryptographicOperations.FixedTimeEquals(request.Passphrase.Span, request.NewPassphrase.Span);
+
+        // Each update of the firmware needs two such changes. They retire no secret that a person has, so the cluster key stays.
+        var onlySealsAgain = choice.Kind.HasTpm() && choice.Kind == previous.Kind && keepsShares && keepsPassphrase;
+        var hasCluster = ClusterIdentity.Exists(state);
+        using var root = RootKey.Generate(state.Hsm.Hsm);
         var next = await DescribedRootOfTrust.PrepareAsync(
             state.Path,
             state.Hsm.Hsm,
-            running.Root!,
+            root,
             choice,
             request.NewPassphrase,
             running.Cluster?.Module.Newest ?? default,
@@ -112,9 +131,23 @@ internal sealed class RootOfTrustSteps(
             new PendingEvents(state, running.Root!).Add(AuditOperation.ChangeSetting, [change]);
         }
 
-        next.Install();
+        using (var unused = hasCluster && running.Cluster is null ? AnchoredStore.OpenAnchor(state, running.Root!, CreationItem.Read(state, running.Root!).Cluster) : null)
+        {
+            var anchor = running.Cluster?.Anchor ?? unused;
+            new RootKeyChange(state, running.Root!).Run(root, anchor, hasCluster && !onlySealsAgain, next.Install, () => IsInstalled(previous));
+        }
+
         trust.Replace(next);
         counting.Begin();
+        return onlySealsAgain
+            ? []
+            :
+            [
+                keepsShares ? "the shares are the same, so they also open later backups. If they have leaked, repeat the command with a new --share-set" : null,
+                choice.Kind.HasPassphrase() && keepsPassphrase ? "the passphrase is the same. If it has leaked, repeat the command with a new one" : null,
+                !hasCluster && MemberKey.Exists(state) ? "this HSM has applied to a cluster with a key that the earlier secret opens. Repeat the command when it has joined" : null,
+                hasCluster && await running.PublishMemberKeyAsync() is { } obstacle ? $"the cluster key is not replaced yet: {obstacle}. The HSM keeps trying" : null,
+            ];
     }
 
     // Reads the disk, because writing root.json can fail after the file was replaced.

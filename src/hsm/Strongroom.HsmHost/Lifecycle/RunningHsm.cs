@@ -26,6 +26,7 @@ internal sealed class RunningHsm(
     public const string WaitsForPassphrase = "waits for its passphrase";
 
     private static readonly TimeSpan AgainAfter = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PublishAgainAfter = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LookForAcceptance = TimeSpan.FromSeconds(1);
 
     private volatile bool _isWaiting; // Whether the HSM waits for its store or a disk before it can open the cluster.
@@ -139,10 +140,24 @@ internal sealed class RunningHsm(
         Log.Opened(logger, cluster.Identity.Cluster.Value, position.Epoch, position.Sequence, watch.ElapsedMilliseconds);
         Keep(cluster);
         await new PendingEvents(state, root).LogAsync(cluster.Module);
+        _ = await PublishMemberKeyAsync();
         if (cluster.Identity.IsInitialized)
         {
             await ServeAsync(cluster);
         }
+    }
+
+    /// <summary>Calls <see cref="OpenCluster.PublishMemberKeyAsync"/>, and repeats that in the background until it succeeds.</summary>
+    public async Task<string?> PublishMemberKeyAsync()
+    {
+        if (_cluster is null)
+        {
+            return "admins have not accepted the store";
+        }
+
+        var obstacle = await _cluster.PublishMemberKeyAsync();
+        _ = obstacle is null ? null : steps.RunLaterAsync(PublishAgainAfter, PublishMemberKeyAsync, CancellationToken.None);
+        return obstacle;
     }
 
     public void Keep(OpenCluster cluster)

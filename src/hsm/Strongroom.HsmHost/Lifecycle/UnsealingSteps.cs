@@ -175,6 +175,7 @@ internal sealed class UnsealingSteps(
                 ?? throw new StateException($"the shares are right, but {state.File(RootFile.Item)} was changed. Put back a copy of it, or restore a backup");
         }
 
+        new RootKeyChange(state, root).Finish();
         DiskRollback.RequireAcceptanceIfFound(state, trust.Current, root);
         trust.IsRecovered = trust.Current.Kind.HasTpm();
         var kind = trust.IsRecovered ? "recovery shares" : "shares";
@@ -220,7 +221,10 @@ internal sealed class UnsealingSteps(
 
     private async Task OpenAsync(RootKey root, CancellationToken cancel)
     {
+        var interrupted = new RootKeyChange(state, root);
+        interrupted.Finish();
         await running.OpenAsync(root, cancel);
+        interrupted.DiscardDrafts();
         trust.Current.RemoveEarlierFiles();
         counting.Begin();
     }

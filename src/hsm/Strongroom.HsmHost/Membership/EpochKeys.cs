@@ -57,7 +57,7 @@ internal sealed class EpochKeys(StateDirectory state, RootKey root, HardwareIden
         }
 
         using var key = TryOpen(sent)
-            ?? throw new StoreDamagedException($"the key of epoch {sent.Epoch}", "this HSM's envelope does not open");
+            ?? throw new StoreDamagedException($"the key of epoch {sent.Epoch}", "this HSM's envelope does not open. If its directory is a copy from before a change of its root of trust, put back a newer copy, replace the HSM, or restore a backup");
         cluster.AddEpoch(sent.Epoch, key.Span);
     }
 
@@ -89,11 +89,8 @@ internal sealed class EpochKeys(StateDirectory state, RootKey root, HardwareIden
         }
     }
 
-    private SecretBuffer? TryOpen(EpochKey sent)
-    {
-        using var wrapping = MemberKey.Open(state, root);
-        return sent.Envelopes.TryGetValue(state.Hsm.Hsm, out var envelope) ? KeyEnvelope.TryOpen(wrapping, Purpose(sent.Epoch), envelope.Span) : null;
-    }
+    private SecretBuffer? TryOpen(EpochKey sent) =>
+        sent.Envelopes.TryGetValue(state.Hsm.Hsm, out var envelope) ? MemberKey.TryOpenEnvelope(state, root, Purpose(sent.Epoch), envelope.Span) : null;
 
     private string Purpose(ulong epoch) => $"epoch {epoch} of {Cluster}";
 }

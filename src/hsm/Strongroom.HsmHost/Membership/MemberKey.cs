@@ -1,3 +1,5 @@
+using Strongroom.Hsm.Membership;
+
 namespace Strongroom.HsmHost.Membership;
 
 /// <summary>
@@ -13,12 +15,56 @@ internal static class MemberKey
     {
         if (!state.Has(Item))
         {
-            using var drawn = EvpKey.GenerateEc(EcCurve.P384);
-            using var pkcs8 = drawn.ToPkcs8();
-            state.WriteSealed(root, Item, pkcs8.Span);
+            using var drawn = Generate();
+            state.WriteSealed(root, Item, drawn.Span);
         }
 
-        using var encoded = state.ReadSealed(root, Item);
-        return EvpKey.FromPkcs8(encoded.Span) ?? throw new StateException($"{state.File(Item)} holds no key");
+        return Read(state, root, Item);
+    }
+
+    public static bool Exists(StateDirectory state) => state.Has(Item);
+
+    public static bool WasReplaced(StateDirectory state) => Former(state).Any();
+
+    /// <summary>Generates a new key pair. The present one is kept, because an older store that admins accept can still name it.</summary>
+    /// <param name="write">Writes an item. All items must take effect together.</param>
+    public static void Replace(StateDirectory state, RootKey root, Action<string, ReadOnlySpan<byte>> write)
+    {
+        using var key = Open(state, root);
+        using var present = key.ToPkcs8();
+        using var drawn = Generate();
+        write(FormerItem(Former(state).Count() + 1), present.Span);
+        write(Item, drawn.Span);
+    }
+
+    /// <summary>Opens an envelope for the present key pair or a former one. Returns null if it is for none of them.</summary>
+    public static SecretBuffer? TryOpenEnvelope(StateDirectory state, RootKey root, string purpose, ReadOnlySpan<byte> envelope)
+    {
+        foreach (var item in Former(state).Prepend(Item))
+        {
+            using var key = Read(state, root, item);
+            if (KeyEnvelope.TryOpen(key, purpose, envelope) is { } content)
+            {
+                return content;
+            }
+        }
+
+        return null;
+    }
+
+    private static string FormerItem(int number) => $"wrapping-key-{number}.sealed";
+
+    private static IEnumerable<string> Former(StateDirectory state) => Enumerable.Range(1, int.MaxValue).Select(FormerItem).TakeWhile(state.Has);
+
+    private static SecretBuffer Generate()
+    {
+        using var key = EvpKey.GenerateEc(EcCurve.P384);
+        return key.ToPkcs8();
+    }
+
+    private static EvpKey Read(StateDirectory state, RootKey root, string item)
+    {
+        using var encoded = state.ReadSealed(root, item);
+        return EvpKey.FromPkcs8(encoded.Span) ?? throw new StateException($"{state.File(item)} holds no key");
     }
 }

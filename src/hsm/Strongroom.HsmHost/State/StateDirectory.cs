@@ -26,6 +26,12 @@ internal sealed partial class StateDirectory : IDisposable
     /// <summary>The settings of the HSM.</summary>
     public HsmFile Hsm { get; private set; }
 
+    /// <summary>Held while an item is encrypted, decrypted or removed, and during a whole <see cref="RootKeyChange"/>.</summary>
+    public Lock Sealing { get; } = new();
+
+    /// <summary>Whether the disk may have another root key than this process. Only steps change it, under <see cref="Sealing"/>.</summary>
+    public bool IsBetweenKeys { get; set; }
+
     /// <summary>The path of the HSM's control socket.</summary>
     public string ControlSocket => File(ControlSocketName);
 
@@ -95,11 +101,37 @@ internal sealed partial class StateDirectory : IDisposable
     public bool Has(string item) => System.IO.File.Exists(File(item));
 
     /// <summary>Encrypts and writes a secret item.</summary>
-    public void WriteSealed(RootKey root, string item, ReadOnlySpan<byte> plaintext) => StateFile.Write(File(item), root.Seal(item, plaintext));
+    public void WriteSealed(RootKey root, string item, ReadOnlySpan<byte> plaintext)
+    {
+        lock (Sealing)
+        {
+            if (IsBetweenKeys)
+            {
+                throw new StateException($"{File(item)} can't be written until a restart has completed the change of the root key");
+            }
+
+            StateFile.Write(File(item), root.Seal(item, plaintext));
+        }
+    }
 
     /// <summary>Reads and decrypts a secret item.</summary>
     /// <exception cref="StateException">The item is missing, was changed, or was encrypted by another HSM.</exception>
-    public SecretBuffer ReadSealed(RootKey root, string item) => root.Open(item, Read(item));
+    public SecretBuffer ReadSealed(RootKey root, string item)
+    {
+        lock (Sealing)
+        {
+            return root.Open(item, Read(item));
+        }
+    }
+
+    /// <summary>Like <see cref="ReadSealed"/>, but returns null if the key does not open the item.</summary>
+    public SecretBuffer? TryReadSealed(RootKey root, string item)
+    {
+        lock (Sealing)
+        {
+            return root.TryOpen(item, Read(item));
+        }
+    }
 
     /// <summary>Writes a public item.</summary>
     public void WriteText(string item, string text) => StateFile.Write(File(item), Encoding.UTF8.GetBytes(text));
@@ -110,9 +142,12 @@ internal sealed partial class StateDirectory : IDisposable
     /// <summary>Removes items, for example those of an interrupted creation.</summary>
     public void Remove(params ReadOnlySpan<string> items)
     {
-        foreach (var item in items)
+        lock (Sealing)
         {
-            System.IO.File.Delete(File(item));
+            foreach (var item in items)
+            {
+                System.IO.File.Delete(File(item));
+            }
         }
     }
 

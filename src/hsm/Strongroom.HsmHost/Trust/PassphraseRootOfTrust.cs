@@ -3,7 +3,7 @@ namespace Strongroom.HsmHost.Trust;
 /// <summary>
 /// A root of trust that needs a passphrase. A person enters it at every start, directly into the HSM process. The state directory is
 /// encrypted under a random key. root.sealed contains this key, encrypted under a key that is derived from the passphrase (scrypt with 128
-/// MiB, RFC 7914; with a FIPS provider PBKDF2). So the passphrase can be changed without encrypting everything again.
+/// MiB, RFC 7914; with a FIPS provider PBKDF2).
 /// </summary>
 internal sealed class PassphraseRootOfTrust(string directory, string hsm) : RootOfTrust
 {

@@ -19,6 +19,9 @@ internal sealed class RootKey(SecretBuffer key, string hsm) : IDisposable
 
     public static RootKey Generate(string hsm) => new(SecretBuffer.Random(Aead.KeySize), hsm);
 
+    /// <summary>Changes this key for all its users. Only a step that holds <see cref="StateDirectory.Sealing"/> may call it.</summary>
+    public void Take(RootKey next) => next.Bytes.CopyTo(key.Span);
+
     public bool IsSameAs(RootKey other) => CryptographicOperations.FixedTimeEquals(Bytes, other.Bytes);
 
     /// <summary>Encrypts an item. Returns version, salt, nonce, ciphertext and tag.</summary>

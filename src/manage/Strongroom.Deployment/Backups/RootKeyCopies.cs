@@ -25,12 +25,15 @@ public sealed class RootKeyCopies(Layout layout)
     /// Copies the keys of HSMs that are to be deleted, if a region has backups of them. This is needed for backups that a person or a command of an earlier
     /// release has copied there.
     /// </summary>
-    public void KeepUsed(IEnumerable<HsmRecord> hsms)
+    public void KeepUsed(IEnumerable<HsmRecord> hsms) => KeepUsedIn(layout.Regions, hsms);
+
+    /// <summary>Copies the keys of the HSMs that have made the backups in a folder.</summary>
+    internal void KeepUsedIn(string folder, IEnumerable<HsmRecord> hsms)
     {
-        if (Directory.Exists(layout.Regions))
+        if (Directory.Exists(folder))
         {
             var makers = Directory
-                .GetFiles(layout.Regions, "*.backup", SearchOption.AllDirectories)
+                .GetFiles(folder, "*.backup", SearchOption.AllDirectories)
                 .Select(BackupFile.ReadOrNull)
                 .Select(backup => backup?.Hsm)
                 .ToHashSet();

@@ -35,7 +35,7 @@ public sealed class ClusterDeletion(Layout layout, TimeProvider? time = null)
         var left = Directory.GetDirectories(layout.Hsms).Except(others).Where(folder => ClusterStore.ClusterOf(folder) == cluster.Cluster);
         foreach (var folder in hsms.Select(FolderOf).Union(left).Append(layout.Cluster(ClusterId.Parse(cluster.Cluster))).Where(Directory.Exists))
         {
-            await RootsOfTrust.ReleaseTpmAsync(folder, cancel);
+            await RootsOfTrust.DestroyAsync(folder, cancel);
             if (cluster.Etcd is null && ClusterStore.UsesEtcd(folder) && ResourceName.IsOf(Path.GetFileName(folder), "hsm-"))
             {
                 KeptAuditLogs.Keep(layout, HsmId.Parse(Path.GetFileName(folder))); // the cluster may continue on other machines

@@ -112,7 +112,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         if (Directory.Exists(layout.Hsm(HsmId.Parse(hsm))))
         {
             KeptAuditLogs.Keep(layout, HsmId.Parse(hsm));
-            await RootsOfTrust.ReleaseTpmAsync(layout.Hsm(HsmId.Parse(hsm)), cancel);
+            await RootsOfTrust.DestroyAsync(layout.Hsm(HsmId.Parse(hsm)), cancel);
             Directory.Delete(layout.Hsm(HsmId.Parse(hsm)), recursive: true);
             Files.DiskSync.Directory(layout.Hsms);
         }

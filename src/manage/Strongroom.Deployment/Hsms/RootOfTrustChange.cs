@@ -1,22 +1,26 @@
+using Strongroom.Client;
+using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
+using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Hsms;
 
-/// <summary>Changes what unseals HSMs, while they serve.</summary>
+/// <summary>Changes what unseals HSMs, while they serve. Each HSM replaces its root key, and then the cluster key.</summary>
 public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time)
 {
+    private readonly ClusterControl _clusters = new(layout) { Liveness = new(time) };
+
     /// <param name="hsmId">Null: each HSM of the cluster on this machine.</param>
     /// <param name="options">The options of <c>strongroom-hsm set-root-of-trust</c>.</param>
     public async Task RunAsync(string? clusterId, string? hsmId, string[] options, CancellationToken cancel)
     {
         using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
-        var clusters = new ClusterControl(layout);
-        var cluster = clusters.Find(clusterId);
+        var cluster = _clusters.Find(clusterId);
         var wanted = hsmId is { } id ? HsmId.Parse(id).Value : null;
-        var hsms = clusters.Hsms(cluster).Where(hsm => (wanted ?? hsm.Hsm) == hsm.Hsm).ToArray();
+        var hsms = _clusters.Hsms(cluster).Where(hsm => (wanted ?? hsm.Hsm) == hsm.Hsm).ToArray();
         if (hsms.Length == 0)
         {
             throw new RefusalException(
@@ -25,57 +29,107 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
             );
         }
 
-        var status = await new StatusReader(layout, time).ReadHsmsAsync(cancel);
         foreach (var hsm in hsms)
         {
-            RequireReady(status.Hsms.Single(seen => seen.Hsm == hsm.Hsm));
+            await RequireReadyAsync(hsm, cancel);
         }
 
+        // The change destroys root.key, which earlier backups need.
+        Array.ForEach([layout.Regions, layout.Backups], folder => new RootKeyCopies(layout).KeepUsedIn(folder, hsms));
+        var replacesClusterKey = false;
         foreach (var hsm in hsms)
         {
+            var before = RootsOfTrust.CountWrappingKeys(layout.Hsm(HsmId.Parse(hsm.Hsm)));
             await ChangeAsync(hsm, options, cancel);
+            replacesClusterKey |= RootsOfTrust.CountWrappingKeys(layout.Hsm(HsmId.Parse(hsm.Hsm))) > before;
         }
 
-        if (clusters.Hsms(cluster).Any(hsm => RootsOfTrust.HasPassphrase(hsm.RootOfTrust)))
+        if (_clusters.Hsms(cluster).Any(hsm => RootsOfTrust.HasPassphrase(hsm.RootOfTrust)))
         {
             progress.Line(
                 "If the service's credential contains an earlier passphrase, replace it (docs/start/installing.md). Otherwise the HSM stays sealed after its next start."
             );
         }
 
-        progress.Line(
-            $"Earlier backups still open with the earlier passphrase, shares or root.key. This includes the automatic ones in {layout.Regions} and in the region's store."
-        );
-        progress.Line("Make a new backup, and delete the earlier ones:");
-        progress.Command(OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster));
+        if (!replacesClusterKey)
+        {
+            progress.Done("the root key is replaced; the cluster key is not");
+            return;
+        }
+
+        await ReportRemainingAsync(cluster, hsms, cancel);
+        foreach (var hsm in hsms)
+        {
+            await RequireFinishedAsync(hsm, cancel);
+        }
+
+        progress.Done("the root key and the cluster key are replaced. The HSMs re-encrypt the records in the background; `strongroom status` shows the progress");
     }
 
-    private void RequireReady(HsmStatus hsm)
+    private async Task RequireReadyAsync(HsmRecord hsm, CancellationToken cancel)
     {
-        if (hsm.State is HsmRunState.Down or HsmRunState.Failed or HsmRunState.Sealed or HsmRunState.Starting)
+        try
         {
-            throw new RefusalException($"Nothing was changed, because {hsm.Hsm} is {hsm.State.ToText()}: {hsm.Cause}", NextCommand.For(layout.Root, hsm));
+            if ((HsmState)(await _clusters.DescribeHsmAsync(hsm, cancel)).State is not (HsmState.Sealed or HsmState.Failed))
+            {
+                return;
+            }
+        }
+        catch (HsmUnreachableException)
+        {
+            // The status has the cause.
         }
 
-        if (RootsOfTrust.FindRootKeyCopy(layout, hsm.Hsm) is { } copy)
+        var seen = (await new StatusReader(layout, time).ReadHsmsAsync(hsm.Hsm, cancel)).Hsms.Single();
+        if (seen.State is HsmRunState.Down or HsmRunState.Failed or HsmRunState.Sealed or HsmRunState.Starting)
+        {
+            throw new RefusalException($"Nothing was changed, because {hsm.Hsm} is {seen.State.ToText()}: {seen.Cause}", NextCommand.For(layout.Root, seen));
+        }
+    }
+
+    private async Task RequireFinishedAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        var seen = await _clusters.DescribeHsmAsync(hsm, cancel);
+        if ((HsmState)seen.State is HsmState.Sealed or HsmState.Failed or HsmState.Unaccepted || seen.Counters.Any(counter => counter.Name == RootsOfTrust.UnfinishedChange))
         {
             throw new RefusalException(
-                $"Nothing was changed, because {copy} would still open {hsm.Hsm}.",
-                "That file opens the backups of the CloudHSM API. Move it to another medium, and repeat the command."
+                $"{hsm.Hsm} has its new root of trust, but the earlier secret opens the store until the cluster key is replaced. The HSM does that as soon as it can. To see why it waits, run:",
+                OwnCommand.In(layout, "doctor")
             );
         }
+    }
+
+    private async Task ReportRemainingAsync(DeployedCluster cluster, HsmRecord[] changed, CancellationToken cancel)
+    {
+        var all = (await _clusters.DescribeAsync(cluster, cancel)).Hsms.Select(hsm => hsm.Hsm);
+        if (all.Except(changed.Select(hsm => hsm.Hsm)).ToArray() is [_, ..] others)
+        {
+            progress.Warning($"This run has not changed {string.Join(", ", others)}. An HSM that still has the earlier secret also gets the new cluster key, so change it too.");
+        }
+
+        progress.Line(
+            $"Earlier backups open only with the earlier passphrase, shares or root.key. This includes the automatic ones in {layout.Regions} and in the region's store."
+        );
+        progress.Line(
+            "If that secret has leaked, also replace the keys in those backups, the cluster's TLS key, the KMS's metadata key and the HSM's identity: docs/operate/roots-of-trust.md"
+        );
+        progress.Line("An automatic backup follows. Before you discard the earlier secret, check that a new backup arrives:");
+        progress.Command(OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", new Regions.RegionFiles(layout).RegionOf(cluster)));
     }
 
     private async Task ChangeAsync(HsmRecord hsm, string[] options, CancellationToken cancel)
     {
         progress.Note($"{hsm.Hsm} of {hsm.Cluster}");
         string[] arguments = ["set-root-of-trust", "--state", layout.Hsm(HsmId.Parse(hsm.Hsm)), .. options];
+        var before = RootsOfTrust.VersionOf(layout.Hsm(HsmId.Parse(hsm.Hsm)));
         var isChanged = await commands.RunAsync(arguments, takesPassphrase: true, cancel);
         RootsOfTrust.Follow(layout, hsm); // Also after a refusal, because an earlier run may have been interrupted here.
         if (!isChanged)
         {
             throw new RefusalException(
-                $"{hsm.Hsm} keeps its root of trust; the line above says why.",
+                RootsOfTrust.VersionOf(layout.Hsm(HsmId.Parse(hsm.Hsm))) == before
+                    ? $"{hsm.Hsm} keeps its root of trust; the line above says why."
+                    : $"{hsm.Hsm} has its new root of trust, but the change was interrupted. Unseal it with the new secret from now on.",
                 $"Remove the cause, and repeat the command with --hsm {hsm.Hsm}."
             );
         }
@@ -83,7 +137,9 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         if (hsm.RootOfTrust == RootsOfTrust.InFile)
         {
             progress.Warning(
-                $"root.key of {hsm.Hsm} is destroyed, but a copy of it would still open this HSM. If a copy may exist, replace the HSM with `hsm add` and `hsm remove`."
+                RootsOfTrust.FindRootKeyCopy(layout, hsm.Hsm) is { } copy
+                    ? $"{copy} opens the earlier backups of {hsm.Hsm}, with all keys of their time. Move it to another medium."
+                    : $"root.key of {hsm.Hsm} is destroyed. Only your own copy of it opens earlier backups."
             );
         }
     }

@@ -3,7 +3,7 @@ using Strongroom.Deployment.Status;
 
 namespace Strongroom.Deployment.Hsms;
 
-/// <summary>The warnings of <c>strongroom status</c> and <c>doctor</c> about TPMs that protect less than they seem to.</summary>
+/// <summary>The warnings of <c>strongroom status</c> and <c>doctor</c> about roots of trust that protect less than they seem to.</summary>
 public static class RootOfTrustChecks
 {
     public static IEnumerable<DoctorFinding> Run(Layout layout)
@@ -25,6 +25,14 @@ public static class RootOfTrustChecks
                 yield return new DoctorFinding(
                     $"{hsm.Hsm} is bound to PCR {string.Join(", ", empty)}, into which this machine measures nothing",
                     $"Choose other PCRs (docs/operate/roots-of-trust.md): {OwnCommand.In(layout, "hsm set-root-of-trust", [.. target, "--pcrs", "LIST"])}"
+                );
+            }
+
+            if (hsm.RootOfTrust != RootsOfTrust.InFile && RootsOfTrust.FindRootKeyCopy(layout, hsm.Hsm) is { } copy)
+            {
+                yield return new DoctorFinding(
+                    $"{copy} opens the earlier backups of {hsm.Hsm} without a passphrase or shares",
+                    "Move it to another medium. Destroy it when those backups are deleted."
                 );
             }
 

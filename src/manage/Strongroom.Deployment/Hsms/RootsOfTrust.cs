@@ -17,6 +17,9 @@ public static class RootsOfTrust
     public const string Tpm = "tpm2";
     public const string TpmAndPassphrase = "tpm2+passphrase";
 
+    /// <summary>An HSM has this counter while it must still replace the cluster key after a change of its root of trust.</summary>
+    internal const string UnfinishedChange = "strongroom_former_root_opens_store";
+
     public static IReadOnlyList<string> All { get; } = [InFile, Passphrase, Shares, Tpm, TpmAndPassphrase];
 
     public static bool HasPassphrase(string name) => name is Passphrase or TpmAndPassphrase;
@@ -92,17 +95,24 @@ public static class RootsOfTrust
     public static string? FindRootKeyCopy(Layout layout, string hsm) =>
         new Backups.RootKeyCopies(layout).FileOf(hsm) is var copy && File.Exists(copy) ? copy : null;
 
+    /// <summary>The number grows with each change of the root of trust that also replaces the cluster key.</summary>
+    internal static int CountWrappingKeys(string stateDirectory) => Directory.GetFiles(stateDirectory, "wrapping-key*.sealed").Length;
+
+    /// <summary>Returns a public value that changes with each change of an HSM's root of trust. Null if the HSM has no root.json.</summary>
+    internal static string? VersionOf(string stateDirectory) => Read(stateDirectory, file => file["tag"]);
+
+    /// <summary>Does what <see cref="ReleaseTpm"/> does, and overwrites the files that contain the HSM's root key.</summary>
+    internal static async Task DestroyAsync(string stateDirectory, CancellationToken cancel)
+    {
+        using var process = StartRelease(stateDirectory);
+        await (process?.WaitForExitAsync(cancel) ?? Task.CompletedTask);
+        Array.ForEach(Directory.GetFiles(stateDirectory, "root.*"), PrivateFile.Shred);
+    }
+
     /// <summary>
     /// Removes an HSM's key and counter from its TPM, which has room for only a few. Call this before the state directory is deleted. If the TPM
     /// does not answer, the HSM's program prints what is left, and the deletion continues.
     /// </summary>
-    internal static async Task ReleaseTpmAsync(string stateDirectory, CancellationToken cancel)
-    {
-        using var process = StartRelease(stateDirectory);
-        await (process?.WaitForExitAsync(cancel) ?? Task.CompletedTask);
-    }
-
-    /// <inheritdoc cref="ReleaseTpmAsync"/>
     internal static void ReleaseTpm(string stateDirectory)
     {
         using var process = StartRelease(stateDirectory);

@@ -126,6 +126,15 @@ public static class Doctor
             );
         }
 
+        foreach (var hsm in status.Hsms.Where(hsm => hsm.Counters.ContainsKey(RootsOfTrust.UnfinishedChange)))
+        {
+            yield return new DoctorFinding(
+                $"{hsm.Hsm} has not replaced the cluster key yet, so its earlier root of trust still opens new records",
+                "The HSM does that by itself when it can write to the store and all HSMs are upgraded.",
+                IsFault: true
+            );
+        }
+
         foreach (var hsm in status.WeakerRoots)
         {
             yield return new DoctorFinding(

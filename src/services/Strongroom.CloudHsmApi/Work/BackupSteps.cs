@@ -37,7 +37,7 @@ internal sealed class BackupSteps(
     public DateTimeOffset Now => time.GetUtcNow();
 
     /// <summary>
-    /// Whether an active cluster needs a backup: it has none, its newest one is a day old or lacks the KMS, or it has gained or lost an HSM since then. A new
+    /// Whether an active cluster needs a backup: it has none, its newest one is a day old or lacks the KMS, or its HSMs or their roots have changed. A new
     /// automatic backup is the newest, whatever its date is. So a clock that was set forward and back causes only one backup, not one after the other.
     /// </summary>
     public bool IsDue(ClusterEntry cluster) =>
@@ -47,6 +47,7 @@ internal sealed class BackupSteps(
                 ? !cluster.IsAdopted || IsPast(cluster.Created, FirstAfter)
                 : IsPast(last.Created, MakeEvery)
                     || last.Hsms?.Order().SequenceEqual(HsmsOf(cluster)) == false
+                    || HasNewRoot(cluster)
                     || NeedsKms(cluster, last)
                     || MayHaveLostKms(cluster, last)
         );
@@ -73,6 +74,7 @@ internal sealed class BackupSteps(
         {
             ClusterMade = cluster.Created,
             Hsms = HsmsOf(cluster),
+            RootVersions = files.RootVersions(HsmsOf(cluster)),
         };
         Write(backup.Backup, isWriting: true);
         try
@@ -226,6 +228,10 @@ internal sealed class BackupSteps(
         newer is { State: BackupState.Ready, IsMissing: false }
         && (!files.IsWaiting(newer) || files.IsWaiting(backup))
         && (newer.HasKms == true || !(backup.HasKms ?? (newer.IsKmsElsewhere || files.HasKms(backup.Content))));
+
+    // People discard the earlier secret, and the new one does not open earlier backups.
+    private bool HasNewRoot(ClusterEntry cluster) =>
+        files.RootVersions(HsmsOf(cluster)).Except(records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsFound)?.RootVersions ?? []).Any();
 
     // A failure is retried only once. Otherwise a damaged KMS would fill the store with incomplete backups.
     private bool NeedsKms(ClusterEntry cluster, BackupEntry last) =>

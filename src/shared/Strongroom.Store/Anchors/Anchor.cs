@@ -19,13 +19,13 @@ public sealed class Anchor : IDisposable
 
     private readonly string _path;
     private readonly StoreHsmId _hsm;
-    private readonly SafeFileHandle _file;
-    private readonly FileIdentity _identity;
-    private readonly ClusterKeys _keys;
-    private readonly Sealer _sealer;
 
-    // Guarded by _lock, because a slot consists of several words.
+    // _lock guards the following fields. A slot consists of several words, and a new key comes with a new file.
     private readonly Lock _lock = new();
+    private SafeFileHandle _file;
+    private FileIdentity _identity;
+    private ClusterKeys _keys;
+    private Sealer _sealer;
     private AnchorSlot _newest;
 
     // The HSM that reported the remembered head; null if this HSM has seen it itself. Guarded by _lock.
@@ -46,14 +46,22 @@ public sealed class Anchor : IDisposable
     public static Anchor Create(string path, SecretBuffer key, StoreClusterId cluster, StoreHsmId hsm)
     {
         var anchor = new Anchor(path, File.OpenHandle(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite), key, cluster, hsm);
-        LinuxFile.MakePrivate(anchor._file, path);
-        anchor._newest = new(1, default, default);
-        foreach (var slot in (ReadOnlySpan<AnchorSlot>)[new(0, default, default), anchor._newest])
+        try
         {
-            anchor.WriteSlot(slot);
+            LinuxFile.MakePrivate(anchor._file, path);
+            anchor._newest = new(1, default, default);
+            foreach (var slot in (ReadOnlySpan<AnchorSlot>)[new(0, default, default), anchor._newest])
+            {
+                anchor.WriteSlot(slot);
+            }
+            DiskSync.DirectoryOf(path);
+            return anchor;
         }
-        DiskSync.DirectoryOf(path);
-        return anchor;
+        catch
+        {
+            anchor.Dispose();
+            throw;
+        }
     }
 
     /// <summary>
@@ -152,6 +160,23 @@ public sealed class Anchor : IDisposable
     /// <summary>Remembers a head that this HSM has recorded in another place, if it is newer.</summary>
     /// <exception cref="StoreException">The file could not be written durably.</exception>
     public void Remember(HeadPosition position, HeadHash hash) => Advance(position, hash);
+
+    /// <summary>Continues in a new file under another key. Commits wait meanwhile.</summary>
+    /// <param name="draft">Where the new file is created.</param>
+    /// <param name="install">Renames the durable draft to the anchor's path. If it throws, the anchor keeps its file and key.</param>
+    public void ReplaceKey(SecretBuffer key, string draft, Action install)
+    {
+        lock (_lock)
+        {
+            using var other = Create(draft, key, _keys.Cluster, _hsm);
+            other.Advance(_newest.Position, _newest.Head);
+            install();
+            (_identity, _newest) = (other._identity, other._newest);
+            (_file, other._file) = (other._file, _file);
+            (_keys, other._keys) = (other._keys, _keys);
+            (_sealer, other._sealer) = (other._sealer, _sealer);
+        }
+    }
 
     /// <summary>Returns the decision that admins would have to make, so that this head can replace the remembered one.</summary>
     internal Acceptance Ask(HeadPosition position, HeadHash hash)

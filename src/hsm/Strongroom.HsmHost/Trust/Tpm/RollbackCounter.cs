@@ -11,6 +11,7 @@ namespace Strongroom.HsmHost.Trust.Tpm;
 /// </summary>
 internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey root)
 {
+    public const string Prefix = "counter-";
     private const int HashAt = 3 * sizeof(ulong);
 
     private string Item => ItemOf(slot.Counter);
@@ -18,7 +19,7 @@ internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey ro
     private string FilePath => Path.Combine(directory, Item);
 
     /// <summary>Each counter has its own file, so that replacing root.json switches to the new counter in one step.</summary>
-    public static string ItemOf(TpmEntry counter) => $"counter-{counter.Handle:x8}.sealed";
+    public static string ItemOf(TpmEntry counter) => $"{Prefix}{counter.Handle:x8}.sealed";
 
     /// <summary>Returns the head that the counter protects. Null if the file is missing or damaged, which <see cref="Check"/> refuses.</summary>
     public (HeadPosition Position, HeadHash Hash)? ReadHead() => Read()?.Head;

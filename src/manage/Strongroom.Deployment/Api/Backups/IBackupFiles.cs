@@ -11,6 +11,9 @@ public interface IBackupFiles
     /// <summary>Whether the deployment has a KMS that makes its keys in this cluster.</summary>
     bool HasKms(string cluster);
 
+    /// <summary>Returns public values that identify the roots of trust of HSMs. Each change of a root of trust brings a new value.</summary>
+    string[] RootVersions(IEnumerable<string> hsms);
+
     /// <summary>Whether a backup's file is in DIR, although its region has a store.</summary>
     bool IsWaiting(BackupEntry backup);
 

@@ -56,6 +56,8 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         }
     }
 
+    public string[] RootVersions(IEnumerable<string> hsms) => [.. hsms.Select(hsm => Hsms.RootsOfTrust.VersionOf(layout.Hsm(HsmId.Parse(hsm)))).OfType<string>()];
+
     public IReadOnlyList<FoundBackup> FindBackups(IReadOnlySet<string> known)
     {
         if (!Directory.Exists(layout.Regions))
@@ -136,7 +138,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
             .ToHashSet();
         foreach (var key in Directory.GetFiles(layout.BackupKeys).Where(key => !used.Contains(key)))
         {
-            File.Delete(key);
+            PrivateFile.Shred(key);
         }
     }
 

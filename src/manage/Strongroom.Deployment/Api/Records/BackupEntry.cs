@@ -47,6 +47,9 @@ public sealed record BackupEntry(
     /// <summary>The HSMs that the cluster had when the backup was made. Null in records of earlier releases.</summary>
     public string[]? Hsms { get; init; }
 
+    /// <summary>Identifies the roots of trust of these HSMs when the backup began. Null for found files, and in records of earlier releases.</summary>
+    public string[]? RootVersions { get; init; }
+
     /// <summary>The source of a copy; null if this backup is not a copy.</summary>
     public BackupOrigin? Origin { get; init; }
 
