@@ -100,39 +100,54 @@ int pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex, co
     return pthread_cond_clockwait(condition, mutex, CLOCK_MONOTONIC, &real);
 }
 
-static bool do_other_threads_sleep(void)
+static bool sleeps(int thread)
 {
-    bool sleep = true;
-    DIR *threads = opendir("/proc/self/task");
-    for (struct dirent *thread; sleep && (thread = readdir(threads)) != NULL;) {
-        char text[NAME_MAX + 8];
-        snprintf(text, sizeof text, "%s/stat", thread->d_name);
-        int fd = thread->d_name[0] == '.' || atoi(thread->d_name) == gettid() ? -1 : openat(dirfd(threads), text, O_RDONLY | O_CLOEXEC);
-        if (fd >= 0) {
-            ssize_t length = read(fd, text, 64);
-            const char *name_end = length > 0 ? memrchr(text, ')', (size_t)length) : NULL;
-            sleep = name_end != NULL && name_end[2] == 'S';
-            close(fd);
-        }
+    char text[64];
+    snprintf(text, sizeof text, "/proc/self/task/%d/stat", thread);
+    int fd = open(text, O_RDONLY | O_CLOEXEC);
+    if (fd < 0) {
+        return true;
     }
-    closedir(threads);
-    return sleep;
+    ssize_t length = read(fd, text, sizeof text);
+    close(fd);
+    const char *name_end = length > 0 ? memrchr(text, ')', (size_t)length) : NULL;
+    return name_end != NULL && name_end[2] == 'S';
 }
 
-static int64_t work_of_others(void) { return machine_real_time(CLOCK_PROCESS_CPUTIME_ID) - machine_real_time(CLOCK_THREAD_CPUTIME_ID); }
+/* Returns another thread that runs or waits for a core, or 0. */
+static int find_busy_thread(void)
+{
+    int busy = 0, own = gettid();
+    DIR *threads = opendir("/proc/self/task");
+    for (struct dirent *entry; busy == 0 && (entry = readdir(threads)) != NULL;) {
+        int thread = atoi(entry->d_name);
+        busy = thread == 0 || thread == own || sleeps(thread) ? 0 : thread;
+    }
+    closedir(threads);
+    return busy;
+}
 
-/* Returns when no other thread of this process runs or waits for a core. The CPU time reveals a thread that woke another one during the scan. */
+static int64_t work_of_others(void)
+{
+    int64_t own = machine_real_time(CLOCK_THREAD_CPUTIME_ID);
+    return machine_real_time(CLOCK_PROCESS_CPUTIME_ID) - own;
+}
+
+/* Returns when all other threads of this process sleep. The CPU time reveals a thread that woke another one during the scan. */
 void machine_wait_until_idle(void)
 {
-    const int64_t noise = 10000;
-    for (useconds_t pause = 100;; pause = pause < 1000 ? 2 * pause : pause) {
-        usleep(pause);
+    const int64_t noise = 20000;
+    for (int busy = 0, pause = 200;; pause = pause < 1000 ? 2 * pause : pause) {
         int64_t before = work_of_others();
-        if (do_other_threads_sleep() && work_of_others() - before < noise) {
+        usleep((useconds_t)pause);
+        if (work_of_others() - before < noise && sleeps(busy) && (busy = find_busy_thread()) == 0 && work_of_others() - before < noise) {
             return;
         }
     }
 }
+
+/* .NET yields many times before a thread sleeps. On a busy machine, each yield would give the core away for milliseconds. */
+int sched_yield(void) { return 0; }
 
 static bool is_simulated(const char *path) { return !is_in_observer && strncmp(path, DISK, strlen(DISK)) == 0 && strstr(path, ".log") == NULL; }
 

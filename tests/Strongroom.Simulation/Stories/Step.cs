@@ -9,24 +9,14 @@ namespace Strongroom.Simulation.Stories;
 /// <param name="Write">The write at which the fault begins.</param>
 internal sealed record Step(Act Act, int Number, Fault Fault = Fault.None, int Write = 0)
 {
-    // Acts with many writes are rare, and have the most ways to fail. So more of them get a fault.
-    private static readonly Gen<Step> Any =
-        from act in Gen.Frequency([.. Act.All.Select(act => (act.Weight, act))])
-        from number in Gen.Int.Uniform.Select(any => (int)((uint)any % 36))
-        from fault in Gen.Frequency(
-            (act.Writes > 30 ? 16 : 200, Fault.None), (2, Fault.Kill), (3, Fault.PowerLoss), (1, Fault.CtrlC), (2, Fault.FullDisk), (1, Fault.StoreFails), (3, Fault.TogetherWithNext))
-        from isUnapproved in Gen.Frequency((1, act.NeedsApprovals), (5, false))
-        from write in Gen.Int.Uniform.Select(any => 1 + (int)((uint)any % Math.Max(1, act.Writes)))
-        select isUnapproved ? new Step(act, number, Fault.TooFewAdmins)
-        : act.Writes == 0 || fault == Fault.None ? new Step(act, number)
-        : new Step(act, number, fault, fault == Fault.TogetherWithNext ? 0 : write);
-
-    /// <summary>Generates an endless story.</summary>
+    /// <summary>Generates an endless story. An even seed gives everyday life. An odd seed gives few uses of keys, and makes a third of the other acts frequent.</summary>
     public static IEnumerable<Step> Generate(uint seed)
     {
-        for (var random = new PCG(seed, seed); ; )
+        var random = new PCG(seed, seed);
+        var any = Any([.. Act.All.Select(act => (seed % 2 == 0 ? act.Weight : act.Weight > 25 ? 6 : random.Next(3) == 0 ? 20 : Math.Min(act.Weight, 10), act))]);
+        while (true)
         {
-            var step = Any.Generate(random, null, out _);
+            var step = any.Generate(random, null, out _);
             yield return step;
             if (step.Fault == Fault.TogetherWithNext && random.Next(2) == 0)
             {
@@ -40,6 +30,18 @@ internal sealed record Step(Act Act, int Number, Fault Fault = Fault.None, int W
         [.. File.ReadLines(file).Select(line => line.Split('#')[0].Split(' ', StringSplitOptions.RemoveEmptyEntries)).Where(words => words.Length > 0).Select(Parse)];
 
     public override string ToString() => $"{Act.Name} {Number}{(Fault == Fault.None ? "" : $" {Fault}")}{(Write == 0 ? "" : $" {Write}")}";
+
+    // Acts with many writes are rare, and have the most ways to fail. So more of them get a fault.
+    private static Gen<Step> Any((int Weight, Act Act)[] acts) =>
+        from act in Gen.Frequency(acts)
+        from number in Gen.Int.Uniform.Select(any => (int)((uint)any % 36))
+        from fault in Gen.Frequency(
+            (act.Writes > 30 ? 16 : 200, Fault.None), (2, Fault.Kill), (3, Fault.PowerLoss), (1, Fault.CtrlC), (2, Fault.FullDisk), (1, Fault.StoreFails), (3, Fault.TogetherWithNext))
+        from isUnapproved in Gen.Frequency((1, act.NeedsApprovals), (5, false))
+        from write in Gen.Int.Uniform.Select(any => 1 + (int)((uint)any % Math.Max(1, act.Writes)))
+        select isUnapproved ? new Step(act, number, Fault.TooFewAdmins)
+        : act.Writes == 0 || fault == Fault.None ? new Step(act, number)
+        : new Step(act, number, fault, fault == Fault.TogetherWithNext ? 0 : write);
 
     private static Step Parse(string[] words) =>
         new(
