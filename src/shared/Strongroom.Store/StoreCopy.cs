@@ -31,7 +31,22 @@ public static class StoreCopy
         }
     }
 
-    /// <summary>Writes records into an empty store.</summary>
+    /// <summary>Counts the records that an interrupted <see cref="WriteAsync"/> has written. Returns null if the store contains anything else.</summary>
+    public static async Task<int?> CountWrittenAsync(IStore store, IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages, CancellationToken cancel)
+    {
+        await using var wanted = pages.SelectMany(page => page).GetAsyncEnumerator(cancel);
+        int? count = 0;
+        await ReadAsync(store, async page =>
+        {
+            foreach (var record in page)
+            {
+                count = await wanted.MoveNextAsync() && wanted.Current.Path == record.Path && wanted.Current.Value.AsSpan().SequenceEqual(record.Value) ? count + 1 : null;
+            }
+        }, cancel);
+        return count;
+    }
+
+    /// <summary>Writes records that the store does not have yet.</summary>
     /// <exception cref="StoreException">The store has records already, or did not answer.</exception>
     public static async Task WriteAsync(IStore store, IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages, CancellationToken cancel)
     {
@@ -63,7 +78,10 @@ public static class StoreCopy
             }
         }
 
-        await store.CompactAsync(last, cancel);
+        if (last != Revision.None)
+        {
+            await store.CompactAsync(last, cancel);
+        }
     }
 
     /// <summary>Decrypts every record of a copy, and compares their number and sum with the head.</summary>

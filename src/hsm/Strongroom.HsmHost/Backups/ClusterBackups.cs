@@ -73,7 +73,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
 
         if (kms is not null)
         {
-            await kms.PrepareAsync(cancel);
+            await kms.PrepareAsync(isRepeated: state.Has(ClusterIdentity.RestoredItem), cancel);
         }
 
         ClusterIdentity.Discard(state);
@@ -90,7 +90,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         }
 
         var whole = await StoreCopy.VerifyAsync(reader.ReadAsync(seal, BackupSeal.Page, cancel), taken.Keys, cancel);
-        await AnchoredStore.FillAsync(state, root, cluster, reader.ReadAsync(seal, BackupSeal.Page, cancel), whole.Position.Epoch, cancel);
+        await AnchoredStore.FillAsync(state, root, cluster, () => reader.ReadAsync(seal, BackupSeal.Page, cancel), whole.Position.Epoch, cancel);
         if (kms is not null)
         {
             await kms.TakeAsync(reader, seal, cancel);

@@ -1,6 +1,5 @@
 using Strongroom.Files;
 using Strongroom.HsmHost.Clusters;
-using Strongroom.Store;
 
 namespace Strongroom.HsmHost.Backups;
 
@@ -18,7 +17,7 @@ internal sealed record KmsTarget(string Location, string Folder)
 
     /// <summary>Removes the files that an interrupted restore has left in the folder. Refuses to overwrite anything else.</summary>
     /// <exception cref="StateException">There are already records at another location.</exception>
-    public async Task PrepareAsync(CancellationToken cancel)
+    public async Task PrepareAsync(bool isRepeated, CancellationToken cancel)
     {
         if (!TakesKms)
         {
@@ -34,7 +33,7 @@ internal sealed record KmsTarget(string Location, string Folder)
         }
 
         var place = new StoreLocation(Location);
-        if (await place.ExistsAsync(cancel))
+        if (!isRepeated && await place.ExistsAsync(cancel))
         {
             throw new StateException(
                 $"a KMS has its records at {place.Name} already. If a restore was interrupted, remove them ({place.Removal}) and try again"
@@ -49,8 +48,7 @@ internal sealed record KmsTarget(string Location, string Folder)
         Directory.CreateDirectory(Folder, OwnerOnly | UnixFileMode.UserExecute);
         if (TakesKms && await reader.ReadAsync(seal, BackupSeal.KmsPage, cancel).AnyAsync(cancel))
         {
-            await using var store = await new StoreLocation(Location).CreateAsync(cancel);
-            await StoreCopy.WriteAsync(store, reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), cancel);
+            await new StoreLocation(Location).FillAsync(() => reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), cancel);
         }
 
         try

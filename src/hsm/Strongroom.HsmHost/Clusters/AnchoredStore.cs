@@ -52,18 +52,13 @@ internal static class AnchoredStore
         StateDirectory state,
         RootKey root,
         StoreClusterId cluster,
-        IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages,
+        Func<IAsyncEnumerable<IReadOnlyList<StoredRecord>>> readPages,
         ulong epoch,
         CancellationToken cancel
     )
     {
         state.Remove(AnchorItem, StoreAcceptance.Item); // These may exist if a restore was interrupted.
-        var store = await new StoreLocation(state).CreateAsync(cancel);
-        await using (store)
-        {
-            await StoreCopy.WriteAsync(store, pages, cancel);
-        }
-
+        await new StoreLocation(state).FillAsync(readPages, cancel);
         using var anchorKey = root.Derive(AnchorItem);
         Anchor.CreateForBackup(state.File(AnchorItem), anchorKey, cluster, new StoreHsmId(state.Hsm.Hsm), epoch).Dispose();
     }

@@ -39,6 +39,15 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
         return await _kind.OpenAsync(location, cancel);
     }
 
+    /// <summary>Creates the store with the records of a backup, or continues an interrupted attempt. It never changes or deletes a record.</summary>
+    public async Task FillAsync(Func<IAsyncEnumerable<IReadOnlyList<StoredRecord>>> readPages, CancellationToken cancel)
+    {
+        await using var store = await (await ExistsAsync(cancel) ? OpenAsync(cancel) : CreateAsync(cancel));
+        var written = await StoreCopy.CountWrittenAsync(store, readPages(), cancel)
+            ?? throw new StateException($"the store at {Name} has records that are not in this backup. If they are from an interrupted restore of another backup, remove it ({Removal}) and try again");
+        await StoreCopy.WriteAsync(store, readPages().SelectMany(page => page).Skip(written).Chunk(StoreLimits.Operations), cancel);
+    }
+
     /// <summary>Opens the store.</summary>
     public async Task<IStore> OpenAsync(CancellationToken cancel) => await _kind.OpenAsync(location, cancel);
 

@@ -71,7 +71,11 @@ internal sealed class BackupSteps(StateDirectory state, RunningHsm running, Clus
                     throw new IdentityException("this HSM has no hardware certificates yet; hold the ceremony first");
                 }
 
-                await new StoreLocation(state).RequireAbsentAsync("a restore was interrupted", cancel);
+                if (!state.Has(ClusterIdentity.RestoredItem))
+                {
+                    await new StoreLocation(state).RequireAbsentAsync("a restore into another HSM was interrupted", cancel);
+                }
+
 
                 try
                 {

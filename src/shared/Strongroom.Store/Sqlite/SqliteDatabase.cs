@@ -48,21 +48,36 @@ internal static class SqliteDatabase
     /// <exception cref="IOException">Something exists at this path already.</exception>
     public static void Create(string path)
     {
-        using (var file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.ReadWrite))
+        // The file gets its name when it is complete, so that a crash leaves no store that can't be opened.
+        var draft = $"{path}.{Guid.NewGuid():N}.new";
+        try
         {
-            Files.LinuxFile.MakePrivate(file, path);
+            using (var file = File.OpenHandle(draft, FileMode.CreateNew, FileAccess.ReadWrite))
+            {
+                Files.LinuxFile.MakePrivate(file, path);
+            }
+            using (var connection = Connect(draft, readOnly: false))
+            {
+                Execute(connection, string.Create(CultureInfo.InvariantCulture, $"PRAGMA page_size={PageSize}; PRAGMA synchronous=FULL; BEGIN IMMEDIATE;"));
+                Execute(connection, Schema);
+                Execute(
+                    connection,
+                    string.Create(CultureInfo.InvariantCulture, $"PRAGMA application_id={ApplicationId}; PRAGMA user_version={FormatVersion}; COMMIT; PRAGMA journal_mode=WAL;")
+                );
+            }
+            if (!File.Exists(path))
+            {
+                File.Delete(path + "-wal"); // SQLite would apply the log of a deleted database to the new one
+            }
+            File.Move(draft, path);
         }
-        using (var connection = Connect(path, readOnly: false))
+        catch (SqliteException failed) when (SqliteErrors.Translate(failed, new SqliteFiles(Path.GetFullPath(path))) is { } cause)
         {
-            Execute(
-                connection,
-                string.Create(CultureInfo.InvariantCulture, $"PRAGMA page_size={PageSize}; PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL; BEGIN IMMEDIATE;")
-            );
-            Execute(connection, Schema);
-            Execute(
-                connection,
-                string.Create(CultureInfo.InvariantCulture, $"PRAGMA application_id={ApplicationId}; PRAGMA user_version={FormatVersion}; COMMIT;")
-            );
+            throw cause;
+        }
+        finally
+        {
+            Array.ForEach([draft, draft + "-journal", draft + "-wal", draft + "-shm"], File.Delete);
         }
         DiskSync.DirectoryOf(path);
     }
