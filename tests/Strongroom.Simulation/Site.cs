@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
@@ -69,7 +70,7 @@ internal sealed class Site
 
         // Without passphrases, which would take a second to check.
         new CeremonyRoots(Safe).Create("Example", [], DateTimeOffset.UtcNow);
-        new CustomerAuthority(Safe).CreateMissing(DateTimeOffset.UtcNow, "Example CA");
+        CreateAuthority(new CustomerAuthority(Safe));
         Admins.CreateKeys();
         var answers = new InitAnswers
         {
@@ -103,5 +104,17 @@ internal sealed class Site
     {
         await ReconnectAsync();
         await Machine.StopAsync();
+    }
+
+    // Every connection checks this CA's signature, which is ten times faster on P-256 than on the default curve. It expires early, so that stories see that.
+    private static void CreateAuthority(CustomerAuthority files)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=Example CA", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
+        using var certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddMinutes(-5), DateTimeOffset.UtcNow.AddYears(1));
+        PrivateFile.Write(files.KeyFile, key.ExportPkcs8PrivateKeyPem());
+        PrivateFile.Write(files.CertificateFile, certificate.ExportCertificatePem());
     }
 }

@@ -16,7 +16,7 @@ internal static class BackupActs
             new("back-up", 6, 60, (site, _) => site.IsRegionAway ? null : new("back up", cancel => BackUpAsync(site, cancel)) { Logs = AuditOperation.BackupEnd }),
             new("unmount-region", 3, 0, (site, _) => site.IsRegionAway ? null : Plan.Event("the region's store is unreachable", () => Task.Run(() => Directory.Move(Site.RegionStore, Site.UnmountedRegionStore)))),
             new("mount-region", 20, 0, (site, _) => site.IsRegionAway ? Plan.Event("the region's store is back", () => Task.Run(() => Mount(site))) : null),
-            new("lose-machine", 2, 400, (site, _) => Restore(site)) { RunsAlone = true },
+            new("lose-machine", 2, 800, (site, _) => Restore(site)) { RunsAlone = true },
             new("collect-evidence", 3, 0, (site, number) => Plan.Event("collect evidence", () => EvidenceRules.CheckAsync(site, lastActs: number % 2 == 0 ? null : number))),
         ];
 
@@ -49,6 +49,7 @@ internal static class BackupActs
                 Folders.Delete(EtcdServer.Data);
                 Mount(site);
                 site.Copies.Clear();
+                site.Backups.Restored = Clock.Passed;
                 model.LeftSealed.Clear();
                 (model.Facts, model.MayLackLogs) = (backup.Facts, true);
                 RestartWaitingPeriods(model);

@@ -15,7 +15,7 @@ internal static class ClusterKeyActs
     public static Act[] All =>
         [
             new("create-key", 50, 25, (site, number) => site.Model.Facts.In(Keys).Length < MaxKeys ? Create(site, number % 3) : null),
-            OnKey("use-key", 130, Model.Enabled, Use),
+            OnKey("use-key", 900, Model.Enabled, Use),
             OnKey("wrap-key", 20, Model.Enabled, (site, key) => IsAes(key) ? Wrap(site, key) : null),
             OnKey("disable-key", 10, Model.Enabled, (site, key) => Switch(site, key, Model.Disabled)),
             OnKey("enable-key", 25, Model.Disabled, (site, key) => Switch(site, key, Model.Enabled)),
@@ -65,6 +65,7 @@ internal static class ClusterKeyActs
         byte[] result = [];
         return With(site, "use", key, async (session, handle) => result = (await UseAsync(session, key, handle)).Data.ToArray()) with
         {
+            ChangesNothing = true,
             Acknowledged = () =>
             {
                 site.Model.RequireNew(result.AsSpan(0, NonceSize));

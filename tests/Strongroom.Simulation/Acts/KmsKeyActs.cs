@@ -19,7 +19,7 @@ internal static class KmsKeyActs
     public static Act[] All =>
         [
             new("create-kms-key", 50, 30, (site, number) => site.Model.Facts.In(Keys).Length < MaxKeys ? Create(site, signs: number % 4 == 3) : null),
-            OnKey("use-kms-key", 150, Model.Enabled, Use),
+            OnKey("use-kms-key", 900, Model.Enabled, Use),
             OnKey("rotate-kms-key", 15, Model.Enabled, (site, key) => Signs(key) ? null : new($"rotate {key}", _ => RotateAsync(site, key))),
             OnKey("rotate-yearly", 5, Model.Enabled, (site, key) => Signs(key) ? null : Call(site, "EnableKeyRotation", key)),
             OnKey("disable-kms-key", 8, Model.Enabled, (site, key) => Call(site, "DisableKey", key) with { Change = (key, Model.Disabled) }),
@@ -70,6 +70,7 @@ internal static class KmsKeyActs
         var result = "";
         return new($"use {key}", async _ => result = (await UseAsync(site, key))!)
         {
+            ChangesNothing = true,
             Acknowledged = () =>
             {
                 // The message is always the same, so a repeated nonce would repeat the whole result.

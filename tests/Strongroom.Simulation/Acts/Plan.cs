@@ -9,6 +9,9 @@ internal sealed record Plan(string Text, Func<CancellationToken, Task> RunAsync)
     /// <summary>True after the acknowledgement, and possible from the start. Without a change, the act must succeed when it is repeated after a fault.</summary>
     public (string Subject, string State)? Change { get; init; }
 
+    /// <summary>If set, the checks need not wait until all HSMs know of the act.</summary>
+    public bool ChangesNothing { get; init; }
+
     public AuditOperation? Logs { get; init; }
 
     /// <summary>What happens once, before the act and its fault.</summary>

@@ -26,7 +26,7 @@ internal static class TrustActs
     {
         var (renewal, roots, authority, now) = (new ClusterRenewal(site.Layout, site.Cluster), new CeremonyRoots(Site.Safe), new CustomerAuthority(Site.Safe), DateTimeOffset.UtcNow);
         using var old = X509Certificate2.CreateFromPemFile(authority.CertificateFile, authority.KeyFile);
-        var anchor = RootRenewal.Extend(old, now.AddYears(10));
+        var anchor = RootRenewal.Extend(old, now.AddYears(3));
         PrivateFile.Write(authority.CertificateFile, anchor);
         await renewal.RenewCertificateAsync(authority.SignCluster(await renewal.RequestAsync(cancel), [], now), anchor, site.Admins.Credentials, cancel);
         roots.Renew([], now);

@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Certificates;
+using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Status;
 using Strongroom.Kms;
 using Strongroom.Simulation.Acts;
@@ -11,6 +12,7 @@ internal sealed class Operator(Site site)
     private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(10);
 
     private DateTimeOffset _withoutWarning;
+    private (string Files, DatedCertificate[] Table) _certificates;
 
     /// <summary>Whether the present step may have left the KMS server without an enrolment.</summary>
     public bool MayEnrolKms { get; set; }
@@ -41,7 +43,7 @@ internal sealed class Operator(Site site)
         for (var pause = TimeSpan.FromSeconds(1); ; pause *= 2)
         {
             var (status, now) = (await new StatusReader(site.Layout).ReadAsync(CancellationToken.None), DateTimeOffset.UtcNow);
-            var certificates = await new CertificateTable(site.Layout, () => []).ReadAsync(status.Hsms, CancellationToken.None);
+            var certificates = await ReadCertificatesAsync(status);
             if ((status with { Hsms = Wanted(status), Backups = site.IsRegionAway ? [] : status.Backups }).IsHealthy(certificates, now))
             {
                 _withoutWarning = certificates.Any(one => one.NeedsAttention(now)) ? default : now;
@@ -89,6 +91,15 @@ internal sealed class Operator(Site site)
         {
             await BackupActs.BackUpAsync(site, CancellationToken.None);
         }
+    }
+
+    // Parsing the certificates takes longer than most acts, so it is done only when one has changed.
+    private async Task<DatedCertificate[]> ReadCertificatesAsync(DeploymentStatus status)
+    {
+        string[] folders = [site.Layout.Client, new EndpointFiles(site.Layout).Folder, .. status.Hsms.Select(hsm => site.FolderOf(hsm.Hsm))];
+        var files = string.Join(' ', folders.SelectMany(folder => Directory.GetFiles(folder, "*.crt")).Select(file => File.GetLastWriteTimeUtc(file).Ticks));
+        _certificates = files == _certificates.Files ? _certificates : (files, await new CertificateTable(site.Layout, () => []).ReadAsync(status.Hsms, CancellationToken.None));
+        return _certificates.Table;
     }
 
     private HsmStatus[] Wanted(DeploymentStatus status) => [.. status.Hsms.Where(hsm => !site.Model.LeftSealed.Contains(hsm.Hsm))];

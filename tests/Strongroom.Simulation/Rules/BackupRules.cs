@@ -18,6 +18,9 @@ internal sealed class BackupRules(Site site)
     /// <summary>The last backup that the deployment has reported as complete.</summary>
     public Backup? Last { get; private set; }
 
+    /// <summary>When the cluster was restored. At that moment, its backup had everything.</summary>
+    public TimeSpan? Restored { get; set; }
+
     public string FileOf(Backup backup) => Path.Combine(site.IsRegionAway ? Site.UnmountedRegionStore : Site.RegionStore, $"{backup.Id}.backup");
 
     public void AddCopy(Backup original, string id) => _known[id] = original with { Id = id };
@@ -46,7 +49,7 @@ internal sealed class BackupRules(Site site)
 
     public void Check(DeploymentStatus status) =>
         BrokenRuleException.ThrowIf(
-            !status.Backups.Any(backups => backups.IsFailing) && !(Clock.Passed - Last?.Seen < MaxAge),
+            !status.Backups.Any(backups => backups.IsFailing) && !(Clock.Passed - Last?.Seen < MaxAge || Clock.Passed - Restored < MaxAge),
             "status is ok although no backup arrives",
             Last is null ? "the region's store has no complete backup" : $"the newest complete one is {(Clock.Passed - Last.Seen).TotalDays:0.#} days old"
         );

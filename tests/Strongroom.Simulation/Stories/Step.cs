@@ -36,7 +36,7 @@ internal sealed record Step(Act Act, int Number, Fault Fault = Fault.None, int W
         from act in Gen.Frequency(acts)
         from number in Gen.Int.Uniform.Select(any => (int)((uint)any % 36))
         from fault in Gen.Frequency(
-            (act.Writes > 30 ? 16 : 200, Fault.None), (2, Fault.Kill), (3, Fault.PowerLoss), (1, Fault.CtrlC), (2, Fault.FullDisk), (1, Fault.StoreFails), (3, Fault.TogetherWithNext))
+            (act.Writes > 30 ? 16 : 40 + (3 * act.Weight), Fault.None), (2, Fault.Kill), (3, Fault.PowerLoss), (1, Fault.CtrlC), (2, Fault.FullDisk), (1, Fault.StoreFails), (3, Fault.TogetherWithNext))
         from isUnapproved in Gen.Frequency((1, act.NeedsApprovals), (5, false))
         from write in Gen.Int.Uniform.Select(any => 1 + (int)((uint)any % Math.Max(1, act.Writes)))
         select isUnapproved ? new Step(act, number, Fault.TooFewAdmins)
