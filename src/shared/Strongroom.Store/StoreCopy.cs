@@ -40,7 +40,7 @@ public static class StoreCopy
         {
             foreach (var record in page)
             {
-                count = await wanted.MoveNextAsync() && wanted.Current.Path == record.Path && wanted.Current.Value.AsSpan().SequenceEqual(record.Value) ? count + 1 : null;
+                count = await wanted.MoveNextAsync() && wanted.Current.Path == record.Path && wanted.Current.Value.Span.SequenceEqual(record.Value.Span) ? count + 1 : null;
             }
         }, cancel);
         return count;

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Provisioning;
-using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 
 namespace Strongroom.Simulation.Acts;
@@ -53,24 +52,13 @@ internal static class HsmActs
         return site.Operator.UnsealAsync();
     }
 
-    public static async Task<ulong> EpochAsync(Site site) => (await new StatusReader(site.Layout).ReadHsmsAsync(CancellationToken.None)).Hsms.Max(hsm => hsm.Epoch);
-
     // The HSMs without which another one still serves.
     private static IEnumerable<HsmRecord> Spare(Site site) => site.Hsms.Where(hsm => site.UnsealedHsms.Any(other => other.Hsm != hsm.Hsm));
 
     private static Plan Remove(Site site, string hsm)
     {
-        var before = EpochAsync(site);
         site.Model.MayLackLogs |= site.Model.LeftSealed.Contains(hsm);
-        return new($"remove {hsm}", async cancel =>
-        {
-            await before;
-            await RemoveAsync(site, hsm, cancel);
-        })
-        {
-            Acknowledged = () => site.Model.Removed.Add(hsm),
-            CheckAsync = async () => BrokenRuleException.ThrowIf(await EpochAsync(site) <= await before, "the cluster keeps the key of a removed HSM", hsm),
-        };
+        return new($"remove {hsm}", cancel => RemoveAsync(site, hsm, cancel)) { Acknowledged = () => site.Model.Removed.Add(hsm), BeginsEpoch = true };
     }
 
     private static Plan? Restart(Site site, string hsm) =>

@@ -31,7 +31,7 @@ internal static class OldCopyActs
             site.Copies.RemoveAt(0);
         }
 
-        var copy = new OldCopy(Path.Combine(Site.Scratch, site.Model.NewName("copy")), site.Model.Facts, Clock.Passed, site.Backups.Last!);
+        var copy = new OldCopy(Path.Combine(Site.Scratch, site.Model.NewName("copy")), site.Model.Facts, Clock.Passed, site.Backups.Last!, site.Model.Epoch) { HadShortRetention = site.Model.Is(UserActs.Retention, UserActs.ShortRetention) };
         await site.Machine.PauseAsync(() => Folders.Copy(Disk.Root, copy.Folder));
         site.Copies.Add(copy);
     }
@@ -47,7 +47,7 @@ internal static class OldCopyActs
         {
             RunAsync = cancel => BackupActs.AcceptAsync(site, cancel),
             CheckAsync = isOlder ? EvidenceRules.ExpectAcceptance(site) : null,
-            MayNeedRestore = site.Machine.Etcd is not null && MayHaveUnusableKeys(copy),
+            MayNeedRestore = site.Machine.Etcd is null ? copy.IsPastRetention && copy.Epoch < site.Model.Epoch : MayHaveUnusableKeys(copy),
         };
     }
 
@@ -74,9 +74,9 @@ internal static class OldCopyActs
         };
     }
 
-    // The HSMs may have deleted one of its keys, or the epoch key of all. The shortest retention in the stories is two days.
+    // The HSMs may have deleted one of its keys, or the epoch key of all.
     private static bool MayHaveUnusableKeys(OldCopy copy) =>
-        Clock.Passed - copy.Made > TimeSpan.FromDays(2) || copy.Facts.In(KmsKeyActs.Keys).Any(key => copy.Facts[key].Contains(KmsKeyActs.Pending));
+        copy.IsPastRetention || (Clock.Passed - copy.Made).TotalDays > 7 || copy.Facts.In(KmsKeyActs.Keys).Any(key => copy.Facts[key].Contains(KmsKeyActs.Pending));
 
     private static Plan HsmFolder(Site site, OldCopy copy, string hsm)
     {

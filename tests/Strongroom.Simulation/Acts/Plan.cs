@@ -17,6 +17,9 @@ internal sealed record Plan(string Text, Func<CancellationToken, Task> RunAsync)
     /// <summary>What happens once, before the act and its fault.</summary>
     public Func<Task>? BeforeAsync { get; init; }
 
+    /// <summary>Whether the cluster must have a new key afterwards.</summary>
+    public bool BeginsEpoch { get; init; }
+
     public Action? Acknowledged { get; init; }
 
     /// <summary>Checks the result of an acknowledged act, when the deployment is healthy again.</summary>

@@ -2,6 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.Audit;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Certificates;
+using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
@@ -19,6 +20,9 @@ internal static class TrustActs
             new("renew-certificates", 1, 150, (site, _) => new("renew all certificates", cancel => RenewAsync(site, cancel)) { BeforeAsync = () => HsmActs.UnsealAllAsync(site) }) { RunsAlone = true, NeedsApprovals = true },
             new("install-certificate", 3, 60, (site, _) => new("install a certificate over the network", cancel => InstallAsync(site, cancel))) { NeedsApprovals = true },
             new("change-root", 5, 200, (site, number) => Act.On(site.UnsealedHsms, number, hsm => new($"give {hsm.Hsm} a new passphrase", cancel => ChangeRootAsync(site, hsm.Hsm, cancel)))),
+            new("rotate-cluster-key", 4, 200, (site, _) => RotateClusterKey(site)) { NeedsApprovals = true },
+            new("rotate-metadata-key", 4, 200, (site, _) => RotateMetadataKey(site)) { NeedsApprovals = true },
+            new("schedule-rotation", 3, 30, Schedule) { NeedsApprovals = true },
             new("withdraw-kms-server", 3, 30, (site, _) => Withdraw(site)) { NeedsApprovals = true },
         ];
 
@@ -38,9 +42,60 @@ internal static class TrustActs
         await new EndpointChanges(site.Layout, Transcript.Commands, TimeProvider.System).CertifyAsync([], cancel);
     }
 
-    public static Task EnrolKmsAsync(Site site, CancellationToken cancel) =>
-        new KmsEnrolment(site.Layout, site.Admins.LoginAsync, (admin, name, enrol) => site.Admins.ApproveAsync(admin, new(ApprovedOperation.EnrolKmsServer, name), enrol), Transcript.Commands, TimeProvider.System)
-            .RunAsync(null, cancel);
+    /// <summary>Enrols the KMS server again, as docs/operate/kms-servers.md says.</summary>
+    public static async Task EnrolKmsAsync(Site site, CancellationToken cancel)
+    {
+        await using var admin = await site.Admins.LoginAsync();
+        var own = new KmsFiles(site.Layout).Require().Server;
+        var enrolment = new KmsEnrolment(site.Layout, site.Admins.LoginAsync, (client, name, enrol) => site.Admins.ApproveAsync(client, new(ApprovedOperation.EnrolKmsServer, name), enrol), Transcript.Commands, TimeProvider.System);
+        var enrolled = (await admin.ListKmsServersAsync(cancel)).Select(server => server.Name).ToArray();
+        foreach (var earlier in enrolled.Except([own]))
+        {
+            await site.Admins.ApproveAsync(admin, new(ApprovedOperation.WithdrawKmsServer, earlier), () => admin.WithdrawKmsServerAsync(earlier, cancel));
+        }
+
+        try
+        {
+            await (enrolled.Contains(own) ? KmsAsync(site, rotation => rotation.BeginAsync(cancel)) : enrolment.RunAsync(null, cancel));
+        }
+        catch (RefusalException next) when (next.Message.Contains("store accept", StringComparison.Ordinal))
+        {
+            Transcript.Add(next.Message);
+        }
+    }
+
+    // A rotation ends only when all HSMs serve.
+    private static Plan RotateClusterKey(Site site) =>
+        new("rotate the cluster key", cancel => ClusterAsync(site, rotation => site.Model.LeftSealed.Count > 0 ? rotation.BeginAsync(cancel) : rotation.RunAsync(cancel)))
+        { Logs = AuditOperation.AdvanceEpoch, BeginsEpoch = true };
+
+    private static Plan RotateMetadataKey(Site site)
+    {
+        var identity = new KmsFiles(site.Layout).InstanceKey();
+        return site.Model.LeftSealed.Count > 0
+            ? new("begin to rotate the KMS's metadata key", cancel => KmsAsync(site, rotation => rotation.BeginAsync(cancel)))
+            : new("rotate the KMS's metadata key", cancel => KmsAsync(site, rotation => rotation.RunAsync(cancel))) { CheckAsync = () => RequireRefusedAsync(site, identity) };
+    }
+
+    private static Plan Schedule(Site site, int number)
+    {
+        int? days = number < 6 ? null : number;
+        return number % 2 == 0
+            ? new($"rotate the cluster key every {days ?? 0} days", cancel => ClusterAsync(site, rotation => rotation.ScheduleAsync(days, cancel)))
+            : new($"rotate the metadata key every {days ?? 0} days", cancel => KmsAsync(site, rotation => rotation.ScheduleAsync(days, cancel)));
+    }
+
+    private static async Task ClusterAsync(Site site, Func<ClusterKeyRotation, Task> act)
+    {
+        await using var admin = await site.Admins.LoginAsync();
+        await act(new(site.Layout, site.Cluster.Cluster, admin, (change, run) => site.Admins.ApproveAsync(admin, change, run), Transcript.Commands, TimeProvider.System));
+    }
+
+    private static async Task KmsAsync(Site site, Func<KmsRotation, Task> act)
+    {
+        await using var admin = await site.Admins.LoginAsync();
+        await act(new(site.Layout, admin, (change, run) => site.Admins.ApproveAsync(admin, change, run), Transcript.Commands, TimeProvider.System));
+    }
 
     private static async Task InstallAsync(Site site, CancellationToken cancel)
     {

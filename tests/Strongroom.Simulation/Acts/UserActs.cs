@@ -9,7 +9,7 @@ namespace Strongroom.Simulation.Acts;
 /// <summary>Changes of users, access keys, the quorum and the cluster's settings. A user's state is its password.</summary>
 internal static class UserActs
 {
-    public const string Retention = $"{Model.Cluster}/kms-retention";
+    public const string Retention = $"{Model.Cluster}/kms-retention", ShortRetention = "2d";
 
     private const string Users = $"{Model.Cluster}/users", AccessKeys = $"{Model.Iam}/access-keys";
 
@@ -19,7 +19,7 @@ internal static class UserActs
             new("change-password", 8, 30, (site, number) => Act.On(site.Model.Facts.In(Users), number, user => ChangePassword(site, user))) { NeedsApprovals = true },
             new("delete-user", 8, 30, (site, number) => Act.On(site.Model.Facts.In(Users), number, user => Delete(site, user))) { NeedsApprovals = true },
             new("set-quorum", 4, 50, (site, number) => SetQuorum(site, 2 + ((ulong)number % 2))) { NeedsApprovals = true },
-            new("set-retention", 4, 30, (site, number) => SetRetention(site, number % 2 == 0 ? "2d" : "30d")) { NeedsApprovals = true },
+            new("set-retention", 4, 30, (site, number) => SetRetention(site, number % 2 == 0 ? ShortRetention : "30d")) { NeedsApprovals = true },
             new("create-access-key", 8, 5, (site, _) => site.Model.Facts.In(AccessKeys).Length < 2 ? CreateAccessKey(site) : null),
             new("delete-access-key", 8, 5, (site, number) => Act.On(site.Model.Facts.In(AccessKeys), number, key => DeleteAccessKey(site, key))),
         ];
@@ -36,6 +36,7 @@ internal static class UserActs
 
         model.See(Admins.Quorum, $"{(await client.GetQuorumSettingsAsync()).Cluster}");
         model.See(Retention, (await client.ListSettingsAsync()).Single(setting => setting.Name == Path.GetFileName(Retention)).Value);
+        site.Copies.ForEach(copy => copy.HadShortRetention |= model.Is(Retention, ShortRetention));
 
         using var identities = new IdentityStore(new EndpointFiles(site.Layout).Folder);
         var listed = identities.Read().Record.Find(site.Aws.Account, AwsPrograms.Employee).Keys;

@@ -17,6 +17,9 @@ internal sealed class Operator(Site site)
     /// <summary>Whether the present step may have left the KMS server without an enrolment.</summary>
     public bool MayEnrolKms { get; set; }
 
+    /// <summary>Whether the present step has put older records back.</summary>
+    public bool MayAccept { get; set; }
+
     /// <summary>Waits until every HSM has started, and unseals those that need it.</summary>
     public async Task UnsealAsync()
     {
@@ -86,6 +89,10 @@ internal sealed class Operator(Site site)
         else if (MayEnrolKms && status.Kms?.Text == KmsServer.NotEnrolled)
         {
             await TrustActs.EnrolKmsAsync(site, CancellationToken.None);
+        }
+        else if (MayAccept && new Kms.Records.OlderRecords(new Deployment.Kms.KmsFiles(site.Layout).Folder).Found is not null)
+        {
+            await BackupActs.AcceptAsync(site, CancellationToken.None);
         }
         else if (!site.IsRegionAway && status.Backups.SelectMany(backups => backups.Problems).Any(problem => problem is { Kind: BackupProblemKind.Missing, IsFault: true }))
         {

@@ -30,6 +30,9 @@ internal sealed class Model
 
     public HashSet<string> Removed { get; } = [];
 
+    /// <summary>The epoch of the cluster key at the last check.</summary>
+    public ulong Epoch { get; set; }
+
     public string NewName(string kind) => $"{kind}{++_names}";
 
     public bool Is(string subject, string state) => Facts[subject].SetEquals([state]);

@@ -38,7 +38,7 @@ internal sealed class StepRunner(Site site)
             await RunAsync(step with { Fault = Fault.None, Write = 0 }, BackupActs.Restore(site));
         }
 
-        site.Operator.MayEnrolKms = false;
+        site.Operator.MayEnrolKms = site.Operator.MayAccept = false;
     }
 
     /// <summary>Each act may fail because of the other. If both change one subject, either may be the last.</summary>
@@ -56,6 +56,9 @@ internal sealed class StepRunner(Site site)
     {
         /*P*/P.M(P.A);/*Q*/await (acknowledged is [{ ChangesNothing: true }] ? Task.CompletedTask : site.Machine.PassAsync(KnownEverywhere));/*P*/P.M("pass");/*Q*/
         var status = await site.Operator.RepairAsync();/*P*/P.M("status");/*Q*/
+        var epoch = status.Hsms.Max(hsm => hsm.Epoch);
+        BrokenRuleException.ThrowIf(acknowledged.Any(plan => plan.BeginsEpoch) && epoch <= _model.Epoch, "the cluster keeps a key that it must replace", $"epoch {epoch}");
+        _model.Epoch = epoch;
         site.Backups.Follow(_possible.Or(_model.Facts));
         site.Backups.Check(status);/*P*/P.M("backups");/*Q*/
         try
