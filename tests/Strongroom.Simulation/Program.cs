@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using Strongroom.Crypto;
 using Strongroom.Simulation;
 using Strongroom.Simulation.Stories;
@@ -12,6 +14,9 @@ if (store is not (null or "sqlite" or "etcd") || stories.Length == 0 || !stories
     return 2;
 }
 
+// The web servers in this process would otherwise catch these signals.
+using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => Process.GetCurrentProcess().Kill());
+using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => Process.GetCurrentProcess().Kill());
 Transcript.IsVerbose = args.Contains("--verbose");
 Console.SetError(Transcript.Commands);
 PasswordParameters.AreCheap = true;

@@ -39,7 +39,7 @@ internal static class TrustActs
             await renewal.RenewIdentityAsync(hsm, roots, default, now, cancel);
         }
 
-        await new EndpointChanges(site.Layout, Transcript.Commands, TimeProvider.System).CertifyAsync([], cancel);
+        await new EndpointChanges(site.Layout, Transcript.Commands, TimeProvider.System).CertifyAsync([], false, cancel);
     }
 
     /// <summary>Enrols the KMS server again, as docs/operate/kms-servers.md says.</summary>

@@ -11,6 +11,7 @@ internal sealed class Admins(Site site)
     public static readonly string[] Names = ["admin", "alice", "bob"];
 
     private readonly Dictionary<string, byte[]> _keys = [];
+    private int _logins;
 
     /// <summary>A new array each time, because the commands clear it.</summary>
     public static byte[] Password => "a password"u8.ToArray();
@@ -30,7 +31,7 @@ internal sealed class Admins(Site site)
         }
     }
 
-    public Task<HsmClient> LoginAsync() => UserLogin.LoginAsync(site.Clusters, site.Cluster, Role.Admin, Names[0], [Password], Task.FromResult, CancellationToken.None);
+    public Task<HsmClient> LoginAsync() => UserLogin.LoginAsync(site.Clusters, site.Cluster, Role.Admin, Names[Interlocked.Increment(ref _logins) % Names.Length], [Password], Task.FromResult, CancellationToken.None);
 
     public async Task ChangeAsync(ApprovedChange change, Func<HsmClient, Task> act)
     {
@@ -41,19 +42,22 @@ internal sealed class Admins(Site site)
     public async Task ChangeAsync(QuorumService service, Func<HsmClient, Task> act)
     {
         await using var admin = await LoginAsync();
-        await SignAsync(admin, service, await admin.GenerateQuorumTokenAsync(service, key: null));
+        await SignAsync(admin, service, () => admin.GenerateQuorumTokenAsync(service, key: null));
         await act(admin);
     }
 
     public async Task ApproveAsync(HsmClient admin, ApprovedChange change, Func<Task> act)
     {
         var service = change.Role is null ? QuorumService.Cluster : QuorumService.User;
-        await SignAsync(admin, service, await admin.GenerateQuorumTokenAsync(change.Operation, change.Target, change.Role));
+        await SignAsync(admin, service, () => admin.GenerateQuorumTokenAsync(change.Operation, change.Target, change.Role));
         await act();
     }
 
-    private async Task SignAsync(HsmClient admin, QuorumService service, ReadOnlyMemory<byte> request)
+    private async Task SignAsync(HsmClient admin, QuorumService service, Func<Task<ReadOnlyMemory<byte>>> generate)
     {
+        // An act that has failed leaves its token, and each admin can have only one.
+        await admin.DeleteQuorumTokensAsync(all: false);
+        var request = await generate();
         try
         {
             await admin.ApproveQuorumTokenAsync(request, [.. Taking(service).Select(Approval)]);
