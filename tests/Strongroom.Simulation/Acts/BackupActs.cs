@@ -61,7 +61,7 @@ internal static class BackupActs
 
     public static async Task AcceptAsync(Site site, CancellationToken cancel)
     {
-        site.Operator.MayEnrolKms = site.Operator.MayAccept = true;
+        site.Operator.MayEnrolKms = site.Operator.HasOldFiles = true;
         try
         {
             await new StoreAcceptance(site.Layout, site.Cluster, () => site.Admins.Credentials, Transcript.Commands, TimeProvider.System).RunAsync(cancel);

@@ -9,7 +9,7 @@ internal static class KmsKeyActs
     public const string Keys = $"{Model.Kms}/keys", Pending = "PendingDeletion";
 
     private const int MaxKeys = 4;
-    private const string Denied = "AccessDeniedException", Signature = "ECDSA_SHA_256";
+    private const string Empty = "PendingImport", Denied = "AccessDeniedException", Signature = "ECDSA_SHA_256";
 
     private static readonly byte[] Message = "a message"u8.ToArray();
 
@@ -18,10 +18,11 @@ internal static class KmsKeyActs
 
     public static Act[] All =>
         [
-            new("create-kms-key", 50, 30, (site, number) => site.Model.Facts.In(Keys).Length < MaxKeys ? Create(site, signs: number % 4 == 3) : null),
+            new("create-kms-key", 50, 30, (site, number) => site.Model.Facts.In(Keys).Length < MaxKeys ? Create(site, number % 12 == 11 ? "imported" : number % 4 == 3 ? "ecdsa" : "aes") : null),
+            OnKey("import-material", 50, Empty, (site, key) => new($"import the material of {key}", _ => ImportAsync(site, IdOf(site, key))) { Change = (key, Model.Enabled) }),
             OnKey("use-kms-key", 900, Model.Enabled, Use),
-            OnKey("rotate-kms-key", 15, Model.Enabled, (site, key) => Signs(key) ? null : new($"rotate {key}", _ => RotateAsync(site, key))),
-            OnKey("rotate-yearly", 5, Model.Enabled, (site, key) => Signs(key) ? null : Call(site, "EnableKeyRotation", key)),
+            OnKey("rotate-kms-key", 15, Model.Enabled, (site, key) => !Rotates(key) ? null : new($"rotate {key}", _ => RotateAsync(site, key))),
+            OnKey("rotate-yearly", 5, Model.Enabled, (site, key) => !Rotates(key) ? null : Call(site, "EnableKeyRotation", key)),
             OnKey("disable-kms-key", 8, Model.Enabled, (site, key) => Call(site, "DisableKey", key) with { Change = (key, Model.Disabled) }),
             OnKey("enable-kms-key", 30, Model.Disabled, (site, key) => Call(site, "EnableKey", key) with { Change = (key, Model.Enabled) }),
             OnKey("schedule-deletion", 20, Model.Enabled, (site, key) => key == site.Model.Facts.In(Keys).MinBy(one => one.Length) ? null : Schedule(site, key)),
@@ -58,11 +59,20 @@ internal static class KmsKeyActs
     private static Act OnKey(string name, int weight, string state, Func<Site, string, Plan?> plan) =>
         new(name, weight, 30, (site, number) => Act.On(site.Model.Facts.In(Keys).Where(key => site.Model.Is(key, state)), number, key => plan(site, key)));
 
-    private static Plan Create(Site site, bool signs)
+    private static Plan Create(Site site, string kind)
     {
-        var name = site.Model.NewName(signs ? "ecdsa" : "aes");
-        object input = signs ? new { Description = name, KeySpec = "ECC_NIST_P256", KeyUsage = "SIGN_VERIFY" } : new { Description = name };
-        return new($"create {Keys}/{name}", _ => site.Aws.CallAsync("CreateKey", input)) { Change = ($"{Keys}/{name}", Model.Enabled) };
+        var name = site.Model.NewName(kind);
+        object input = Signs(name) ? new { Description = name, KeySpec = "ECC_NIST_P256", KeyUsage = "SIGN_VERIFY" } : new { Description = name, Origin = Rotates(name) ? "AWS_KMS" : "EXTERNAL" };
+        return new($"create {Keys}/{name}", _ => site.Aws.CallAsync("CreateKey", input)) { Change = ($"{Keys}/{name}", kind == "imported" ? Empty : Model.Enabled) };
+    }
+
+    private static async Task ImportAsync(Site site, string id)
+    {
+        var given = await site.Aws.CallAsync("GetParametersForImport", new { KeyId = id, WrappingAlgorithm = "RSAES_OAEP_SHA_256", WrappingKeySpec = "RSA_2048" });
+        using var wrapping = RSA.Create();
+        wrapping.ImportSubjectPublicKeyInfo(Convert.FromBase64String((string)given["PublicKey"]!), out _);
+        var material = wrapping.Encrypt(SHA256.HashData(Encoding.UTF8.GetBytes(id)), RSAEncryptionPadding.OaepSHA256);
+        await site.Aws.CallAsync("ImportKeyMaterial", new { KeyId = id, ImportToken = (string)given["ImportToken"]!, EncryptedKeyMaterial = material, ExpirationModel = "KEY_MATERIAL_DOES_NOT_EXPIRE" });
     }
 
     private static Plan Use(Site site, string key)
@@ -142,6 +152,8 @@ internal static class KmsKeyActs
 
         return keys;
     }
+
+    private static bool Rotates(string key) => key.Contains("aes", StringComparison.Ordinal);
 
     private static bool Signs(string key) => key.Contains("ecdsa", StringComparison.Ordinal);
 

@@ -118,7 +118,7 @@ internal static class OldCopyActs
         await site.StopAsync();
         change();
         Disk.SyncAll();
-        site.Model.MayLackLogs = true;
+        site.Model.MayLackLogs = site.Operator.HasOldFiles = true;
         await site.Machine.StartAsync();
         await HsmActs.UnsealAllAsync(site);
     }

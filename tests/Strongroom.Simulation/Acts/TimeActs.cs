@@ -8,8 +8,8 @@ internal static class TimeActs
 
     public static Act[] All =>
         [
-            new("minutes-pass", 15, 30, (site, number) => Pass(site, TimeSpan.FromMinutes(number + 1))),
-            new("hours-pass", 15, 100, (site, number) => Pass(site, TimeSpan.FromHours(number + 1))),
+            new("minutes-pass", 5, 30, (site, number) => Pass(site, TimeSpan.FromMinutes(number + 1))),
+            new("hours-pass", 8, 100, (site, number) => Pass(site, TimeSpan.FromHours(number + 1))),
             new("days-pass", 25, 200, (site, number) => Pass(site, TimeSpan.FromDays(number + 1))),
             new("months-pass", 1, 200, (site, number) => Pass(site, TimeSpan.FromDays(30 * (number + 1)))),
             new("clock-is-ahead", 2, 0, (site, number) => Jump(site, TimeSpan.FromDays(1 + (8 * number * number)))),

@@ -17,8 +17,8 @@ internal sealed class Operator(Site site)
     /// <summary>Whether the present step may have left the KMS server without an enrolment.</summary>
     public bool MayEnrolKms { get; set; }
 
-    /// <summary>Whether the present step has put older records back.</summary>
-    public bool MayAccept { get; set; }
+    /// <summary>Whether the present step has put old files back.</summary>
+    public bool HasOldFiles { get; set; }
 
     /// <summary>Waits until every HSM has started, and unseals those that need it.</summary>
     public async Task UnsealAsync()
@@ -57,7 +57,7 @@ internal sealed class Operator(Site site)
             var problems = string.Join("; ", Problems(status).Concat(expired));
             Transcript.Add($"status: {problems}");
             BrokenRuleException.ThrowIf(pause > MaxPause, "the deployment does not recover", problems);
-            BrokenRuleException.ThrowIf(expired.Length > 0 && _withoutWarning.AddDays(89) > now, "a certificate expires unannounced", problems);
+            BrokenRuleException.ThrowIf(expired.Length > 0 && !HasOldFiles && _withoutWarning.AddDays(89) > now, "a certificate expires unannounced", problems);
             await TakeNextStepAsync(status, expired.Length > 0);
             await site.Machine.PassAsync(pause);
         }
@@ -90,7 +90,7 @@ internal sealed class Operator(Site site)
         {
             await TrustActs.EnrolKmsAsync(site, CancellationToken.None);
         }
-        else if (MayAccept && new Kms.Records.OlderRecords(new Deployment.Kms.KmsFiles(site.Layout).Folder).Found is not null)
+        else if (HasOldFiles && new Kms.Records.OlderRecords(new Deployment.Kms.KmsFiles(site.Layout).Folder).Found is not null)
         {
             await BackupActs.AcceptAsync(site, CancellationToken.None);
         }

@@ -9,6 +9,7 @@ internal enum Fault
     CtrlC,
     FullDisk,
     StoreFails,
+    WrongClock,
     TooFewAdmins,
     TogetherWithNext,
 }

@@ -13,12 +13,17 @@ internal sealed record Step(Act Act, int Number, Fault Fault = Fault.None, int W
     public static IEnumerable<Step> Generate(uint seed)
     {
         var random = new PCG(seed, seed);
-        var any = Any([.. Act.All.Select(act => (seed % 2 == 0 ? act.Weight : act.Weight > 25 ? 6 : random.Next(3) == 0 ? 20 : Math.Min(act.Weight, 10), act))]);
+        var any = Any([.. Act.All.Select(act => (seed % 2 == 0 ? act.Weight : act.Weight > 25 ? 6 : random.Next(3) == 0 ? Math.Min(8 * act.Weight, 40) : act.Weight, act))]);
+        foreach (var name in (string[])["create-key", "use-key", "create-kms-key", "use-kms-key", "create-kms-key", "copy-disk"])
+        {
+            yield return Parse([name]);
+        }
+
         while (true)
         {
             var step = any.Generate(random, null, out _);
             yield return step;
-            if (step.Fault == Fault.TogetherWithNext && random.Next(2) == 0)
+            if (step is { Fault: Fault.TogetherWithNext, Act.RunsAlone: false } && random.Next(2) == 0)
             {
                 yield return new Step(step.Act, step.Number + (int)random.Next(2));
             }
@@ -36,12 +41,12 @@ internal sealed record Step(Act Act, int Number, Fault Fault = Fault.None, int W
         from act in Gen.Frequency(acts)
         from number in Gen.Int.Uniform.Select(any => (int)((uint)any % 36))
         from fault in Gen.Frequency(
-            (act.Writes > 30 ? 16 : 40 + (3 * act.Weight), Fault.None), (2, Fault.Kill), (3, Fault.PowerLoss), (1, Fault.CtrlC), (2, Fault.FullDisk), (1, Fault.StoreFails), (3, Fault.TogetherWithNext))
+            (act.Writes > 30 ? 16 : 40 + (3 * act.Weight), Fault.None), (2, Fault.Kill), (3, Fault.PowerLoss), (1, Fault.CtrlC), (2, Fault.FullDisk), (1, Fault.StoreFails), (3, Fault.TogetherWithNext), (act.RunsAlone ? 0 : 1, Fault.WrongClock))
         from isUnapproved in Gen.Frequency((1, act.NeedsApprovals), (5, false))
         from write in Gen.Int.Uniform.Select(any => 1 + (int)((uint)any % Math.Max(1, act.Writes)))
         select isUnapproved ? new Step(act, number, Fault.TooFewAdmins)
         : act.Writes == 0 || fault == Fault.None ? new Step(act, number)
-        : new Step(act, number, fault, fault == Fault.TogetherWithNext ? 0 : write);
+        : new Step(act, number, fault, fault > Fault.StoreFails ? 0 : write);
 
     private static Step Parse(string[] words) =>
         new(

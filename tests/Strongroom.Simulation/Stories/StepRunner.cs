@@ -23,13 +23,13 @@ internal sealed class StepRunner(Site site)
                 await RequireRefusalAsync(plan);
                 await CheckAsync();
             }
-            else if (step.Write > 0 && await TryWithFaultAsync(step, plan))
+            else if (step.Fault == Fault.WrongClock ? await TryWithWrongClockAsync(step, plan) : step.Write > 0 && await TryWithFaultAsync(step, plan))
             {
                 await CheckAsync(plan);
             }
             else
             {
-                await FinishAsync(plan, isRepeated: step.Write > 0);
+                await FinishAsync(plan, isRepeated: step.Fault is not (Fault.None or Fault.TogetherWithNext));
             }
         }
         catch (Exception failed) when (plan.MayNeedRestore && failed is RefusalException or BrokenRuleException { Rule: "the deployment does not recover" })
@@ -38,7 +38,7 @@ internal sealed class StepRunner(Site site)
             await RunAsync(step with { Fault = Fault.None, Write = 0 }, BackupActs.Restore(site));
         }
 
-        site.Operator.MayEnrolKms = site.Operator.MayAccept = false;
+        site.Operator.MayEnrolKms = site.Operator.HasOldFiles = false;
     }
 
     /// <summary>Each act may fail because of the other. If both change one subject, either may be the last.</summary>
@@ -112,6 +112,25 @@ internal sealed class StepRunner(Site site)
         site.Admins.AreTooFew = true;
         BrokenRuleException.ThrowIf(await TryAsync(plan with { Change = null }, CancellationToken.None), "an act happened without its approvals", plan.Text);
         site.Admins.AreTooFew = false;
+    }
+
+    private async Task<bool> TryWithWrongClockAsync(Step step, Plan plan)
+    {
+        var error = TimeSpan.FromDays(step.Number % 2 == 0 ? step.Number + 1 : -step.Number);
+        _model.MayLackLogs = true;
+        Clock.Jump(error);
+        var isAcknowledged = await TryAsync(plan, CancellationToken.None);
+        await site.Machine.PassAsync(TimeSpan.FromMinutes(1));
+        Clock.Jump(-error);
+        await site.ReconnectAsync();
+        await site.Machine.PassAsync(TimeSpan.FromMinutes(1));
+        if (isAcknowledged)
+        {
+            // The log has the wrong date, so the evidence of a period may lack the act.
+            Acknowledge(plan with { Logs = null }, default);
+        }
+
+        return isAcknowledged;
     }
 
     // Returns whether the act was acknowledged.
