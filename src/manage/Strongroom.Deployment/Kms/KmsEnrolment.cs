@@ -27,6 +27,9 @@ public sealed class KmsEnrolment(
         if (files.Read() is { } there)
         {
             await ReplaceIdentityAsync(clusterId, there, cancel);
+
+            // The turn has ended by now. The server needs it for a scheduled rotation that is due.
+            await KmsReturn.AwaitAsync(layout, approve: null, progress, time, cancel);
             return;
         }
 
@@ -95,8 +98,6 @@ public sealed class KmsEnrolment(
         {
             progress.Line($"Also enrolled: {string.Join(", ", others)}. If one of these is an earlier identity of this server, withdraw it.");
         }
-
-        await KmsReturn.AwaitAsync(layout, approve: null, progress, time, cancel);
     }
 
     // Waits until this server has received the accounts and the CA of the other servers, because DIR/env and the endpoint's certificate change then.

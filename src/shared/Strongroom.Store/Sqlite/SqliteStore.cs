@@ -143,13 +143,36 @@ public sealed class SqliteStore : IStore
             return;
         }
         await _poller.DisposeAsync();
+        using (_turns)
+        using (_writer)
+        using (_reader)
+        {
+            try
+            {
+                await CloseInTurnAsync();
+            }
+            catch (Exception failed) when (failed is IOException or StoreBusyException)
+            {
+                // All commits are durable. The locks must still be released, because other processes wait for them.
+            }
+        }
+    }
+
+    // The last connection that closes writes to the files.
+    private async Task CloseInTurnAsync()
+    {
         await _turns.TakeAsync(CancellationToken.None);
-        _turns.NoteBusy();
-        _turns.LookAfter(null);
-        _reader.Dispose();
-        _writer.Dispose();
-        _turns.NoteIdle();
-        _turns.Give();
-        _turns.Dispose();
+        try
+        {
+            _turns.NoteBusy();
+            _turns.LookAfter(null);
+            _reader.Dispose();
+            _writer.Dispose();
+            _turns.NoteIdle();
+        }
+        finally
+        {
+            _turns.Give();
+        }
     }
 }
