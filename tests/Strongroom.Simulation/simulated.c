@@ -96,8 +96,12 @@ int pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex, co
     int64_t by_uptime = nanoseconds(deadline) - uptime();
     int64_t by_wall = nanoseconds(deadline) - wall();
     int64_t left = llabs(by_uptime) < llabs(by_wall) ? by_uptime : by_wall;
-    struct timespec real = timespec_of(machine_real_time(CLOCK_MONOTONIC) + (left > 0 ? left : 0));
-    return pthread_cond_clockwait(condition, mutex, CLOCK_MONOTONIC, &real);
+
+    /* While a thread sleeps for some real milliseconds, many simulated seconds would pass. So it wakes early, and its caller reads the clock again. */
+    bool wakes_early = SLOWDOWN > 1 && left > SECOND / 100 && left < SECOND / 10;
+    struct timespec real = timespec_of(machine_real_time(CLOCK_MONOTONIC) + (wakes_early ? SECOND / 200 : left > 0 ? left : 0));
+    int result = pthread_cond_clockwait(condition, mutex, CLOCK_MONOTONIC, &real);
+    return wakes_early && result == ETIMEDOUT ? 0 : result;
 }
 
 static bool sleeps(int thread)

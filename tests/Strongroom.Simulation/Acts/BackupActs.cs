@@ -1,4 +1,5 @@
 using Strongroom.Audit;
+using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Endpoint;
@@ -17,6 +18,7 @@ internal static class BackupActs
             new("unmount-region", 3, 0, (site, _) => site.IsRegionAway ? null : Plan.Event("the region's store is unreachable", () => Task.Run(() => Directory.Move(Site.RegionStore, Site.UnmountedRegionStore)))),
             new("mount-region", 20, 0, (site, _) => site.IsRegionAway ? Plan.Event("the region's store is back", () => Task.Run(() => Mount(site))) : null),
             new("lose-machine", 2, 800, (site, _) => Restore(site)) { RunsAlone = true },
+            new("expire-lost-backups", 4, 20, (site, _) => site.IsRegionAway || !ForeignBackups.In(ApiFile.ReadFrom(site.Layout), EndpointRecord.DefaultRegion).Any(made => made.IsSilent(DateTimeOffset.UtcNow)) ? null : ExpireLost(site)),
             new("collect-evidence", 3, 0, (site, number) => Plan.Event("collect evidence", () => EvidenceRules.CheckAsync(site, lastActs: number % 2 == 0 ? null : number))),
         ];
 
@@ -84,6 +86,10 @@ internal static class BackupActs
         }
     }
 
+    private static Plan ExpireLost(Site site) =>
+        new("let the backups of lost machines expire", cancel =>
+            new LostBackups(site.Layout, EndpointRecord.DefaultRegion).RequestAsync(site.Cluster.Cluster, 7, includesLast: false, () => true, Transcript.Commands, TimeProvider.System, cancel));
+
     private static async Task RestoreAsync(Site site, string file, CancellationToken cancel)
     {
         var backup = BackupFile.Read(file);
@@ -97,7 +103,7 @@ internal static class BackupActs
         }
     }
 
-    // The backup's card in the store has the root key, unless the key was moved to the safe before.
+    // The backup's card in the store has the root key.
     private static string? FindRootKey(string file, BackupFile backup)
     {
         var regionKey = Convert.FromHexString(File.ReadAllText(Path.Combine(Disk.Root, "backups.key")).Trim());

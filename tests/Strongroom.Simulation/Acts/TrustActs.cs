@@ -105,15 +105,8 @@ internal static class TrustActs
         await site.Admins.ChangeAsync(QuorumService.Cluster, admin => admin.CallAsync<InstallCertificateRequest, InstallCertificateReply>(request, cancel));
     }
 
-    private static Task ChangeRootAsync(Site site, string hsm, CancellationToken cancel)
-    {
-        if (RootsOfTrust.FindRootKeyCopy(site.Layout, hsm) is { } copy)
-        {
-            File.Move(copy, Path.Combine(Site.Safe, Path.GetFileName(copy)), overwrite: true);
-        }
-
-        return new RootOfTrustChange(site.Layout, site.Passphrases, Transcript.Commands, TimeProvider.System).RunAsync(null, hsm, ["--root-of-trust", RootsOfTrust.Passphrase], cancel);
-    }
+    private static Task ChangeRootAsync(Site site, string hsm, CancellationToken cancel) =>
+        new RootOfTrustChange(site.Layout, site.Passphrases, Transcript.Commands, TimeProvider.System).RunAsync(null, hsm, ["--root-of-trust", RootsOfTrust.Passphrase], cancel);
 
     // The operator then enrols the server with a new identity.
     private static Plan Withdraw(Site site)

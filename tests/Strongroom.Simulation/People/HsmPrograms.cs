@@ -29,6 +29,9 @@ internal sealed class HsmPrograms(Site site)
         }
     }
 
+    /// <summary>After the end of a login, a search would just find no keys.</summary>
+    public Task RequireLoginsAsync() => Task.WhenAll(_clients.Take(Users.Length).Select(client => client.CallAsync<RenewTicketRequest, RenewTicketReply>(new())));
+
     public async Task DisconnectAsync()
     {
         await Task.WhenAll(_clients.Select(client => client.DisposeAsync().AsTask()));

@@ -17,7 +17,7 @@ internal sealed class StepRunner(Site site)
     {
         try
         {
-            /*P*/P.M("rest");P.A="act "+(step.Write>0?step.Fault.ToString():step.Act.Name);/*Q*/await (plan.BeforeAsync?.Invoke() ?? Task.CompletedTask);
+            await (plan.BeforeAsync?.Invoke() ?? Task.CompletedTask);
             if (step.Fault == Fault.TooFewAdmins)
             {
                 await RequireRefusalAsync(plan);
@@ -54,13 +54,11 @@ internal sealed class StepRunner(Site site)
 
     public async Task CheckAsync(params Plan[] acknowledged)
     {
-        /*P*/P.M(P.A);/*Q*/await (acknowledged is [{ ChangesNothing: true }] ? Task.CompletedTask : site.Machine.PassAsync(KnownEverywhere));/*P*/P.M("pass");/*Q*/
-        var status = await site.Operator.RepairAsync();/*P*/P.M("status");/*Q*/
+        await (acknowledged is [{ ChangesNothing: true }] ? Task.CompletedTask : site.Machine.PassAsync(KnownEverywhere));
+        var status = await site.Operator.RepairAsync();
         var epoch = status.Hsms.Max(hsm => hsm.Epoch);
         BrokenRuleException.ThrowIf(acknowledged.Any(plan => plan.BeginsEpoch) && epoch <= _model.Epoch, "the cluster keeps a key that it must replace", $"epoch {epoch}");
         _model.Epoch = epoch;
-        site.Backups.Follow(_possible.Or(_model.Facts));
-        site.Backups.Check(status);/*P*/P.M("backups");/*Q*/
         try
         {
             await ObserveAsync();
@@ -72,6 +70,8 @@ internal sealed class StepRunner(Site site)
             await ObserveAsync();
         }
 
+        site.Backups.Follow(_possible.Or(_model.Facts));
+        site.Backups.Check(status);
         foreach (var plan in acknowledged)
         {
             await (plan.CheckAsync?.Invoke() ?? Task.CompletedTask);
@@ -82,11 +82,12 @@ internal sealed class StepRunner(Site site)
 
     private async Task ObserveAsync()
     {
-        await site.Programs.ConnectAsync();/*P*/P.M("connect");/*Q*/
-        await ClusterKeyActs.CheckAsync(site);/*P*/P.M("ck");/*Q*/
-        await KmsKeyActs.CheckAsync(site);/*P*/P.M("kms");/*Q*/
-        await UserActs.CheckAsync(site);/*P*/P.M("user");/*Q*/
-        await HsmActs.CheckAsync(site);/*P*/P.M("hsm");/*Q*/
+        await site.Programs.ConnectAsync();
+        await site.Programs.RequireLoginsAsync();
+        await ClusterKeyActs.CheckAsync(site);
+        await KmsKeyActs.CheckAsync(site);
+        await UserActs.CheckAsync(site);
+        await HsmActs.CheckAsync(site);
     }
 
     private async Task FinishAsync(Plan plan, bool isRepeated)
@@ -211,4 +212,3 @@ internal sealed class StepRunner(Site site)
         plan.Acknowledged?.Invoke();
     }
 }
-/*P*/static class P{public static string A="init";static TimeSpan l;static Dictionary<string,(double,int)> d=[];static P(){AppDomain.CurrentDomain.ProcessExit+=(_,_)=>Console.WriteLine("ok "+string.Join(", ",d.OrderByDescending(x=>x.Value.Item1).Select(x=>$"{x.Key} {x.Value.Item1:0.0}/{x.Value.Item2}")));}public static void M(string k){var n=Environment.CpuUsage.TotalTime;var o=d.GetValueOrDefault(k);d[k]=(o.Item1+(n-l).TotalSeconds,o.Item2+1);l=n;}}/*Q*/
