@@ -1,4 +1,3 @@
-using System.Globalization;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Kms;
 using Strongroom.Wire;
@@ -8,28 +7,18 @@ namespace Strongroom.AdminCli.Kms;
 /// <summary><c>strongroom kms rotate-key</c> replaces the KMS's metadata key and this server's identity.</summary>
 internal static class KmsRotateCommand
 {
-    private static readonly Option<string?> Every = new("--every")
-    {
-        Description = "don't rotate now, but let every KMS server do so at this interval (1 to 3650 days); never ends the schedule",
-        HelpName = "DAYS|never",
-    };
-
     public static Command Create() =>
         CommandLineOptions.Command(
             "rotate-key",
             "Replace this KMS server's identity, and the key that encrypts the KMS's records. The KMS keeps serving.",
             "strongroom kms rotate-key --as admin",
             RunAsync,
-            [.. Actor.Options, Every, ApprovalPrompt.File]
+            [.. Actor.Options, RotationInterval.Every, ApprovalPrompt.File]
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var every = parsed.GetValue(Every);
-        int? days =
-            every is null or "never" ? null
-            : int.TryParse(every, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number is >= 1 and <= 3650 ? number
-            : throw new RefusalException($"--every must be a number of days from 1 to 3650, or never, not '{every}'.");
+        var isSchedule = RotationInterval.TryRead(parsed, out var days);
         var kms = new KmsFiles(parsed.Layout()).Require();
         if (parsed.GetValue(ClusterCommand.Cluster) is { } named && named != kms.Cluster)
         {
@@ -44,7 +33,7 @@ internal static class KmsRotateCommand
             Screen.Progress,
             TimeProvider.System
         );
-        await (every is null ? rotation.RunAsync(cancel) : rotation.ScheduleAsync(days, cancel));
+        await (isSchedule ? rotation.ScheduleAsync(days, cancel) : rotation.RunAsync(cancel));
         return 0;
     }
 }
