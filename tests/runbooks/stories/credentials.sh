@@ -28,7 +28,7 @@ done
 eventually refused "certificate expired" strongroom status
 eventually refused expired signs web
 block 1
-shows expired
+shows '^cluster .* -1$'
 block 2
 eventually block 3
 keys_work

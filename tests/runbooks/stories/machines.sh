@@ -63,13 +63,14 @@ block 3
 eventually refused InvalidClientTokenId uses_session
 on a
 eventually cmp srv/{a,b}/endpoint/authority.crt
-block 4 5
+block 4 2>&1 | grep "CA in this file has changed"
+block 5
 tail -n 2 out >new.keys
 for machine in b a; do
     on $machine
     eventually with ./new.keys decrypts
     refused UnrecognizedClient with ./web.keys decrypts
-    AWS_CA_BUNDLE=stolen-ca.crt refused certificate decrypts
+    AWS_CA_BUNDLE=stolen-ca.crt refused certificate with ./new.keys decrypts
 done
 block 6
 lacks "$server"

@@ -42,7 +42,7 @@ public sealed class EtcdPageTests : IAsyncLifetime
         string[] forEtcd = [.. Blocks(page, "sh").Where(block => !block.Contains("strongroom ", StringComparison.Ordinal))];
         if (
             forEtcd is not [var certificates, var health, var replace, var room, var removal]
-            || Blocks(page, "ini") is not [var settings, var joining, var rescue]
+            || Blocks(page, "ini") is not [var settings, var joining]
         )
         {
             throw new InvalidOperationException("the page has other blocks than this test knows");
@@ -88,7 +88,7 @@ public sealed class EtcdPageTests : IAsyncLifetime
         await StopAsync("etcd-a");
         await StopAsync("etcd-d");
         await StopAsync("etcd-b");
-        Start("etcd-b", 2, settings, rescue);
+        Start("etcd-b", 2, settings, "ETCD_FORCE_NEW_CLUSTER=true");
         await WaitForAsync(kept, "etcd-b");
         await StopAsync("etcd-b");
         Start("etcd-b", 2, settings);
