@@ -35,8 +35,10 @@ keys_work
 
 entry "Renew certificates"
 strongroom certificate list --json >dates.old
+cat srv/a/endpoint/*.crt >endpoint.old
 block 1 2 3
-strongroom certificate list --json | jq -e --slurpfile old dates.old '[.[] | select(.expires | IN($old[0][].expires)) | .certificate] | ., . == ["endpoint-ca"]'
+refused differ cmp endpoint.old <(cat srv/a/endpoint/*.crt)
+strongroom certificate list --json | jq -e --slurpfile old dates.old '[.[] | select(.expires | IN($old[0][].expires)) | .certificate] | ., sort == ["endpoint", "endpoint-ca"]'
 
 entry "An admin leaves"
 typed strongroom cluster create-user --name carol --role admin --as alice --approval carol.token
