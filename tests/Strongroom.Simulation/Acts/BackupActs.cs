@@ -1,7 +1,6 @@
 using Strongroom.Audit;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Backups;
-using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Regions;
