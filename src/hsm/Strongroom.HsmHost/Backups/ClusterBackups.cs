@@ -172,6 +172,14 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         using var reader = BackupReader.Open(draft);
         using var again = reader.TryOpen(root) ?? throw new StateException($"{draft} can't be read back after it was written");
         using var keys = EpochKeyItem.Read(reader.Item(again, BackupReader.ClusterKey), cluster.Identity.Cluster, draft);
+
+        // The commit that begins an epoch is encrypted with the previous key, so the verification would not miss the new key.
+        _ = await cluster.Module.FindStoreTroubleAsync(cancel);
+        if (cluster.Identity.Keys.CurrentEpoch > keys.CurrentEpoch)
+        {
+            throw new StoreException("the cluster key was replaced during the backup, or this HSM could not store the new key");
+        }
+
         var made = await StoreCopy.VerifyAsync(reader.ReadAsync(again, BackupSeal.Page, cancel), keys, cancel);
         var kmsRecords = kms is not { HasKms: true } ? 0 : await KmsSource.VerifyAsync(reader, again, cluster.Module, cancel);
         writer.Keep();

@@ -105,7 +105,10 @@ public sealed class LostBackups(Layout layout, string region)
 
             // The card is deleted first, so a backup without one is from an interrupted deletion.
             var isUnneeded = isKnown ? WhyKept(found.made, found.backup, request, record) is null : !names.Contains(id + StoredBackupCard.Ending);
-            if (isUnneeded && passed.IsOver(request.Due, request.Due - request.Asked))
+
+            // If the file of the last way back is gone, an older backup may be the only one that works.
+            var isLastMissing = isKnown && found.made.Backups.Any(last => found.made.IsLastWayBack(last, record, _regions) && !RegionUpload.IsListed(names, last));
+            if (isUnneeded && (request.IncludesLast || !isLastMissing) && passed.IsOver(request.Due, request.Due - request.Asked))
             {
                 await RegionUpload.DeleteAsync(store, id, cancel);
                 await ForgetAsync(store, id, cancel);

@@ -124,7 +124,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
             return;
         }
 
-        var backups = Directory.GetFiles(layout.Regions, "*" + Ending, SearchOption.AllDirectories).Select(BackupFile.ReadOrNull).ToArray();
+        var backups = new[] { layout.Regions, layout.Backups }.Where(Directory.Exists).SelectMany(folder => Directory.GetFiles(folder, "*" + Ending, SearchOption.AllDirectories)).Select(BackupFile.ReadOrNull).ToArray();
         if (backups.Contains(null))
         {
             return;
