@@ -38,7 +38,8 @@ foreach (var story in stories)
 {
     var (real, simulated) = (Clock.Real, Clock.Passed);
     var result = await (Generated(story) is var (seed, acts) ? runner.RunAsync(Step.Generate(seed), acts) : runner.RunAsync(Step.Read(story)));
-    var summary = $"{Path.GetFileName(story)}: {result.Steps.Count} acts and {(Clock.Passed - simulated).TotalDays / 365:0.0} years in {(Clock.Real - real).TotalSeconds:0} s";
+    var summary =
+        $"{Path.GetFileName(story)}: {result.Steps.Count} acts and {(Clock.Passed - simulated).TotalDays / 365:0.0} years in {(Clock.Real - real).TotalSeconds:0} s";
     if (result.Failure is null)
     {
         Console.WriteLine($"ok   {summary}; {result.Details}");
@@ -56,6 +57,8 @@ Console.WriteLine($"{stories.Length - failures} passed, {failures} failed");
 return failures == 0 ? 0 : 1;
 
 static (uint Seed, int Acts)? Generated(string story) =>
-    story.Split(':') is [var seed, var acts] && uint.TryParse(seed, CultureInfo.InvariantCulture, out var number) && int.TryParse(acts, CultureInfo.InvariantCulture, out var count)
+    story.Split(':') is [var seed, var acts]
+    && uint.TryParse(seed, CultureInfo.InvariantCulture, out var number)
+    && int.TryParse(acts, CultureInfo.InvariantCulture, out var count)
         ? (number, count)
         : null;

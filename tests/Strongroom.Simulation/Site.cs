@@ -74,8 +74,16 @@ internal sealed class Site
         Admins.CreateKeys();
         var answers = new InitAnswers
         {
-            Ceremony = Safe, Ca = Safe, AdminKeys = Safe, Mode = "NON_FIPS", RootOfTrust = RootsOfTrust.InFile,
-            Hsms = [InitAnswers.Local, InitAnswers.Local], Admins = Admins.Names, Applications = [], Kms = InitAnswers.Local, Backups = RegionStore,
+            Ceremony = Safe,
+            Ca = Safe,
+            AdminKeys = Safe,
+            Mode = "NON_FIPS",
+            RootOfTrust = RootsOfTrust.InFile,
+            Hsms = [InitAnswers.Local, InitAnswers.Local],
+            Admins = Admins.Names,
+            Applications = [],
+            Kms = InitAnswers.Local,
+            Backups = RegionStore,
             Etcd = Machine.Etcd?.Access,
         };
         var setup = new ProductionSetup(Layout, Passphrases, Transcript.Commands, TimeProvider.System, answers, (_, _, _) => [Admins.Password]);
@@ -83,7 +91,9 @@ internal sealed class Site
         await setup.RunAsync(CancellationToken.None);
         foreach (var user in HsmPrograms.Users)
         {
-            await Admins.ChangeAsync(new ApprovedChange(ApprovedOperation.CreateUser, user, Role.CryptoUser), admin => admin.CreateUserAsync(user, Role.CryptoUser, Admins.Password));
+            await Admins.ChangeAsync(new ApprovedChange(ApprovedOperation.CreateUser, user, Role.CryptoUser), admin =>
+                admin.CreateUserAsync(user, Role.CryptoUser, Admins.Password)
+            );
         }
 
         Aws.CreateUsers();

@@ -90,7 +90,16 @@ public sealed partial class Module : IAsyncDisposable
             parts.KeyTokenRing,
             parts.Mode
         );
-        KmsRotation = new KmsRotationRequests(parts.State, parts.Committer, parts.Logins, parts.Journal, parts.Gate, parts.KeyTokenRing, parts.TokenEpochs, parts.Passed);
+        KmsRotation = new KmsRotationRequests(
+            parts.State,
+            parts.Committer,
+            parts.Logins,
+            parts.Journal,
+            parts.Gate,
+            parts.KeyTokenRing,
+            parts.TokenEpochs,
+            parts.Passed
+        );
         KmsServers = new KmsServerRequests(
             parts.State,
             parts.Committer,

@@ -20,7 +20,9 @@ public static class AuthorityGeneration
         }
 
         using var certificate = X509Certificate2.CreateFromPem(authority);
-        return certificate.Subject.Split(FirstName + " ") is ["", var rest] && BigInteger.TryParse(rest, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        return
+            certificate.Subject.Split(FirstName + " ") is ["", var rest]
+            && BigInteger.TryParse(rest, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
             : 1;
     }

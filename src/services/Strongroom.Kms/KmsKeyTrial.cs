@@ -17,7 +17,13 @@ public static class KmsKeyTrial
     /// <summary>Verifies all records, and uses the oldest suitable key. The parameters are those of <see cref="KmsSetup"/>.</summary>
     /// <returns>The key's ARN. Null if the KMS has no keys.</returns>
     /// <exception cref="StoreException">The records can't be opened, or have no suitable key.</exception>
-    public static async Task<string?> RunAsync(string folder, HsmClientOptions hsms, ReadOnlyMemory<byte>? firstInstanceKey, TimeProvider time, CancellationToken cancel)
+    public static async Task<string?> RunAsync(
+        string folder,
+        HsmClientOptions hsms,
+        ReadOnlyMemory<byte>? firstInstanceKey,
+        TimeProvider time,
+        CancellationToken cancel
+    )
     {
         var client = new HsmClient(hsms);
         await using var fleet = new KeyFleet(client);

@@ -36,13 +36,20 @@ public static class StoreCopy
     {
         await using var wanted = pages.SelectMany(page => page).GetAsyncEnumerator(cancel);
         int? count = 0;
-        await ReadAsync(store, async page =>
-        {
-            foreach (var record in page)
+        await ReadAsync(
+            store,
+            async page =>
             {
-                count = await wanted.MoveNextAsync() && wanted.Current.Path == record.Path && wanted.Current.Value.Span.SequenceEqual(record.Value.Span) ? count + 1 : null;
-            }
-        }, cancel);
+                foreach (var record in page)
+                {
+                    count =
+                        await wanted.MoveNextAsync() && wanted.Current.Path == record.Path && wanted.Current.Value.Span.SequenceEqual(record.Value.Span)
+                            ? count + 1
+                            : null;
+                }
+            },
+            cancel
+        );
         return count;
     }
 

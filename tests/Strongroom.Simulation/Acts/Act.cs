@@ -7,7 +7,15 @@ namespace Strongroom.Simulation.Acts;
 internal sealed record Act(string Name, int Weight, int Writes, Func<Site, int, Plan?> Plan)
 {
     public static IReadOnlyList<Act> All { get; } =
-    [.. ClusterKeyActs.All, .. KmsKeyActs.All, .. UserActs.All, .. HsmActs.All, .. TrustActs.All, .. BackupActs.All, .. OldCopyActs.All.Concat(TimeActs.All).Select(act => act with { RunsAlone = true })];
+    [
+        .. ClusterKeyActs.All,
+        .. KmsKeyActs.All,
+        .. UserActs.All,
+        .. HsmActs.All,
+        .. TrustActs.All,
+        .. BackupActs.All,
+        .. OldCopyActs.All.Concat(TimeActs.All).Select(act => act with { RunsAlone = true }),
+    ];
 
     public bool NeedsApprovals { get; init; }
 

@@ -13,12 +13,25 @@ internal static class BackupActs
 {
     public static Act[] All =>
         [
-            new("back-up", 6, 60, (site, _) => site.IsRegionAway ? null : new("back up", cancel => BackUpAsync(site, cancel)) { Logs = AuditOperation.BackupEnd }),
-            new("unmount-region", 3, 0, (site, _) => site.IsRegionAway ? null : Plan.Event("the region's store is unreachable", () => Task.Run(() => Directory.Move(Site.RegionStore, Site.UnmountedRegionStore)))),
+            new("back-up", 6, 60, (site, _) =>
+                site.IsRegionAway ? null : new("back up", cancel => BackUpAsync(site, cancel)) { Logs = AuditOperation.BackupEnd }
+            ),
+            new("unmount-region", 3, 0, (site, _) =>
+                site.IsRegionAway
+                    ? null
+                    : Plan.Event("the region's store is unreachable", () => Task.Run(() => Directory.Move(Site.RegionStore, Site.UnmountedRegionStore)))
+            ),
             new("mount-region", 20, 0, (site, _) => site.IsRegionAway ? Plan.Event("the region's store is back", () => Task.Run(() => Mount(site))) : null),
             new("lose-machine", 2, 800, (site, _) => Restore(site)) { RunsAlone = true },
-            new("expire-lost-backups", 4, 20, (site, _) => site.IsRegionAway || !ForeignBackups.In(ApiFile.ReadFrom(site.Layout), EndpointRecord.DefaultRegion).Any(made => made.IsSilent(DateTimeOffset.UtcNow)) ? null : ExpireLost(site)),
-            new("collect-evidence", 3, 0, (site, number) => Plan.Event("collect evidence", () => EvidenceRules.CheckAsync(site, lastActs: number % 2 == 0 ? null : number))),
+            new("expire-lost-backups", 4, 20, (site, _) =>
+                site.IsRegionAway
+                || !ForeignBackups.In(ApiFile.ReadFrom(site.Layout), EndpointRecord.DefaultRegion).Any(made => made.IsSilent(DateTimeOffset.UtcNow))
+                    ? null
+                    : ExpireLost(site)
+            ),
+            new("collect-evidence", 3, 0, (site, number) =>
+                Plan.Event("collect evidence", () => EvidenceRules.CheckAsync(site, lastActs: number % 2 == 0 ? null : number))
+            ),
         ];
 
     public static Task BackUpAsync(Site site, CancellationToken cancel) =>
@@ -73,7 +86,8 @@ internal static class BackupActs
         }
 
         // The operator does these steps next.
-        static bool NamesNextStep(string message) => message.Contains(Kms.KmsServer.NotEnrolled, StringComparison.Ordinal) || message.Contains("expired", StringComparison.Ordinal);
+        static bool NamesNextStep(string message) =>
+            message.Contains(Kms.KmsServer.NotEnrolled, StringComparison.Ordinal) || message.Contains("expired", StringComparison.Ordinal);
     }
 
     /// <summary>An older state may lack a cancellation, so no key may be deleted for another week: docs/operate/kms-servers.md.</summary>
@@ -87,12 +101,27 @@ internal static class BackupActs
 
     private static Plan ExpireLost(Site site) =>
         new("let the backups of lost machines expire", cancel =>
-            new LostBackups(site.Layout, EndpointRecord.DefaultRegion).RequestAsync(site.Cluster.Cluster, 7, includesLast: false, () => true, Transcript.Commands, TimeProvider.System, cancel));
+            new LostBackups(site.Layout, EndpointRecord.DefaultRegion).RequestAsync(
+                site.Cluster.Cluster,
+                7,
+                includesLast: false,
+                () => true,
+                Transcript.Commands,
+                TimeProvider.System,
+                cancel
+            )
+        );
 
     private static async Task RestoreAsync(Site site, string file, CancellationToken cancel)
     {
         var backup = BackupFile.Read(file);
-        var restore = new ClusterRestore(site.Layout, site.Passphrases, Transcript.Commands, TimeProvider.System, new RestoreOptions(FindRootKey(file, backup), null, false, false, false));
+        var restore = new ClusterRestore(
+            site.Layout,
+            site.Passphrases,
+            Transcript.Commands,
+            TimeProvider.System,
+            new RestoreOptions(FindRootKey(file, backup), null, false, false, false)
+        );
         var wanted = new NewHsm(null, "a", Site.Safe, Store: site.Machine.Etcd?.Access.StoreOf(ClusterId.Parse(backup.Cluster)));
         var done = Path.Combine(site.Layout.Root, "restore-has-succeeded");
         if (!File.Exists(done))

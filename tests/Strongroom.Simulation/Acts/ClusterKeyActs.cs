@@ -7,10 +7,12 @@ namespace Strongroom.Simulation.Acts;
 internal static class ClusterKeyActs
 {
     private const string Keys = $"{Model.Cluster}/keys";
-    private const int MaxKeys = 4, NonceSize = 12;
+    private const int MaxKeys = 4,
+        NonceSize = 12;
 
     private static readonly byte[] Message = "a message with thirty-two bytes."u8.ToArray();
-    private static readonly WireMechanism Gcm = new(Ckm.CloudhsmAesGcm, (ulong)Shape.Gcm, Aad: Message, Bits: 128), Ecdsa = new(Ckm.Ecdsa, 0);
+    private static readonly WireMechanism Gcm = new(Ckm.CloudhsmAesGcm, (ulong)Shape.Gcm, Aad: Message, Bits: 128),
+        Ecdsa = new(Ckm.Ecdsa, 0);
 
     public static Act[] All =>
         [
@@ -37,7 +39,11 @@ internal static class ClusterKeyActs
 
             var use = UseAsync(site.Programs.Partner, name, handle);
             await ((Task)use).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            BrokenRuleException.ThrowIf(use.IsCompletedSuccessfully && !(state == Model.Enabled && shared.ContainsKey(name)), "a key is used without permission", name);
+            BrokenRuleException.ThrowIf(
+                use.IsCompletedSuccessfully && !(state == Model.Enabled && shared.ContainsKey(name)),
+                "a key is used without permission",
+                name
+            );
         }
     }
 
@@ -53,9 +59,15 @@ internal static class ClusterKeyActs
         WireAttribute[] p256 = [new(Cka.EcParams, Convert.FromHexString("06082a8648ce3d030107"))];
         Plan plan = kind switch
         {
-            0 => new($"generate {name}", cancel => site.Programs.Owner.GenerateKeyAsync(new(Ckm.AesKeyGen, 0), [.. aes, Number(Cka.ValueLen, 32)], cancel)) { Logs = AuditOperation.GenerateKey },
+            0 => new($"generate {name}", cancel => site.Programs.Owner.GenerateKeyAsync(new(Ckm.AesKeyGen, 0), [.. aes, Number(Cka.ValueLen, 32)], cancel))
+            {
+                Logs = AuditOperation.GenerateKey,
+            },
             1 => new($"import {name}", cancel => site.Programs.Owner.CreateObjectAsync([.. aes, .. value], cancel)) { Logs = AuditOperation.CreateObject },
-            _ => new($"generate {name}", cancel => site.Programs.Owner.GenerateKeyPairAsync(new(Ckm.EcKeyPairGen, 0), p256, any, cancel)) { Logs = AuditOperation.GenerateKeyPair },
+            _ => new($"generate {name}", cancel => site.Programs.Owner.GenerateKeyPairAsync(new(Ckm.EcKeyPairGen, 0), p256, any, cancel))
+            {
+                Logs = AuditOperation.GenerateKeyPair,
+            },
         };
         return plan with { Change = ($"{Keys}/{name}", Model.Enabled) };
     }
@@ -74,8 +86,7 @@ internal static class ClusterKeyActs
         };
     }
 
-    private static Plan Wrap(Site site, string key) =>
-        With(site, "export a new key under", key, async (session, handle) =>
+    private static Plan Wrap(Site site, string key) => With(site, "export a new key under", key, async (session, handle) =>
         {
             var exported = await session.GenerateKeyAsync(new(Ckm.AesKeyGen, 0), [Number(Cka.ValueLen, 32), Flag(Cka.Extractable)]);
             await session.WrapKeyAsync(new(Ckm.AesKeyWrap, 0), handle, exported);
@@ -83,18 +94,32 @@ internal static class ClusterKeyActs
 
     private static Plan Switch(Site site, string key, string state) =>
         With(site, $"make {state}:", key, (session, handle) => session.SetAttributesAsync(handle, [Flag(FlagOfUse(key), state == Model.Enabled)])) with
-        { Change = (key, state), Logs = AuditOperation.ModifyObject };
+        {
+            Change = (key, state),
+            Logs = AuditOperation.ModifyObject,
+        };
 
     private static Plan Share(Site site, string key) =>
         site.Model.Is($"{key}/shared", Facts.Absent)
-            ? With(site, "share", key, (session, handle) => session.Client.ShareKeyAsync(handle, HsmPrograms.Users[1])) with { Change = ($"{key}/shared", Model.Present), Logs = AuditOperation.ShareKey }
-            : With(site, "unshare", key, (session, handle) => session.Client.UnshareKeyAsync(handle, HsmPrograms.Users[1])) with { Change = ($"{key}/shared", Facts.Absent), Logs = AuditOperation.UnshareKey };
+            ? With(site, "share", key, (session, handle) => session.Client.ShareKeyAsync(handle, HsmPrograms.Users[1])) with
+            {
+                Change = ($"{key}/shared", Model.Present),
+                Logs = AuditOperation.ShareKey,
+            }
+            : With(site, "unshare", key, (session, handle) => session.Client.UnshareKeyAsync(handle, HsmPrograms.Users[1])) with
+            {
+                Change = ($"{key}/shared", Facts.Absent),
+                Logs = AuditOperation.UnshareKey,
+            };
 
     private static Plan Delete(Site site, string key) =>
-        With(site, "delete", key, (session, handle) => session.DestroyObjectAsync(handle)) with { Change = (key, Facts.Absent), Logs = AuditOperation.DestroyObject };
+        With(site, "delete", key, (session, handle) => session.DestroyObjectAsync(handle)) with
+        {
+            Change = (key, Facts.Absent),
+            Logs = AuditOperation.DestroyObject,
+        };
 
-    private static Plan With(Site site, string verb, string key, Func<HsmSession, ulong, Task> act) =>
-        new($"{verb} {key}", async cancel =>
+    private static Plan With(Site site, string verb, string key, Func<HsmSession, ulong, Task> act) => new($"{verb} {key}", async cancel =>
         {
             await site.Programs.ConnectAsync();
             await act(site.Programs.Owner, (await site.Programs.Owner.FindAsync([Label(key)], cancel)).Single());

@@ -13,10 +13,15 @@ internal static class HsmActs
 
     public static Act[] All =>
         [
-            new("add-hsm", 8, 250, (site, _) => site.Hsms.Length < MaxHsms ? new("add an HSM", cancel => AddAsync(site, cancel)) : null) { NeedsApprovals = true },
+            new("add-hsm", 8, 250, (site, _) => site.Hsms.Length < MaxHsms ? new("add an HSM", cancel => AddAsync(site, cancel)) : null)
+            {
+                NeedsApprovals = true,
+            },
             new("remove-hsm", 5, 200, (site, number) => Act.On(Spare(site), number, hsm => Remove(site, hsm.Hsm))) { NeedsApprovals = true },
             new("restart-hsm", 4, 40, (site, number) => Act.On(site.Hsms.Length == 1 ? site.Hsms : Spare(site), number, hsm => Restart(site, hsm.Hsm))),
-            new("seal-hsm", 4, 0, (site, number) => Act.On(Spare(site).Where(hsm => RootsOfTrust.NeedsPerson(hsm.RootOfTrust)), number, hsm => Seal(site, hsm.Hsm))),
+            new("seal-hsm", 4, 0, (site, number) =>
+                Act.On(Spare(site).Where(hsm => RootsOfTrust.NeedsPerson(hsm.RootOfTrust)), number, hsm => Seal(site, hsm.Hsm))
+            ),
             new("unseal-hsms", 12, 40, (site, _) => site.Model.LeftSealed.Count > 0 ? new("unseal all HSMs", _ => UnsealAllAsync(site)) : null),
             new("zeroize-hsm", 2, 20, (site, number) => Act.On(Spare(site), number, hsm => Zeroize(site, hsm.Hsm))) { RunsAlone = true },
             new("make-audit-durable", 3, 0, (site, _) => site.Model.Is(DurableAudit, Facts.Absent) ? MakeAuditDurable(site) : null),
@@ -25,7 +30,11 @@ internal static class HsmActs
     public static async Task CheckAsync(Site site)
     {
         var members = (await site.Programs.Owner.Client.CallAsync<ListHsmsRequest, ListHsmsReply>(new())).Hsms.Select(member => member.Hsm).ToArray();
-        BrokenRuleException.ThrowIf(site.Model.Removed.Overlaps(members), "a removed HSM is a member again", string.Join(", ", site.Model.Removed.Intersect(members)));
+        BrokenRuleException.ThrowIf(
+            site.Model.Removed.Overlaps(members),
+            "a removed HSM is a member again",
+            string.Join(", ", site.Model.Removed.Intersect(members))
+        );
         foreach (var hsm in site.Hsms)
         {
             var mode = (string?)JsonNode.Parse(await File.ReadAllTextAsync(site.Layout.HsmSettings(HsmId.Parse(hsm.Hsm))))!["audit"]!["mode"];
@@ -34,7 +43,14 @@ internal static class HsmActs
     }
 
     public static Task AddAsync(Site site, CancellationToken cancel) =>
-        new HsmAddition(site.Layout, site.Passphrases, Transcript.Commands, TimeProvider.System).AddAsync(null, new NewHsm(null, "a", Site.Safe), default, site.Admins.Credentials, [], cancel);
+        new HsmAddition(site.Layout, site.Passphrases, Transcript.Commands, TimeProvider.System).AddAsync(
+            null,
+            new NewHsm(null, "a", Site.Safe),
+            default,
+            site.Admins.Credentials,
+            [],
+            cancel
+        );
 
     public static async Task RemoveAsync(Site site, string hsm, CancellationToken cancel)
     {
@@ -62,11 +78,13 @@ internal static class HsmActs
     }
 
     private static Plan? Restart(Site site, string hsm) =>
-        site.Model.LeftSealed.Contains(hsm) ? null
-            : new($"restart {hsm}", cancel => new HsmRestart(site.Layout, site.Passphrases, Transcript.Commands, TimeProvider.System, _ => { }).RunAsync(null, hsm, cancel));
+        site.Model.LeftSealed.Contains(hsm)
+            ? null
+            : new($"restart {hsm}", cancel =>
+                new HsmRestart(site.Layout, site.Passphrases, Transcript.Commands, TimeProvider.System, _ => { }).RunAsync(null, hsm, cancel)
+            );
 
-    private static Plan Seal(Site site, string hsm) =>
-        Plan.Event($"{hsm} restarts, and stays sealed", () =>
+    private static Plan Seal(Site site, string hsm) => Plan.Event($"{hsm} restarts, and stays sealed", () =>
         {
             site.Model.LeftSealed.Add(hsm);
             return new SupervisorControl(site.Layout).RestartAsync(hsm, CancellationToken.None);
@@ -74,7 +92,10 @@ internal static class HsmActs
 
     private static Plan Zeroize(Site site, string hsm) =>
         new($"zeroize {hsm}", async cancel =>
-            _ = await site.Passphrases.RunAsync(["zeroize", "--state", site.FolderOf(hsm), "--hsm", hsm], takesPassphrase: false, cancel) ? 0 : throw new RefusalException("not zeroized"))
+            _ = await site.Passphrases.RunAsync(["zeroize", "--state", site.FolderOf(hsm), "--hsm", hsm], takesPassphrase: false, cancel)
+                ? 0
+                : throw new RefusalException("not zeroized")
+        )
         {
             BeforeAsync = () =>
             {
@@ -86,8 +107,7 @@ internal static class HsmActs
             Acknowledged = () => site.Model.Removed.Add(hsm),
         };
 
-    private static Plan MakeAuditDurable(Site site) =>
-        Plan.Event("set the audit mode of all HSMs to durable", async () =>
+    private static Plan MakeAuditDurable(Site site) => Plan.Event("set the audit mode of all HSMs to durable", async () =>
         {
             foreach (var file in site.Hsms.Select(hsm => site.Layout.HsmSettings(HsmId.Parse(hsm.Hsm))))
             {

@@ -6,30 +6,28 @@ namespace Strongroom.Simulation.Acts;
 /// <summary>The life of KMS keys. A key's description is its name in the model.</summary>
 internal static class KmsKeyActs
 {
-    public const string Keys = $"{Model.Kms}/keys", Pending = "PendingDeletion";
+    public const string Keys = $"{Model.Kms}/keys",
+        Pending = "PendingDeletion";
 
     private const int MaxKeys = 4;
-    private const string Empty = "PendingImport", Denied = "AccessDeniedException", Signature = "ECDSA_SHA_256";
+    private const string Empty = "PendingImport",
+        Denied = "AccessDeniedException",
+        Signature = "ECDSA_SHA_256";
 
     private static readonly byte[] Message = "a message"u8.ToArray();
 
     // The product allows the clocks a minute of difference. After a restart, it counts time late rather than early.
-    private static readonly TimeSpan MinWait = TimeSpan.FromDays(7) - TimeSpan.FromMinutes(2), MaxWait = TimeSpan.FromDays(30);
+    private static readonly TimeSpan MinWait = TimeSpan.FromDays(7) - TimeSpan.FromMinutes(2),
+        MaxWait = TimeSpan.FromDays(30);
 
-    public static Act[] All =>
-        [
-            new("create-kms-key", 50, 30, (site, number) => site.Model.Facts.In(Keys).Length < MaxKeys ? Create(site, number % 12 == 11 ? "imported" : number % 4 == 3 ? "ecdsa" : "aes") : null),
-            OnKey("import-material", 50, Empty, (site, key) => new($"import the material of {key}", _ => ImportAsync(site, IdOf(site, key))) { Change = (key, Model.Enabled) }),
-            OnKey("use-kms-key", 900, Model.Enabled, Use),
-            OnKey("rotate-kms-key", 15, Model.Enabled, (site, key) => !Rotates(key) ? null : new($"rotate {key}", _ => RotateAsync(site, key))),
-            OnKey("rotate-yearly", 5, Model.Enabled, (site, key) => !Rotates(key) ? null : Call(site, "EnableKeyRotation", key)),
-            OnKey("disable-kms-key", 8, Model.Enabled, (site, key) => Call(site, "DisableKey", key) with { Change = (key, Model.Disabled) }),
-            OnKey("enable-kms-key", 30, Model.Disabled, (site, key) => Call(site, "EnableKey", key) with { Change = (key, Model.Enabled) }),
-            OnKey("schedule-deletion", 20, Model.Enabled, (site, key) => key == site.Model.Facts.In(Keys).MinBy(one => one.Length) ? null : Schedule(site, key)),
-            OnKey("cancel-deletion", 12, Pending, (site, key) => Call(site, "CancelKeyDeletion", key) with { Change = (key, Model.Disabled) }),
-            OnKey("change-grant", 30, Model.Enabled, ChangeGrant),
-            OnKey("change-policy", 30, Model.Enabled, ChangePolicy),
-        ];
+    public static Act[] All => [new("create-kms-key", 50, 30, (site, number) => site.Model.Facts.In(Keys).Length < MaxKeys
+                    ? Create(
+                        site,
+                        number % 12 == 11 ? "imported"
+                            : number % 4 == 3 ? "ecdsa"
+                            : "aes"
+                    )
+                    : null), OnKey("import-material", 50, Empty, (site, key) => new($"import the material of {key}", _ => ImportAsync(site, IdOf(site, key))) { Change = (key, Model.Enabled) }), OnKey("use-kms-key", 900, Model.Enabled, Use), OnKey("rotate-kms-key", 15, Model.Enabled, (site, key) => !Rotates(key) ? null : new($"rotate {key}", _ => RotateAsync(site, key))), OnKey("rotate-yearly", 5, Model.Enabled, (site, key) => !Rotates(key) ? null : Call(site, "EnableKeyRotation", key)), OnKey("disable-kms-key", 8, Model.Enabled, (site, key) => Call(site, "DisableKey", key) with { Change = (key, Model.Disabled) }), OnKey("enable-kms-key", 30, Model.Disabled, (site, key) => Call(site, "EnableKey", key) with { Change = (key, Model.Enabled) }), OnKey("schedule-deletion", 20, Model.Enabled, (site, key) => key == site.Model.Facts.In(Keys).MinBy(one => one.Length) ? null : Schedule(site, key)), OnKey("cancel-deletion", 12, Pending, (site, key) => Call(site, "CancelKeyDeletion", key) with { Change = (key, Model.Disabled) }), OnKey("change-grant", 30, Model.Enabled, ChangeGrant), OnKey("change-policy", 30, Model.Enabled, ChangePolicy)];
 
     public static async Task CheckAsync(Site site)
     {
@@ -37,7 +35,10 @@ internal static class KmsKeyActs
         foreach (var key in model.Facts.In(Keys).Where(key => model.Facts[key].Contains(Pending)))
         {
             var waited = Clock.Passed - model.Scheduled.GetValueOrDefault(key, Clock.Passed - MinWait);
-            model.Facts = waited > MaxWait ? model.Facts.With(key, Facts.Absent) : waited >= MinWait || !model.Scheduled.ContainsKey(key) ? model.Facts.Allowing(key, Facts.Absent) : model.Facts;
+            model.Facts =
+                waited > MaxWait ? model.Facts.With(key, Facts.Absent)
+                : waited >= MinWait || !model.Scheduled.ContainsKey(key) ? model.Facts.Allowing(key, Facts.Absent)
+                : model.Facts;
         }
 
         model.SeeAll(Keys, keys.ToDictionary(key => key.Key, key => (string)key.Value["KeyState"]!));
@@ -62,17 +63,44 @@ internal static class KmsKeyActs
     private static Plan Create(Site site, string kind)
     {
         var name = site.Model.NewName(kind);
-        object input = Signs(name) ? new { Description = name, KeySpec = "ECC_NIST_P256", KeyUsage = "SIGN_VERIFY" } : new { Description = name, Origin = Rotates(name) ? "AWS_KMS" : "EXTERNAL" };
-        return new($"create {Keys}/{name}", _ => site.Aws.CallAsync("CreateKey", input)) { Change = ($"{Keys}/{name}", kind == "imported" ? Empty : Model.Enabled) };
+        object input = Signs(name)
+            ? new
+            {
+                Description = name,
+                KeySpec = "ECC_NIST_P256",
+                KeyUsage = "SIGN_VERIFY",
+            }
+            : new { Description = name, Origin = Rotates(name) ? "AWS_KMS" : "EXTERNAL" };
+        return new($"create {Keys}/{name}", _ => site.Aws.CallAsync("CreateKey", input))
+        {
+            Change = ($"{Keys}/{name}", kind == "imported" ? Empty : Model.Enabled),
+        };
     }
 
     private static async Task ImportAsync(Site site, string id)
     {
-        var given = await site.Aws.CallAsync("GetParametersForImport", new { KeyId = id, WrappingAlgorithm = "RSAES_OAEP_SHA_256", WrappingKeySpec = "RSA_2048" });
+        var given = await site.Aws.CallAsync(
+            "GetParametersForImport",
+            new
+            {
+                KeyId = id,
+                WrappingAlgorithm = "RSAES_OAEP_SHA_256",
+                WrappingKeySpec = "RSA_2048",
+            }
+        );
         using var wrapping = RSA.Create();
         wrapping.ImportSubjectPublicKeyInfo(Convert.FromBase64String((string)given["PublicKey"]!), out _);
         var material = wrapping.Encrypt(SHA256.HashData(Encoding.UTF8.GetBytes(id)), RSAEncryptionPadding.OaepSHA256);
-        await site.Aws.CallAsync("ImportKeyMaterial", new { KeyId = id, ImportToken = (string)given["ImportToken"]!, EncryptedKeyMaterial = material, ExpirationModel = "KEY_MATERIAL_DOES_NOT_EXPIRE" });
+        await site.Aws.CallAsync(
+            "ImportKeyMaterial",
+            new
+            {
+                KeyId = id,
+                ImportToken = (string)given["ImportToken"]!,
+                EncryptedKeyMaterial = material,
+                ExpirationModel = "KEY_MATERIAL_DOES_NOT_EXPIRE",
+            }
+        );
     }
 
     private static Plan Use(Site site, string key)
@@ -101,7 +129,20 @@ internal static class KmsKeyActs
 
     private static Plan ChangeGrant(Site site, string key) =>
         site.Model.Is($"{key}/grant", Facts.Absent)
-            ? Call(site, "CreateGrant", key, new { Name = "guest", GranteePrincipal = site.Aws.GuestArn, Operations = (string[])["DescribeKey"] }) with { Change = ($"{key}/grant", Model.Present) }
+            ? Call(
+                site,
+                "CreateGrant",
+                key,
+                new
+                {
+                    Name = "guest",
+                    GranteePrincipal = site.Aws.GuestArn,
+                    Operations = (string[])["DescribeKey"],
+                }
+            ) with
+            {
+                Change = ($"{key}/grant", Model.Present),
+            }
             : new($"RevokeGrant {key}", async _ =>
             {
                 var grants = await site.Aws.CallAsync("ListGrants", new { KeyId = IdOf(site, key) });
@@ -113,8 +154,20 @@ internal static class KmsKeyActs
         var allows = site.Model.Is($"{key}/policy", Facts.Absent);
         object[] statements =
         [
-            new { Effect = "Allow", Principal = new { AWS = $"arn:aws:iam::{site.Aws.Account}:root" }, Action = "kms:*", Resource = "*" },
-            new { Effect = "Allow", Principal = new { AWS = site.Aws.GuestArn }, Action = "kms:ListResourceTags", Resource = "*" },
+            new
+            {
+                Effect = "Allow",
+                Principal = new { AWS = $"arn:aws:iam::{site.Aws.Account}:root" },
+                Action = "kms:*",
+                Resource = "*",
+            },
+            new
+            {
+                Effect = "Allow",
+                Principal = new { AWS = site.Aws.GuestArn },
+                Action = "kms:ListResourceTags",
+                Resource = "*",
+            },
         ];
         var policy = JsonSerializer.Serialize(new { Version = "2012-10-17", Statement = statements[..(allows ? 2 : 1)] });
         return Call(site, "PutKeyPolicy", key, new { Policy = policy }) with { Change = ($"{key}/policy", allows ? Model.Present : Facts.Absent) };
@@ -129,13 +182,39 @@ internal static class KmsKeyActs
 
     private static async Task<string?> UseAsync(Site site, string key, params string[] refusals) =>
         Signs(key)
-            ? (string?)(await site.Aws.TryAsync(site.Aws.Admin, "Sign", new { KeyId = IdOf(site, key), Message, SigningAlgorithm = Signature }, refusals))?["Signature"]
+            ? (string?)
+                (
+                    await site.Aws.TryAsync(
+                        site.Aws.Admin,
+                        "Sign",
+                        new
+                        {
+                            KeyId = IdOf(site, key),
+                            Message,
+                            SigningAlgorithm = Signature,
+                        },
+                        refusals
+                    )
+                )?["Signature"]
             : (string?)(await site.Aws.TryAsync(site.Aws.Admin, "Encrypt", new { KeyId = IdOf(site, key), Plaintext = Message }, refusals))?["CiphertextBlob"];
 
     private static async Task<bool> OpensAsync(Site site, string key, string result) =>
         Signs(key)
-            ? (bool)(await site.Aws.CallAsync("Verify", new { KeyId = IdOf(site, key), Message, Signature = result, SigningAlgorithm = Signature }))["SignatureValid"]!
-            : (string?)(await site.Aws.TryAsync(site.Aws.Admin, "Decrypt", new { CiphertextBlob = result }, "InvalidCiphertextException"))?["Plaintext"] == Convert.ToBase64String(Message);
+            ? (bool)
+                (
+                    await site.Aws.CallAsync(
+                        "Verify",
+                        new
+                        {
+                            KeyId = IdOf(site, key),
+                            Message,
+                            Signature = result,
+                            SigningAlgorithm = Signature,
+                        }
+                    )
+                )["SignatureValid"]!
+            : (string?)(await site.Aws.TryAsync(site.Aws.Admin, "Decrypt", new { CiphertextBlob = result }, "InvalidCiphertextException"))?["Plaintext"]
+                == Convert.ToBase64String(Message);
 
     private static async Task<string> MayGuestAsync(Site site, string operation, string id) =>
         await site.Aws.TryAsync(site.Aws.Guest, operation, new { KeyId = id }, Denied) is null ? Facts.Absent : Model.Present;

@@ -14,7 +14,9 @@ internal static class OldCopyActs
             OnCopy("old-cluster-store", 5, 150, (site, copy, _) => ClusterStore(site, copy)),
             OnCopy("old-kms-store", 2, 80, (site, copy, _) => site.Machine.Etcd is null ? KmsStore(site, copy) : null),
             OnCopy("old-kms-folder", 1, 0, (site, copy, _) => site.Machine.Etcd is null ? KmsFolder(site, copy) : null),
-            OnCopy("old-hsm-folder", 2, 0, (site, copy, number) => Act.On(site.Hsms.Where(hsm => Directory.Exists(copy.Of(site.FolderOf(hsm.Hsm)))), number, hsm => HsmFolder(site, copy, hsm.Hsm))),
+            OnCopy("old-hsm-folder", 2, 0, (site, copy, number) =>
+                Act.On(site.Hsms.Where(hsm => Directory.Exists(copy.Of(site.FolderOf(hsm.Hsm)))), number, hsm => HsmFolder(site, copy, hsm.Hsm))
+            ),
             OnCopy("old-endpoint-folder", 1, 0, (site, copy, _) => EndpointFolder(site, copy)),
             OnCopy("old-region-store", 1, 0, (site, copy, _) => site.IsRegionAway ? null : RegionStore(site, copy)),
             OnCopy("old-backup", 3, 0, (site, copy, _) => Backup(site, copy)),
@@ -31,7 +33,10 @@ internal static class OldCopyActs
             site.Copies.RemoveAt(0);
         }
 
-        var copy = new OldCopy(Path.Combine(Site.Scratch, site.Model.NewName("copy")), site.Model.Facts, Clock.Passed, site.Backups.Last!, site.Model.Epoch) { HadShortRetention = site.Model.Is(UserActs.Retention, UserActs.ShortRetention) };
+        var copy = new OldCopy(Path.Combine(Site.Scratch, site.Model.NewName("copy")), site.Model.Facts, Clock.Passed, site.Backups.Last!, site.Model.Epoch)
+        {
+            HadShortRetention = site.Model.Is(UserActs.Retention, UserActs.ShortRetention),
+        };
         await site.Machine.PauseAsync(() => Folders.Copy(Disk.Root, copy.Folder));
         site.Copies.Add(copy);
     }
@@ -56,12 +61,12 @@ internal static class OldCopyActs
         {
             Text = $"put back the KMS's store from {copy}",
             BeforeAsync = () => WhileStoppedAsync(site, () =>
-            {
-                var store = new KmsFiles(site.Layout).Store;
-                Array.ForEach([store, store + "-wal", store + "-shm"], File.Delete);
-                Array.ForEach(Array.FindAll([store, store + "-wal"], file => File.Exists(copy.Of(file))), file => Folders.CopyFile(copy.Of(file), file));
-                site.Model.Facts = site.Model.Facts.BackTo(copy.Facts, Model.Kms);
-            }),
+                {
+                    var store = new KmsFiles(site.Layout).Store;
+                    Array.ForEach([store, store + "-wal", store + "-shm"], File.Delete);
+                    Array.ForEach(Array.FindAll([store, store + "-wal"], file => File.Exists(copy.Of(file))), file => Folders.CopyFile(copy.Of(file), file));
+                    site.Model.Facts = site.Model.Facts.BackTo(copy.Facts, Model.Kms);
+                }),
         };
 
     private static Plan KmsFolder(Site site, OldCopy copy)
@@ -76,7 +81,9 @@ internal static class OldCopyActs
 
     // The HSMs may have deleted one of its keys, or the epoch key of all.
     private static bool MayHaveUnusableKeys(OldCopy copy) =>
-        copy.IsPastRetention || (Clock.Passed - copy.Made).TotalDays > 7 || copy.Facts.In(KmsKeyActs.Keys).Any(key => copy.Facts[key].Contains(KmsKeyActs.Pending));
+        copy.IsPastRetention
+        || (Clock.Passed - copy.Made).TotalDays > 7
+        || copy.Facts.In(KmsKeyActs.Keys).Any(key => copy.Facts[key].Contains(KmsKeyActs.Pending));
 
     private static Plan HsmFolder(Site site, OldCopy copy, string hsm)
     {
@@ -88,7 +95,8 @@ internal static class OldCopyActs
         return PutBack(site, copy, site.FolderOf(hsm)) with { MayNeedRestore = site.UnsealedHsms.All(other => other.Hsm == hsm) };
     }
 
-    private static Plan EndpointFolder(Site site, OldCopy copy) => PutBack(site, copy, new EndpointFiles(site.Layout).Folder, site.Machine.Etcd is null ? [Model.Iam] : []);
+    private static Plan EndpointFolder(Site site, OldCopy copy) =>
+        PutBack(site, copy, new EndpointFiles(site.Layout).Folder, site.Machine.Etcd is null ? [Model.Iam] : []);
 
     private static Plan RegionStore(Site site, OldCopy copy)
     {
@@ -96,8 +104,7 @@ internal static class OldCopyActs
         return PutBack(site, copy, Site.RegionStore);
     }
 
-    private static Plan Backup(Site site, OldCopy copy) =>
-        Plan.Event($"copy the backup from {copy} into DIR/regions", async () =>
+    private static Plan Backup(Site site, OldCopy copy) => Plan.Event($"copy the backup from {copy} into DIR/regions", async () =>
         {
             var id = $"backup-{ResourceName.Draw()}";
             var content = await File.ReadAllBytesAsync(copy.Of(Path.Combine(Site.RegionStore, $"{copy.Backup.Id}.backup")));
@@ -108,10 +115,10 @@ internal static class OldCopyActs
 
     private static Plan PutBack(Site site, OldCopy copy, string folder, params string[] subjects) =>
         Plan.Event($"put back {Path.GetRelativePath(Disk.Root, folder)} from {copy}", () => WhileStoppedAsync(site, () =>
-        {
-            Folders.Copy(copy.Of(folder), folder);
-            site.Model.Facts = subjects.Aggregate(site.Model.Facts, (facts, path) => facts.BackTo(copy.Facts, path));
-        }));
+            {
+                Folders.Copy(copy.Of(folder), folder);
+                site.Model.Facts = subjects.Aggregate(site.Model.Facts, (facts, path) => facts.BackTo(copy.Facts, path));
+            }));
 
     private static async Task WhileStoppedAsync(Site site, Action change)
     {

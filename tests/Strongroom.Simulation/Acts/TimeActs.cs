@@ -29,8 +29,7 @@ internal static class TimeActs
         };
     }
 
-    private static Plan Jump(Site site, TimeSpan by) =>
-        Plan.Event($"the clock is wrong by {by.TotalDays} days for some minutes", async () =>
+    private static Plan Jump(Site site, TimeSpan by) => Plan.Event($"the clock is wrong by {by.TotalDays} days for some minutes", async () =>
         {
             await site.ReconnectAsync();
             site.Model.MayLackLogs = true;

@@ -17,9 +17,20 @@ internal static class TrustActs
 
     public static Act[] All =>
         [
-            new("renew-certificates", 1, 150, (site, _) => new("renew all certificates", cancel => RenewAsync(site, cancel)) { BeforeAsync = () => HsmActs.UnsealAllAsync(site) }) { RunsAlone = true, NeedsApprovals = true },
-            new("install-certificate", 3, 60, (site, _) => new("install a certificate over the network", cancel => InstallAsync(site, cancel))) { NeedsApprovals = true },
-            new("change-root", 5, 200, (site, number) => Act.On(site.UnsealedHsms, number, hsm => new($"give {hsm.Hsm} a new passphrase", cancel => ChangeRootAsync(site, hsm.Hsm, cancel)))),
+            new("renew-certificates", 1, 150, (site, _) =>
+                new("renew all certificates", cancel => RenewAsync(site, cancel)) { BeforeAsync = () => HsmActs.UnsealAllAsync(site) }
+            )
+            {
+                RunsAlone = true,
+                NeedsApprovals = true,
+            },
+            new("install-certificate", 3, 60, (site, _) => new("install a certificate over the network", cancel => InstallAsync(site, cancel)))
+            {
+                NeedsApprovals = true,
+            },
+            new("change-root", 5, 200, (site, number) =>
+                Act.On(site.UnsealedHsms, number, hsm => new($"give {hsm.Hsm} a new passphrase", cancel => ChangeRootAsync(site, hsm.Hsm, cancel)))
+            ),
             new("rotate-cluster-key", 4, 200, (site, _) => RotateClusterKey(site)) { NeedsApprovals = true },
             new("rotate-metadata-key", 4, 200, (site, _) => RotateMetadataKey(site)) { NeedsApprovals = true },
             new("schedule-rotation", 3, 30, Schedule) { NeedsApprovals = true },
@@ -28,7 +39,12 @@ internal static class TrustActs
 
     public static async Task RenewAsync(Site site, CancellationToken cancel)
     {
-        var (renewal, roots, authority, now) = (new ClusterRenewal(site.Layout, site.Cluster), new CeremonyRoots(Site.Safe), new CustomerAuthority(Site.Safe), DateTimeOffset.UtcNow);
+        var (renewal, roots, authority, now) = (
+            new ClusterRenewal(site.Layout, site.Cluster),
+            new CeremonyRoots(Site.Safe),
+            new CustomerAuthority(Site.Safe),
+            DateTimeOffset.UtcNow
+        );
         using var old = X509Certificate2.CreateFromPemFile(authority.CertificateFile, authority.KeyFile);
         var anchor = RootRenewal.Extend(old, now.AddYears(3));
         PrivateFile.Write(authority.CertificateFile, anchor);
@@ -47,7 +63,13 @@ internal static class TrustActs
     {
         await using var admin = await site.Admins.LoginAsync();
         var own = new KmsFiles(site.Layout).Require().Server;
-        var enrolment = new KmsEnrolment(site.Layout, site.Admins.LoginAsync, (client, name, enrol) => site.Admins.ApproveAsync(client, new(ApprovedOperation.EnrolKmsServer, name), enrol), Transcript.Commands, TimeProvider.System);
+        var enrolment = new KmsEnrolment(
+            site.Layout,
+            site.Admins.LoginAsync,
+            (client, name, enrol) => site.Admins.ApproveAsync(client, new(ApprovedOperation.EnrolKmsServer, name), enrol),
+            Transcript.Commands,
+            TimeProvider.System
+        );
         var enrolled = (await admin.ListKmsServersAsync(cancel)).Select(server => server.Name).ToArray();
         foreach (var earlier in enrolled.Except([own]))
         {
@@ -66,15 +88,23 @@ internal static class TrustActs
 
     // A rotation ends only when all HSMs serve.
     private static Plan RotateClusterKey(Site site) =>
-        new("rotate the cluster key", cancel => ClusterAsync(site, rotation => site.Model.LeftSealed.Count > 0 ? rotation.BeginAsync(cancel) : rotation.RunAsync(cancel)))
-        { Logs = AuditOperation.AdvanceEpoch, BeginsEpoch = true };
+        new("rotate the cluster key", cancel =>
+            ClusterAsync(site, rotation => site.Model.LeftSealed.Count > 0 ? rotation.BeginAsync(cancel) : rotation.RunAsync(cancel))
+        )
+        {
+            Logs = AuditOperation.AdvanceEpoch,
+            BeginsEpoch = true,
+        };
 
     private static Plan RotateMetadataKey(Site site)
     {
         var identity = new KmsFiles(site.Layout).InstanceKey();
         return site.Model.LeftSealed.Count > 0
             ? new("begin to rotate the KMS's metadata key", cancel => KmsAsync(site, rotation => rotation.BeginAsync(cancel)))
-            : new("rotate the KMS's metadata key", cancel => KmsAsync(site, rotation => rotation.RunAsync(cancel))) { CheckAsync = () => RequireRefusedAsync(site, identity) };
+            : new("rotate the KMS's metadata key", cancel => KmsAsync(site, rotation => rotation.RunAsync(cancel)))
+            {
+                CheckAsync = () => RequireRefusedAsync(site, identity),
+            };
     }
 
     private static Plan Schedule(Site site, int number)
@@ -88,7 +118,16 @@ internal static class TrustActs
     private static async Task ClusterAsync(Site site, Func<ClusterKeyRotation, Task> act)
     {
         await using var admin = await site.Admins.LoginAsync();
-        await act(new(site.Layout, site.Cluster.Cluster, admin, (change, run) => site.Admins.ApproveAsync(admin, change, run), Transcript.Commands, TimeProvider.System));
+        await act(
+            new(
+                site.Layout,
+                site.Cluster.Cluster,
+                admin,
+                (change, run) => site.Admins.ApproveAsync(admin, change, run),
+                Transcript.Commands,
+                TimeProvider.System
+            )
+        );
     }
 
     private static async Task KmsAsync(Site site, Func<KmsRotation, Task> act)
@@ -106,7 +145,12 @@ internal static class TrustActs
     }
 
     private static Task ChangeRootAsync(Site site, string hsm, CancellationToken cancel) =>
-        new RootOfTrustChange(site.Layout, site.Passphrases, Transcript.Commands, TimeProvider.System).RunAsync(null, hsm, ["--root-of-trust", RootsOfTrust.Passphrase], cancel);
+        new RootOfTrustChange(site.Layout, site.Passphrases, Transcript.Commands, TimeProvider.System).RunAsync(
+            null,
+            hsm,
+            ["--root-of-trust", RootsOfTrust.Passphrase],
+            cancel
+        );
 
     // The operator then enrols the server with a new identity.
     private static Plan Withdraw(Site site)
@@ -114,7 +158,9 @@ internal static class TrustActs
         var files = new KmsFiles(site.Layout);
         var (name, identity) = (files.Require().Server, files.InstanceKey());
         site.Operator.MayEnrolKms = true;
-        return new($"withdraw {name}", cancel => site.Admins.ChangeAsync(new ApprovedChange(ApprovedOperation.WithdrawKmsServer, name), admin => admin.WithdrawKmsServerAsync(name, cancel)))
+        return new($"withdraw {name}", cancel =>
+            site.Admins.ChangeAsync(new ApprovedChange(ApprovedOperation.WithdrawKmsServer, name), admin => admin.WithdrawKmsServerAsync(name, cancel))
+        )
         {
             Change = (WithdrawnServers, name),
             Logs = AuditOperation.WithdrawKmsServer,

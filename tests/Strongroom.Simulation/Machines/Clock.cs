@@ -10,7 +10,8 @@ internal static class Clock
 {
     private const int RealWallClock = 0; // CLOCK_REALTIME
 
-    private static readonly TimeSpan FirstSkip = TimeSpan.FromMilliseconds(20), MaxSkip = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan FirstSkip = TimeSpan.FromMilliseconds(20),
+        MaxSkip = TimeSpan.FromMilliseconds(500);
     private static readonly ConcurrentQueue<TaskCompletionSource> IdleWaiters = [];
 
     // .NET's timer thread sleeps in real time, and no public function makes it read the clock again.
@@ -21,7 +22,9 @@ internal static class Clock
     public static TimeSpan Passed => Stopwatch.GetElapsedTime(0);
 
     public static unsafe DateTimeOffset Real =>
-        DateTimeOffset.UnixEpoch.AddTicks(((delegate* unmanaged<int, long>)MachineState.Export("machine_real_time"))(RealWallClock) / TimeSpan.NanosecondsPerTick);
+        DateTimeOffset.UnixEpoch.AddTicks(
+            ((delegate* unmanaged<int, long>)MachineState.Export("machine_real_time"))(RealWallClock) / TimeSpan.NanosecondsPerTick
+        );
 
     /// <summary>Sets the wall clock forward or back. No time passes.</summary>
     public static void Jump(TimeSpan by) => Interlocked.Add(ref MachineState.Shared.WallOffsetNanoseconds, by.Ticks * TimeSpan.NanosecondsPerTick);
@@ -33,7 +36,8 @@ internal static class Clock
         TimerThread.Set();
     }
 
-    public static void Reboot() => typeof(BootClock).GetField("_bootId", BindingFlags.NonPublic | BindingFlags.Instance)!.SetValue(BootClock.System, Guid.NewGuid());
+    public static void Reboot() =>
+        typeof(BootClock).GetField("_bootId", BindingFlags.NonPublic | BindingFlags.Instance)!.SetValue(BootClock.System, Guid.NewGuid());
 
     /// <summary>From now on, time is skipped whenever all threads sleep. So waiting costs little, and a slow machine causes no timeout.</summary>
     public static void SkipIdleTime() => new Thread(WatchThreads) { IsBackground = true, Name = "idle time" }.Start();

@@ -9,7 +9,8 @@ namespace Strongroom.Simulation.Machines;
 /// </summary>
 internal static class Disk
 {
-    private const int Data = 1, Sync = 2; // enum change of simulated.c
+    private const int Data = 1,
+        Sync = 2; // enum change of simulated.c
 
     // By inode: how to undo the writes since the file's last fsync, or since the crash. Guarded by itself.
     private static readonly Dictionary<long, (SafeFileHandle File, Stack<(long Size, long Offset, byte[] Bytes)> Before)> Undo = [];

@@ -9,7 +9,8 @@ namespace Strongroom.Simulation.Machines;
 /// <summary>An etcd with one member. It does not use the C library, so it sees real time and no fault of the disk.</summary>
 internal sealed class EtcdServer
 {
-    private const int ClientPort = 2379, PeerPort = 2380;
+    private const int ClientPort = 2379,
+        PeerPort = 2380;
 
     private readonly IPAddress _address = HsmAddress.Choose(new HashSet<string>(), ClientPort, PeerPort);
     private Process? _process;
@@ -37,13 +38,21 @@ internal sealed class EtcdServer
     public async Task StartAsync()
     {
         var (clients, peers) = ($"https://{Access.Endpoints[0]}", $"http://{_address}:{PeerPort}");
-        _process ??= Process.Start("etcd",
+        _process ??= Process.Start(
+            "etcd",
             [
-                $"--data-dir={Data}", "--logger=zap", "--log-outputs=/dev/null",
-                $"--listen-client-urls={clients}", $"--advertise-client-urls={clients}",
-                $"--listen-peer-urls={peers}", $"--initial-advertise-peer-urls={peers}", $"--initial-cluster=default={peers}",
-                $"--cert-file={Access.Certificate}", $"--key-file={Access.Key}",
-            ]);
+                $"--data-dir={Data}",
+                "--logger=zap",
+                "--log-outputs=/dev/null",
+                $"--listen-client-urls={clients}",
+                $"--advertise-client-urls={clients}",
+                $"--listen-peer-urls={peers}",
+                $"--initial-advertise-peer-urls={peers}",
+                $"--initial-cluster=default={peers}",
+                $"--cert-file={Access.Certificate}",
+                $"--key-file={Access.Key}",
+            ]
+        );
         while (HsmAddress.TryBind(_address, ClientPort) is null && !_process.HasExited)
         {
             await Task.Delay(TimeSpan.FromSeconds(1));

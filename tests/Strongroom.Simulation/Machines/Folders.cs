@@ -43,7 +43,9 @@ internal static partial class Folders
         Directory.CreateDirectory(to, File.GetUnixFileMode(from));
 
         // Each start creates the links, the sockets and SQLite's shared memory again.
-        foreach (var entry in new DirectoryInfo(from).EnumerateFileSystemInfos().Where(entry => entry is { LinkTarget: null, Extension: not (".sock" or ".db-shm") }))
+        foreach (
+            var entry in new DirectoryInfo(from).EnumerateFileSystemInfos().Where(entry => entry is { LinkTarget: null, Extension: not (".sock" or ".db-shm") })
+        )
         {
             if (entry is DirectoryInfo)
             {

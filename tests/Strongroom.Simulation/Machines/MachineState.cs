@@ -6,7 +6,10 @@ namespace Strongroom.Simulation.Machines;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct MachineState
 {
-    public const long NoFault = 0, Kill = 1, DiskFull = 2, StoreFails = 3;
+    public const long NoFault = 0,
+        Kill = 1,
+        DiskFull = 2,
+        StoreFails = 3;
 
     public long SkippedNanoseconds;
     public long WallOffsetNanoseconds;

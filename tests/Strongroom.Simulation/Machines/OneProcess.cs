@@ -106,7 +106,8 @@ internal sealed partial class OneProcess(Layout layout) : IMachine
             foreach (var name in wanted.Except(_children.Keys).ToArray())
             {
                 _children[name] = new(name, stop =>
-                    name == ServersProgram.Name ? ServersProcess.RunAsync(layout, new Transcript(name), TimeProvider.System, stop) : RunHsmAsync(name, stop));
+                    name == ServersProgram.Name ? ServersProcess.RunAsync(layout, new Transcript(name), TimeProvider.System, stop) : RunHsmAsync(name, stop)
+                );
             }
 
             foreach (var name in _children.Keys.Except(wanted).Where(name => _children[name].StopAsync().IsCompleted).ToArray())

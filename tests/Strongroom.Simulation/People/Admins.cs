@@ -31,7 +31,16 @@ internal sealed class Admins(Site site)
         }
     }
 
-    public Task<HsmClient> LoginAsync() => UserLogin.LoginAsync(site.Clusters, site.Cluster, Role.Admin, Names[Interlocked.Increment(ref _logins) % Names.Length], [Password], Task.FromResult, CancellationToken.None);
+    public Task<HsmClient> LoginAsync() =>
+        UserLogin.LoginAsync(
+            site.Clusters,
+            site.Cluster,
+            Role.Admin,
+            Names[Interlocked.Increment(ref _logins) % Names.Length],
+            [Password],
+            Task.FromResult,
+            CancellationToken.None
+        );
 
     public async Task ChangeAsync(ApprovedChange change, Func<HsmClient, Task> act)
     {
@@ -76,5 +85,7 @@ internal sealed class Admins(Site site)
 
     // The stories change only the quorum of the service "cluster".
     private string[] Taking(QuorumService service) =>
-        !AreTooFew ? Names : Names[..(service == QuorumService.Cluster ? site.Model.Facts[Quorum].Min(value => int.Parse(value, CultureInfo.InvariantCulture)) - 1 : 1)];
+        !AreTooFew
+            ? Names
+            : Names[..(service == QuorumService.Cluster ? site.Model.Facts[Quorum].Min(value => int.Parse(value, CultureInfo.InvariantCulture)) - 1 : 1)];
 }

@@ -51,8 +51,12 @@ internal sealed class AwsPrograms(Site site)
     {
         var files = new EndpointFiles(site.Layout);
         _http ??= new HttpClient(PrivateCa.Handler(files.Authority)) { BaseAddress = new(files.Read()!.Url) };
-        using var request = new RequestSigner(caller.Id, caller.Secret, EndpointRecord.DefaultRegion, "kms")
-            .Post(_http.BaseAddress!, JsonSerializer.SerializeToUtf8Bytes(input), DateTimeOffset.UtcNow, $"TrentService.{operation}");
+        using var request = new RequestSigner(caller.Id, caller.Secret, EndpointRecord.DefaultRegion, "kms").Post(
+            _http.BaseAddress!,
+            JsonSerializer.SerializeToUtf8Bytes(input),
+            DateTimeOffset.UtcNow,
+            $"TrentService.{operation}"
+        );
         using var response = await _http.SendAsync(request);
         var answer = await response.Content.ReadAsStringAsync();
         return response.IsSuccessStatusCode ? JsonNode.Parse(answer.Length == 0 ? "{}" : answer)

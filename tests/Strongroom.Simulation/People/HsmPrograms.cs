@@ -17,7 +17,11 @@ internal sealed class HsmPrograms(Site site)
     {
         if (_clients.Count == 0)
         {
-            var options = await site.Clusters.ClientOptionsAsync(site.Cluster, CancellationToken.None) with { Connections = 1, ReachWithin = TimeSpan.FromSeconds(5) };
+            var options = await site.Clusters.ClientOptionsAsync(site.Cluster, CancellationToken.None) with
+            {
+                Connections = 1,
+                ReachWithin = TimeSpan.FromSeconds(5),
+            };
             _clients.AddRange(new(options), new(options), new(options));
             (Owner, Partner, Visitor) = (await OpenAsync(0), await OpenAsync(1), _clients[2]);
         }
@@ -30,7 +34,8 @@ internal sealed class HsmPrograms(Site site)
     }
 
     /// <summary>After the end of a login, a search would just find no keys.</summary>
-    public Task RequireLoginsAsync() => Task.WhenAll(_clients.Take(Users.Length).Select(client => client.CallAsync<RenewTicketRequest, RenewTicketReply>(new())));
+    public Task RequireLoginsAsync() =>
+        Task.WhenAll(_clients.Take(Users.Length).Select(client => client.CallAsync<RenewTicketRequest, RenewTicketReply>(new())));
 
     public async Task DisconnectAsync()
     {

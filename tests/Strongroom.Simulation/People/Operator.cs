@@ -94,7 +94,10 @@ internal sealed class Operator(Site site)
         {
             await BackupActs.AcceptAsync(site, CancellationToken.None);
         }
-        else if (!site.IsRegionAway && status.Backups.SelectMany(backups => backups.Problems).Any(problem => problem is { Kind: BackupProblemKind.Missing, IsFault: true }))
+        else if (
+            !site.IsRegionAway
+            && status.Backups.SelectMany(backups => backups.Problems).Any(problem => problem is { Kind: BackupProblemKind.Missing, IsFault: true })
+        )
         {
             await BackupActs.BackUpAsync(site, CancellationToken.None);
         }
@@ -105,7 +108,10 @@ internal sealed class Operator(Site site)
     {
         string[] folders = [site.Layout.Client, new EndpointFiles(site.Layout).Folder, .. status.Hsms.Select(hsm => site.FolderOf(hsm.Hsm))];
         var files = string.Join(' ', folders.SelectMany(folder => Directory.GetFiles(folder, "*.crt")).Select(file => File.GetLastWriteTimeUtc(file).Ticks));
-        _certificates = files == _certificates.Files ? _certificates : (files, await new CertificateTable(site.Layout, () => []).ReadAsync(status.Hsms, CancellationToken.None));
+        _certificates =
+            files == _certificates.Files
+                ? _certificates
+                : (files, await new CertificateTable(site.Layout, () => []).ReadAsync(status.Hsms, CancellationToken.None));
         return _certificates.Table;
     }
 

@@ -25,7 +25,10 @@ internal sealed class Passphrases(IMachine machine) : IHsmCommands
         if (arguments[0] == "set-root-of-trust")
         {
             var next = Line(_changes[hsm] = changes + 1);
-            inputs = File.Exists(Path.Combine(state, "root.key")) && !File.Exists(Path.Combine(state, "root.json")) ? [next] : inputs.Select(present => present + next);
+            inputs =
+                File.Exists(Path.Combine(state, "root.key")) && !File.Exists(Path.Combine(state, "root.json"))
+                    ? [next]
+                    : inputs.Select(present => present + next);
         }
 
         foreach (var input in takesPassphrase ? inputs : [""])

@@ -35,14 +35,24 @@ internal sealed class BackupRules(Site site)
         foreach (var entry in record.Backups)
         {
             var backup = _known.GetValueOrDefault(entry.Backup) ?? new(entry.Backup, Clock.Passed, possible);
-            _known[entry.Backup] = backup.IsFinished ? backup : backup with { Facts = backup.Facts.Or(possible), IsFinished = entry.State != BackupState.Creating };
+            _known[entry.Backup] = backup.IsFinished
+                ? backup
+                : backup with
+                {
+                    Facts = backup.Facts.Or(possible),
+                    IsFinished = entry.State != BackupState.Creating,
+                };
         }
 
         var newest = (record.Find(site.Cluster.Cluster) is { } cluster ? record.BackupsOf(cluster) : [])
             .Where(entry => entry.State == BackupState.Ready)
             .Select(entry => _known[entry.Backup])
             .LastOrDefault(backup => File.Exists(FileOf(backup)) && BackupFile.Read(FileOf(backup)).HasKms);
-        BrokenRuleException.ThrowIf(newest?.Seen < Last?.Seen && !newest!.Facts.States.Keys.SequenceEqual(Last!.Facts.States.Keys), "an older backup counts as the newest", $"{newest?.Id} instead of {Last?.Id}");
+        BrokenRuleException.ThrowIf(
+            newest?.Seen < Last?.Seen && !newest!.Facts.States.Keys.SequenceEqual(Last!.Facts.States.Keys),
+            "an older backup counts as the newest",
+            $"{newest?.Id} instead of {Last?.Id}"
+        );
         Last = newest?.Seen < Last?.Seen ? Last : newest ?? Last;
         BrokenRuleException.ThrowIf(Last is not null && !File.Exists(FileOf(Last)), "the newest complete backup is deleted", $"{Last?.Id}");
     }

@@ -13,7 +13,10 @@ internal static class EvidenceRules
         var acts = site.Model.Logged.TakeLast(lastActs ?? int.MaxValue).ToArray();
         var report = await CollectAsync(site, lastActs is null || acts.Length == 0 ? null : acts[0].Date);
         BrokenRuleException.ThrowIf(
-            report.Gaps.Count > 0 && !site.Model.MayLackLogs && site.Model.LeftSealed.Count == 0, "evidence is incomplete without a fault", string.Join(' ', report.Gaps));
+            report.Gaps.Count > 0 && !site.Model.MayLackLogs && site.Model.LeftSealed.Count == 0,
+            "evidence is incomplete without a fault",
+            string.Join(' ', report.Gaps)
+        );
         foreach (var (operation, count) in report.Gaps.Count == 0 ? acts.CountBy(act => act.Operation) : [])
         {
             var shown = report.Entries().Count(entry => entry.Event.Operation == operation && entry.Event.Result == 0);
@@ -27,7 +30,11 @@ internal static class EvidenceRules
         var since = DateTimeOffset.UtcNow;
         return async () =>
             BrokenRuleException.ThrowIf(
-                !(await CollectAsync(site, since)).Entries().Any(entry => entry.Event is { Operation: AuditOperation.AcceptStore or AuditOperation.RestoreEnd, Result: 0 } && entry.Event.Time >= since),
+                !(await CollectAsync(site, since))
+                    .Entries()
+                    .Any(entry =>
+                        entry.Event is { Operation: AuditOperation.AcceptStore or AuditOperation.RestoreEnd, Result: 0 } && entry.Event.Time >= since
+                    ),
                 "an older state serves, and the log does not show it",
                 ""
             );
@@ -37,7 +44,11 @@ internal static class EvidenceRules
     {
         var folder = Path.Combine(Site.Scratch, "evidence");
         Folders.Delete(folder);
-        var collector = new EvidenceCollector(site.Layout, site.Cluster.Cluster, TimeProvider.System) { Since = Period.Iso(since), Rules = KeyRuleFile.Read(site.Layout) };
+        var collector = new EvidenceCollector(site.Layout, site.Cluster.Cluster, TimeProvider.System)
+        {
+            Since = Period.Iso(since),
+            Rules = KeyRuleFile.Read(site.Layout),
+        };
         return (await collector.WriteAsync(folder, site.Admins.LoginAsync, CancellationToken.None)).Report;
     }
 }

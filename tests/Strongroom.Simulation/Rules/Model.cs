@@ -5,8 +5,13 @@ namespace Strongroom.Simulation.Rules;
 /// <summary>The reference model. It knows only what was acknowledged and which faults have happened.</summary>
 internal sealed class Model
 {
-    public const string Cluster = "cluster", Kms = "kms", Iam = "iam", Host = "host";
-    public const string Present = "present", Enabled = "Enabled", Disabled = "Disabled";
+    public const string Cluster = "cluster",
+        Kms = "kms",
+        Iam = "iam",
+        Host = "host";
+    public const string Present = "present",
+        Enabled = "Enabled",
+        Disabled = "Disabled";
 
     private readonly HashSet<string> _nonces = [];
     private int _names;

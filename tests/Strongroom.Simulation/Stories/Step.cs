@@ -13,7 +13,17 @@ internal sealed record Step(Act Act, int Number, Fault Fault = Fault.None, int W
     public static IEnumerable<Step> Generate(uint seed)
     {
         var random = new PCG(seed, seed);
-        var any = Any([.. Act.All.Select(act => (seed % 2 == 0 ? act.Weight : act.Weight > 25 ? 6 : random.Next(3) == 0 ? Math.Min(8 * act.Weight, 40) : act.Weight, act))]);
+        var any = Any([
+            .. Act.All.Select(act =>
+                (
+                    seed % 2 == 0 ? act.Weight
+                    : act.Weight > 25 ? 6
+                    : random.Next(3) == 0 ? Math.Min(8 * act.Weight, 40)
+                    : act.Weight,
+                    act
+                )
+            ),
+        ]);
         foreach (var name in (string[])["create-key", "use-key", "create-kms-key", "use-kms-key", "create-kms-key", "copy-disk"])
         {
             yield return Parse([name]);
@@ -32,7 +42,12 @@ internal sealed record Step(Act Act, int Number, Fault Fault = Fault.None, int W
 
     /// <summary>Reads a story. <c>#</c> begins a comment.</summary>
     public static Step[] Read(string file) =>
-        [.. File.ReadLines(file).Select(line => line.Split('#')[0].Split(' ', StringSplitOptions.RemoveEmptyEntries)).Where(words => words.Length > 0).Select(Parse)];
+        [
+            .. File.ReadLines(file)
+                .Select(line => line.Split('#')[0].Split(' ', StringSplitOptions.RemoveEmptyEntries))
+                .Where(words => words.Length > 0)
+                .Select(Parse),
+        ];
 
     public override string ToString() => $"{Act.Name} {Number}{(Fault == Fault.None ? "" : $" {Fault}")}{(Write == 0 ? "" : $" {Write}")}";
 
@@ -41,7 +56,15 @@ internal sealed record Step(Act Act, int Number, Fault Fault = Fault.None, int W
         from act in Gen.Frequency(acts)
         from number in Gen.Int.Uniform.Select(any => (int)((uint)any % 36))
         from fault in Gen.Frequency(
-            (act.Writes > 30 ? 16 : 40 + (3 * act.Weight), Fault.None), (2, Fault.Kill), (3, Fault.PowerLoss), (1, Fault.CtrlC), (2, Fault.FullDisk), (1, Fault.StoreFails), (3, Fault.TogetherWithNext), (act.RunsAlone ? 0 : 1, Fault.WrongClock))
+            (act.Writes > 30 ? 16 : 40 + (3 * act.Weight), Fault.None),
+            (2, Fault.Kill),
+            (3, Fault.PowerLoss),
+            (1, Fault.CtrlC),
+            (2, Fault.FullDisk),
+            (1, Fault.StoreFails),
+            (3, Fault.TogetherWithNext),
+            (act.RunsAlone ? 0 : 1, Fault.WrongClock)
+        )
         from isUnapproved in Gen.Frequency((1, act.NeedsApprovals), (5, false))
         from write in Gen.Int.Uniform.Select(any => 1 + (int)((uint)any % Math.Max(1, act.Writes)))
         select isUnapproved ? new Step(act, number, Fault.TooFewAdmins)

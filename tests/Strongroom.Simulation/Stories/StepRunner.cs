@@ -57,7 +57,11 @@ internal sealed class StepRunner(Site site)
         await (acknowledged is [{ ChangesNothing: true }] ? Task.CompletedTask : site.Machine.PassAsync(KnownEverywhere));
         var status = await site.Operator.RepairAsync();
         var epoch = status.Hsms.Max(hsm => hsm.Epoch);
-        BrokenRuleException.ThrowIf(acknowledged.Any(plan => plan.BeginsEpoch) && epoch <= _model.Epoch, "the cluster keeps a key that it must replace", $"epoch {epoch}");
+        BrokenRuleException.ThrowIf(
+            acknowledged.Any(plan => plan.BeginsEpoch) && epoch <= _model.Epoch,
+            "the cluster keeps a key that it must replace",
+            $"epoch {epoch}"
+        );
         _model.Epoch = epoch;
         try
         {

@@ -5,5 +5,5 @@ namespace Strongroom.Simulation.Stories;
 /// <param name="Details">The last lines of the transcript after a failure; otherwise the sizes at the end.</param>
 internal sealed record StoryResult(IReadOnlyList<(Step Step, string Text)> Steps, BrokenRuleException? Failure, string Details)
 {
-    public IEnumerable<string> Lines => Steps.Select(step => $"{step.Step,-40} # {step.Text}");
+    public IEnumerable<string> Lines => Steps.Select(step => $"{step.Step, -40} # {step.Text}");
 }

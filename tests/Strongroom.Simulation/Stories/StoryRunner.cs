@@ -26,9 +26,10 @@ internal sealed class StoryRunner(Layout layout, IMachine machine)
                     continue;
                 }
 
-                var other = step.Fault == Fault.TogetherWithNext && !step.Act.RunsAlone && steps.TryPeek(out var next) && !next.Act.RunsAlone
-                    ? Begin(steps.Dequeue() with { Fault = Fault.None, Write = 0 })
-                    : null;
+                var other =
+                    step.Fault == Fault.TogetherWithNext && !step.Act.RunsAlone && steps.TryPeek(out var next) && !next.Act.RunsAlone
+                        ? Begin(steps.Dequeue() with { Fault = Fault.None, Write = 0 })
+                        : null;
                 done[^1] = step.Fault == Fault.TogetherWithNext && other is null ? (step with { Fault = Fault.None }, plan.Text) : done[^1];
                 await LimitAsync(other is null ? runner.RunAsync(step, plan) : runner.RunTogetherAsync(plan, other));
                 if (done.Count % MeasureEvery == 0)
@@ -66,7 +67,11 @@ internal sealed class StoryRunner(Layout layout, IMachine machine)
 
     private static async Task LimitAsync(Task work)
     {
-        for (var end = Clock.Real + MaxRealTime; !work.IsCompleted; await work.WaitAsync(TimeSpan.FromMinutes(1)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing))
+        for (
+            var end = Clock.Real + MaxRealTime;
+            !work.IsCompleted;
+            await work.WaitAsync(TimeSpan.FromMinutes(1)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing)
+        )
         {
             BrokenRuleException.ThrowIf(Clock.Real > end, "a step never ends", "");
         }

@@ -104,7 +104,9 @@ public sealed class MetadataRotationTests : IAsyncLifetime
 
         var older = new OlderRecords(first.Folder);
         await using var control = new ControlClient(Path.Combine(_world.Hsm.State, "control.sock"));
-        older.Approve((await control.ApproveRepairAsync(OlderRecords.StatementOf(older.Found!), [new("admin", "adminpassword"u8.ToArray(), null)], Cancel)).Span);
+        older.Approve(
+            (await control.ApproveRepairAsync(OlderRecords.StatementOf(older.Found!), [new("admin", "adminpassword"u8.ToArray(), null)], Cancel)).Span
+        );
         await Waiting.UntilAsync(async () => (await stopped.CallAsync(first.Admin, "Decrypt", decrypt)).Result == "OK");
 
         // Writes the records without asking the HSMs for permission.

@@ -282,7 +282,10 @@ public static class Refusals
         Rv.ActionProhibited,
         "no other HSM that answers has all keys of the cluster, so nothing was zeroized. Start or add another HSM. To destroy the last HSM, run strongroom hsm zeroize on its machine"
     );
-    public static readonly Cause RotationTooNew = new(Rv.ActionProhibited, "an HSM of the cluster runs a program that can't replace the cluster key: upgrade every HSM first");
+    public static readonly Cause RotationTooNew = new(
+        Rv.ActionProhibited,
+        "an HSM of the cluster runs a program that can't replace the cluster key: upgrade every HSM first"
+    );
     public static readonly Cause RotationDays = new(Rv.ArgumentsBad, "the interval must be 1 to 3650 days, or never");
     public static readonly Cause HsmsChanged = new(Rv.FunctionFailed, "the cluster's HSMs have changed meanwhile: try again");
 

@@ -68,16 +68,14 @@ public sealed class KmsRotationRequests
     {
         string target = days.ToString(CultureInfo.InvariantCulture);
         string detail = days == 0 ? "never" : $"every {target} days";
-        return _enrolments.ChangeAsync(caller, AuditOperation.ScheduleKmsRotation, target, Refusals.KmsRotationDays, detail, mandate =>
-            _committer.TryAsync(
+        return _enrolments.ChangeAsync(caller, AuditOperation.ScheduleKmsRotation, target, Refusals.KmsRotationDays, detail, mandate => _committer.TryAsync(
                 mandate,
                 view =>
                     days > MaxDays ? Proposal.Refuse<Outcome>(Refusals.KmsRotationDays)
                     : RotationIn(view).Days == (int)days ? Proposal.Refuse(Outcome.Ok)
                     : Write(Put(Current with { Days = (int)days, Scheduled = _passed.Look().Wall })),
                 cancel
-            )
-        );
+            ));
     }
 
     /// <summary>Receives the epoch of the head of a server's records, and tells the server what it must replace.</summary>

@@ -26,8 +26,16 @@ public sealed class RotationRequests
     private readonly QuorumGate _gate;
     private readonly Journal _journal;
 
-    internal RotationRequests(ClusterView state, SealedStore store, ClusterKeys keys, NewKeys newKeys, OldKeys oldKeys, RotationWork work, QuorumGate gate, Journal journal) =>
-        (_state, _store, _keys, _newKeys, _oldKeys, _work, _gate, _journal) = (state, store, keys, newKeys, oldKeys, work, gate, journal);
+    internal RotationRequests(
+        ClusterView state,
+        SealedStore store,
+        ClusterKeys keys,
+        NewKeys newKeys,
+        OldKeys oldKeys,
+        RotationWork work,
+        QuorumGate gate,
+        Journal journal
+    ) => (_state, _store, _keys, _newKeys, _oldKeys, _work, _gate, _journal) = (state, store, keys, newKeys, oldKeys, work, gate, journal);
 
     public RotationStatus Status =>
         new(
@@ -64,7 +72,10 @@ public sealed class RotationRequests
                 Member? changed = _state.Membership.Members.GetValueOrDefault(hsm)?.WithWrappingKey(key);
                 return changed is null ? Proposal.Refuse<Outcome>(Refusals.HsmUnknown)
                     : !_newKeys.IsSupported ? Proposal.Refuse<Outcome>(Refusals.RotationTooNew)
-                    : Proposal.Write(Outcome.Ok, [Change.Put(MemberRecord.PathOf(hsm), MemberRecord.Write(changed)), .. _newKeys.Begin(view, isOrdered: true, changed)]);
+                    : Proposal.Write(
+                        Outcome.Ok,
+                        [Change.Put(MemberRecord.PathOf(hsm), MemberRecord.Write(changed)), .. _newKeys.Begin(view, isOrdered: true, changed)]
+                    );
             },
             cancel
         );
@@ -113,5 +124,14 @@ public sealed class RotationRequests
         );
 
     private void Record(CallingInstance caller, AuditSubject who, AuditOperation operation, string? detail, Rv result) =>
-        _journal.Management(caller, new AuditEvent { Operation = operation, Subject = who, Detail = detail, Result = result });
+        _journal.Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = operation,
+                Subject = who,
+                Detail = detail,
+                Result = result,
+            }
+        );
 }

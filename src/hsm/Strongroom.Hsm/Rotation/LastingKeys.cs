@@ -51,5 +51,6 @@ internal sealed class LastingKeys(ClusterKeys keys, MembershipView membership)
         return new RotationRecord(sealer.Seal(RotationRecord.Path, 0, all.Span), keys.CurrentEpoch, now);
     }
 
-    private static Span<byte> PartOf(SecretBuffer all, string purpose) => all.Span.Slice(Array.IndexOf(Purposes, purpose) * ClusterKeys.KeyLength, ClusterKeys.KeyLength);
+    private static Span<byte> PartOf(SecretBuffer all, string purpose) =>
+        all.Span.Slice(Array.IndexOf(Purposes, purpose) * ClusterKeys.KeyLength, ClusterKeys.KeyLength);
 }

@@ -36,11 +36,17 @@ internal sealed class NewKeys(ModuleOptions options, ClusterView state, ClusterK
     /// <param name="changed">A member whose record the same commit replaces.</param>
     public Change[] Begin(ISealedView view, bool isOrdered, Member? changed = null)
     {
-        EpochKey key = options.DrawEpochKey(keys.CurrentEpoch + 1, [.. _membership.Members.Values.Select(member => member.Hsm == changed?.Hsm ? changed : member)]);
+        EpochKey key = options.DrawEpochKey(
+            keys.CurrentEpoch + 1,
+            [.. _membership.Members.Values.Select(member => member.Hsm == changed?.Hsm ? changed : member)]
+        );
         RotationRecord rotation = lasting.RecordOrFirst(Now);
         return
         [
-            Change.Put(EpochRecord.PathOf(key.Epoch), EpochRecord.Write(key)) with { Epoch = view.Position.Epoch },
+            Change.Put(EpochRecord.PathOf(key.Epoch), EpochRecord.Write(key)) with
+            {
+                Epoch = view.Position.Epoch,
+            },
             RotationRecord.Put(
                 rotation with
                 {

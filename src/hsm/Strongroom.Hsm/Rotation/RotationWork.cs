@@ -10,8 +10,15 @@ namespace Strongroom.Hsm.Rotation;
 /// The background work after each new epoch, whatever began it: confirms the key, re-encrypts the records and destroys old keys. It also
 /// carries out the schedule. Every HSM does this work, and all progress is in the store.
 /// </summary>
-internal sealed class RotationWork(ModuleOptions options, SealedStore store, ClusterKeys keys, NewKeys newKeys, OldKeys oldKeys, InnerSecrets secrets, Journal journal)
-    : IDisposable
+internal sealed class RotationWork(
+    ModuleOptions options,
+    SealedStore store,
+    ClusterKeys keys,
+    NewKeys newKeys,
+    OldKeys oldKeys,
+    InnerSecrets secrets,
+    Journal journal
+) : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 

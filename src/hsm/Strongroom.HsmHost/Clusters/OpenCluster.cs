@@ -58,7 +58,9 @@ internal sealed class OpenCluster(
         _newMemberKey = key?.ReadPoint();
         try
         {
-            return UsesFormerMemberKey && await Module.Rotation.ReplaceWrappingKeyAsync(state.Hsm.Hsm, _newMemberKey, CancellationToken.None) is { IsOk: false } refused
+            return
+                UsesFormerMemberKey
+                && await Module.Rotation.ReplaceWrappingKeyAsync(state.Hsm.Hsm, _newMemberKey, CancellationToken.None) is { IsOk: false } refused
                 ? refused.Cause.Text
                 : null;
         }

@@ -44,7 +44,9 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
     {
         await using var store = await (await ExistsAsync(cancel) ? OpenAsync(cancel) : CreateAsync(cancel));
         var written = await StoreCopy.CountWrittenAsync(store, readPages(), cancel)
-            ?? throw new StateException($"the store at {Name} has records that are not in this backup. If they are from an interrupted restore of another backup, remove it ({Removal}) and try again. If not, it belongs to another cluster");
+            ?? throw new StateException(
+                $"the store at {Name} has records that are not in this backup. If they are from an interrupted restore of another backup, remove it ({Removal}) and try again. If not, it belongs to another cluster"
+            );
         await StoreCopy.WriteAsync(store, readPages().SelectMany(page => page).Skip(written).Chunk(StoreLimits.Operations), cancel);
     }
 

@@ -41,9 +41,7 @@ internal static class RestoreHsmCommand
             _ => [default],
         };
         var refused = await PassphraseInput.SendEachAsync(secrets, SendAsync);
-        await Console.Error.WriteLineAsync(
-            refused is null ? "restored; it serves once an admin has accepted it" : $"strongroom-hsm: {refused}"
-        );
+        await Console.Error.WriteLineAsync(refused is null ? "restored; it serves once an admin has accepted it" : $"strongroom-hsm: {refused}");
         return refused is null ? 0 : 1;
     }
 }

@@ -70,7 +70,9 @@ internal static class SetHsmRootCommand
             if (refused is null)
             {
                 await Console.Error.WriteLineAsync($"the root of trust is now {reply.Description}");
-                foreach (var warning in reply.Warning.Split('\n').Append(RootOfTrust.Of(choice.Kind, state, hsm.Hsm).Banner).Where(text => text is { Length: > 0 }))
+                foreach (
+                    var warning in reply.Warning.Split('\n').Append(RootOfTrust.Of(choice.Kind, state, hsm.Hsm).Banner).Where(text => text is { Length: > 0 })
+                )
                 {
                     await Console.Error.WriteLineAsync($"warning: {warning}");
                 }

@@ -76,7 +76,6 @@ internal sealed class BackupSteps(StateDirectory state, RunningHsm running, Clus
                     await new StoreLocation(state).RequireAbsentAsync("a restore into another HSM was interrupted", cancel);
                 }
 
-
                 try
                 {
                     if (await backups.RestoreAsync(path, passphrase, rootKeyFile, kms, running.Root!, identity, cancel) is not { } restored)

@@ -153,7 +153,8 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
                     ErasureSteps.RequireReceipt(proof, leaving, cluster.Identity.Cluster.Value);
                 }
 
-                EpochKey NextEpoch(IEnumerable<Member> staying) => cluster.EpochKeys.Draw(cluster.Identity.Keys.CurrentEpoch + 1, staying, endsTickets: receipt is null);
+                EpochKey NextEpoch(IEnumerable<Member> staying) =>
+                    cluster.EpochKeys.Draw(cluster.Identity.Keys.CurrentEpoch + 1, staying, endsTickets: receipt is null);
 
                 var withdrawn = await membership.WithdrawAsync(hsm, isErased: receipt is not null, credentials, NextEpoch, cancel);
                 if (!withdrawn.IsOk)

@@ -131,7 +131,10 @@ internal sealed class RootOfTrustSteps(
             new PendingEvents(state, running.Root!).Add(AuditOperation.ChangeSetting, [change]);
         }
 
-        using (var unused = hasCluster && running.Cluster is null ? AnchoredStore.OpenAnchor(state, running.Root!, CreationItem.Read(state, running.Root!).Cluster) : null)
+        using (
+            var unused =
+                hasCluster && running.Cluster is null ? AnchoredStore.OpenAnchor(state, running.Root!, CreationItem.Read(state, running.Root!).Cluster) : null
+        )
         {
             var anchor = running.Cluster?.Anchor ?? unused;
             new RootKeyChange(state, running.Root!).Run(root, anchor, hasCluster && !onlySealsAgain, next.Install, () => IsInstalled(previous));
@@ -145,8 +148,12 @@ internal sealed class RootOfTrustSteps(
             [
                 keepsShares ? "the shares are the same, so they also open later backups. If they have leaked, repeat the command with a new --share-set" : null,
                 choice.Kind.HasPassphrase() && keepsPassphrase ? "the passphrase is the same. If it has leaked, repeat the command with a new one" : null,
-                !hasCluster && MemberKey.Exists(state) ? "this HSM has applied to a cluster with a key that the earlier secret opens. Repeat the command when it has joined" : null,
-                hasCluster && await running.PublishMemberKeyAsync() is { } obstacle ? $"the cluster key is not replaced yet: {obstacle}. The HSM keeps trying" : null,
+                !hasCluster && MemberKey.Exists(state)
+                    ? "this HSM has applied to a cluster with a key that the earlier secret opens. Repeat the command when it has joined"
+                    : null,
+                hasCluster && await running.PublishMemberKeyAsync() is { } obstacle
+                    ? $"the cluster key is not replaced yet: {obstacle}. The HSM keeps trying"
+                    : null,
             ];
     }
 

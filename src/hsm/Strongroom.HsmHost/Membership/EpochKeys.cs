@@ -57,7 +57,10 @@ internal sealed class EpochKeys(StateDirectory state, RootKey root, HardwareIden
         }
 
         using var key = TryOpen(sent)
-            ?? throw new StoreDamagedException($"the key of epoch {sent.Epoch}", "this HSM's envelope does not open. If its directory is a copy from before a change of its root of trust, put back a newer copy, replace the HSM, or restore a backup");
+            ?? throw new StoreDamagedException(
+                $"the key of epoch {sent.Epoch}",
+                "this HSM's envelope does not open. If its directory is a copy from before a change of its root of trust, put back a newer copy, replace the HSM, or restore a backup"
+            );
         cluster.AddEpoch(sent.Epoch, key.Span);
     }
 

@@ -11,8 +11,11 @@ internal static class ClusterRotation
         return begun.IsOk ? new RotateClusterKeyReply(begun.Value) : begun.Cause;
     }
 
-    public static async ValueTask<Outcome<ScheduleClusterRotationReply>> ScheduleAsync(Exchange exchange, ScheduleClusterRotationRequest request, CancellationToken cancel) =>
-        (await exchange.Module.Rotation.ScheduleAsync(exchange.Caller, request.Days, cancel)).With(new ScheduleClusterRotationReply());
+    public static async ValueTask<Outcome<ScheduleClusterRotationReply>> ScheduleAsync(
+        Exchange exchange,
+        ScheduleClusterRotationRequest request,
+        CancellationToken cancel
+    ) => (await exchange.Module.Rotation.ScheduleAsync(exchange.Caller, request.Days, cancel)).With(new ScheduleClusterRotationReply());
 
     public static Outcome<GetClusterRotationReply> Get(Exchange exchange, GetClusterRotationRequest request)
     {

@@ -36,5 +36,7 @@ internal static class KmsRotation
     ) =>
         request.PublicKey.Length != InstanceKey.Size
             ? KmsServers.KeyLength
-            : (await exchange.Module.KmsRotation.ReplaceIdentityAsync(exchange.Caller, new(request.PublicKey.Span), cancel)).With(new ReplaceKmsIdentityReply());
+            : (await exchange.Module.KmsRotation.ReplaceIdentityAsync(exchange.Caller, new(request.PublicKey.Span), cancel)).With(
+                new ReplaceKmsIdentityReply()
+            );
 }

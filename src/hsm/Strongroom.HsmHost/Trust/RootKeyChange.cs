@@ -70,7 +70,8 @@ internal sealed class RootKeyChange(StateDirectory state, RootKey root)
     }
 
     /// <summary>Removes the files of a change that was interrupted before step 2. Call it only after the root key has opened the HSM.</summary>
-    public void DiscardDrafts() => Zeroization.Shred(state.Path, [MarkItem, RootFile.Item + ".new", .. Items("*.sealed" + Draft + "*"), AnchoredStore.AnchorItem + Draft]);
+    public void DiscardDrafts() =>
+        Zeroization.Shred(state.Path, [MarkItem, RootFile.Item + ".new", .. Items("*.sealed" + Draft + "*"), AnchoredStore.AnchorItem + Draft]);
 
     private void WriteDrafts(RootKey next, bool replacesMemberKey)
     {

@@ -63,7 +63,9 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
             await RequireFinishedAsync(hsm, cancel);
         }
 
-        progress.Done("the root key and the cluster key are replaced. The HSMs re-encrypt the records in the background; `strongroom status` shows the progress");
+        progress.Done(
+            "the root key and the cluster key are replaced. The HSMs re-encrypt the records in the background; `strongroom status` shows the progress"
+        );
     }
 
     private async Task RequireReadyAsync(HsmRecord hsm, CancellationToken cancel)
@@ -90,7 +92,10 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
     private async Task RequireFinishedAsync(HsmRecord hsm, CancellationToken cancel)
     {
         var seen = await _clusters.DescribeHsmAsync(hsm, cancel);
-        if ((HsmState)seen.State is HsmState.Sealed or HsmState.Failed or HsmState.Unaccepted || seen.Counters.Any(counter => counter.Name == RootsOfTrust.UnfinishedChange))
+        if (
+            (HsmState)seen.State is HsmState.Sealed or HsmState.Failed or HsmState.Unaccepted
+            || seen.Counters.Any(counter => counter.Name == RootsOfTrust.UnfinishedChange)
+        )
         {
             throw new RefusalException(
                 $"{hsm.Hsm} has its new root of trust, but the earlier secret opens the store until the cluster key is replaced. The HSM does that as soon as it can. To see why it waits, run:",
@@ -104,7 +109,9 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         var all = (await _clusters.DescribeAsync(cluster, cancel)).Hsms.Select(hsm => hsm.Hsm);
         if (all.Except(changed.Select(hsm => hsm.Hsm)).ToArray() is [_, ..] others)
         {
-            progress.Warning($"This run has not changed {string.Join(", ", others)}. An HSM that still has the earlier secret also gets the new cluster key, so change it too.");
+            progress.Warning(
+                $"This run has not changed {string.Join(", ", others)}. An HSM that still has the earlier secret also gets the new cluster key, so change it too."
+            );
         }
 
         progress.Line(

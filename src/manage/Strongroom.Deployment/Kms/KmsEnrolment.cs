@@ -70,10 +70,7 @@ public sealed class KmsEnrolment(
         var enrolled = await admin.ListKmsServersAsync(cancel);
         if (files.IsAmong(enrolled))
         {
-            throw new RefusalException(
-                $"{exists} To give its server a new identity, run:",
-                OwnCommand.In(layout, "kms rotate-key")
-            );
+            throw new RefusalException($"{exists} To give its server a new identity, run:", OwnCommand.In(layout, "kms rotate-key"));
         }
 
         if (enrolled.Count == 0 && (await admin.ListTokenEpochsAsync(cancel)).Count == 0)

@@ -75,7 +75,9 @@ internal static class KmsReturn
             }
 
             var needsAdmins =
-                status.Text is KmsServer.NotEnrolled or KmsServer.KeyMissing || new DamagedRecords(folder).Found is not null || (approve is null && older.Found is not null);
+                status.Text is KmsServer.NotEnrolled or KmsServer.KeyMissing
+                || new DamagedRecords(folder).Found is not null
+                || (approve is null && older.Found is not null);
             if (poll.IsOver || (retry.IsOver && needsAdmins))
             {
                 throw status.IsServing

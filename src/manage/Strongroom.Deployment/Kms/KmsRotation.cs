@@ -12,7 +12,13 @@ namespace Strongroom.Deployment.Kms;
 /// <summary>Replaces the identity of this deployment's KMS server, and the key that encrypts the KMS's records.</summary>
 /// <param name="admin">A client that is logged in as an admin of the KMS's cluster.</param>
 /// <param name="approve">Runs a change with the approvals that the cluster's quorum requires.</param>
-public sealed class KmsRotation(Layout layout, HsmClient admin, Func<ApprovedChange, Func<Task>, Task> approve, IProgress<ProgressReport> progress, TimeProvider time)
+public sealed class KmsRotation(
+    Layout layout,
+    HsmClient admin,
+    Func<ApprovedChange, Func<Task>, Task> approve,
+    IProgress<ProgressReport> progress,
+    TimeProvider time
+)
 {
     private static readonly TimeSpan MaxStandstill = TimeSpan.FromSeconds(60);
     private readonly KmsFiles _files = new(layout);
@@ -22,7 +28,12 @@ public sealed class KmsRotation(Layout layout, HsmClient admin, Func<ApprovedCha
     public async Task RunAsync(CancellationToken cancel)
     {
         await BeginAsync(cancel);
-        await progress.StepAsync(time, "rotating", () => AwaitEndAsync(cancel), epoch => $"all records of the KMS are encrypted under the metadata key of epoch {epoch}");
+        await progress.StepAsync(
+            time,
+            "rotating",
+            () => AwaitEndAsync(cancel),
+            epoch => $"all records of the KMS are encrypted under the metadata key of epoch {epoch}"
+        );
         progress.Done($"{_files.Require().Server} has a new identity, and the HSMs refuse the old one");
         if ((await admin.ListKmsServersAsync(cancel)).Where(server => !_files.IsAmong([server])).Select(server => server.Name).ToArray() is [_, ..] others)
         {

@@ -55,7 +55,10 @@ public sealed class LostBackups(Layout layout, string region)
 
         if (requests.Count == 0)
         {
-            throw new RefusalException("Nothing expires.", $"If that deployment is lost, repeat the command {ForeignBackups.SilentAfter.Days} days after its last backup.");
+            throw new RefusalException(
+                "Nothing expires.",
+                $"If that deployment is lost, repeat the command {ForeignBackups.SilentAfter.Days} days after its last backup."
+            );
         }
 
         if (!confirm())
@@ -107,7 +110,8 @@ public sealed class LostBackups(Layout layout, string region)
             var isUnneeded = isKnown ? WhyKept(found.made, found.backup, request, record) is null : !names.Contains(id + StoredBackupCard.Ending);
 
             // If the file of the last way back is gone, an older backup may be the only one that works.
-            var isLastMissing = isKnown && found.made.Backups.Any(last => found.made.IsLastWayBack(last, record, _regions) && !RegionUpload.IsListed(names, last));
+            var isLastMissing =
+                isKnown && found.made.Backups.Any(last => found.made.IsLastWayBack(last, record, _regions) && !RegionUpload.IsListed(names, last));
             if (isUnneeded && (request.IncludesLast || !isLastMissing) && passed.IsOver(request.Due, request.Due - request.Asked))
             {
                 await RegionUpload.DeleteAsync(store, id, cancel);

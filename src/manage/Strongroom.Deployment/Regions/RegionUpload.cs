@@ -14,7 +14,10 @@ internal static class RegionUpload
     {
         await store.PutAsync(backup.Backup + Ending, file, cancel);
         var copy = new RootKeyCopies(layout).FileOf(backup.Hsm!);
-        var rootKey = File.Exists(copy) && BackupFile.ReadOrNull(file) is null or { RootOfTrust: Hsms.RootsOfTrust.InFile } ? await File.ReadAllBytesAsync(copy, cancel) : null;
+        var rootKey =
+            File.Exists(copy) && BackupFile.ReadOrNull(file) is null or { RootOfTrust: Hsms.RootsOfTrust.InFile }
+                ? await File.ReadAllBytesAsync(copy, cancel)
+                : null;
         var card = file + ".card";
         DurableFile.Replace(card, StoredBackupCard.Write(backup, rootKey, new RegionFiles(layout).ReadKey(backup.Region)), PrivateFile.OwnerOnly);
         await store.PutAsync(backup.Backup + StoredBackupCard.Ending, card, cancel);

@@ -132,7 +132,16 @@ public sealed class BackupTest(
     {
         try
         {
-            return await KmsKeyTrial.RunAsync(_restoredKms.Folder, client with { InstanceKey = _restoredKms.InstanceKey() }, _restoredKms.FirstInstanceKey(), time, cancel);
+            return await KmsKeyTrial.RunAsync(
+                _restoredKms.Folder,
+                client with
+                {
+                    InstanceKey = _restoredKms.InstanceKey(),
+                },
+                _restoredKms.FirstInstanceKey(),
+                time,
+                cancel
+            );
         }
         catch (Exception failed) when (failed is StoreException or HsmRefusedException or Aws.AwsException)
         {

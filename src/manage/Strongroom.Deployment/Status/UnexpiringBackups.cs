@@ -35,7 +35,10 @@ public static class UnexpiringBackups
             {
                 yield return new($"{subject} do not expire: {unrequested}", $"If that deployment is lost: {expire}");
             }
-            else if (Names(ready.Where(backup => lost.WhyKept(made, backup, requests[backup.Backup], record) is not null).Select(backup => backup.Backup)) is { } last)
+            else if (
+                Names(ready.Where(backup => lost.WhyKept(made, backup, requests[backup.Backup], record) is not null).Select(backup => backup.Backup)) is
+                { } last
+            )
             {
                 yield return new($"the last {subject} do not expire: {last}", $"Restore the cluster here. Or give up its keys: {expire} --including-last");
             }
@@ -71,11 +74,14 @@ public static class UnexpiringBackups
         }
 
         // The servers get one more day to expire a backup.
-        bool IsOld(string cluster, DateTimeOffset since) => (now - since).TotalDays > 1 + (record.Find(cluster)?.RetentionDays ?? ClusterEntry.DefaultRetentionDays);
+        bool IsOld(string cluster, DateTimeOffset since) =>
+            (now - since).TotalDays > 1 + (record.Find(cluster)?.RetentionDays ?? ClusterEntry.DefaultRetentionDays);
     }
 
     private static bool IsMeantToExpire(BackupEntry backup) => backup is { State: BackupState.Ready, NeverExpires: false, IsMissing: false };
 
     private static string? Names(IEnumerable<string> names) =>
-        names.ToArray() is { Length: > 0 } all ? string.Join(", ", all.Take(MaxNamed)) + (all.Length > MaxNamed ? $" and {all.Length - MaxNamed} more" : "") : null;
+        names.ToArray() is { Length: > 0 } all
+            ? string.Join(", ", all.Take(MaxNamed)) + (all.Length > MaxNamed ? $" and {all.Length - MaxNamed} more" : "")
+            : null;
 }

@@ -34,7 +34,10 @@ internal static class BackupStatements
     private static IEnumerable<EvidenceStatement> OfTest(AuditEntry restore, LogHistory history)
     {
         var test = EventStatement.Of(restore);
-        yield return test with { Text = $"{test.Text} This was a test on a separate HSM." };
+        yield return test with
+        {
+            Text = $"{test.Text} This was a test on a separate HSM.",
+        };
         foreach (var ((hsm, isKms), use) in history.TestedKeys.Where(tested => tested.Key.Hsm == restore.Log.Hsm))
         {
             yield return new(

@@ -137,7 +137,10 @@ internal static class RegionCommand
             parsed.GetValue(IncludingLast),
             () =>
                 parsed.GetValue(Yes)
-                || Question.Confirm("Is the deployment that made them permanently lost?", "Nothing was changed: there is no terminal to confirm it on. Add --yes."),
+                || Question.Confirm(
+                    "Is the deployment that made them permanently lost?",
+                    "Nothing was changed: there is no terminal to confirm it on. Add --yes."
+                ),
             Screen.Progress,
             TimeProvider.System,
             cancel

@@ -6,7 +6,11 @@ namespace Strongroom.AdminCli.Clusters;
 internal static class RotationInterval
 {
     public static Option<string?> Every { get; } =
-        new("--every") { Description = "don't rotate now, but automatically at this interval (1 to 3650 days); 'never' ends the schedule", HelpName = "DAYS|never" };
+        new("--every")
+        {
+            Description = "don't rotate now, but automatically at this interval (1 to 3650 days); 'never' ends the schedule",
+            HelpName = "DAYS|never",
+        };
 
     /// <summary>Returns whether the option is given.</summary>
     /// <param name="days">The interval; null: never.</param>

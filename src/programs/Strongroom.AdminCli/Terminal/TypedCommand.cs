@@ -41,7 +41,10 @@ internal static class TypedCommand
     /// <returns>False if nothing is wrong. Also false if only a command is missing, because then the standard help is shown.</returns>
     public static bool Refuse(ParseResult parsed)
     {
-        if (parsed.Action is not ParseErrorAction || (parsed.UnmatchedTokens.Count == 0 && parsed.CommandResult.Command is { Subcommands.Count: > 0, Action: null }))
+        if (
+            parsed.Action is not ParseErrorAction
+            || (parsed.UnmatchedTokens.Count == 0 && parsed.CommandResult.Command is { Subcommands.Count: > 0, Action: null })
+        )
         {
             return false;
         }

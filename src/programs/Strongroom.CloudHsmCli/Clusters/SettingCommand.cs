@@ -25,7 +25,8 @@ internal static class SettingCommand
         Switch("--auto-join", "whether HSMs that are certified under the cluster's roots can join and get its keys without an admin's approval"),
         new("--kms-retention")
         {
-            Description = "how long copies of the KMS records and of the cluster's store stay usable: 1d to 3650d. A deleted KMS key can be recovered from them for this long",
+            Description =
+                "how long copies of the KMS records and of the cluster's store stay usable: 1d to 3650d. A deleted KMS key can be recovered from them for this long",
             HelpName = "TIME",
         },
     ];

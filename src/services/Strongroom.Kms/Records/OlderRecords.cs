@@ -49,7 +49,7 @@ public sealed class OlderRecords(string folder)
             ? $"its records are an older copy, or a withdrawn server has written them: their metadata key of epoch {asked.Head.Epoch} was replaced"
         : asked is { IsOfBackup: false }
             ? $"its records are older than it remembers, or another copy: they are at sequence {asked.Head.Sequence}, and it has seen sequence {asked.Anchor.Sequence}"
-            : "the anchor is missing or can't be decrypted, so its records may be an older copy";
+        : "the anchor is missing or can't be decrypted, so its records may be an older copy";
 
     /// <summary>Stores the admins' approval. The KMS reads it the next time that it tries to start.</summary>
     public void Approve(ReadOnlySpan<byte> approval) => DurableFile.Replace(_approval, approval, OwnerOnly);

@@ -91,7 +91,9 @@ internal sealed class RecordStore : IAsyncDisposable
         // Another server may have re-encrypted the last records.
         await _store.LookAsync();
         var left = _store.Resealer.CountBefore(epoch);
-        return continues || left == 0 ? left : throw new StoreException($"{left} records were not re-encrypted. If this lasts, restart the KMS to check them for damage");
+        return continues || left == 0
+            ? left
+            : throw new StoreException($"{left} records were not re-encrypted. If this lasts, restart the KMS to check them for damage");
     }
 
     /// <summary>Whether admins of the cluster have approved a repair; see <see cref="RepairApproval"/>.</summary>

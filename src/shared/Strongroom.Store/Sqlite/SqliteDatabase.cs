@@ -62,7 +62,10 @@ internal static class SqliteDatabase
                 Execute(connection, Schema);
                 Execute(
                     connection,
-                    string.Create(CultureInfo.InvariantCulture, $"PRAGMA application_id={ApplicationId}; PRAGMA user_version={FormatVersion}; COMMIT; PRAGMA journal_mode=WAL;")
+                    string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"PRAGMA application_id={ApplicationId}; PRAGMA user_version={FormatVersion}; COMMIT; PRAGMA journal_mode=WAL;"
+                    )
                 );
             }
             if (!File.Exists(path))

@@ -103,7 +103,18 @@ internal static class FunctionRights
         Alone(Permission.ListUsers, Reads, ListUsers),
         Alone(Permission.ReadQuorumSettings, Reads, GetQuorumSettings),
         Alone(Permission.ReadTrustAnchors, Reads, ListTrustAnchors),
-        Alone(Permission.ReadClusterInfo, Reads, GetTokenInfo, GetMechanisms, GetClusterInfo, ListSettings, ListHsms, GetClusterRotation, GetFipsModule, GetQuote),
+        Alone(
+            Permission.ReadClusterInfo,
+            Reads,
+            GetTokenInfo,
+            GetMechanisms,
+            GetClusterInfo,
+            ListSettings,
+            ListHsms,
+            GetClusterRotation,
+            GetFipsModule,
+            GetQuote
+        ),
         Alone(Permission.ReadClusterInfo, Reads, GetHealth, GetFullDisks, GetClusterHealth, GetEarlierGcmUse, GetStoreMembers),
         // The administrator of the host.
         Alone(null, Reads, DescribeHsm, GetIdentityRequests, GetCertificates),

@@ -50,7 +50,9 @@ public sealed class ReplacedRootTests
             using var old = StateDirectory.Open(hsm.Folder.File("old"));
             using var earlier = BackupReader.Open(hsm.Folder.File($"backup{index}"));
             using var later = BackupReader.Open(hsm.Folder.File($"backup{index + 1}"));
-            using var root = (await RootOfTrust.OpenElsewhereAsync(earlier.Header.RootOfTrust, earlier.Opener, TestHsm.Hsm, secret, old.File("root.key"), Cancel))!;
+            using var root = (
+                await RootOfTrust.OpenElsewhereAsync(earlier.Header.RootOfTrust, earlier.Opener, TestHsm.Hsm, secret, old.File("root.key"), Cancel)
+            )!;
             using var opened = earlier.TryOpen(root);
             Assert.NotNull(opened);
             Assert.Null(later.TryOpen(root));
@@ -61,7 +63,9 @@ public sealed class ReplacedRootTests
             await using var store = await new StoreLocation(old).OpenAsync(Cancel);
             var refused = await Assert.ThrowsAsync<StoreDamagedException>(() => new EpochKeys(old, root, identity, cluster).CatchUpAsync(store, Cancel));
             Assert.Contains("envelope does not open", refused.Message, StringComparison.Ordinal);
-            var user = (await store.ReadAsync(new("users/"), Cancel)).Records!.Single(record => record.Path.EndsWith($"/later{index}", StringComparison.Ordinal));
+            var user = (await store.ReadAsync(new("users/"), Cancel)).Records!.Single(record =>
+                record.Path.EndsWith($"/later{index}", StringComparison.Ordinal)
+            );
             Assert.Empty(await SealedStore.PeekAsync(store, cluster.Keys, user.Path, Cancel));
         }
 
@@ -77,7 +81,17 @@ public sealed class ReplacedRootTests
         var added = await cluster.MakeAsync();
         await cluster.JoinAsync(added);
         using var folder = new TestFolder();
-        string[] change = ["set-root-of-trust", "--state", added.State, "--passphrase-stdin", "--root-of-trust", "shares", "--share-set", _shares.WriteTo(folder)];
+        string[] change =
+        [
+            "set-root-of-trust",
+            "--state",
+            added.State,
+            "--passphrase-stdin",
+            "--root-of-trust",
+            "shares",
+            "--share-set",
+            _shares.WriteTo(folder),
+        ];
         await SucceedsAsync(HsmProcess.DoAsync(change, _shares.Enough));
         Assert.Contains("shares are the same", await SucceedsAsync(HsmProcess.DoAsync(change, _shares.Enough)), StringComparison.Ordinal);
 

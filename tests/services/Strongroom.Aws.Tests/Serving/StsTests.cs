@@ -224,7 +224,8 @@ public sealed class StsTests(ServedApi api)
     [Fact]
     public void Ending_sessions_refuses_earlier_tokens_and_those_from_a_copy_of_the_folder()
     {
-        using TemporaryDirectory folder = new(), copy = new();
+        using TemporaryDirectory folder = new(),
+            copy = new();
         using var identities = new IdentityStore(folder.Path);
         File.Copy(Path.Combine(folder.Path, "root.key"), Path.Combine(copy.Path, "root.key"));
         using var copied = new IdentityStore(copy.Path);

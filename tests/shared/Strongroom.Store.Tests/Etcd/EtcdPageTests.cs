@@ -40,10 +40,7 @@ public sealed class EtcdPageTests : IAsyncLifetime
 
         // EndToEnd: EtcdClusterTests run the blocks that call strongroom.
         string[] forEtcd = [.. Blocks(page, "sh").Where(block => !block.Contains("strongroom ", StringComparison.Ordinal))];
-        if (
-            forEtcd is not [var certificates, var health, var replace, var room, var removal]
-            || Blocks(page, "ini") is not [var settings, var joining]
-        )
+        if (forEtcd is not [var certificates, var health, var replace, var room, var removal] || Blocks(page, "ini") is not [var settings, var joining])
         {
             throw new InvalidOperationException("the page has other blocks than this test knows");
         }

@@ -56,7 +56,8 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         }
     }
 
-    public string[] RootVersions(IEnumerable<string> hsms) => [.. hsms.Select(hsm => Hsms.RootsOfTrust.VersionOf(layout.Hsm(HsmId.Parse(hsm)))).OfType<string>()];
+    public string[] RootVersions(IEnumerable<string> hsms) =>
+        [.. hsms.Select(hsm => Hsms.RootsOfTrust.VersionOf(layout.Hsm(HsmId.Parse(hsm)))).OfType<string>()];
 
     public IReadOnlyList<FoundBackup> FindBackups(IReadOnlySet<string> known)
     {
@@ -124,7 +125,11 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
             return;
         }
 
-        var backups = new[] { layout.Regions, layout.Backups }.Where(Directory.Exists).SelectMany(folder => Directory.GetFiles(folder, "*" + Ending, SearchOption.AllDirectories)).Select(BackupFile.ReadOrNull).ToArray();
+        var backups = new[] { layout.Regions, layout.Backups }
+            .Where(Directory.Exists)
+            .SelectMany(folder => Directory.GetFiles(folder, "*" + Ending, SearchOption.AllDirectories))
+            .Select(BackupFile.ReadOrNull)
+            .ToArray();
         if (backups.Contains(null))
         {
             return;
