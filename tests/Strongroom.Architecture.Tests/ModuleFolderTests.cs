@@ -28,6 +28,7 @@ public sealed partial class ModuleFolderTests
         "Mtls",
         "KeyTokens",
         "KeyPartners",
+        "Rotation",
         "Lookup",
         "Lifecycle",
         "Authentication",

@@ -111,9 +111,19 @@ public sealed partial class Module : IAsyncDisposable
             parts.TokenEpochs,
             KeyTokens
         );
-        var newKeys = new NewKeys(parts.Options, parts.State, parts.Keys, parts.Lasting, parts.Passed);
+        var newKeys = new NewKeys(parts.Options.Hsm, parts.Options.DrawEpochKey, parts.State, parts.Keys, parts.Lasting, parts.Passed);
         var oldKeys = new OldKeys(parts.State, parts.Keys, store.Resealer, parts.Passed);
-        _rotation = new RotationWork(parts.Options, store, parts.Keys, newKeys, oldKeys, new InnerSecrets(parts.Keys, parts.SealedKeys), parts.Journal);
+        _rotation = new RotationWork(
+            parts.Options.Clock,
+            parts.Options.Notice,
+            parts.Options.KeepClusterKeys,
+            store,
+            parts.Keys,
+            newKeys,
+            oldKeys,
+            new InnerSecrets(parts.Keys, parts.SealedKeys),
+            parts.Journal
+        );
         Rotation = new RotationRequests(parts.State, store, parts.Keys, newKeys, oldKeys, _rotation, parts.Gate, parts.Journal);
         parts.State.Membership.RotationChanged = (Action)_rotation.Wake + parts.TokenEpochs.Wake;
         _background =

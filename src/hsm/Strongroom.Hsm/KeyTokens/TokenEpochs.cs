@@ -262,7 +262,7 @@ internal sealed class TokenEpochs : IDisposable
                 || _state.Membership.Removed.Any(removed => removed.At > begun)
             )
         )
-        || (newest.Begun is not null && newest.Number < _state.Membership.Rotation?.TokenEpoch);
+        || (newest.Begun is not null && newest.Number < _state.Membership.Rotation?.MinTokenEpoch);
 
     private async ValueTask<bool> NoteUsesAsync(CancellationToken cancel)
     {

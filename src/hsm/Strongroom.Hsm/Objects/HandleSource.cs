@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Strongroom.Hsm.Rotation;
+using Strongroom.Hsm.Membership;
 
 namespace Strongroom.Hsm.Objects;
 

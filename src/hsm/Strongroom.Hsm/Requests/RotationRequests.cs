@@ -44,7 +44,7 @@ public sealed class RotationRequests
             _keys.Count - 1,
             _oldKeys.KeptUntil,
             _newKeys.IsSupported ? [.. _oldKeys.Lacking(_keys.CurrentEpoch)] : [],
-            !_state.Kms.Servers.IsEmpty && _state.Kms.SealingEpoch < _state.Membership.Rotation?.TokenEpoch,
+            !_state.Kms.Servers.IsEmpty && _state.Kms.SealingEpoch < _state.Membership.Rotation?.MinTokenEpoch,
             _state.Membership.Rotation is { Days: > 0 } rotation ? rotation.Begun.AddDays(rotation.Days) : null
         );
 

@@ -6,7 +6,14 @@ using Strongroom.Store.Sealing;
 namespace Strongroom.Hsm.Rotation;
 
 /// <summary>Creates the changes that bring a new cluster key into use. Each method returns no changes if its step is not due.</summary>
-internal sealed class NewKeys(ModuleOptions options, ClusterView state, ClusterKeys keys, LastingKeys lasting, PassedTime passed)
+internal sealed class NewKeys(
+    string hsm,
+    Func<ulong, IReadOnlyList<Member>, EpochKey> drawEpochKey,
+    ClusterView state,
+    ClusterKeys keys,
+    LastingKeys lasting,
+    PassedTime passed
+)
 {
     // Old keys accumulate while a member is down. The schedule then pauses, because all keys must fit into the admission of a new HSM.
     private const int MaxScheduledKeys = 400;
@@ -26,8 +33,7 @@ internal sealed class NewKeys(ModuleOptions options, ClusterView state, ClusterK
         && passed.Look().Since(rotation.Begun) >= TimeSpan.FromDays(rotation.Days);
 
     /// <summary>Whether this HSM still has to report that it has stored the newest key.</summary>
-    public bool MustConfirm =>
-        _membership.Members.ContainsKey(options.Hsm) && (_membership.Rotation?.Holders.GetValueOrDefault(options.Hsm, 1UL) ?? 1) < keys.CurrentEpoch;
+    public bool MustConfirm => _membership.Members.ContainsKey(hsm) && (_membership.Rotation?.Holders.GetValueOrDefault(hsm, 1UL) ?? 1) < keys.CurrentEpoch;
 
     private DateTimeOffset Now => passed.Look().Wall;
 
@@ -36,10 +42,7 @@ internal sealed class NewKeys(ModuleOptions options, ClusterView state, ClusterK
     /// <param name="changed">A member whose record the same commit replaces.</param>
     public Change[] Begin(ISealedView view, bool isOrdered, Member? changed = null)
     {
-        EpochKey key = options.DrawEpochKey(
-            keys.CurrentEpoch + 1,
-            [.. _membership.Members.Values.Select(member => member.Hsm == changed?.Hsm ? changed : member)]
-        );
+        EpochKey key = drawEpochKey(keys.CurrentEpoch + 1, [.. _membership.Members.Values.Select(member => member.Hsm == changed?.Hsm ? changed : member)]);
         RotationRecord rotation = lasting.RecordOrFirst(Now);
         return
         [
@@ -53,7 +56,7 @@ internal sealed class NewKeys(ModuleOptions options, ClusterView state, ClusterK
                     Epoch = key.Epoch,
                     Begun = Now,
                     OrderedEpoch = isOrdered ? key.Epoch : rotation.OrderedEpoch,
-                    TokenEpoch = state.Kms.NewestEpoch + 1,
+                    MinTokenEpoch = state.Kms.NewestEpoch + 1,
                 }
             ),
             .. isOrdered ? (Change[])[Change.Delete(NextKeyRecord.Path)] : [],
@@ -68,7 +71,7 @@ internal sealed class NewKeys(ModuleOptions options, ClusterView state, ClusterK
         RotationRecord rotation = lasting.RecordOrFirst(Now);
         rotation = rotation.Epoch < epoch ? rotation with { Epoch = epoch, Begun = Now } : rotation;
         IEnumerable<string> gone = rotation.Holders.Keys.Except(_membership.Members.Keys);
-        return [RotationRecord.Put(rotation with { Holders = rotation.Holders.RemoveRange(gone).SetItem(options.Hsm, epoch) })];
+        return [RotationRecord.Put(rotation with { Holders = rotation.Holders.RemoveRange(gone).SetItem(hsm, epoch) })];
     }
 
     /// <summary>Ends the tickets that the owner of a leaked key could create.</summary>

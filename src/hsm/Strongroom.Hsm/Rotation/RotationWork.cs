@@ -11,7 +11,9 @@ namespace Strongroom.Hsm.Rotation;
 /// carries out the schedule. Every HSM does this work, and all progress is in the store.
 /// </summary>
 internal sealed class RotationWork(
-    ModuleOptions options,
+    TimeProvider clock,
+    Action<string> notice,
+    Func<ulong, bool> keepClusterKeys,
     SealedStore store,
     ClusterKeys keys,
     NewKeys newKeys,
@@ -35,7 +37,7 @@ internal sealed class RotationWork(
         {
             _wake = new(TaskCreationOptions.RunContinuationsAsynchronously);
             await FollowAsync(cancel);
-            await _wake.Task.WaitAsync(Interval, options.Clock, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _wake.Task.WaitAsync(Interval, clock, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -62,7 +64,7 @@ internal sealed class RotationWork(
         }
         catch (Exception passing) when (passing is StoreException { Fatal: false } or SecretArenaFullException or AuditFailedException { LacksRoom: true })
         {
-            options.Notice($"the rotation of the cluster key waits: {passing.Message}");
+            notice($"the rotation of the cluster key waits: {passing.Message}");
         }
         finally
         {
@@ -83,7 +85,7 @@ internal sealed class RotationWork(
     private async Task ConfirmAsync(CancellationToken cancel)
     {
         ulong epoch = keys.CurrentEpoch;
-        if (newKeys.MustConfirm && options.KeepClusterKeys(0))
+        if (newKeys.MustConfirm && keepClusterKeys(0))
         {
             await CommitAsync(_ => newKeys.Confirm(epoch), cancel);
         }
@@ -91,7 +93,7 @@ internal sealed class RotationWork(
 
     private async Task DestroyAsync()
     {
-        if (oldKeys.DueBefore is { } oldest && options.KeepClusterKeys(oldest))
+        if (oldKeys.DueBefore is { } oldest && keepClusterKeys(oldest))
         {
             keys.DropBefore(oldest);
             await journal.RecordAsync(AuditOperation.DestroyClusterKeys, $"before epoch {oldest}");

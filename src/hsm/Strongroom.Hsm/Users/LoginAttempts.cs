@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
-using Strongroom.Hsm.Rotation;
+using Strongroom.Hsm.Membership;
 
 namespace Strongroom.Hsm.Users;
 

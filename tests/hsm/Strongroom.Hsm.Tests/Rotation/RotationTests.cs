@@ -4,7 +4,6 @@ using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Requests;
-using Strongroom.Hsm.Rotation;
 using Strongroom.Hsm.Tests.Cluster;
 using Strongroom.Hsm.Tests.KeyTokens;
 using Strongroom.Store;

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Formats.Cbor;
 using Strongroom.Store.Commits;
 
-namespace Strongroom.Hsm.Rotation;
+namespace Strongroom.Hsm.Membership;
 
 /// <summary>
 /// The state of the cluster key's rotation, under <c>rotation</c>: <c>[1, lasting keys, epoch, begun (Unix ms), days, ordered epoch, ticket
@@ -32,7 +32,7 @@ internal sealed record RotationRecord(ReadOnlyMemory<byte> Lasting, ulong Epoch,
     public ulong TicketEpoch { get; init; }
 
     /// <summary>The epoch that the KMS's key tokens must reach, because every copy of an old cluster key also has the token keys of its time.</summary>
-    public ulong TokenEpoch { get; init; }
+    public ulong MinTokenEpoch { get; init; }
 
     /// <summary>Each HSM destroys its keys of earlier epochs.</summary>
     public ulong OldestEpoch { get; init; }
@@ -56,7 +56,7 @@ internal sealed record RotationRecord(ReadOnlyMemory<byte> Lasting, ulong Epoch,
         writer.WriteInt32(Days);
         writer.WriteUInt64(OrderedEpoch);
         writer.WriteUInt64(TicketEpoch);
-        writer.WriteUInt64(TokenEpoch);
+        writer.WriteUInt64(MinTokenEpoch);
         writer.WriteUInt64(OldestEpoch);
         writer.WriteStartArray(2 * Holders.Count);
         foreach ((string hsm, ulong epoch) in Holders)
@@ -91,7 +91,7 @@ internal sealed record RotationRecord(ReadOnlyMemory<byte> Lasting, ulong Epoch,
                     Days = reader.ReadInt32(),
                     OrderedEpoch = reader.ReadUInt64(),
                     TicketEpoch = reader.ReadUInt64(),
-                    TokenEpoch = reader.ReadUInt64(),
+                    MinTokenEpoch = reader.ReadUInt64(),
                     OldestEpoch = reader.ReadUInt64(),
                     Holders = ReadList(reader, () => KeyValuePair.Create(reader.ReadTextString(), reader.ReadUInt64())).ToImmutableDictionary(),
                     Retiring = [.. ReadList(reader, () => new Retirement(reader.ReadUInt64(), ReadTime(reader), reader.ReadBoolean()))],

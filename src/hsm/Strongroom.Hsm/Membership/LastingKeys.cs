@@ -1,7 +1,6 @@
-using Strongroom.Hsm.Membership;
 using Strongroom.Store.Sealing;
 
-namespace Strongroom.Hsm.Rotation;
+namespace Strongroom.Hsm.Membership;
 
 /// <summary>
 /// The subkeys of the first epoch that must never change. Two of them identify repeated requests, and one is shared with the cluster's clones.
