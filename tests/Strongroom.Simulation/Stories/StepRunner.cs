@@ -2,7 +2,7 @@ using Strongroom.Simulation.Acts;
 
 namespace Strongroom.Simulation.Stories;
 
-/// <summary>Runs acts with their faults, tells the model what was acknowledged, and checks the rules afterwards.</summary>
+/// <summary>Runs acts with their faults, records acknowledged changes in the model, and checks the rules afterwards.</summary>
 internal sealed class StepRunner(Site site)
 {
     // The default of the setting revocation-within.

@@ -17,7 +17,7 @@ internal static class ClusterKeyTrial
         (Ckk.Rsa, Use.Sign, new(Ckm.Sha256RsaPkcs, (ulong)Shape.None)),
     ];
 
-    /// <returns>What was done.</returns>
+    /// <returns>A description of the use.</returns>
     /// <exception cref="RefusalException">The user can't use any key.</exception>
     public static async Task<string> RunAsync(HsmClientOptions hsm, string user, ReadOnlyMemory<byte> password, CancellationToken cancel)
     {
