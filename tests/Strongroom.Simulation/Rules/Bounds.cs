@@ -32,6 +32,13 @@ internal static class Bounds
         }
     }
 
+    /// <summary>Call this when all programs have stopped. SQLite maps a file for as long as a connection is open.</summary>
+    public static void RequireClosedDatabases()
+    {
+        var mapped = File.ReadLines("/proc/self/maps").FirstOrDefault(line => line.Contains(Disk.Root + "/", StringComparison.Ordinal));
+        BrokenRuleException.ThrowIf(mapped is not null, "a database is never closed", $"{mapped}");
+    }
+
     private static IEnumerable<FileInfo> FilesIn(DirectoryInfo folder) =>
         folder.GetFiles().Where(file => file.LinkTarget is null).Concat(folder.GetDirectories().Where(inner => !Logs.Contains(inner.Name)).SelectMany(FilesIn));
 }

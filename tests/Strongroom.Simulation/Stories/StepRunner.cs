@@ -184,6 +184,7 @@ internal sealed class StepRunner(Site site)
     private async Task RestartAsync(Fault crash)
     {
         await site.StopAsync();
+        Bounds.RequireClosedDatabases();
         Disk.ReturnToCrash();
         if (crash == Fault.PowerLoss)
         {

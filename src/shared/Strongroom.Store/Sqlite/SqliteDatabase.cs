@@ -56,7 +56,7 @@ internal static class SqliteDatabase
             {
                 Files.LinuxFile.MakePrivate(file, path);
             }
-            using (var connection = Connect(draft, readOnly: false))
+            using (var connection = Connect(draft))
             {
                 Execute(connection, string.Create(CultureInfo.InvariantCulture, $"PRAGMA page_size={PageSize}; PRAGMA synchronous=FULL; BEGIN IMMEDIATE;"));
                 Execute(connection, Schema);
@@ -85,9 +85,24 @@ internal static class SqliteDatabase
         DiskSync.DirectoryOf(path);
     }
 
-    public static SqliteConnection OpenWriter(string path, SqliteStoreOptions options)
+    /// <summary>Opens a connection, which <see cref="PrepareWriter"/> or <see cref="PrepareReader"/> must then configure. These can fail on a full disk.</summary>
+    public static SqliteConnection Connect(string path)
     {
-        var connection = Connect(path, readOnly: false);
+        var connection = new SqliteConnection(
+            new SqliteConnectionStringBuilder
+            {
+                DataSource = path,
+                Mode = SqliteOpenMode.ReadWrite, // a reader of a WAL database also writes, to the shared-memory file
+                Pooling = false,
+                DefaultTimeout = 5, // seconds; HSMs wait in the queue of the lock file, so this is only for other programs
+            }.ToString()
+        );
+        connection.Open();
+        return connection;
+    }
+
+    public static SqliteConnection PrepareWriter(SqliteConnection connection, string path, SqliteStoreOptions options)
+    {
         Execute(
             connection,
             "PRAGMA synchronous=FULL; PRAGMA temp_store=MEMORY; PRAGMA cache_size=-16384; PRAGMA trusted_schema=OFF; PRAGMA cell_size_check=ON;"
@@ -101,10 +116,8 @@ internal static class SqliteDatabase
         return connection;
     }
 
-    public static SqliteConnection OpenReader(string path)
+    public static SqliteConnection PrepareReader(SqliteConnection connection)
     {
-        // The connection is not read-only, because a reader of a WAL database must write to the shared-memory file.
-        var connection = Connect(path, readOnly: false);
         Execute(connection, "PRAGMA query_only=ON; PRAGMA temp_store=MEMORY; PRAGMA trusted_schema=OFF; PRAGMA cell_size_check=ON;");
         return connection;
     }
@@ -123,21 +136,6 @@ internal static class SqliteDatabase
         command.CommandText = sql;
 #pragma warning restore CA2100
         command.ExecuteNonQuery();
-    }
-
-    private static SqliteConnection Connect(string path, bool readOnly)
-    {
-        var connection = new SqliteConnection(
-            new SqliteConnectionStringBuilder
-            {
-                DataSource = path,
-                Mode = readOnly ? SqliteOpenMode.ReadOnly : SqliteOpenMode.ReadWrite,
-                Pooling = false,
-                DefaultTimeout = 5, // seconds; HSMs wait in the queue of the lock file, so this is only for other programs
-            }.ToString()
-        );
-        connection.Open();
-        return connection;
     }
 
     private static void Verify(SqliteConnection connection, string path)

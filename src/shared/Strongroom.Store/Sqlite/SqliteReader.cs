@@ -3,12 +3,12 @@ using Microsoft.Data.Sqlite;
 namespace Strongroom.Store.Sqlite;
 
 /// <summary>A connection for reading. Thread-safe; only one thread reads at a time.</summary>
-internal sealed class SqliteReader(SqliteFiles files) : IDisposable
+internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles files) : IDisposable
 {
     /// <summary>Maximum number of changes that one call returns. The last commit is always complete, so there can be some more.</summary>
     private const int ChangesAtOnce = 4096;
 
-    private readonly SqliteConnection _connection = SqliteDatabase.OpenReader(files.Database);
+    private readonly SqliteConnection _connection = SqliteDatabase.PrepareReader(connection);
 
     // A connection can be used by only one thread at a time. The lock is held during one read, never across an await.
     private readonly Lock _lock = new();

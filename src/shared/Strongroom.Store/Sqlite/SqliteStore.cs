@@ -1,3 +1,4 @@
+using Microsoft.Data.Sqlite;
 using Strongroom.Files;
 using Strongroom.Store.Files;
 
@@ -45,9 +46,9 @@ public sealed class SqliteStore : IStore
                 {
                     WriteWalAgain(files.Wal);
                 }
-                var writer = Opened(new SqliteWriter(files, options));
-                var reader = Opened(new SqliteReader(files));
-                var poller = new SqlitePoller(files.Check, turns, Opened(new SqliteReader(files)), reader.Revision(), options);
+                var writer = Opened(new SqliteWriter(Connect(), files, options));
+                var reader = Opened(new SqliteReader(Connect(), files));
+                var poller = new SqlitePoller(files.Check, turns, Opened(new SqliteReader(Connect(), files)), reader.Revision(), options);
                 files.Remember();
                 if (LinuxFile.Stat(files.Database)?.Identity != before.Identity)
                 {
@@ -75,6 +76,8 @@ public sealed class SqliteStore : IStore
             }
             throw;
         }
+
+        SqliteConnection Connect() => Opened(SqliteDatabase.Connect(files.Database));
 
         T Opened<T>(T part)
             where T : IDisposable

@@ -24,10 +24,10 @@ internal sealed class SqliteWriter : IDisposable
     private readonly SqliteCommand _measure;
     private readonly SqliteCommand _forget;
 
-    public SqliteWriter(SqliteFiles files, SqliteStoreOptions options)
+    public SqliteWriter(SqliteConnection connection, SqliteFiles files, SqliteStoreOptions options)
     {
         (_files, _options) = (files, options);
-        _connection = SqliteDatabase.OpenWriter(files.Database, options);
+        _connection = SqliteDatabase.PrepareWriter(connection, files.Database, options);
         Index = new(_connection);
         _room = new(_connection, files);
         _room.SetAside();
