@@ -34,6 +34,9 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     {
         await WatchAsync(stop);
 
+        // systemd ends only the supervisor itself (KillMode=process), so the processes of all attempts must end first.
+        await Task.WhenAll(_attempts.Values.Select(Task (attempt) => attempt.Unsealed)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
         // If a service ends before it has reported that it is ready, systemd starts it again, even if `strongroom stop` ended it. So it reports this now.
         try
         {
@@ -109,8 +112,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
         var start = TerminalHsmCommands.FromFile(["unseal", "--state", layout.Hsm(HsmId.Parse(hsm))], file);
         start.RedirectStandardError = true;
         using var process = Process.Start(start)!;
-        var said = await process.StandardError.ReadToEndAsync(cancel);
-        await process.WaitForExitAsync(cancel);
+        var said = await HsmProgram.WaitOrEndAsync(process, cancel);
         if (process.ExitCode != 0)
         {
             NotUnsealed(log, hsm, said.Trim());

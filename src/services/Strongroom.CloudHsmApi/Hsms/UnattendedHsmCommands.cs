@@ -16,9 +16,8 @@ internal sealed class UnattendedHsmCommands : IHsmCommands
         using var process = Process.Start(start) ?? throw new DeploymentException($"{start.FileName} could not be started.");
         process.StandardInput.Close();
         var output = process.StandardOutput.ReadToEndAsync(cancel);
-        var errors = await process.StandardError.ReadToEndAsync(cancel);
+        var errors = await HsmProgram.WaitOrEndAsync(process, cancel);
         await output;
-        await process.WaitForExitAsync(cancel);
         return process.ExitCode == 0 ? true : throw new DeploymentException($"No HSM was made: {errors.Trim()}");
     }
 }
