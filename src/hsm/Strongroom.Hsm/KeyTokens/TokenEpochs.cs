@@ -79,6 +79,9 @@ internal sealed class TokenEpochs : IDisposable
         && !_state.Membership.IsAlone
         && !_state.Membership.Members.Keys.Any(other => other != hsm && _view.Holders.GetValueOrDefault(other)?.Newest >= _view.SealingEpoch);
 
+    /// <summary>Whether this HSM has the key of the KMS's tokens, and the store says so. Until then, it can't be the cluster's only HSM.</summary>
+    public bool IsHolder => _view.Epochs.IsEmpty || (_held.CanSeal && _exchange.HasConfirmed(_view.SealingEpoch));
+
     /// <summary>Runs until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancel)
     {

@@ -18,6 +18,9 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
     public IEnumerable<string> Lacking(ulong epoch) =>
         state.Membership.Members.Keys.Where(member => !(state.Kms.Holders.GetValueOrDefault(member)?.Newest >= epoch)).Order(StringComparer.Ordinal);
 
+    /// <summary>Whether this HSM's record says that it has stored the key of an epoch.</summary>
+    public bool HasConfirmed(ulong epoch) => !Lacking(epoch).Contains(hsm);
+
     /// <summary>Takes the next step to get all keys, and updates this HSM's record for the others.</summary>
     /// <returns>Whether a step was taken.</returns>
     public async ValueTask<bool> FollowAsync(CancellationToken cancel)

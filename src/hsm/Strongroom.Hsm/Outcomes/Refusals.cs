@@ -271,7 +271,7 @@ public static class Refusals
     ); // Status.LastHsm
     public static readonly Cause LastHolder = new(
         (Rv)0x10002,
-        "no other HSM has the epoch keys of the KMS yet, and without them all keys of the KMS would be lost. Nothing was erased. Start another HSM, and try again in a minute"
+        "no other HSM has the epoch keys of the KMS yet, and without them all keys of the KMS would be lost. Nothing was erased. Let both HSMs serve, and try again. If this one is lost or zeroized, restore a backup"
     ); // Status.LastHolder
     public static readonly Cause NoHsmAnswers = new(
         (Rv)0x10001,

@@ -71,6 +71,9 @@ public sealed class KmsServerRequests
     /// <summary>Whether the KMS's keys would be lost if an HSM were removed, although the cluster has other HSMs.</summary>
     public bool IsOnlyHolder(string hsm) => _epochs.IsOnlyHolder(hsm);
 
+    /// <inheritdoc cref="TokenEpochs.IsHolder"/>
+    public bool IsHolder => _epochs.IsHolder;
+
     /// <summary>Lets a KMS server use key tokens from its next request on.</summary>
     public async ValueTask<Outcome> EnrolAsync(CallingInstance caller, EnrolledKmsServer server, CancellationToken cancel)
     {

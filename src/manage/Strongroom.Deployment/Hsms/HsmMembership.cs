@@ -13,7 +13,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
 {
     private readonly ClusterControl _clusters = new(layout);
 
-    /// <summary>Has a member admit a running, certified HSM. The new HSM then opens the cluster's store and serves.</summary>
+    /// <summary>Has a member admit a running, certified HSM. Returns when the new HSM serves and has all keys.</summary>
     /// <param name="cluster">An initialized cluster.</param>
     /// <param name="ceremony">The folder of the roots that certified both HSMs.</param>
     /// <param name="credentials">The admins' approvals. None is needed if the cluster's setting auto-join is on.</param>
@@ -34,6 +34,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         );
         await joining.JoinAsync(admission, cancel);
         ClientFiles.FollowHsms(layout, cluster);
+        await new KmsKeyArrival(layout, time).WaitAsync(hsm, cancel);
     }
 
     /// <summary>

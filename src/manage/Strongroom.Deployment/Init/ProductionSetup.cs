@@ -70,7 +70,11 @@ public sealed class ProductionSetup(
         await EndpointStart.WaitAsync(layout, progress, time, cancel);
 
         // The backup that follows can't copy the KMS's records while the KMS creates them.
-        await new Readiness(layout, time).StartAsync(cancel);
+        var status = await new Readiness(layout, time).StartAsync(cancel);
+        foreach (var lacking in status.Hsms.Where(hsm => hsm.Counters.ContainsKey(KmsKeyArrival.Missing)))
+        {
+            await new KmsKeyArrival(layout, time).WaitAsync(DeploymentFile.Read(layout).Hsms.Single(hsm => hsm.Hsm == lacking.Hsm), cancel);
+        }
     }
 
     /// <summary>Backs up the finished cluster. An automatic backup may have run in the middle of the setup, and the next one is due a day later.</summary>

@@ -120,6 +120,7 @@ public sealed class RemoteJoining(Layout layout, TimeProvider time)
         );
         _clusters.KeepTrust(cluster, (await control.GetCertificatesAsync(cancel)).TrustAnchor);
         ClientFiles.FollowHsms(layout, cluster);
+        await new KmsKeyArrival(layout, time).WaitAsync(hsm, cancel);
         return (cluster, hsm);
     }
 }

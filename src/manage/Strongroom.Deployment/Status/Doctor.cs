@@ -42,6 +42,7 @@ public static class Doctor
             .. OfHsms(status),
             .. OfEtcd(status),
             .. OfRootsOfTrust(status),
+            .. OfKmsKeys(status),
             .. OfServers(status),
             .. BackupFindings.Of(status.Directory, status.Backups),
             .. OfSupervisor(status),
@@ -113,6 +114,17 @@ public static class Doctor
                         ? OwnCommand.Of("logs", "--dir", status.Directory, "--hsm", member.Name)
                         : "Start it, or replace it as docs/operate/etcd.md describes."
                 );
+        }
+    }
+
+    private static IEnumerable<DoctorFinding> OfKmsKeys(DeploymentStatus status)
+    {
+        foreach (var hsm in status.Hsms.Where(hsm => hsm.Counters.ContainsKey(KmsKeyArrival.Missing)))
+        {
+            yield return new DoctorFinding(
+                $"{hsm.Hsm} lacks the KMS's epoch keys, so it can't replace the other HSMs",
+                "Start and unseal an HSM that has them. If no such HSM is left, restore a backup."
+            );
         }
     }
 

@@ -4,7 +4,7 @@ using Strongroom.Deployment.Hsms;
 namespace Strongroom.AdminCli.Clusters;
 
 /// <summary>
-/// <c>strongroom hsm zeroize</c> destroys an HSM's root key in an emergency. It does not wait for other commands, and does not ask the cluster:
+/// <c>strongroom hsm zeroize</c> destroys an HSM's root key in an emergency. It does not wait for other commands, and the cluster can't refuse it:
 /// it must also work on a sealed HSM.
 /// </summary>
 internal static class ZeroizeCommand
@@ -42,7 +42,7 @@ internal static class ZeroizeCommand
         if (
             !parsed.GetValue(Yes)
             && !Question.Confirm(
-                $"This destroys the keys of {id} for good.{loss} Zeroize it?",
+                $"This destroys the keys of {id} for good.{loss}{await DescribeKmsLossAsync(layout, hsm, cancel)} Zeroize it?",
                 "Nothing was zeroized: there is no terminal to confirm it on. Add --yes."
             )
         )
@@ -61,8 +61,19 @@ internal static class ZeroizeCommand
             Screen.Warning($"{copy} still opens the backups of the CloudHSM API. Move it to another medium, or delete it.");
         }
 
-        Screen.Line("Backups were not touched. If the cluster has other HSMs, remove this one from it:");
+        if (await DescribeKmsLossAsync(layout, hsm, cancel) is { Length: > 0 } kmsLoss)
+        {
+            Screen.Warning(kmsLoss.TrimStart());
+        }
+
+        var place = isLastHere ? ". Run this on one of their machines, with that machine's --dir" : "";
+        Screen.Line($"Backups were not touched. If the cluster has other HSMs, remove this one from it{place}:");
         Screen.Command(OwnCommand.In(layout, "hsm remove", "--cluster", hsm.Cluster, "--hsm", id.Value));
         return 0;
     }
+
+    private static async Task<string> DescribeKmsLossAsync(Layout layout, HsmRecord hsm, CancellationToken cancel) =>
+        await new KmsKeyArrival(layout, TimeProvider.System).FindOthersLackingAsync(hsm, cancel) is [_, ..] lacking
+            ? $" The KMS's epoch keys have not reached {string.Join(", ", lacking)}. Unless another HSM has them, only a backup brings the KMS's keys back."
+            : "";
 }

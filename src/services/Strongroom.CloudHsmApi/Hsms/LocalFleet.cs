@@ -171,6 +171,10 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         {
             await _provisioner.JoinAsync(cluster.DeployedIn(layout), hsm, Ceremony([hsm]), default, [], cancel);
         }
+        else
+        {
+            await new KmsKeyArrival(layout, time).WaitAsync(hsm, cancel);
+        }
     }
 
     public async Task InitializeAsync(ClusterEntry cluster, string signedCert, string trustAnchor, CancellationToken cancel)

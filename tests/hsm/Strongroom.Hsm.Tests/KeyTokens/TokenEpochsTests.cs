@@ -125,7 +125,9 @@ public sealed class TokenEpochsTests
         using SecretBuffer opened = keys.Tokens.OpenSecret(call.Key.ToString(), token);
 
         // The HSM confirms this, and the reply with the keys is removed from the store.
+        Assert.False(other.HasConfirmed(1));
         Assert.True(await other.FollowAsync(Cancel));
+        Assert.True(other.HasConfirmed(1));
         Assert.Equal((1UL, 0), (parts.State.Kms.Holders["hsm-othertother"].Newest, parts.State.Kms.Holders["hsm-othertother"].Answer.Length));
         Assert.False(hsm.Module.KmsServers.IsOnlyHolder(TestHsm.HsmName));
 
