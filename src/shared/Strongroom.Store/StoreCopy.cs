@@ -32,7 +32,13 @@ public static class StoreCopy
     }
 
     /// <summary>Counts the records that an interrupted <see cref="WriteAsync"/> has written. Returns null if the store contains anything else.</summary>
-    public static async Task<int?> CountWrittenAsync(IStore store, IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages, CancellationToken cancel)
+    /// <param name="ignored">The path of a record that is not a part of the copy.</param>
+    public static async Task<int?> CountWrittenAsync(
+        IStore store,
+        IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages,
+        string ignored,
+        CancellationToken cancel
+    )
     {
         await using var wanted = pages.SelectMany(page => page).GetAsyncEnumerator(cancel);
         int? count = 0;
@@ -40,7 +46,7 @@ public static class StoreCopy
             store,
             async page =>
             {
-                foreach (var record in page)
+                foreach (var record in page.Where(record => record.Path != ignored))
                 {
                     count =
                         await wanted.MoveNextAsync() && wanted.Current.Path == record.Path && wanted.Current.Value.Span.SequenceEqual(record.Value.Span)

@@ -48,7 +48,7 @@ internal sealed record KmsTarget(string Location, string Folder)
         Directory.CreateDirectory(Folder, OwnerOnly | UnixFileMode.UserExecute);
         if (TakesKms && await reader.ReadAsync(seal, BackupSeal.KmsPage, cancel).AnyAsync(cancel))
         {
-            await new StoreLocation(Location).FillAsync(() => reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), cancel);
+            await new StoreLocation(Location).FillAsync(() => reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), claim: null, cancel);
         }
 
         try

@@ -58,7 +58,7 @@ internal static class AnchoredStore
     )
     {
         state.Remove(AnchorItem, StoreAcceptance.Item); // These may exist if a restore was interrupted.
-        await new StoreLocation(state).FillAsync(readPages, cancel);
+        await new StoreLocation(state).FillAsync(readPages, new RestoreClaim(state.Hsm.Hsm, state.File(RestoreClaim.Item)), cancel);
         using var anchorKey = root.Derive(AnchorItem);
         Anchor.CreateForBackup(state.File(AnchorItem), anchorKey, cluster, new StoreHsmId(state.Hsm.Hsm), epoch).Dispose();
     }

@@ -101,7 +101,7 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
             await module.Audit.RecordAsync(AuditOperation.AcceptStore, $"without the damaged record {path}");
         }
 
-        state.Remove(Item, ClusterIdentity.RestoredItem);
+        state.Remove(RestoreClaim.Item, Item, ClusterIdentity.RestoredItem);
     }
 
     /// <summary>

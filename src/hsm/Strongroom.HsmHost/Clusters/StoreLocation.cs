@@ -39,15 +39,24 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
         return await _kind.OpenAsync(location, cancel);
     }
 
-    /// <summary>Creates the store with the records of a backup, or continues an interrupted attempt. It never changes or deletes a record.</summary>
-    public async Task FillAsync(Func<IAsyncEnumerable<IReadOnlyList<StoredRecord>>> readPages, CancellationToken cancel)
+    /// <summary>Creates the store with the records of a backup, or continues an interrupted attempt. It never overwrites a record.</summary>
+    /// <param name="claim">Null for the store of a KMS, which the claim to its cluster's store covers.</param>
+    public async Task FillAsync(Func<IAsyncEnumerable<IReadOnlyList<StoredRecord>>> readPages, RestoreClaim? claim, CancellationToken cancel)
     {
         await using var store = await (await ExistsAsync(cancel) ? OpenAsync(cancel) : CreateAsync(cancel));
-        var written = await StoreCopy.CountWrittenAsync(store, readPages(), cancel)
+        var written = await StoreCopy.CountWrittenAsync(store, readPages(), RestoreClaim.Path, cancel)
             ?? throw new StateException(
                 $"the store at {Name} has records that are not in this backup. If they are from an interrupted restore of another backup, remove it ({Removal}) and try again. If not, it belongs to another cluster"
             );
+        if (claim is not null && !await claim.TryTakeAsync(store, cancel))
+        {
+            throw new StateException(
+                $"another HSM has begun a restore into the store at {Name}. Finish the restore there. If that HSM is gone, remove the store ({Removal}) and try again"
+            );
+        }
+
         await StoreCopy.WriteAsync(store, readPages().SelectMany(page => page).Skip(written).Chunk(StoreLimits.Operations), cancel);
+        await (claim?.EndAsync(store, cancel) ?? Task.CompletedTask);
     }
 
     /// <summary>Opens the store.</summary>
