@@ -38,6 +38,7 @@ fails "not contain the cluster's KMS" piped_test
 
 block 2
 [ "$(jq -c '[.. | objects | .restores // .tested // empty]' evidence/evidence.json)" = '[1,"cluster","kms"]' ]
+[ "$(jq '[.. | objects | .failed_test // empty] | length' evidence/evidence.json)" = 6 ]
 /usr/bin/python3 evidence/verify-logs.py vault/roots/owner-root.crt
 
 mkdir tpm
@@ -45,7 +46,8 @@ swtpm socket --tpm2 --tpmstate dir=tpm --server "type=unixio,path=$work/tpm/s" -
 echo $! >tpm.pid
 eventually test -S tpm/s.ctrl
 mv srv/a/backup-keys vault
-typed strongroom hsm set-root-of-trust --root-of-trust tpm2 --tpm "swtpm:path=$work/tpm/s" --share-set share-set.json
+typed strongroom hsm set-root-of-trust --root-of-trust tpm2 --tpm "swtpm:path=$work/tpm/s" --share-set share-set.json 2>&1 | tee said
+grep "keeps the earlier root.key" said
 back_up
 handles() { tpm2_getcap -T "swtpm:path=$work/tpm/s" handles-persistent && tpm2_getcap -T "swtpm:path=$work/tpm/s" handles-nv-index; }
 before=$(handles)
@@ -63,6 +65,8 @@ for signal in INT KILL; do
     [ $signal = KILL ] || nothing_left
 done
 eventually test ! -S srv/a/backup-test/hsm/control.sock
+strongroom doctor >out || true
+shows "interrupted backup test has left"
 piped_test secrets/shares/share-[12]-*
 nothing_left
 [ "$(handles)" = "$before" ]

@@ -1,3 +1,6 @@
+using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Regions;
+
 namespace Strongroom.Deployment.Backups;
 
 /// <summary>
@@ -26,6 +29,10 @@ public sealed class RootKeyCopies(Layout layout)
     /// release has copied there.
     /// </summary>
     public void KeepUsed(IEnumerable<HsmRecord> hsms) => KeepUsedIn(layout.Regions, hsms);
+
+    /// <summary>Returns the regions whose stores have backups of an HSM. If its root of trust was a file, the card of each backup contains that key.</summary>
+    internal string[] FindRegionsWith(string hsm) =>
+        [.. new RegionFiles(layout).Stored.Where(region => ApiFile.ReadFrom(layout).Backups.Any(backup => backup.Region == region && backup.Hsm == hsm))];
 
     /// <summary>Copies the keys of the HSMs that have made the backups in a folder.</summary>
     internal void KeepUsedIn(string folder, IEnumerable<HsmRecord> hsms)

@@ -129,6 +129,7 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         progress.Note($"{hsm.Hsm} of {hsm.Cluster}");
         string[] arguments = ["set-root-of-trust", "--state", layout.Hsm(HsmId.Parse(hsm.Hsm)), .. options];
         var before = RootsOfTrust.VersionOf(layout.Hsm(HsmId.Parse(hsm.Hsm)));
+        var storedIn = hsm.RootOfTrust == RootsOfTrust.InFile ? new RootKeyCopies(layout).FindRegionsWith(hsm.Hsm) : [];
         var isChanged = await commands.RunAsync(arguments, takesPassphrase: true, cancel);
         RootsOfTrust.Follow(layout, hsm); // Also after a refusal, because an earlier run may have been interrupted here.
         if (!isChanged)
@@ -146,8 +147,14 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
             progress.Warning(
                 RootsOfTrust.FindRootKeyCopy(layout, hsm.Hsm) is { } copy
                     ? $"{copy} opens the earlier backups of {hsm.Hsm}, with all keys of their time. Move it to another medium."
-                    : $"root.key of {hsm.Hsm} is destroyed. Only your own copy of it opens earlier backups."
+                    : $"root.key of {hsm.Hsm} is destroyed. You need a copy of it to open earlier backups."
             );
+            foreach (var region in storedIn)
+            {
+                progress.Warning(
+                    $"The store of {region} keeps the earlier root.key beside each earlier backup, encrypted under region.key. So region.key opens these backups. When a new backup has passed its test, delete them with `aws cloudhsmv2 delete-backup`."
+                );
+            }
         }
     }
 }

@@ -37,7 +37,7 @@ public sealed class BackupTest(
     public async Task CheckAsync(CancellationToken cancel)
     {
         RequireOwnRoots();
-        await NewestBackup.FindAsync(layout, cluster, time, cancel);
+        await FailedBackupTest.RecordAsync(layout, cluster.Cluster, time, () => NewestBackup.FindAsync(layout, cluster, time, cancel));
         var status = await new Status.StatusReader(layout, time).ReadHsmsAsync(cancel);
         RequireUser(status.Hsms.Any(hsm => hsm.Cluster == cluster.Cluster && hsm.Counters.GetValueOrDefault(Keys) > 0));
     }
@@ -48,6 +48,11 @@ public sealed class BackupTest(
     {
         RequireOwnRoots();
         await using var hsm = new TrialHsm(layout, time);
+        return await FailedBackupTest.RecordAsync(layout, cluster.Cluster, time, () => TestAsync(hsm, secrets, cancel));
+    }
+
+    private async Task<string> TestAsync(TrialHsm hsm, BackupTestSecrets secrets, CancellationToken cancel)
+    {
         await hsm.PrepareAsync();
         var newest = await NewestBackup.FindAsync(layout, cluster, time, cancel);
         var backup = await RestoreAsync(hsm, newest, secrets, cancel);
@@ -96,8 +101,8 @@ public sealed class BackupTest(
         return await commands.RunAsync(restore, takesPassphrase: true, cancel)
             ? backup
             : throw new RefusalException(
-                $"{newest.Entry.Backup} was not restored; the line above says why.",
-                $"It opens with the root of trust that {backup.Hsm} had at that time. If that is lost or the file is damaged, make a new backup now."
+                $"{newest.Entry.Backup} was not restored.",
+                $"The temporary HSM has printed the cause above. The backup opens with the root of trust that {backup.Hsm} had at that time. If that is lost or the file is damaged, make a new backup now."
             );
     }
 

@@ -9,6 +9,8 @@ namespace Strongroom.Deployment.Restore;
 /// <summary>A cluster's newest backup, read from where it would be after the loss of this machine.</summary>
 internal sealed class NewestBackup(Layout layout, BackupEntry entry)
 {
+    public const string RootKeyName = "root.key";
+
     // The servers look for new files every 5 s.
     private static readonly TimeSpan ListedWithin = TimeSpan.FromSeconds(20);
     private readonly RegionFiles _regions = new(layout);
@@ -27,16 +29,21 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry)
         var (folder, backUp) = (layout.RegionBackups(region), OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", region));
         for (var poll = new PollTimer(ListedWithin, time); ; await poll.PauseAsync(cancel))
         {
-            var files = Directory.Exists(folder) ? Directory.GetFiles(folder, "backup-*" + RegionUpload.Ending) : [];
+            var made = IdsIn(folder, cluster);
             var record = ApiFile.ReadFrom(layout);
             var newest = record.Find(cluster.Cluster) is { Deleted: null } known
                 ? record.BackupsOf(known).LastOrDefault(backup => backup.State == BackupState.Ready && BackupHistory.IsSinceCreation(known, backup))
                 : null;
             var isWaiting = newest is not null && regions.IsWaiting(newest);
-            var isAnyUnlisted = files.Select(Path.GetFileNameWithoutExtension).Except(record.Backups.Select(backup => backup.Backup)).Any();
-            if (!(isWaiting || isAnyUnlisted) || poll.IsOver)
+            var unlisted = made.Except(record.Backups.Select(backup => backup.Backup)).FirstOrDefault();
+            if ((!isWaiting && unlisted is null) || poll.IsOver)
             {
-                return newest is null ? throw new RefusalException($"{cluster.Cluster} has no backup in {region}. Make one:", backUp)
+                return unlisted is not null
+                        ? throw new RefusalException(
+                            $"{unlisted} may be the newest backup, but the servers have not listed it. They may be down.",
+                            OwnCommand.In(layout, "status")
+                        )
+                    : newest is null ? throw new RefusalException($"{cluster.Cluster} has no backup in {region}.", backUp)
                     : isWaiting ? throw new RefusalException($"{newest.Backup} has not reached the store of {region}.", OwnCommand.In(layout, "status"))
                     : new(layout, newest);
             }
@@ -48,7 +55,7 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry)
     public async Task<(string File, string? RootKey)> FetchAsync(string folder, CancellationToken cancel)
     {
         var name = entry.Backup + RegionUpload.Ending;
-        var (file, card, keyFile) = (Path.Combine(folder, name), Path.Combine(folder, "card.json"), Path.Combine(folder, "root.key"));
+        var (file, card, keyFile) = (Path.Combine(folder, name), Path.Combine(folder, "card.json"), Path.Combine(folder, RootKeyName));
         var place = Store ?? new RegionRecord(RegionRecord.CurrentFormat, layout.RegionBackups(entry.Region));
         try
         {
@@ -76,4 +83,12 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry)
             throw new RefusalException($"Cannot fetch {entry.Backup} from {place.Store}: {failed.Message}", "Repair the store, and make a new backup.", failed);
         }
     }
+
+    private static string[] IdsIn(string folder, DeployedCluster cluster) =>
+        [
+            .. from file in Directory.Exists(folder) ? Directory.GetFiles(folder, "*" + RegionUpload.Ending) : []
+            let id = Path.GetFileNameWithoutExtension(file)
+            where ResourceName.IsOf(id, "backup-") && BackupFile.ReadOrNull(file)?.Cluster == cluster.Cluster
+            select id,
+        ];
 }

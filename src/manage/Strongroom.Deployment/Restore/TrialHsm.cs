@@ -28,14 +28,7 @@ internal sealed class TrialHsm : IAsyncDisposable
     {
         (_layout, _time) = (layout, time);
         _address = HsmAddress.Choose(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).ToHashSet());
-        try
-        {
-            _turn = new FileStream(Folder + ".lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-        }
-        catch (IOException held) when (File.Exists(Folder + ".lock"))
-        {
-            throw new RefusalException($"Another backup test is running in {layout.Root}.", "Wait until it has ended.", held);
-        }
+        _turn = TryTakeTurn(layout) ?? throw new RefusalException($"Another backup test is running in {layout.Root}.", "Wait until it has ended.");
     }
 
     public HsmId Id { get; } = HsmId.New();
@@ -46,6 +39,13 @@ internal sealed class TrialHsm : IAsyncDisposable
     public string State => Path.Combine(Folder, "hsm");
 
     public string Socket => Path.Combine(State, "control.sock");
+
+    /// <summary>Whether a killed test has left its folder.</summary>
+    public static bool IsLeftBehind(Layout layout)
+    {
+        using var turn = Directory.Exists(layout.BackupTest.Root) ? TryTakeTurn(layout) : null;
+        return turn is not null && Directory.Exists(layout.BackupTest.Root);
+    }
 
     /// <summary>Creates the folder, after removing what a killed test has left.</summary>
     public async Task PrepareAsync()
@@ -102,8 +102,7 @@ internal sealed class TrialHsm : IAsyncDisposable
             throw new RefusalException("The temporary HSM did not stop cleanly, so its audit log is not a proof.", "Repeat the command.");
         }
 
-        var kept = Path.Combine(Directory.CreateDirectory(_layout.TestedBackups, PrivateFile.OwnerOnlyDirectory).FullName, Id.Value);
-        DiskSync.Directory(_layout.Root);
+        var kept = Path.Combine(_layout.TestedBackups, Id.Value);
         Directory.Move(Path.Combine(State, "audit"), kept);
         DiskSync.DirectoryOf(kept);
         return kept;
@@ -121,6 +120,19 @@ internal sealed class TrialHsm : IAsyncDisposable
         {
             _process?.Dispose();
             await _turn.DisposeAsync();
+        }
+    }
+
+    private static FileStream? TryTakeTurn(Layout layout)
+    {
+        var file = layout.BackupTest.Root + ".lock";
+        try
+        {
+            return new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+        }
+        catch (IOException) when (File.Exists(file))
+        {
+            return null;
         }
     }
 
@@ -182,6 +194,7 @@ internal sealed class TrialHsm : IAsyncDisposable
 
         if (Directory.Exists(Folder))
         {
+            PrivateFile.Shred(Path.Combine(Folder, NewestBackup.RootKeyName));
             Directory.Delete(Folder, recursive: true);
         }
     }

@@ -30,6 +30,7 @@ public static class Doctor
                     .. Check(status),
                     .. await certificates.FindingsAsync(status.Hsms, time.GetUtcNow(), cancel),
                     .. UnexpiringBackups.Find(layout, time.GetUtcNow()),
+                    .. OfBackupTest(layout),
                     .. Clock(layout),
                     .. ServiceFolders.Check(layout),
                 ],
@@ -47,6 +48,17 @@ public static class Doctor
             .. BackupFindings.Of(status.Directory, status.Backups),
             .. OfSupervisor(status),
         ];
+
+    private static IEnumerable<DoctorFinding> OfBackupTest(Layout layout)
+    {
+        if (Restore.TrialHsm.IsLeftBehind(layout))
+        {
+            yield return new DoctorFinding(
+                $"an interrupted backup test has left {layout.BackupTest.Root}, which can contain a backup, its root key and the secrets of its KMS server",
+                "Delete the folder, or repeat `strongroom backup test`."
+            );
+        }
+    }
 
     private static IEnumerable<DoctorFinding> Clock(Layout layout)
     {

@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Restore;
 
 namespace Strongroom.Evidence.Sections;
 
@@ -30,6 +32,18 @@ internal static class BackupStatements
             .. history.RestoreTests.SelectMany(restore => OfTest(restore, history)),
         ];
     }
+
+    public static IEnumerable<EvidenceStatement> FailedTests(Layout layout, string cluster, Period period) =>
+        from test in FailedBackupTest.ReadAll(layout, cluster)
+        where period.Contains(test.Began)
+        select new EvidenceStatement(
+            $"{Period.Text(test.Began)}: A backup test has not passed. {test.Cause}",
+            EvidenceStatement.Observed,
+            new JsonObject { ["failed_test"] = Period.Iso(test.Began), ["cause"] = test.Cause }
+        )
+        {
+            NeedsAttention = true,
+        };
 
     private static IEnumerable<EvidenceStatement> OfTest(AuditEntry restore, LogHistory history)
     {

@@ -26,7 +26,7 @@ internal static class ReportBuilder
             new("key_changes", "Sharing and attributes of keys", Events(Topic.KeyChange)),
             new("key_ages", "Present keys and their ages", [.. keys.Ages()]),
             new("kms_calls", "Management of KMS keys", [.. KmsStatements.Calls(layout, state.Cluster, history, gaps)]),
-            new("backups", "Backups and restores", [.. BackupStatements.All(history)]),
+            new("backups", "Backups and restores", [.. BackupStatements.All(history), .. BackupStatements.FailedTests(layout, state.Cluster, history.Period)]),
             new("logs", "Verification of the logs", [.. LogStatements.Verification(history, gaps)]),
             new("time", "Clocks", [.. LogStatements.Clocks(state, history, KernelClock.IsSynchronised())]),
         ];

@@ -40,6 +40,8 @@ public sealed class LostBackupsTests : IAsyncLifetime, IProgress<ProgressReport>
     [InlineData("nothing", true, "")]
     [InlineData("restored", false, "")]
     [InlineData("restored without the KMS", false, "complete")]
+    [InlineData("the newest file is gone", false, "old complete")]
+    [InlineData("the newest file is gone", true, "")]
     [InlineData("marked", true, "old")]
     [InlineData("interrupted", true, "")]
     [InlineData("cancelled", true, "old complete newest")]
@@ -63,6 +65,9 @@ public sealed class LostBackupsTests : IAsyncLifetime, IProgress<ProgressReport>
                 break;
             case "interrupted":
                 File.Delete(InStore("old", ".json"));
+                break;
+            case "the newest file is gone":
+                File.Delete(InStore("newest", ".backup"));
                 break;
             case "cancelled":
                 await Lost.CancelAsync(_first.Cluster.Cluster, TestContext.Current.CancellationToken);
