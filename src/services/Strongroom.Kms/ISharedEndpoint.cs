@@ -11,6 +11,9 @@ public interface ISharedEndpoint
     /// <param name="isNew">Whether this server has just joined the others.</param>
     void TakeAuthority(string authority, bool isNew);
 
+    /// <summary>Reports the CA that is in the shared records. This is called often.</summary>
+    void NoteShared(string authority);
+
     /// <summary>Tells the endpoint that accounts, users or access keys have changed.</summary>
     void FollowIdentities();
 }

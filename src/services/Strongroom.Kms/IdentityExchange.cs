@@ -45,6 +45,11 @@ internal sealed class IdentityExchange(RecordStore store, SharedRecords shared, 
         {
             _identities.Common = own;
             UpdateEndpoint();
+            if (authority is not null)
+            {
+                shared.Endpoint!.NoteShared(authority);
+            }
+
             return;
         }
 

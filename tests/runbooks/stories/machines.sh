@@ -60,10 +60,13 @@ shows "$server"
 SERVER=$server block 2
 eventually refused withdrawn decrypts
 block 3
+fingerprint=$(openssl x509 -in "$AWS_CA_BUNDLE" -noout -fingerprint -sha256 | cut -d= -f2)
+shows "$fingerprint"
 eventually refused InvalidClientTokenId uses_session
 on a
 eventually cmp srv/{a,b}/endpoint/authority.crt
 block 4 2>&1 | grep "CA in this file has changed"
+shows "$fingerprint"
 block 5
 tail -n 2 out >new.keys
 for machine in b a; do

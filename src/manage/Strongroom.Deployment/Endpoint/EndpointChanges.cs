@@ -60,15 +60,20 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
         var record = new EndpointSetup(layout, time).Certify(joined);
         await new SupervisorControl(layout, time).StartAsync(cancel);
         progress.Done($"the endpoint has a new certificate for {string.Join(", ", record.AllNames.Prepend(record.Address))}");
+        var present = await File.ReadAllTextAsync(authority, cancel);
+        var fingerprint = SharedAuthority.FingerprintOf(present);
         progress.Line($"Clients verify it with {authority}.");
-        if ((await File.ReadAllTextAsync(authority, cancel)).Trim() != trusted.Trim())
+        progress.Line($"SHA-256 fingerprint of the CA: {fingerprint}");
+        if (present.Trim() != trusted.Trim())
         {
             progress.Warning("The CA in this file has changed. Copy the file to the clients on other machines.");
         }
 
         if (replacesAuthority && new Kms.KmsFiles(layout).Read() is { IsShared: true })
         {
-            progress.Line("The other KMS servers get the new CA while this one serves. Then run this on each of their machines:");
+            await new SharedAuthority(layout).AwaitAsync(fingerprint, time, cancel);
+            progress.Done("the new CA is in the KMS's records, and each running KMS server gets it within a second");
+            progress.Line("The other servers keep their old certificates until you run this on their machines. It must print the same fingerprint:");
             progress.Command(OwnCommand.Elsewhere(layout.Root, "endpoint certificate"));
         }
     }

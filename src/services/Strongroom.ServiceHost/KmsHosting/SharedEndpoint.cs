@@ -10,6 +10,7 @@ internal sealed class SharedEndpoint : ISharedEndpoint
 {
     private readonly Layout _layout;
     private readonly EndpointSetup _setup;
+    private string? _noted;
 
     public SharedEndpoint(Layout layout, TimeProvider time)
     {
@@ -20,6 +21,15 @@ internal sealed class SharedEndpoint : ISharedEndpoint
     public string? Authority => _setup.Authority;
 
     public void TakeAuthority(string authority, bool isNew) => Do(() => _setup.TakeAuthority(authority, isNew));
+
+    public void NoteShared(string authority)
+    {
+        if (authority != _noted)
+        {
+            Do(() => new SharedAuthority(_layout).Note(authority));
+            _noted = authority;
+        }
+    }
 
     // DIR/env contains an access key of the first account, which all servers share.
     public void FollowIdentities() => Do(() => EndpointEnvironment.Write(_layout));
