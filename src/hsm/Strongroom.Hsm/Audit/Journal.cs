@@ -136,6 +136,19 @@ internal sealed class Journal(AuditLog? log)
         }
     }
 
+    /// <summary>Logs a request that can't end the caller's login, so the acting user is still known after the work.</summary>
+    public void Management(CallingInstance caller, AuditOperation operation, string? detail, Rv result) =>
+        Management(
+            caller,
+            new AuditEvent
+            {
+                Operation = operation,
+                Subject = caller.Subject,
+                Detail = detail,
+                Result = result,
+            }
+        );
+
     /// <summary>Logs an action of the HSM itself or of its control socket. Completes when the event is durable.</summary>
     public ValueTask RecordAsync(AuditOperation operation, string? detail, Rv result = Rv.Ok) =>
         log is null

@@ -110,7 +110,7 @@ public sealed class KeyPartnerRequests
     {
         Outcome permitted = MayPost(caller);
         Outcome<(ReadOnlyMemory<byte> Parcel, KeyPartner To)> sent = permitted.IsOk ? _post.Send(caller, call.Key, tokens, details, address) : permitted.Cause;
-        Note(caller, AuditOperation.SendKeyTokens, sent.IsOk ? $"{call} to {sent.Value.To.Name}" : call.ToString(), sent.Rv);
+        _journal.Management(caller, AuditOperation.SendKeyTokens, sent.IsOk ? $"{call} to {sent.Value.To.Name}" : call.ToString(), sent.Rv);
         return sent.IsOk ? sent.Value.Parcel : sent.Cause;
     }
 
@@ -119,7 +119,7 @@ public sealed class KeyPartnerRequests
     {
         Outcome permitted = MayPost(caller);
         Outcome<(ReceivedKey Key, KeyPartner From)> received = permitted.IsOk ? _post.Receive(parcel) : permitted.Cause;
-        Note(
+        _journal.Management(
             caller,
             AuditOperation.ReceiveKeyTokens,
             received.IsOk ? $"{new KmsCall(request, received.Value.Key.Id)} from {received.Value.From.Name}" : $"request {request:D}",
@@ -150,17 +150,5 @@ public sealed class KeyPartnerRequests
                     : Proposal.Write(Outcome.Ok, Change.Put(path, KmsRecords.Write(partner)));
             },
             cancel
-        );
-
-    private void Note(CallingInstance caller, AuditOperation operation, string detail, Rv result) =>
-        _journal.Management(
-            caller,
-            new AuditEvent
-            {
-                Operation = operation,
-                Subject = caller.Subject,
-                Detail = detail,
-                Result = result,
-            }
         );
 }

@@ -78,7 +78,7 @@ public sealed class KmsRotationRequests
             ));
     }
 
-    /// <summary>Receives the epoch of the head of a server's records, and tells the server what it must replace.</summary>
+    /// <summary>Receives the epoch of the head of a server's records, and returns which keys the server must replace.</summary>
     public async ValueTask<Outcome<RotationOrders>> FollowAsync(CallingInstance caller, ulong reached, CancellationToken cancel)
     {
         Outcome done = _ring.Admit(caller);
@@ -184,16 +184,7 @@ public sealed class KmsRotationRequests
             );
         }
 
-        _journal.Management(
-            caller,
-            new AuditEvent
-            {
-                Operation = operation,
-                Subject = caller.Subject,
-                Detail = detail,
-                Result = done.Rv,
-            }
-        );
+        _journal.Management(caller, operation, detail, done.Rv);
         return done;
     }
 }
