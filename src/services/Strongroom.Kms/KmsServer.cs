@@ -282,7 +282,16 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         using var anchorKey = Hkdf.DeriveKey((known.FirstInstanceKey ?? known.Hsms.InstanceKey!.Value).Span, default, "strongroom kms anchor v1"u8, 32);
         try
         {
-            return await RecordStore.OpenAsync(Path.Combine(known.Folder, "records"), known.Shared, keys.Keys, orders.Reached, anchorKey, time, stop);
+            return await RecordStore.OpenAsync(
+                Path.Combine(known.Folder, "records"),
+                known.Shared,
+                keys.Keys,
+                orders.Reached,
+                anchorKey,
+                known.AnchorCopy,
+                time,
+                stop
+            );
         }
         catch (StoreException unread) when (unread.Fatal)
         {

@@ -19,6 +19,9 @@ public sealed record KmsSetup(string Folder, HsmClientOptions Hsms)
     /// <summary>The server's first instance key, if it has another one now. The key of the anchor is derived from it.</summary>
     public ReadOnlyMemory<byte>? FirstInstanceKey { get; init; }
 
+    /// <summary>A file outside the KMS's folder for a copy of the anchor. With it, the KMS also detects an older copy of the whole folder.</summary>
+    public string? AnchorCopy { get; init; }
+
     /// <summary>Stores the server's identity. Null if the identity can't be rotated.</summary>
     public IServerIdentity? Identity { get; init; }
 

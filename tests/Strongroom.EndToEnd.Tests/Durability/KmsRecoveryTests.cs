@@ -35,11 +35,13 @@ public sealed class KmsRecoveryTests : IDisposable
         as_admin store accept
         decrypts
 
-        run stop; rm copy/*; cp -p d/clusters/*/store.db* d/kms/records/kms.db* copy; run up
+        run stop; rm copy/*; cp -p d/clusters/*/store.db* d/kms/records/kms.db* copy; cp -a d/kms older-kms; run up
         as_admin cluster create-user --name later --role crypto-user --password-file d/customer/admin.password
         aws kms disable-key --key-id "$key"
+        run stop; rm -r d/kms; mv older-kms d/kms
         put_back
-        as_admin store accept
+        as_admin store accept >said 2>&1 || { cat said >&2; exit 1; }
+        grep -q "KMS's records are accepted" said
         decrypts
         run status
 

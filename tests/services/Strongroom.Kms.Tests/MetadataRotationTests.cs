@@ -92,7 +92,7 @@ public sealed class MetadataRotationTests : IAsyncLifetime
         await first.RotateAsync(Cancel);
         await Assert.ThrowsAnyAsync<StoreException>(ChangeAsync);
 
-        // These records continue all that the stopped server has seen. Only the HSMs can tell it that their key was replaced.
+        // These records continue all that the stopped server has seen. Only the HSMs know that their key was replaced.
         await first.StopAsync();
         OlderRecordsTests.CopyDatabase(_folder.File("older"), Shared);
         await ChangeAsync();
@@ -114,7 +114,16 @@ public sealed class MetadataRotationTests : IAsyncLifetime
         {
             using var anchorKey = SecretBuffer.CopyOf(new byte[32]);
             var place = new SharedRecords(new SqliteStoreKind(), Database, withdrawn.Identities);
-            await using var records = await RecordStore.OpenAsync(_folder.File("own/records"), place, known.Keys, 0, anchorKey, TimeProvider.System, Cancel);
+            await using var records = await RecordStore.OpenAsync(
+                _folder.File("own/records"),
+                place,
+                known.Keys,
+                0,
+                anchorKey,
+                null,
+                TimeProvider.System,
+                Cancel
+            );
             await records.ChangeAsync(
                 set =>
                 {

@@ -54,7 +54,16 @@ public sealed class ScheduledDeletionTests : IAsyncLifetime
         epochs.Add(1, SecretBuffer.Random(ClusterKeys.KeyLength));
         using var sealer = new Sealer(epochs, "key token");
         await using (
-            var store = await RecordStore.OpenAsync(Path.Combine(folder, "records"), null, epochs, reachedEpoch: 0, anchorKey, TimeProvider.System, Cancel)
+            var store = await RecordStore.OpenAsync(
+                Path.Combine(folder, "records"),
+                null,
+                epochs,
+                reachedEpoch: 0,
+                anchorKey,
+                null,
+                TimeProvider.System,
+                Cancel
+            )
         )
         {
             var before = Key();

@@ -264,9 +264,18 @@ public sealed class ClusterControl(Layout layout)
         }
     }
 
-    private async Task<BackupDescription> WriteBackupAsync(ControlClient control, DeployedCluster cluster, string file, bool withKms, CancellationToken cancel)
+    private Task<BackupDescription> WriteBackupAsync(ControlClient control, DeployedCluster cluster, string file, bool withKms, CancellationToken cancel) =>
+        new KmsInBackups(layout).WriteAsync(cluster, withKms, file, parts => RequestBackupAsync(control, cluster, file, parts, cancel));
+
+    private static async Task<BackupDescription> RequestBackupAsync(
+        ControlClient control,
+        DeployedCluster cluster,
+        string file,
+        (string Store, WireBackupFile[] Files)? parts,
+        CancellationToken cancel
+    )
     {
-        if (new KmsInBackups(layout).Find(cluster, withKms) is var (store, files))
+        if (parts is var (store, files))
         {
             var both = await control.BackupAsync(file, store, files, cancel);
             return new BackupDescription(

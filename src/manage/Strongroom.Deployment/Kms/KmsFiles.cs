@@ -24,6 +24,14 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     /// <summary>The KMS's own records. Not used if several servers share their records.</summary>
     internal string Store => Path.Combine(Folder, "records", "kms.db");
 
+    internal string Anchor => Path.Combine(Folder, "records", "anchor");
+
+    /// <inheritdoc cref="KmsSetup.AnchorCopy"/>
+    public string AnchorCopy => Path.Combine(layout.Root, "kms-anchor");
+
+    /// <summary>The files that a new KMS lacks. Once they exist, the KMS needs them to open its records.</summary>
+    internal string[] LateFiles => [Anchor, FirstIdentityFile];
+
     /// <summary>The file with the keys that a test environment should have.</summary>
     public string SeedFile => Path.Combine(Folder, "seed.json");
 

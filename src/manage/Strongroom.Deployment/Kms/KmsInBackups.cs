@@ -103,13 +103,31 @@ public sealed class KmsInBackups(Layout layout)
             .Where(Directory.Exists)
             .SelectMany(Directory.EnumerateFiles)
             .Where(IsKept)
-            .Prepend(Path.Combine(_kms.Folder, "records", "anchor"))
+            .Prepend(_kms.Anchor)
             .Prepend(_endpoint.Authority)
             .Where(File.Exists);
         return (
             kms.IsShared ? new ClusterStore(layout, cluster).KmsLocation : _kms.Store,
             [.. files.Select(file => new WireBackupFile(Path.GetRelativePath(layout.Root, file), file)), .. stores]
         );
+    }
+
+    /// <summary>Writes a backup with the parts that <see cref="Find"/> returns. Repeats it if the KMS has meanwhile got a file that a restore needs.</summary>
+    /// <param name="file">The file that <paramref name="write"/> creates.</param>
+    internal async Task<T> WriteAsync<T>(DeployedCluster cluster, bool withKms, string file, Func<(string Store, WireBackupFile[] Files)?, Task<T>> write)
+    {
+        // The first start creates the anchor, and the first rotation creates first-identity.sealed. Each happens only once, so the loop ends.
+        while (true)
+        {
+            var parts = Find(cluster, withKms);
+            var written = await write(parts);
+            if (parts is not { Store.Length: > 0, Files: var files } || _kms.LateFiles.Where(File.Exists).All(late => files.Any(one => one.Path == late)))
+            {
+                return written;
+            }
+
+            File.Delete(file);
+        }
     }
 
     /// <summary>Where the records of a backup's KMS are restored. If the cluster's records are in etcd, this is the same etcd.</summary>

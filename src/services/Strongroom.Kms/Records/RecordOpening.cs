@@ -14,7 +14,15 @@ namespace Strongroom.Kms.Records;
 /// <param name="keys">The keys that seal the records.</param>
 /// <param name="reachedEpoch">The epoch that the records have reached, as the HSMs know it.</param>
 /// <param name="time">The wall clock.</param>
-internal sealed class RecordOpening(string folder, SharedRecords? shared, ClusterKeys keys, ulong reachedEpoch, SecretBuffer anchorKey, TimeProvider time)
+internal sealed class RecordOpening(
+    string folder,
+    SharedRecords? shared,
+    ClusterKeys keys,
+    ulong reachedEpoch,
+    SecretBuffer anchorKey,
+    string? anchorCopy,
+    TimeProvider time
+)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
     private static readonly StoreHsmId Server = new("kms");
@@ -92,7 +100,7 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
         if (File.Exists(_hadRecords))
         {
             throw new StoreException(
-                $"its records are missing from {place}. Put them back, or restore a backup. To begin without keys, delete {folder} and {_hadRecords}"
+                $"its records are missing from {place}. Put them back, or restore a backup. To begin without keys, delete {folder}{(anchorCopy is null ? "" : $", {anchorCopy}")} and {_hadRecords}"
             );
         }
     }
@@ -143,6 +151,12 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
         IStore store;
         try
         {
+            // The copy must not follow the temporary anchor that replaces an unusable one.
+            if (anchorCopy is not null && anchor.Position.Sequence != ulong.MaxValue && OpenCopy(anchorCopy) is { } copy)
+            {
+                anchor.KeepCopy(copy);
+            }
+
             // This server may have been down during a rotation. A withdrawn server can forge records under the key from before it.
             if (anchor.Position.Epoch < reachedEpoch && anchor.Position != older?.Head)
             {
@@ -200,10 +214,39 @@ internal sealed class RecordOpening(string folder, SharedRecords? shared, Cluste
             }
         }
 
+        if (anchorCopy is not null)
+        {
+            File.Delete(anchorCopy);
+            Files.DiskSync.DirectoryOf(anchorCopy);
+        }
+
         Anchor.CreateAt(draft, anchorKey, keys.Cluster, Server, accepted.Head, accepted.HeadHash).Dispose();
         File.Move(draft, path, overwrite: true);
         Files.DiskSync.DirectoryOf(path);
         return Anchor.Open(path, anchorKey, keys.Cluster, Server);
+    }
+
+    private Anchor? OpenCopy(string path)
+    {
+        try
+        {
+            return Anchor.Open(path, anchorKey, keys.Cluster, Server);
+        }
+        catch (StoreDamagedException)
+        {
+            // The copy is missing after an upgrade or a restore, incomplete after a crash, or from another KMS.
+            File.Delete(path);
+        }
+
+        try
+        {
+            return Anchor.Create(path, anchorKey, keys.Cluster, Server);
+        }
+        catch (Exception failed) when (failed.GetBaseException() is IOException cause && Files.DiskRoom.IsMissing(cause))
+        {
+            // A full disk must not keep the KMS from serving. The next start tries again.
+            return null;
+        }
     }
 
     private async Task CreateSharedAsync(SharedRecords place, CancellationToken cancel)

@@ -58,6 +58,7 @@ internal sealed class RecordStore : IAsyncDisposable
     /// <param name="keys">The keys that seal the records. The caller remains their owner.</param>
     /// <param name="reachedEpoch">Records with a head of an earlier epoch count as an older copy.</param>
     /// <param name="anchorKey">The key of the anchor, which only this server has. It is copied.</param>
+    /// <param name="anchorCopy">See <see cref="KmsSetup.AnchorCopy"/>. Null: there is no copy.</param>
     /// <param name="time">The wall clock.</param>
     /// <exception cref="StoreException">The records are damaged, belong to another cluster, or were replaced by an older copy.</exception>
     public static async Task<RecordStore> OpenAsync(
@@ -66,12 +67,13 @@ internal sealed class RecordStore : IAsyncDisposable
         ClusterKeys keys,
         ulong reachedEpoch,
         SecretBuffer anchorKey,
+        string? anchorCopy,
         TimeProvider time,
         CancellationToken cancel
     )
     {
         var state = new KmsState(time);
-        var opened = await new RecordOpening(folder, shared, keys, reachedEpoch, anchorKey, time).OpenAsync(state, cancel);
+        var opened = await new RecordOpening(folder, shared, keys, reachedEpoch, anchorKey, anchorCopy, time).OpenAsync(state, cancel);
         return new RecordStore(keys, opened, state, isShared: shared is not null);
     }
 

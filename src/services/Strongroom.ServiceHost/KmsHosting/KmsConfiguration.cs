@@ -30,6 +30,7 @@ internal sealed class KmsConfiguration(Layout layout, TimeProvider time)
             Clusters = new DeployedClusters(layout),
             Shared = made.IsShared ? Shared(clusters.Find(made.Cluster)) : null,
             FirstInstanceKey = files.FirstInstanceKey(),
+            AnchorCopy = made.IsShared ? null : files.AnchorCopy,
             Identity = files,
             Seed = KmsSeeding.Plan(layout, made),
             Quotas = made.Quotas ?? [],

@@ -27,6 +27,7 @@ public sealed class Anchor : IDisposable
     private ClusterKeys _keys;
     private Sealer _sealer;
     private AnchorSlot _newest;
+    private Anchor? _copy;
 
     // The HSM that reported the remembered head; null if this HSM has seen it itself. Guarded by _lock.
     private string? _witness;
@@ -161,6 +162,18 @@ public sealed class Anchor : IDisposable
     /// <exception cref="StoreException">The file could not be written durably.</exception>
     public void Remember(HeadPosition position, HeadHash hash) => Advance(position, hash);
 
+    /// <summary>Takes ownership of a second anchor. Both then remember the newer of their two heads, and every later head.</summary>
+    /// <exception cref="StoreException">A file could not be written durably.</exception>
+    public void KeepCopy(Anchor copy)
+    {
+        lock (_lock)
+        {
+            _copy = copy;
+            copy.Advance(_newest.Position, _newest.Head);
+            Advance(copy._newest.Position, copy._newest.Head);
+        }
+    }
+
     /// <summary>Continues in a new file under another key. Commits wait meanwhile.</summary>
     /// <param name="draft">Where the new file is created.</param>
     /// <param name="install">Renames the durable draft to the anchor's path. If it throws, the anchor keeps its file and key.</param>
@@ -210,6 +223,7 @@ public sealed class Anchor : IDisposable
             {
                 throw new StoreDamagedException(_path, "the anchor was moved away or replaced while this HSM was running");
             }
+            _copy?.Advance(position, hash);
             var next = new AnchorSlot(_newest.Count + 1, position, hash);
             WriteSlot(next);
             _newest = next;
@@ -230,6 +244,7 @@ public sealed class Anchor : IDisposable
 
     public void Dispose()
     {
+        _copy?.Dispose();
         _file.Dispose();
         _sealer.Dispose();
         _keys.Dispose();

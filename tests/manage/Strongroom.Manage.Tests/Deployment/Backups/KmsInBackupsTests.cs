@@ -3,7 +3,6 @@ using Strongroom.Deployment.Kms;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups;
 
-/// <summary>A restore was interrupted when the HSM had loaded the backup, but before the KMS's files were in place.</summary>
 public sealed class KmsInBackupsTests : IDisposable
 {
     private static readonly DeployedCluster Cluster = new(ClusterId.New().Value, "FIPS", default);
@@ -13,6 +12,29 @@ public sealed class KmsInBackupsTests : IDisposable
 
     private KmsInBackups Kms => new(Layout);
 
+    [Theory]
+    [InlineData("kms/first-identity.sealed", true, 2)]
+    [InlineData("kms/records/anchor", true, 2)]
+    [InlineData("kms/time.json", true, 1)]
+    [InlineData("kms/first-identity.sealed", false, 1)]
+    public async Task Backup_is_repeated_when_a_needed_file_appears_meanwhile(string name, bool withKms, int expectedAttempts)
+    {
+        var (backup, attempts) = (Path.Combine(Layout.Root, "backup"), 0);
+        Directory.CreateDirectory(Path.Combine(Layout.Root, "kms", "records"));
+        PrivateFile.Write(Path.Combine(Layout.Root, "kms", "kms.json"), $$"""{"format":1,"cluster":"{{Cluster.Cluster}}","server":"kms-1"}""");
+
+        var hasFile = await Kms.WriteAsync(Cluster, withKms, backup, parts =>
+        {
+            attempts++;
+            File.Open(backup, FileMode.CreateNew).Dispose();
+            File.Create(Path.Combine(Layout.Root, name)).Dispose();
+            return Task.FromResult(parts?.Files.Any(file => file.Name == name) == true);
+        });
+
+        Assert.Equal((expectedAttempts, expectedAttempts > 1), (attempts, hasFile));
+    }
+
+    // A restore was interrupted when the HSM had loaded the backup, but before the KMS's files were in place.
     [Fact]
     public void Install_keeps_the_users_of_the_backup_when_an_endpoint_was_created_meanwhile()
     {
