@@ -73,10 +73,15 @@ public sealed class LostBackups(Layout layout, string region)
     /// <summary>Cancels the expiry of a cluster's backups, also if another deployment has requested it.</summary>
     public async Task CancelAsync(string cluster, CancellationToken cancel)
     {
-        using var store = RegionFiles.Open(RequireStore());
-        foreach (var backup in Find(ApiFile.ReadFrom(layout), cluster).SelectMany(made => made.Backups))
+        var stored = RequireStore();
+        string[] backups = [.. Find(ApiFile.ReadFrom(layout), cluster).SelectMany(made => made.Backups).Select(backup => backup.Backup)];
+
+        // This deployment's requests end even if the store is unreachable. Otherwise they could be due when it returns.
+        Array.ForEach(backups, DeleteRequest);
+        using var store = RegionFiles.Open(stored);
+        foreach (var backup in backups)
         {
-            await ForgetAsync(store, backup.Backup, cancel);
+            await store.DeleteAsync(backup + ExpiryRequest.Ending, cancel);
         }
     }
 

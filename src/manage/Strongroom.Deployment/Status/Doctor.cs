@@ -29,11 +29,11 @@ public static class Doctor
                 [
                     .. Check(status),
                     .. await certificates.FindingsAsync(status.Hsms, time.GetUtcNow(), cancel),
-                    .. UnexpiringBackups.Find(layout, time.GetUtcNow()),
                     .. OfBackupTest(layout),
                     .. Clock(layout),
                     .. ServiceFolders.Check(layout),
                 ],
+            .. UnexpiringBackups.Find(layout, time.GetUtcNow()),
         ];
     }
 

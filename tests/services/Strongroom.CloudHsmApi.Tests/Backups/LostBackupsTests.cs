@@ -45,6 +45,7 @@ public sealed class LostBackupsTests : IAsyncLifetime, IProgress<ProgressReport>
     [InlineData("marked", true, "old")]
     [InlineData("interrupted", true, "")]
     [InlineData("cancelled", true, "old complete newest")]
+    [InlineData("cancelled while the store is away", true, "old complete newest")]
     [InlineData("the first runs", true, "old complete newest")]
     [InlineData("the first runs an earlier release", true, "old complete newest")]
     [InlineData("another machine of the cluster runs", true, "")]
@@ -71,6 +72,11 @@ public sealed class LostBackupsTests : IAsyncLifetime, IProgress<ProgressReport>
                 break;
             case "cancelled":
                 await Lost.CancelAsync(_first.Cluster.Cluster, TestContext.Current.CancellationToken);
+                break;
+            case "cancelled while the store is away":
+                Directory.Move(_first.PathOf("store"), _first.PathOf("away"));
+                await Assert.ThrowsAnyAsync<IOException>(() => Lost.CancelAsync(_first.Cluster.Cluster, TestContext.Current.CancellationToken));
+                Directory.Move(_first.PathOf("away"), _first.PathOf("store"));
                 break;
             case "the first runs":
                 await _first.SettleAsync();
