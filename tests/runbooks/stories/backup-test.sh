@@ -65,7 +65,7 @@ for signal in INT KILL; do
     [ $signal = KILL ] || nothing_left
 done
 eventually test ! -S srv/a/backup-test/hsm/control.sock
-strongroom doctor >out || true
+strongroom doctor >out 2>&1 || true
 shows "interrupted backup test has left"
 piped_test secrets/shares/share-[12]-*
 nothing_left
