@@ -41,7 +41,7 @@ public sealed partial class Module
         var live = new LiveKeys(options.LiveKeys);
         var clock = new Clock(options.Clock, options.BootClock);
         var state = new ClusterView(clock) { Membership = { TakeKey = options.TakeEpochKey } };
-        SealedStore store = await openStore(new RecordFollower(state, live, clock), cancel);
+        SealedStore store = await openStore(new RecordFollower(state, live, clock, options.FetchEpochKeys), cancel);
         (IReadOnlyList<Change> changes, string code) = await CreatedCluster.DrawAsync(mode, options.Clock.GetUtcNow(), cancel);
         CommitResult<bool> created = await store.Committer.CommitAsync(
             _ => state.Cluster is null ? Proposal.Write(true, changes) : Proposal.Refuse(false),
@@ -67,7 +67,7 @@ public sealed partial class Module
         var live = new LiveKeys(options.LiveKeys);
         var clock = new Clock(options.Clock, options.BootClock);
         var state = new ClusterView(clock) { Membership = { TakeKey = options.TakeEpochKey } };
-        SealedStore store = await openStore(new RecordFollower(state, live, clock), cancel);
+        SealedStore store = await openStore(new RecordFollower(state, live, clock, options.FetchEpochKeys), cancel);
         if (begin?.Invoke([.. state.Membership.Members.Values]) is var (key, members))
         {
             string[] deleted = [.. store.Damaged, .. AcceptedKmsRecords.Reports(state.Kms)];

@@ -1,6 +1,7 @@
 using Strongroom.Files;
 using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Membership;
+using Strongroom.Store;
 
 namespace Strongroom.Hsm;
 
@@ -40,6 +41,9 @@ public sealed record ModuleOptions(string Cluster, string Hsm)
     /// the cluster's HSMs by id.
     /// </summary>
     public Action<EpochKey, IReadOnlyDictionary<string, Member>> TakeEpochKey { get; init; } = (_, _) => { };
+
+    /// <summary>Reads the keys of new epochs from the store, after this HSM has missed commits that the history no longer has.</summary>
+    public Func<IStore, CancellationToken, Task>? FetchEpochKeys { get; init; }
 
     /// <summary>Generates the key of an epoch, and encrypts it for these members. If it is committed, <see cref="TakeEpochKey"/> receives it.</summary>
     public Func<ulong, IReadOnlyList<Member>, EpochKey> DrawEpochKey { get; init; } = (_, _) => throw new NotSupportedException("This module has no identity.");

@@ -9,6 +9,7 @@ using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Rotation;
 using Strongroom.Hsm.Time;
 using Strongroom.Hsm.Users;
+using Strongroom.Store;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Heads;
 
@@ -18,7 +19,7 @@ namespace Strongroom.Hsm;
 /// Decodes the cluster's records into this HSM's memory. The store passes every record once when it is opened. After that it passes every
 /// commit in order, also those of other HSMs.
 /// </summary>
-internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock clock) : IRecordConsumer
+internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock clock, Func<IStore, CancellationToken, Task>? fetchKeys = null) : IRecordConsumer
 {
     public object? Prepare(string path, ReadOnlyMemory<byte> content) =>
         path.StartsWith(ObjectRecord.Prefix, StringComparison.Ordinal) ? ObjectRecord.Read(path, 0, content)
@@ -50,6 +51,8 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
         );
 
     public ulong EpochNeededBy(object? prepared, ulong sealedUnder) => InnerSecrets.EpochNeededBy(prepared, sealedUnder);
+
+    public Task FetchKeysAsync(IStore store, CancellationToken cancel) => fetchKeys?.Invoke(store, cancel) ?? Task.CompletedTask;
 
     public void Apply(IReadOnlyList<RecordChange> changes, HeadPosition position)
     {

@@ -14,6 +14,10 @@ internal sealed class SharedStore(IStore inner) : IStore
     /// <summary>Whether the store can't be read at the moment.</summary>
     public bool IsAway { get; set; }
 
+    public Predicate<ReadRequest> FailsRead { get; set; } = _ => false;
+
+    public int PageSize { get; init; } = int.MaxValue;
+
     /// <summary>Called after each commit that gets no reply.</summary>
     public Action AfterCommit { get; set; } = () => { };
 
@@ -26,7 +30,10 @@ internal sealed class SharedStore(IStore inner) : IStore
         pause?.SetResult();
     }
 
-    public ValueTask<ReadPage> ReadAsync(ReadRequest request, CancellationToken cancel) => inner.ReadAsync(request, cancel);
+    public ValueTask<ReadPage> ReadAsync(ReadRequest request, CancellationToken cancel) =>
+        FailsRead(request)
+            ? throw new StoreAwayException("the store is away")
+            : inner.ReadAsync(request with { Limit = Math.Min(request.Limit, PageSize) }, cancel);
 
     public async ValueTask<IStoreTurn> TakeTurnAsync(CancellationToken cancel) => new Turn(this, await inner.TakeTurnAsync(cancel));
 

@@ -231,6 +231,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
             TokenKeys = new TokenKeyItem(state, root),
             KeepClusterKeys = identity.TryKeepKeys,
             DrawEpochKey = (epoch, members) => new EpochKeys(state, root, hardware, identity).Draw(epoch, members, endsTickets: false),
+            FetchEpochKeys = new EpochKeys(state, root, hardware, identity).CatchUpAsync,
             TakeEpochKey = (key, members) => new EpochKeys(state, root, hardware, identity).Take(key, members),
         };
     }

@@ -64,7 +64,7 @@ internal sealed class EpochKeys(StateDirectory state, RootKey root, HardwareIden
         cluster.AddEpoch(sent.Epoch, key.Span);
     }
 
-    /// <summary>Takes over the keys of epochs that began while this HSM was down. Call this before the store is opened.</summary>
+    /// <summary>Takes over the keys of epochs that began while this HSM was down or cut off. Call this before the store is scanned.</summary>
     public async Task CatchUpAsync(IStore store, CancellationToken cancel)
     {
         // The record with the key of an epoch is encrypted under the key of the previous epoch, so several rounds may be needed. The record of

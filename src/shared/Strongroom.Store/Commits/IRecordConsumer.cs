@@ -26,6 +26,9 @@ public interface IRecordConsumer
     /// <param name="sealedUnder">The epoch of the record itself.</param>
     ulong EpochNeededBy(object? prepared, ulong sealedUnder) => sealedUnder;
 
+    /// <summary>Gets the keys of epochs that began in commits that the store's history no longer has. Called before the store is scanned again.</summary>
+    Task FetchKeysAsync(IStore store, CancellationToken cancel) => Task.CompletedTask;
+
     /// <summary>
     /// Receives changes, one call at a time. While the store is being opened these are pages of its records; serve nothing from them before
     /// <see cref="SealedStore.OpenAsync"/> returns, because their sum is verified last.

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Strongroom.Store.Anchors;
+using Strongroom.Store.Sealing;
 
 namespace Strongroom.Store.Commits;
 
@@ -11,6 +12,11 @@ namespace Strongroom.Store.Commits;
 /// </summary>
 internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anchor, IRecordConsumer consumer)
 {
+    private const int ScanAttempts = 3;
+
+    // Changes that a scan has entered into the index, but that the consumer lacks. They outlast a failed scan, because the next one skips them.
+    private List<RecordChange> _differences = [];
+
     private RecordIndex _index = new();
     private IStoreWatch? _watch;
 
@@ -189,8 +195,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
 
     private async ValueTask ScanAgainAsync(CancellationToken cancel)
     {
-        var differences = new List<RecordChange>();
-        var scan = await new FullScan(store, vault, consumer).RunAsync(_index, (changes, _) => differences.AddRange(changes), cancel);
+        var scan = await FindDifferencesAsync(cancel);
         var current = Current;
         if (scan.Head.Position < current.Position || (scan.Head.Position == current.Position && scan.Head.Hash != current.Hash))
         {
@@ -199,8 +204,25 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         await Watch.DisposeAsync();
         _index = scan.Index;
         _watch = store.Watch("", scan.At);
-        Show(differences, scan.Head.Position);
+        Show(_differences, scan.Head.Position);
+        _differences = [];
         Reach(scan.Head);
         Skipped();
+    }
+
+    private async Task<FullScan.Result> FindDifferencesAsync(CancellationToken cancel)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            await consumer.FetchKeysAsync(store, cancel);
+            try
+            {
+                return await new FullScan(store, vault, consumer).RunAsync(_index, (changes, _) => _differences.AddRange(changes), cancel);
+            }
+            catch (StoreDamagedException unread) when (attempt < ScanAttempts && unread.GetBaseException() is UnknownEpochException)
+            {
+                // Another epoch may have begun after the keys were fetched.
+            }
+        }
     }
 }

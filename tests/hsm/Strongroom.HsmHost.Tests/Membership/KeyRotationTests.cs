@@ -1,3 +1,4 @@
+using Strongroom.Store.Sqlite;
 using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Membership;
@@ -23,6 +24,18 @@ public sealed class KeyRotationTests
 
         await Waiting.UntilAsync(async () => await ReadAsync() is { Lacking: "", KeptUntil: > 0 });
         await using var user = await cluster.UserAsync(away);
+
+        // A running HSM misses a rotation, and the store's history no longer has it.
+        await cluster.SuspendAsync(away);
+        await RotateAsync();
+        await Waiting.UntilAsync(async () => await ReadAsync() is { Epoch: 4, RecordsLeft: 0 });
+        await using (var store = await SqliteStore.OpenAsync(cluster.Store, new(), Cancel))
+        {
+            await store.CompactAsync(new(long.MaxValue), Cancel);
+        }
+
+        away.Process!.Signal("CONT");
+        await Waiting.UntilAsync(async () => await ReadAsync() is { Lacking: "" });
 
         Task RotateAsync() => admin.CallAsync<RotateClusterKeyRequest, RotateClusterKeyReply>(new(), Cancel);
 

@@ -275,6 +275,24 @@ public sealed class CommitterTests : IAsyncLifetime
         Assert.Equal(ChangeStatus.Committed, (await other.PutAsync("more", "x")).Status);
     }
 
+    [Fact]
+    public async Task Reader_loses_no_change_when_the_store_fails_during_a_scan()
+    {
+        var others = new TestRecords();
+        var paused = new SharedStore(_memory) { PageSize = 1 };
+        paused.Pause();
+        await using var other = await _cluster.OpenAsync(paused, others, "hsm-b");
+        await _store.PutAsync("comes", "x");
+        await _memory.CompactAsync(new(100), Cancel);
+        paused.FailsRead = request => request.After is not null;
+        await Assert.ThrowsAsync<StoreAwayException>(other.LookAsync);
+
+        paused.FailsRead = _ => false;
+        await other.LookAsync();
+
+        Assert.Equal("x", others.Texts["comes"]);
+    }
+
     private Proposal<int> Increment(ISealedView view) => IncrementIn(_records);
 
     private static Proposal<int> IncrementIn(TestRecords records)
