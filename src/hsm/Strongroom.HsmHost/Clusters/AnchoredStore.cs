@@ -111,7 +111,7 @@ internal static class AnchoredStore
     {
         try
         {
-            return await store.CreateAsync(cancel);
+            return await store.OpenOrCreateAsync(cancel);
         }
         catch (StoreFullException full)
         {

@@ -32,10 +32,14 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
     /// <summary>The folder in which the store needs disk space. Null if it is not on this machine.</summary>
     public string? Folder => _kind.Folder(location);
 
-    /// <summary>Creates an empty store and opens it.</summary>
-    public async Task<IStore> CreateAsync(CancellationToken cancel)
+    /// <summary>Opens the store. Creates an empty one first, unless an interrupted attempt has done so.</summary>
+    public async Task<IStore> OpenOrCreateAsync(CancellationToken cancel)
     {
-        await _kind.CreateAsync(location, cancel);
+        if (!await ExistsAsync(cancel))
+        {
+            await _kind.CreateAsync(location, cancel);
+        }
+
         return await _kind.OpenAsync(location, cancel);
     }
 
@@ -43,7 +47,7 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
     /// <param name="claim">Null for the store of a KMS, which the claim to its cluster's store covers.</param>
     public async Task FillAsync(Func<IAsyncEnumerable<IReadOnlyList<StoredRecord>>> readPages, RestoreClaim? claim, CancellationToken cancel)
     {
-        await using var store = await (await ExistsAsync(cancel) ? OpenAsync(cancel) : CreateAsync(cancel));
+        await using var store = await OpenOrCreateAsync(cancel);
         var written = await StoreCopy.CountWrittenAsync(store, readPages(), RestoreClaim.Path, cancel)
             ?? throw new StateException(
                 $"the store at {Name} has records that are not in this backup. If they are from an interrupted restore of another backup, remove it ({Removal}) and try again. If not, it belongs to another cluster"

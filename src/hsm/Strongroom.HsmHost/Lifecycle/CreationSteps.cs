@@ -39,7 +39,10 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
                     "NON_FIPS" => ClusterMode.NonFips,
                     _ => throw new IdentityException($"{mode} is not a mode: FIPS or NON_FIPS"),
                 };
-                await new StoreLocation(state).RequireAbsentAsync("the cluster's creation was interrupted before it showed the activation code", cancel);
+                if (!await StoreLocation.RefuseIfAwayAsync(new InterruptedCreation(state, root).TryClearAsync(new(cluster), cancel)))
+                {
+                    await new StoreLocation(state).RequireAbsentAsync("a creation on another HSM was interrupted before it showed the activation code", cancel);
+                }
 
                 ClusterIdentity.Discard(state);
                 var generated = ClusterIdentity.Draw(state, root, identity, cluster, mode, clock.GetUtcNow());

@@ -1,0 +1,24 @@
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Users;
+using Strongroom.Store;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.Hsm.Cluster;
+
+/// <summary>Recognizes the records of a cluster that nobody has initialized or activated.</summary>
+public static class UnusedCluster
+{
+    /// <param name="records">All records of the store.</param>
+    /// <exception cref="StoreDamagedException">The records are incomplete, or are encrypted under other keys.</exception>
+    public static async Task<bool> MatchesAsync(IReadOnlyList<StoredRecord> records, ClusterKeys keys, CancellationToken cancel)
+    {
+        await StoreCopy.VerifyAsync(AsyncEnumerable.Repeat(records, 1), keys, cancel);
+        return records.All(record =>
+            record.Path.StartsWith(UserRecord.Prefix, StringComparison.Ordinal)
+                ? UserRecord.Read(record.Path, Open(record)).Role == Role.UnactivatedAdmin
+                : record.Path != CertificateRecord.Path || CertificateRecord.Read(Open(record)).Certificate.Length == 0
+        );
+
+        ReadOnlyMemory<byte> Open(StoredRecord record) => SealedStore.Open(keys, record.Path, record.Value);
+    }
+}

@@ -1,0 +1,64 @@
+using Strongroom.Hsm.Cluster;
+using Strongroom.Store;
+
+namespace Strongroom.HsmHost.Clusters;
+
+/// <summary>
+/// Empties the store that this HSM left when it ended during the creation of a cluster. The next attempt generates new keys. With the old ones, an
+/// attacker who deletes files could get an activation code for the keys of a real cluster.
+/// </summary>
+internal sealed class InterruptedCreation(StateDirectory state, RootKey root)
+{
+    // A creation writes fewer records.
+    private const int MaxRecords = 16;
+
+    /// <summary>Deletes the records only if this HSM's key opens all of them, and nobody has initialized or activated their cluster.</summary>
+    /// <returns>Whether the store is now empty or does not exist.</returns>
+    public async Task<bool> TryClearAsync(StoreClusterId cluster, CancellationToken cancel)
+    {
+        var location = new StoreLocation(state);
+        if (!await location.ExistsAsync(cancel))
+        {
+            return true;
+        }
+
+        try
+        {
+            await using var store = await location.OpenAsync(cancel);
+            var page = await store.ReadAsync(new("", Limit: MaxRecords), cancel);
+            if (page is not { Next: null, Records: { } records } || (records.Count > 0 && !await IsOwnAndUnusedAsync(records, cluster, cancel)))
+            {
+                return false;
+            }
+
+            // Later starts would report the old heads in the history as damage.
+            await store.CompactAsync(records.Count == 0 ? page.At : await DeleteAsync(store, records, cancel), cancel);
+            return true;
+        }
+        catch (StoreDamagedException)
+        {
+            return false;
+        }
+    }
+
+    // Every commit replaces the head. So the comparisons fail if anybody has written since the records were read.
+    private static async Task<Revision> DeleteAsync(IStore store, IReadOnlyList<StoredRecord> records, CancellationToken cancel)
+    {
+        var outcome = await store.CommitAsync(
+            new(
+                [.. records.Select(record => new StoreCompare(record.Path, record.Modified))],
+                [.. records.Select(record => StoreOperation.Delete(record.Path))]
+            ),
+            cancel
+        );
+        return outcome.Status == CommitStatus.Committed
+            ? outcome.Revision
+            : throw new StoreAwayException("the store did not confirm that the records of an interrupted creation are deleted. Try again");
+    }
+
+    private async Task<bool> IsOwnAndUnusedAsync(IReadOnlyList<StoredRecord> records, StoreClusterId cluster, CancellationToken cancel)
+    {
+        using var keys = state.Has(EpochKeyItem.Name) ? EpochKeyItem.Read(state, root, cluster) : null;
+        return keys is not null && await UnusedCluster.MatchesAsync(records, keys, cancel);
+    }
+}
