@@ -132,7 +132,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         };
         using var seal = BackupSeal.Draw(root, header, opener, out var sealedKey);
         using var writer = new BackupWriter(path, header, opener, sealedKey, seal);
-        ClusterIdentity.Export(state, root, writer.WriteItem);
+        cluster.Identity.Export(writer.WriteItem);
         if (header.HasTokenKeys)
         {
             writer.WriteItem(BackupReader.TokenKeys, tokenKeys is null ? [] : tokenKeys.Span);
@@ -177,7 +177,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         _ = await cluster.Module.FindStoreTroubleAsync(cancel);
         if (cluster.Identity.Keys.CurrentEpoch > keys.CurrentEpoch)
         {
-            throw new StoreException("the cluster key was replaced during the backup, or this HSM could not store the new key");
+            throw new StoreException("the cluster key was replaced during the backup");
         }
 
         var made = await StoreCopy.VerifyAsync(reader.ReadAsync(again, BackupSeal.Page, cancel), keys, cancel);

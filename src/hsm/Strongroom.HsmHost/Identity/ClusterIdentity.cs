@@ -138,14 +138,14 @@ internal sealed partial class ClusterIdentity : IDisposable
     }
 
     /// <summary>Writes the items that a backup needs, in the order of <see cref="BackupReader.Items"/>.</summary>
-    public static void Export(StateDirectory state, RootKey root, Action<string, ReadOnlySpan<byte>> write)
+    public void Export(Action<string, ReadOnlySpan<byte>> write)
     {
-        using var tlsKey = state.ReadSealed(root, ClusterTlsKey.Item);
-        using var keys = state.ReadSealed(root, EpochKeyItem.Name);
+        using var tlsKey = _state.ReadSealed(_root, ClusterTlsKey.Item);
+        using var keys = CopyKeys(); // On a full disk, the file may lack the newest key.
         write(BackupReader.TlsKey, tlsKey.Span);
         write(BackupReader.ClusterKey, keys.Span);
-        write(BackupReader.Certificate, System.Text.Encoding.UTF8.GetBytes(state.ReadText(CertificateItem)));
-        write(BackupReader.TrustAnchor, System.Text.Encoding.UTF8.GetBytes(state.ReadText(AnchorItem)));
+        write(BackupReader.Certificate, System.Text.Encoding.UTF8.GetBytes(Certificate));
+        write(BackupReader.TrustAnchor, System.Text.Encoding.UTF8.GetBytes(Anchor));
     }
 
     /// <summary>
