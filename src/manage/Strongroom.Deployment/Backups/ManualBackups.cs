@@ -1,6 +1,5 @@
 using System.Globalization;
 using Strongroom.Aws.Signatures;
-using Strongroom.Client;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Regions;
@@ -17,7 +16,7 @@ public sealed class ManualBackups(Layout layout)
     private static readonly TimeSpan FoundWithin = TimeSpan.FromMinutes(1),
         StoredWithin = TimeSpan.FromMinutes(15);
 
-    private readonly ClusterControl _clusters = new(layout);
+    private readonly ClusterControl _clusters = new(layout) { Liveness = new(TimeProvider.System) };
 
     /// <summary>Makes a backup. Refuses one that would lack the cluster's KMS, unless the options allow that.</summary>
     /// <param name="progress">Null for no reports.</param>
@@ -132,8 +131,8 @@ public sealed class ManualBackups(Layout layout)
     /// <summary>Whether a KMS server is enrolled in the cluster, on this machine or on another.</summary>
     public async Task<bool> HasKmsServerAsync(DeployedCluster cluster, CancellationToken cancel)
     {
-        await using var control = new ControlClient(_clusters.ControlSocket(await _clusters.ServingHsmAsync(cluster, null, cancel)));
-        return (await control.DescribeAsync(cancel)).Counters.Any(counter => counter is { Name: "strongroom_kms_servers", Value: > 0 });
+        var described = await _clusters.DescribeHsmAsync(await _clusters.ServingHsmAsync(cluster, null, cancel), cancel);
+        return described.Counters.Any(counter => counter is { Name: "strongroom_kms_servers", Value: > 0 });
     }
 
     // The servers delete the file when it has arrived. Returns why it has not; null if it has.

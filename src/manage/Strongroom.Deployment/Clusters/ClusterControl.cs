@@ -184,7 +184,10 @@ public sealed class ClusterControl(Layout layout)
     public async Task<HsmRecord> ServingHsmAsync(DeployedCluster cluster, string? except, CancellationToken cancel)
     {
         HsmRecord[] hsms = [.. Hsms(cluster).Where(hsm => hsm.Hsm != except)];
-        foreach (var (hsm, asked) in Ask(hsms.Length > 1 ? hsms : [], cancel))
+
+        // Wait for busy HSMs only if no other HSM serves.
+        ClusterControl[] rounds = Liveness is null ? [this] : [new(layout), this];
+        foreach (var (hsm, asked) in rounds.SelectMany(round => round.Ask(hsms.Length > 1 ? hsms : [], cancel)))
         {
             if ((await asked).State is HsmState.Active or HsmState.Initialized)
             {

@@ -16,6 +16,9 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
 
     private readonly TimeProvider _time = time ?? TimeProvider.System;
 
+    /// <summary>Whether to wait up to a minute for an HSM that runs but does not answer. Otherwise it counts as down after a few seconds.</summary>
+    public bool WaitsForBusyHsms { get; init; }
+
     public async Task<DeploymentStatus> ReadAsync(CancellationToken cancel)
     {
         // All three run at the same time, because each takes several seconds if an HSM does not answer.
@@ -200,11 +203,11 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
 
     private async Task<HsmStatus> ReadAsync(HsmRecord hsm, ChildReport? child, CancellationToken cancel)
     {
-        using var timeout = new CancellationTokenSource(AnswerWithin, _time);
+        using var timeout = new CancellationTokenSource(WaitsForBusyHsms ? Timeout.InfiniteTimeSpan : AnswerWithin, _time);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
         try
         {
-            var described = await new ClusterControl(layout).DescribeHsmAsync(hsm, deadline.Token);
+            var described = await new ClusterControl(layout) { Liveness = WaitsForBusyHsms ? new(_time) : null }.DescribeHsmAsync(hsm, deadline.Token);
             var isStarting = (HsmState)described.State == HsmState.Sealed && RootsOfTrust.IsStarting(described.RootOfTrust, described.Cause);
             var state = isStarting ? HsmRunState.Starting : (HsmRunState)described.State;
 

@@ -25,7 +25,7 @@ internal static class UnsealCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var reader = new StatusReader(layout);
+        var reader = new StatusReader(layout) { WaitsForBusyHsms = true };
         var before = await reader.ReadAsync(cancel);
         var zeroized = before.Hsms.Where(hsm => RootsOfTrust.IsZeroized(layout.Hsm(HsmId.Parse(hsm.Hsm)))).ToArray();
         foreach (var hsm in zeroized)
