@@ -58,20 +58,6 @@ static long seconds_ahead(void)
     return strtol(text, NULL, 10);
 }
 
-#ifdef TIME_PASSES
-int clock_gettime(clockid_t clock, struct timespec *now);
-
-/* .NET looks for the function that reads the boot clock in libc itself. */
-void *dlsym(void *restrict library, const char *restrict name)
-{
-    static void *(*real)(void *, const char *);
-    if (real == NULL) {
-        real = (__typeof__(real))dlvsym(RTLD_NEXT, "dlsym", "GLIBC_2.34");
-    }
-    return library != RTLD_NEXT && strcmp(name, "clock_gettime") == 0 ? (void *)clock_gettime : real(library, name);
-}
-#endif
-
 int clock_gettime(clockid_t clock, struct timespec *now)
 {
     static int (*real)(clockid_t, struct timespec *);

@@ -23,6 +23,20 @@ public sealed class SqliteStoreTests : StoreContract
     }
 
     [Fact]
+    public async Task Failed_close_releases_the_locks()
+    {
+        await Store.DisposeAsync();
+        await using var closing = await SqliteStore.OpenAsync(Database, new() { TurnDeadline = TimeSpan.Zero }, Cancel);
+        using var other = new TurnLock(new(Database), new());
+        await other.TakeAsync(Cancel);
+        Assert.False(other.Join());
+
+        await closing.DisposeAsync();
+
+        Assert.True(other.Join());
+    }
+
+    [Fact]
     public async Task Watch_wakes_for_commits_of_another_connection()
     {
         await using var other = await SqliteStore.OpenAsync(Database, new(), Cancel);
