@@ -35,7 +35,8 @@ public sealed class ClusterKeyRotation(
 
         progress.Done($"all records of {cluster} are encrypted under the new cluster key");
         ClusterKeyStatus.ReportOldKeys(cluster, status.Lacking, status.KeptUntil, progress);
-        progress.Line("Login tickets of the old key end within 16 minutes. Programs that are in use renew theirs before that.");
+        progress.Line("Login tickets of the old key end within 16 minutes, unless another epoch begins first. Programs that are in use renew theirs.");
+        progress.Line("A thief can also renew a forged ticket. If the old key has leaked, change all passwords now.");
         progress.Note("Earlier backups still contain the keys of their time. After a theft, continue with docs/operate/incidents.md.");
     }
 
