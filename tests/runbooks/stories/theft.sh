@@ -35,6 +35,7 @@ echo bob-secret-2 >secrets/bob.new
 block 4
 refused password typed strongroom kms servers --as bob
 replace_secret bob
+sleep 1 # Backups are sorted by whole seconds, and an automatic one may still have the old password.
 block 5
 keys_work
 
