@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Strongroom.Crypto;
 using Strongroom.HsmHost.Identity;
 using Strongroom.HsmHost.Lifecycle;
-using Strongroom.HsmHost.State;
 using Strongroom.HsmHost.Trust;
 using Strongroom.Store.Sealing;
 

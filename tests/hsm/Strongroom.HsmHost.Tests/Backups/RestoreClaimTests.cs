@@ -20,7 +20,7 @@ public sealed class RestoreClaimTests
         var (first, second) = (new RestoreClaim("first", folder.File("first")), new RestoreClaim("second", folder.File("second")));
         string[] paths = ["cluster", "head", "users/admin"];
         var pages = paths.Select(IReadOnlyList<StoredRecord> (path) => [new(path, "x"u8.ToArray(), default)]).ToAsyncEnumerable();
-        await using (var interrupted = await place.CreateAsync(Cancel))
+        await using (var interrupted = await place.OpenOrCreateAsync(Cancel))
         {
             Assert.True(await first.TryTakeAsync(interrupted, Cancel));
             await StoreCopy.WriteAsync(interrupted, pages.Take(written), Cancel);
