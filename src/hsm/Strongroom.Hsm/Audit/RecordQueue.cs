@@ -12,6 +12,7 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
     // All fields below are guarded by Gate.
     private byte[] _buffer = NewBuffer();
     private int _length;
+    private readonly AuditSubject _hsm = new("", Role.None, default, ""); // a subject stores its number, so two logs can't share one
     private object _segmentMark = new(); // changes with each segment, so that a subject knows whether it is already defined in the open segment
     private uint _subjects;
     private ulong _sequence = lastSequence;
@@ -126,10 +127,11 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
 
     private void Encode(in AuditEvent e, long time)
     {
-        if (!ReferenceEquals(e.Subject.Segment, _segmentMark))
+        AuditSubject subject = e.Subject == AuditSubject.Hsm ? _hsm : e.Subject;
+        if (!ReferenceEquals(subject.Segment, _segmentMark))
         {
-            (e.Subject.Segment, e.Subject.Number) = (_segmentMark, ++_subjects);
-            Took(RecordWriter.Subject(_buffer.AsSpan(_length), e.Subject.Number, (int)e.Subject.Role, e.Subject.Instance, e.Subject.User, e.Subject.Address));
+            (subject.Segment, subject.Number) = (_segmentMark, ++_subjects);
+            Took(RecordWriter.Subject(_buffer.AsSpan(_length), subject.Number, (int)subject.Role, subject.Instance, subject.User, subject.Address));
         }
 
         var fields = new EventFields
@@ -137,7 +139,7 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
             Sequence = ++_sequence,
             Time = time,
             Operation = e.Operation,
-            Subject = e.Subject.Number,
+            Subject = subject.Number,
             Result = (uint)e.Result,
             Session = e.Session.Value,
             Mechanism = e.Mechanism.GetValueOrDefault(),
