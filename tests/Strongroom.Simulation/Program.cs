@@ -36,10 +36,24 @@ var runner = new StoryRunner(layout, store is null ? new OneProcess(layout) : ne
 var failures = 0;
 foreach (var story in stories)
 {
+    if (runner.IsStuck)
+    {
+        Console.WriteLine($"FAIL {story}: not run, because the story before it has not stopped");
+        failures++;
+        continue;
+    }
+
     var (real, simulated) = (Clock.Real, Clock.Passed);
     var result = await (Generated(story) is var (seed, acts) ? runner.RunAsync(Step.Generate(seed), acts) : runner.RunAsync(Step.Read(story)));
     var summary =
         $"{Path.GetFileName(story)}: {result.Steps.Count} acts and {(Clock.Passed - simulated).TotalDays / 365:0.0} years in {(Clock.Real - real).TotalSeconds:0} s";
+    if (result.Failure is null && File.Exists(story) && Step.Read(story).Length != result.Steps.Count)
+    {
+        Console.WriteLine($"FAIL {summary}: only these of its acts were possible:\n{string.Join('\n', result.Lines)}");
+        failures++;
+        continue;
+    }
+
     if (result.Failure is null)
     {
         Console.WriteLine($"ok   {summary}; {result.Details}");

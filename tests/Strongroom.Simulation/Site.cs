@@ -11,6 +11,9 @@ namespace Strongroom.Simulation;
 /// <summary>One deployment with its people and its model, for one story. It begins as <c>strongroom init</c> leaves it.</summary>
 internal sealed class Site
 {
+    // A fixed date, so that a story passes the same ends of days and years in each run.
+    private static readonly DateTimeOffset Start = new(2045, 3, 1, 9, 0, 0, TimeSpan.Zero);
+
     public Site(Layout layout, IMachine machine)
     {
         (Layout, Machine) = (layout, machine);
@@ -64,7 +67,7 @@ internal sealed class Site
         Disk.Reset();
         Folders.Delete(Disk.Root);
         Folders.Delete(Scratch);
-        Clock.Jump(Clock.Real - DateTimeOffset.UtcNow);
+        Clock.Jump(Start - DateTimeOffset.UtcNow);
         Directory.CreateDirectory(RegionStore);
         Directory.CreateDirectory(Scratch);
 

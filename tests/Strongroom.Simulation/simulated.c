@@ -153,7 +153,11 @@ void machine_wait_until_idle(void)
 /* .NET yields many times before a thread sleeps. On a busy machine, each yield would give the core away for milliseconds. */
 int sched_yield(void) { return 0; }
 
-static bool is_simulated(const char *path) { return !is_in_observer && strncmp(path, DISK, strlen(DISK)) == 0 && strstr(path, ".log") == NULL; }
+/* The text logs of the programs are left out, but not the segments of the audit log. */
+static bool is_simulated(const char *path)
+{
+    return !is_in_observer && strncmp(path, DISK, strlen(DISK)) == 0 && (strstr(path, ".log") == NULL || strstr(path, "/segment-") != NULL);
+}
 
 /* Locks the disk and counts a change. Returns the errno with which the change must fail, or 0. */
 static int begin_change(enum change change, const char *path, int fd, const struct stat *file, int64_t offset, int64_t length, bool needs_space)
@@ -168,7 +172,7 @@ static int begin_change(enum change change, const char *path, int fd, const stru
     } else if (fault == KILL && atomic_exchange(&state->fault, NO_FAULT) == KILL) {
         kill(getpid(), SIGKILL);
     }
-    return fault == DISK_FULL && needs_space ? ENOSPC : fault == STORE_FAILS && strstr(path, "/store.db") != NULL ? EIO : 0;
+    return fault == DISK_FULL && needs_space ? ENOSPC : fault == STORE_FAILS && strstr(path, ".db") != NULL ? EIO : 0;
 }
 
 static long end_change(int error, long result)

@@ -37,13 +37,10 @@ internal static class ClusterKeyActs
                 await site.Model.TryAsync(message, text => OpensAsync(site.Programs.Owner, name, handle, Convert.FromBase64String(text)));
             }
 
-            var use = UseAsync(site.Programs.Partner, name, handle);
-            await ((Task)use).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            BrokenRuleException.ThrowIf(
-                use.IsCompletedSuccessfully && !(state == Model.Enabled && shared.ContainsKey(name)),
-                "a key is used without permission",
-                name
-            );
+            var use = UseAsync(state == Model.Enabled ? site.Programs.Partner : site.Programs.Owner, name, handle);
+            var isAllowed = state == Model.Enabled && shared.ContainsKey(name);
+            await ((Task)use).ConfigureAwait(isAllowed ? ConfigureAwaitOptions.None : ConfigureAwaitOptions.SuppressThrowing);
+            BrokenRuleException.ThrowIf(use.IsCompletedSuccessfully && !isAllowed, "a key is used without permission", name);
         }
     }
 

@@ -24,6 +24,7 @@ internal static class HsmActs
             ),
             new("unseal-hsms", 12, 40, (site, _) => site.Model.LeftSealed.Count > 0 ? new("unseal all HSMs", _ => UnsealAllAsync(site)) : null),
             new("zeroize-hsm", 2, 20, (site, number) => Act.On(Spare(site), number, hsm => Zeroize(site, hsm.Hsm))) { RunsAlone = true },
+            new("replace-hsms", 1, 0, (site, _) => site.Hsms.Length < MaxHsms ? ReplaceAll(site) : null),
             new("make-audit-durable", 3, 0, (site, _) => site.Model.Is(DurableAudit, Facts.Absent) ? MakeAuditDurable(site) : null),
         ];
 
@@ -54,12 +55,20 @@ internal static class HsmActs
 
     public static async Task RemoveAsync(Site site, string hsm, CancellationToken cancel)
     {
-        _ = site.Admins.AreTooFew || site.Model.Expendable.Add(hsm);
-        await new HsmRemoval(site.Layout, Transcript.Commands, TimeProvider.System).RunAsync(null, hsm, null, site.Admins.Credentials, cancel);
-        site.Model.LeftSealed.Remove(hsm);
+        // Two removals can run at the same time.
+        lock (site.Model)
+        {
+            site.Model.Expendable.UnionWith(site.Admins.AreTooFew ? [] : [hsm]);
+        }
 
-        // An HSM that is down while all HSMs that it knows are replaced can't start: docs/operate/hsms.md.
-        site.Model.Expendable.UnionWith(site.Model.LeftSealed);
+        await new HsmRemoval(site.Layout, Transcript.Commands, TimeProvider.System).RunAsync(null, hsm, null, site.Admins.Credentials, cancel);
+        lock (site.Model)
+        {
+            site.Model.LeftSealed.Remove(hsm);
+
+            // An HSM that is down while all HSMs that it knows are replaced can't start: docs/operate/hsms.md.
+            site.Model.Expendable.UnionWith(site.Model.LeftSealed);
+        }
     }
 
     public static Task UnsealAllAsync(Site site)
@@ -106,6 +115,22 @@ internal static class HsmActs
             },
             Acknowledged = () => site.Model.Removed.Add(hsm),
         };
+
+    // No time passes in between, so the new HSM must have all keys when its addition is acknowledged.
+    private static Plan ReplaceAll(Site site)
+    {
+        Plan[] erasures = [.. site.Hsms.Select(hsm => Zeroize(site, hsm.Hsm))];
+        return new("add an HSM, and zeroize all others", async cancel =>
+        {
+            await AddAsync(site, cancel);
+            foreach (var erasure in erasures)
+            {
+                await erasure.BeforeAsync!();
+                await erasure.RunAsync(cancel);
+                erasure.Acknowledged!();
+            }
+        });
+    }
 
     private static Plan MakeAuditDurable(Site site) => Plan.Event("set the audit mode of all HSMs to durable", async () =>
         {

@@ -20,14 +20,24 @@ internal static class KmsKeyActs
     private static readonly TimeSpan MinWait = TimeSpan.FromDays(7) - TimeSpan.FromMinutes(2),
         MaxWait = TimeSpan.FromDays(30);
 
-    public static Act[] All => [new("create-kms-key", 50, 30, (site, number) => site.Model.Facts.In(Keys).Length < MaxKeys
-                    ? Create(
-                        site,
-                        number % 12 == 11 ? "imported"
-                            : number % 4 == 3 ? "ecdsa"
-                            : "aes"
-                    )
-                    : null), OnKey("import-material", 50, Empty, (site, key) => new($"import the material of {key}", _ => ImportAsync(site, IdOf(site, key))) { Change = (key, Model.Enabled) }), OnKey("use-kms-key", 900, Model.Enabled, Use), OnKey("rotate-kms-key", 15, Model.Enabled, (site, key) => !Rotates(key) ? null : new($"rotate {key}", _ => RotateAsync(site, key))), OnKey("rotate-yearly", 5, Model.Enabled, (site, key) => !Rotates(key) ? null : Call(site, "EnableKeyRotation", key)), OnKey("disable-kms-key", 8, Model.Enabled, (site, key) => Call(site, "DisableKey", key) with { Change = (key, Model.Disabled) }), OnKey("enable-kms-key", 30, Model.Disabled, (site, key) => Call(site, "EnableKey", key) with { Change = (key, Model.Enabled) }), OnKey("schedule-deletion", 20, Model.Enabled, (site, key) => key == site.Model.Facts.In(Keys).MinBy(one => one.Length) ? null : Schedule(site, key)), OnKey("cancel-deletion", 12, Pending, (site, key) => Call(site, "CancelKeyDeletion", key) with { Change = (key, Model.Disabled) }), OnKey("change-grant", 30, Model.Enabled, ChangeGrant), OnKey("change-policy", 30, Model.Enabled, ChangePolicy)];
+    public static Act[] All =>
+        [
+            new("create-kms-key", 50, 30, (site, number) => site.Model.Facts.In(Keys).Length < MaxKeys ? Create(site, number) : null),
+            OnKey("import-material", 50, Empty, (site, key) =>
+                new($"import the material of {key}", _ => ImportAsync(site, IdOf(site, key))) { Change = (key, Model.Enabled) }
+            ),
+            OnKey("use-kms-key", 900, Model.Enabled, Use),
+            OnKey("rotate-kms-key", 15, Model.Enabled, (site, key) => !Rotates(key) ? null : new($"rotate {key}", _ => RotateAsync(site, key))),
+            OnKey("rotate-yearly", 5, Model.Enabled, (site, key) => !Rotates(key) ? null : Call(site, "EnableKeyRotation", key)),
+            OnKey("disable-kms-key", 8, Model.Enabled, (site, key) => Call(site, "DisableKey", key) with { Change = (key, Model.Disabled) }),
+            OnKey("enable-kms-key", 30, Model.Disabled, (site, key) => Call(site, "EnableKey", key) with { Change = (key, Model.Enabled) }),
+            OnKey("schedule-deletion", 20, Model.Enabled, (site, key) =>
+                key == site.Model.Facts.In(Keys).MinBy(one => one.Length) ? null : Schedule(site, key)
+            ),
+            OnKey("cancel-deletion", 12, Pending, (site, key) => Call(site, "CancelKeyDeletion", key) with { Change = (key, Model.Disabled) }),
+            OnKey("change-grant", 30, Model.Enabled, ChangeGrant),
+            OnKey("change-policy", 30, Model.Enabled, ChangePolicy),
+        ];
 
     public static async Task CheckAsync(Site site)
     {
@@ -60,8 +70,12 @@ internal static class KmsKeyActs
     private static Act OnKey(string name, int weight, string state, Func<Site, string, Plan?> plan) =>
         new(name, weight, 30, (site, number) => Act.On(site.Model.Facts.In(Keys).Where(key => site.Model.Is(key, state)), number, key => plan(site, key)));
 
-    private static Plan Create(Site site, string kind)
+    private static Plan Create(Site site, int number)
     {
+        var kind =
+            number % 12 == 11 ? "imported"
+            : number % 4 == 3 ? "ecdsa"
+            : "aes";
         var name = site.Model.NewName(kind);
         object input = Signs(name)
             ? new

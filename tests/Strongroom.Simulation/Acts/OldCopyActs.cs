@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Status;
 
 namespace Strongroom.Simulation.Acts;
 
@@ -46,36 +47,59 @@ internal static class OldCopyActs
         var plan = site.Machine.Etcd is null
             ? PutBack(site, copy, site.Layout.Cluster(ClusterId.Parse(site.Cluster.Cluster)), Model.Cluster)
             : PutBack(site, copy, EtcdServer.Data, Model.Cluster, Model.Kms);
-        var isOlder = !site.Model.Facts.BackTo(copy.Facts, Model.Cluster).States.Keys.SequenceEqual(site.Model.Facts.States.Keys);
         site.Model.Scheduled.Clear();
-        return plan with
+        return WithAcceptance(site, copy, plan, Model.Cluster) with
         {
-            RunAsync = cancel => BackupActs.AcceptAsync(site, cancel),
-            CheckAsync = isOlder ? EvidenceRules.ExpectAcceptance(site) : null,
             MayNeedRestore = site.Machine.Etcd is null ? copy.IsPastRetention && copy.Epoch < site.Model.Epoch : MayHaveUnusableKeys(copy),
         };
     }
 
-    private static Plan KmsStore(Site site, OldCopy copy) =>
-        KmsFolder(site, copy) with
-        {
-            Text = $"put back the KMS's store from {copy}",
-            BeforeAsync = () => WhileStoppedAsync(site, () =>
-                {
-                    var store = new KmsFiles(site.Layout).Store;
-                    Array.ForEach([store, store + "-wal", store + "-shm"], File.Delete);
-                    Array.ForEach(Array.FindAll([store, store + "-wal"], file => File.Exists(copy.Of(file))), file => Folders.CopyFile(copy.Of(file), file));
-                    site.Model.Facts = site.Model.Facts.BackTo(copy.Facts, Model.Kms);
-                }),
-        };
-
-    private static Plan KmsFolder(Site site, OldCopy copy)
+    private static Plan KmsStore(Site site, OldCopy copy)
     {
-        site.Model.Scheduled.Clear();
-        return PutBack(site, copy, new KmsFiles(site.Layout).Folder, Model.Kms) with
+        return KmsRecords(site, copy, Plan.Event($"put back the KMS's store from {copy}", () => WhileStoppedAsync(site, Replace)));
+
+        void Replace()
         {
-            RunAsync = cancel => BackupActs.AcceptAsync(site, cancel),
+            var store = new KmsFiles(site.Layout).Store;
+            Array.ForEach([store, store + "-wal", store + "-shm"], File.Delete);
+            Array.ForEach(Array.FindAll([store, store + "-wal"], file => File.Exists(copy.Of(file))), file => Folders.CopyFile(copy.Of(file), file));
+            site.Model.Facts = site.Model.Facts.BackTo(copy.Facts, Model.Kms);
+        }
+    }
+
+    private static Plan KmsFolder(Site site, OldCopy copy) => KmsRecords(site, copy, PutBack(site, copy, new KmsFiles(site.Layout).Folder, Model.Kms));
+
+    private static Plan KmsRecords(Site site, OldCopy copy, Plan putBack)
+    {
+        // The copy may lack a cancellation, so keys that are in use now must get a new waiting period.
+        site.Model.Scheduled.Clear();
+        foreach (var key in site.Model.Facts.In(KmsKeyActs.Keys).Where(key => !site.Model.Is(key, KmsKeyActs.Pending)))
+        {
+            site.Model.Scheduled[key] = Clock.Passed;
+        }
+
+        return WithAcceptance(site, copy, putBack, Model.Kms) with
+        {
             MayNeedRestore = MayHaveUnusableKeys(copy),
+        };
+    }
+
+    private static Plan WithAcceptance(Site site, OldCopy copy, Plan putBack, string path)
+    {
+        // An HSM that was sealed since the copy can't know that the store is older.
+        var (isOlder, informed) = (site.Model.Facts.DiffersFrom(copy.Facts, path), site.UnsealedHsms.Select(hsm => hsm.Hsm).ToArray());
+        return putBack with
+        {
+            BeforeAsync = async () =>
+            {
+                await putBack.BeforeAsync!();
+                await site.Machine.PassAsync(TimeSpan.FromSeconds(10));
+                var status = await new StatusReader(site.Layout).ReadAsync(CancellationToken.None);
+                var serves = path == Model.Kms ? status.ServersServe : status.Hsms.Any(hsm => hsm.IsServing && informed.Contains(hsm.Hsm));
+                BrokenRuleException.ThrowIf(isOlder && serves, "an older state serves without an acceptance", path);
+            },
+            RunAsync = cancel => BackupActs.AcceptAsync(site, cancel),
+            CheckAsync = isOlder ? EvidenceRules.ExpectAcceptance(site) : null,
         };
     }
 

@@ -32,7 +32,7 @@ internal static class TimeActs
     private static Plan Jump(Site site, TimeSpan by) => Plan.Event($"the clock is wrong by {by.TotalDays} days for some minutes", async () =>
         {
             await site.ReconnectAsync();
-            site.Model.MayLackLogs = true;
+            site.Model.ExcuseLogsUntil(DateTimeOffset.MaxValue);
             Clock.Jump(by);
             await SettleAsync(site, TimeSpan.FromMinutes(5));
             Clock.Jump(-by);

@@ -13,7 +13,7 @@ namespace Strongroom.Simulation.Acts;
 /// <summary>The replacement of certificates, roots of trust, identities and the keys that protect other keys.</summary>
 internal static class TrustActs
 {
-    private const string WithdrawnServers = $"{Model.Cluster}/withdrawn";
+    private const string Withdrawn = $"{Model.Cluster}/withdrawn";
 
     public static Act[] All =>
         [
@@ -36,6 +36,9 @@ internal static class TrustActs
             new("schedule-rotation", 3, 30, Schedule) { NeedsApprovals = true },
             new("withdraw-kms-server", 3, 30, (site, _) => Withdraw(site)) { NeedsApprovals = true },
         ];
+
+    /// <summary>Checks that the HSMs still refuse the identity that was withdrawn last.</summary>
+    public static Task CheckAsync(Site site) => site.Model.TryAsync(Withdrawn, identity => IsRefusedAsync(site, Convert.FromBase64String(identity)));
 
     public static async Task RenewAsync(Site site, CancellationToken cancel)
     {
@@ -103,7 +106,7 @@ internal static class TrustActs
             ? new("begin to rotate the KMS's metadata key", cancel => KmsAsync(site, rotation => rotation.BeginAsync(cancel)))
             : new("rotate the KMS's metadata key", cancel => KmsAsync(site, rotation => rotation.RunAsync(cancel)))
             {
-                CheckAsync = () => RequireRefusedAsync(site, identity),
+                CheckAsync = async () => BrokenRuleException.ThrowIf(!await IsRefusedAsync(site, identity), "the old identity of a KMS server still works", ""),
             };
     }
 
@@ -158,28 +161,27 @@ internal static class TrustActs
         var files = new KmsFiles(site.Layout);
         var (name, identity) = (files.Require().Server, files.InstanceKey());
         site.Operator.MayEnrolKms = true;
+        site.Model.Set(Withdrawn, Facts.Absent);
         return new($"withdraw {name}", cancel =>
             site.Admins.ChangeAsync(new ApprovedChange(ApprovedOperation.WithdrawKmsServer, name), admin => admin.WithdrawKmsServerAsync(name, cancel))
         )
         {
-            Change = (WithdrawnServers, name),
+            Change = (Withdrawn, Convert.ToBase64String(identity)),
             Logs = AuditOperation.WithdrawKmsServer,
-            CheckAsync = () => RequireRefusedAsync(site, identity),
         };
     }
 
-    private static async Task RequireRefusedAsync(Site site, byte[] identity)
+    private static async Task<bool> IsRefusedAsync(Site site, byte[] identity)
     {
         await using var server = new HsmClient(await site.Clusters.ClientOptionsAsync(site.Cluster, CancellationToken.None) with { InstanceKey = identity });
         try
         {
             await server.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(0));
+            return false;
         }
         catch (HsmRefusedException)
         {
-            return;
+            return true;
         }
-
-        throw new BrokenRuleException("the old identity of a KMS server still works", "");
     }
 }

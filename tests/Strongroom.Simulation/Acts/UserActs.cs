@@ -75,12 +75,15 @@ internal static class UserActs
     private static Plan ChangePassword(Site site, string user)
     {
         var (change, password) = (Of(ApprovedOperation.ChangePassword, user), site.Model.NewName("password"));
+        var old = site.Model.Facts[user].First();
         return new($"change the password of {user}", cancel =>
             site.Admins.ChangeAsync(change, admin => admin.ChangePasswordAsync(change.Target, Wire.Role.CryptoUser, Encoding.UTF8.GetBytes(password), cancel))
         )
         {
             Change = (user, password),
             Logs = AuditOperation.ChangePassword,
+            CheckAsync = async () =>
+                BrokenRuleException.ThrowIf(await LogsInAsync(site.Programs.Visitor, change.Target, old), "an old password still works", user),
         };
     }
 

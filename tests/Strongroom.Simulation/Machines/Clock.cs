@@ -61,7 +61,7 @@ internal static class Clock
                 skip = FirstSkip;
                 waiter.SetResult();
             }
-            else
+            else if (!SimulatedProcess.IsAnyBusy)
             {
                 Skip(skip);
                 skip = skip * 1.5 < MaxSkip ? skip * 1.5 : MaxSkip;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Strongroom.Deployment.Supervision;
@@ -8,6 +9,8 @@ namespace Strongroom.Simulation.Machines;
 [SuppressMessage("Design", "CA1001", Justification = "The token source has no timer and no handle.")]
 internal sealed class SimulatedProcess
 {
+    private static readonly ConcurrentDictionary<int, bool> Receivers = [];
+
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
 
@@ -17,12 +20,27 @@ internal sealed class SimulatedProcess
         _running = Task.Run(() => Files.Background.RepeatAsync(TimeSpan.FromSeconds(1), TimeProvider.System, stop => RunOnceAsync(program, stop), _stop.Token));
     }
 
+    /// <summary>Whether a <c>cat</c> is starting, or has got a signal that its program has not noticed yet.</summary>
+    public static bool IsAnyBusy => Receivers.Any(receiver => !Sleeps(receiver.Key));
+
     public ChildReport Report { get; private set; }
 
     public Task StopAsync()
     {
         _ = _stop.CancelAsync();
         return _running;
+    }
+
+    private static bool Sleeps(int process)
+    {
+        try
+        {
+            return File.ReadAllText($"/proc/{process}/stat").Contains(") S ", StringComparison.Ordinal);
+        }
+        catch (IOException)
+        {
+            return false;
+        }
     }
 
     private async Task RunOnceAsync(Func<CancellationToken, Task> program, CancellationToken stop)
@@ -32,7 +50,9 @@ internal sealed class SimulatedProcess
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         Report = Report with { State = ChildState.Running, Pid = receiver.Id, Starts = Report.Starts + 1 };
         var running = program(ending.Token);
+        Receivers[receiver.Id] = true;
         await Task.WhenAny(running, receiver.WaitForExitAsync(ending.Token));
+        Receivers.TryRemove(receiver.Id, out _);
         await ending.CancelAsync();
         await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Report = Report with { State = ChildState.Waiting, Pid = 0, Cause = running.Exception?.InnerException?.Message ?? "" };

@@ -15,9 +15,9 @@ internal static class Bounds
         return
         [
             ("files", files.Length, 400),
-            ("MiB of files", files.Sum(file => file.Length) >> 20, 100),
+            ("MiB of files", files.Sum(SizeOf) >> 20, 100),
             ("backups", backups.Length, 300),
-            ("KiB in a backup", backups.Select(file => file.Length).DefaultIfEmpty().Max() >> 10, 300),
+            ("KiB in a backup", backups.Select(SizeOf).DefaultIfEmpty().Max() >> 10, 300),
             ("MiB of objects", GC.GetTotalMemory(forceFullCollection: true) >> 20, 200),
             ("threads", process.Threads.Count, 100),
             ("open files", process.HandleCount, 800),
@@ -38,6 +38,9 @@ internal static class Bounds
         var mapped = File.ReadLines("/proc/self/maps").FirstOrDefault(line => line.Contains(Disk.Root + "/", StringComparison.Ordinal));
         BrokenRuleException.ThrowIf(mapped is not null, "a database is never closed", $"{mapped}");
     }
+
+    // The programs may delete a file meanwhile.
+    private static long SizeOf(FileInfo file) => file.Exists ? file.Length : 0;
 
     private static IEnumerable<FileInfo> FilesIn(DirectoryInfo folder) =>
         folder.GetFiles().Where(file => file.LinkTarget is null).Concat(folder.GetDirectories().Where(inner => !Logs.Contains(inner.Name)).SelectMany(FilesIn));

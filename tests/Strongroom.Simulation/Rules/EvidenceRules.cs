@@ -7,13 +7,26 @@ namespace Strongroom.Simulation.Rules;
 /// <summary>Compares the evidence with the acts that the model knows.</summary>
 internal static class EvidenceRules
 {
+    // A period begins at a whole second.
+    private static readonly TimeSpan Rounding = TimeSpan.FromSeconds(1);
+
     /// <param name="lastActs">The period begins before this many acts. Null: with the cluster.</param>
     public static async Task CheckAsync(Site site, int? lastActs)
     {
-        var acts = site.Model.Logged.TakeLast(lastActs ?? int.MaxValue).ToArray();
-        var report = await CollectAsync(site, lastActs is null || acts.Length == 0 ? null : acts[0].Date);
+        var whole = site.Model.LogsAreWholeSince;
+        await CheckSinceAsync(site, site.Model.Logged.TakeLast(lastActs ?? 0).Min(act => (DateTimeOffset?)act.Date), mustBeComplete: whole is null);
+        if (DateTimeOffset.UtcNow - whole > Rounding)
+        {
+            await CheckSinceAsync(site, whole + Rounding, mustBeComplete: true);
+        }
+    }
+
+    private static async Task CheckSinceAsync(Site site, DateTimeOffset? since, bool mustBeComplete)
+    {
+        var acts = site.Model.Logged.Where(act => !(act.Date < since));
+        var report = await CollectAsync(site, since);
         BrokenRuleException.ThrowIf(
-            report.Gaps.Count > 0 && !site.Model.MayLackLogs && site.Model.LeftSealed.Count == 0,
+            report.Gaps.Count > 0 && mustBeComplete && site.Model.LeftSealed.Count == 0,
             "evidence is incomplete without a fault",
             string.Join(' ', report.Gaps)
         );

@@ -32,5 +32,11 @@ internal sealed record Facts(ImmutableSortedDictionary<string, ImmutableHashSet<
     public Facts BackTo(Facts earlier, string path) =>
         new(States.RemoveRange(Below(path)).AddRange(earlier.Below(path).Select(subject => KeyValuePair.Create(subject, earlier[subject]))));
 
+    /// <summary>Whether a store must have changed between the two moments. Programs keep their messages themselves.</summary>
+    public bool DiffersFrom(Facts other, string path) =>
+        Below(path)
+            .Union(other.Below(path))
+            .Any(subject => !subject.Contains("/messages/", StringComparison.Ordinal) && !this[subject].Overlaps(other[subject]));
+
     private IEnumerable<string> Below(string path) => States.Keys.Where(subject => subject.StartsWith(path + "/", StringComparison.Ordinal));
 }

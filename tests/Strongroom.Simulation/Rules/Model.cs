@@ -21,8 +21,11 @@ internal sealed class Model
     /// <summary>The acknowledged acts that complete evidence must show, with the earliest date at which each can be logged.</summary>
     public List<(AuditOperation Operation, DateTimeOffset Date)> Logged { get; } = [];
 
-    /// <summary>Whether a fault may have destroyed a part of an audit log. Otherwise evidence must be complete.</summary>
+    /// <summary>Whether a fault of the present step may have destroyed a part of an audit log.</summary>
     public bool MayLackLogs { get; set; }
+
+    /// <summary>Evidence of a period that begins at this date or later must be complete. Null: no fault has affected a log.</summary>
+    public DateTimeOffset? LogsAreWholeSince { get; private set; }
 
     /// <summary>When the waiting period of each scheduled KMS key began, by <see cref="Clock.Passed"/>.</summary>
     public Dictionary<string, TimeSpan> Scheduled { get; } = [];
@@ -37,6 +40,8 @@ internal sealed class Model
 
     /// <summary>The epoch of the cluster key at the last check.</summary>
     public ulong Epoch { get; set; }
+
+    public void ExcuseLogsUntil(DateTimeOffset date) => LogsAreWholeSince = LogsAreWholeSince > date ? LogsAreWholeSince : date;
 
     public string NewName(string kind) => $"{kind}{++_names}";
 

@@ -35,11 +35,14 @@ internal sealed class Shrinker(StoryRunner runner, StoryResult failed)
         return _shortest;
     }
 
+    private static bool EndsLike(StoryResult one, StoryResult other) =>
+        one.Failure?.Rule == other.Failure!.Rule && one.Steps.Count > 0 && one.Steps[^1].Step.Act == other.Steps[^1].Step.Act;
+
     private static Step WithoutFault(Step step) => new(step.Act, step.Number);
 
     private async Task<bool> TryAsync(Step[] story)
     {
-        if (Clock.Real > _end || Clock.Passed > MaxSimulated || await runner.RunAsync(story) is var result && result.Failure?.Rule != _shortest.Failure!.Rule)
+        if (runner.IsStuck || Clock.Real > _end || Clock.Passed > MaxSimulated || await runner.RunAsync(story) is var result && !EndsLike(result, _shortest))
         {
             return false;
         }

@@ -72,10 +72,12 @@ internal sealed record Step(Act Act, int Number, Fault Fault = Fault.None, int W
         : new Step(act, number, fault, fault > Fault.StoreFails ? 0 : write);
 
     private static Step Parse(string[] words) =>
-        new(
-            Act.All.FirstOrDefault(act => act.Name == words[0]) ?? throw new FormatException($"There is no act {words[0]}."),
-            int.Parse(words.ElementAtOrDefault(1) ?? "0", CultureInfo.InvariantCulture),
-            Enum.Parse<Fault>(words.ElementAtOrDefault(2) ?? nameof(Fault.None)),
-            int.Parse(words.ElementAtOrDefault(3) ?? "0", CultureInfo.InvariantCulture)
-        );
+        words is [_, _, var fault] && Enum.Parse<Fault>(fault) <= Fault.StoreFails
+            ? throw new FormatException($"{fault} needs the number of a write.")
+            : new(
+                Act.All.FirstOrDefault(act => act.Name == words[0]) ?? throw new FormatException($"There is no act {words[0]}."),
+                int.Parse(words.ElementAtOrDefault(1) ?? "0", CultureInfo.InvariantCulture),
+                Enum.Parse<Fault>(words.ElementAtOrDefault(2) ?? nameof(Fault.None)),
+                int.Parse(words.ElementAtOrDefault(3) ?? "0", CultureInfo.InvariantCulture)
+            );
 }

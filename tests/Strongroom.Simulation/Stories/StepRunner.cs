@@ -74,6 +74,7 @@ internal sealed class StepRunner(Site site)
             await ObserveAsync();
         }
 
+        await (acknowledged is [{ ChangesNothing: true }] ? Task.CompletedTask : TrustActs.CheckAsync(site));
         site.Backups.Follow(_possible.Or(_model.Facts));
         site.Backups.Check(status);
         foreach (var plan in acknowledged)
@@ -81,7 +82,12 @@ internal sealed class StepRunner(Site site)
             await (plan.CheckAsync?.Invoke() ?? Task.CompletedTask);
         }
 
-        _possible = _model.Facts;
+        if (_model.MayLackLogs)
+        {
+            _model.ExcuseLogsUntil(DateTimeOffset.UtcNow);
+        }
+
+        (_possible, _model.MayLackLogs) = (_model.Facts, false);
     }
 
     private async Task ObserveAsync()
@@ -115,14 +121,23 @@ internal sealed class StepRunner(Site site)
     private async Task RequireRefusalAsync(Plan plan)
     {
         site.Admins.AreTooFew = true;
-        BrokenRuleException.ThrowIf(await TryAsync(plan with { Change = null }, CancellationToken.None), "an act happened without its approvals", plan.Text);
-        site.Admins.AreTooFew = false;
+        try
+        {
+            await plan.RunAsync(CancellationToken.None);
+        }
+        catch (Exception refusal) when (refusal.Message.Contains("approval", StringComparison.OrdinalIgnoreCase))
+        {
+            site.Admins.AreTooFew = false;
+            return;
+        }
+
+        throw new BrokenRuleException("an act happened without its approvals", plan.Text);
     }
 
     private async Task<bool> TryWithWrongClockAsync(Step step, Plan plan)
     {
         var error = TimeSpan.FromDays(step.Number % 2 == 0 ? step.Number + 1 : -step.Number);
-        _model.MayLackLogs = true;
+        _model.ExcuseLogsUntil(DateTimeOffset.MaxValue);
         Clock.Jump(error);
         var isAcknowledged = await TryAsync(plan, CancellationToken.None);
         await site.Machine.PassAsync(TimeSpan.FromMinutes(1));
@@ -150,7 +165,7 @@ internal sealed class StepRunner(Site site)
             Fault.CtrlC => MachineState.NoFault,
             _ => MachineState.Kill,
         };
-        _model.MayLackLogs = true;
+        _model.MayLackLogs |= step.Fault != Fault.CtrlC;
         Disk.FailAt(step.Write, fault, () =>
         {
             Transcript.Add($"{step.Fault} begins");

@@ -10,6 +10,9 @@ internal sealed class StoryRunner(Layout layout, IMachine machine)
     // Only for a step that hangs.
     private static readonly TimeSpan MaxRealTime = TimeSpan.FromMinutes(5);
 
+    /// <summary>Whether work of an earlier story still runs. No further story can run in this process.</summary>
+    public bool IsStuck { get; private set; }
+
     public async Task<StoryResult> RunAsync(IEnumerable<Step> story, int maxActs = int.MaxValue)
     {
         var (site, done) = (new Site(layout, machine), new List<(Step Step, string Text)>());
@@ -49,7 +52,9 @@ internal sealed class StoryRunner(Layout layout, IMachine machine)
         finally
         {
             Disk.FailAt(0, MachineState.NoFault);
-            await LimitAsync(site.StopAsync());
+            var stop = IsStuck ? Task.CompletedTask : LimitAsync(site.StopAsync());
+            await stop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            IsStuck |= stop.IsFaulted;
         }
 
         Plan? Begin(Step step)
@@ -65,7 +70,7 @@ internal sealed class StoryRunner(Layout layout, IMachine machine)
         }
     }
 
-    private static async Task LimitAsync(Task work)
+    private async Task LimitAsync(Task work)
     {
         for (
             var end = Clock.Real + MaxRealTime;
@@ -73,7 +78,8 @@ internal sealed class StoryRunner(Layout layout, IMachine machine)
             await work.WaitAsync(TimeSpan.FromMinutes(1)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing)
         )
         {
-            BrokenRuleException.ThrowIf(Clock.Real > end, "a step never ends", "");
+            IsStuck = Clock.Real > end;
+            BrokenRuleException.ThrowIf(IsStuck, "a step never ends", "");
         }
 
         await work;
