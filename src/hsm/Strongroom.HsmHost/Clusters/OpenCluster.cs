@@ -103,9 +103,11 @@ internal sealed class OpenCluster(
 
     public async ValueTask DisposeAsync()
     {
-        await Module.DisposeAsync();
-        await store.DisposeAsync();
-        identity.Dispose();
+        using (identity)
+        await using (store)
+        {
+            await Module.DisposeAsync();
+        }
     }
 
     /// <summary>
