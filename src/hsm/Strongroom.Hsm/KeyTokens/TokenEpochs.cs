@@ -287,11 +287,11 @@ internal sealed class TokenEpochs : IDisposable
         TokenEpoch? oldest = _view.Epochs.Values.MinBy(epoch => epoch.Number);
         if (
             _view.Epochs.Values.MaxBy(epoch => epoch.Number) is { Begun: null } lost
-            && _passed.Look().Since(lost.Used) > KeysArrive
+            && (_passed.Look().Since(lost.Used) > KeysArrive || (_state.Membership.IsAlone && !_held.Has(lost)))
             && !_state.Membership.Members.Keys.Any(member => _view.Holders.GetValueOrDefault(member)?.Newest >= lost.Number)
         )
         {
-            // The HSM that generated its key was removed before another HSM received the key.
+            // The HSM that generated its key was removed before another HSM received the key, or a backup of that moment was restored.
             return await WriteAsync(
                 () => _view.Epochs.ContainsKey(lost.Number),
                 [KmsRecords.PathOfEpoch(lost.Number)],

@@ -12,6 +12,8 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
     // An empty file, whose modification time is the time of the last backup.
     private const string LastItem = "last-backup";
 
+    private static readonly TimeSpan KeysArriveWithin = TimeSpan.FromSeconds(30);
+
     private long _copied;
 
     /// <summary>How many records the running or last backup has copied.</summary>
@@ -33,6 +35,18 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         CancellationToken cancel
     )
     {
+        for (
+            var began = clock.GetTimestamp();
+            kms is { HasKms: true } && !cluster.Module.KmsServers.IsHolder;
+            await Task.Delay(TimeSpan.FromSeconds(0.2), clock, cancel)
+        )
+        {
+            if (clock.GetElapsedTime(began) > KeysArriveWithin)
+            {
+                throw new StateException("this HSM lacks the KMS's epoch keys, so its backup could not restore the KMS. Start the cluster's other HSMs");
+            }
+        }
+
         for (var attempt = 1; ; attempt++)
         {
             try

@@ -173,6 +173,24 @@ public sealed class EpochRecoveryTests
         Assert.Equal(0UL, hsm.Module.Parts.State.Kms.Holders[hsm.Name].Newest);
     }
 
+    [Fact]
+    public async Task Only_HSM_does_not_wait_for_a_key_that_a_lost_HSM_has_generated()
+    {
+        await using EpochCluster cluster = await EpochCluster.StartAsync();
+        await cluster.EnrolAsync("kms-1");
+        (EpochCluster.Node lost, EpochCluster.Node left) = (cluster.Members[0], await cluster.AddAsync("hsm-2"));
+        await cluster.StopAsync();
+        await cluster.StartAsync(lost);
+        await cluster.PassAsync(31);
+        Assert.Null(lost.Module.Parts.State.Kms.Epochs[2].Begun);
+
+        await cluster.StopAsync();
+        cluster.Members.Remove(lost);
+        await cluster.AcceptAsync(left);
+        await cluster.PassAsync(0);
+        Assert.All(left.Module.Parts.State.Kms.Epochs.Values, epoch => Assert.NotNull(epoch.Begun));
+    }
+
     /// <summary>A KMS server with one key.</summary>
     private sealed class Kms
     {
