@@ -30,12 +30,18 @@ check_format() {
 }
 
 lint_scripts() {
-    shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/{deployment,runner}.sh tests/runbooks/{run,stories/*.sh}
+    shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/{deployment,runner}.sh tests/runbooks/{run,stories/*.sh} tests/Strongroom.Simulation/run
 }
 
 # The test programs of the C library mostly wait, so they run beside each other.
 library_tests() { # [VARIABLE=VALUE…]
     make -s -j2 -C native "$@" tests && make -s -j6 --keep-going --output-sync -C native "$@" test
+}
+
+simulate() { tests/Strongroom.Simulation/run "$@"; }
+
+odd_seeds() { # STORIES ACTS
+    for _ in $(seq "$1"); do echo "$((2 * RANDOM + 1)):$2"; done
 }
 
 # Copies the programs that are already built into one folder, and passes it to the command.

@@ -1,0 +1,27 @@
+# Sequences that have shown defects. Generated stories change with the table of acts, so these are kept here.
+create-key 0
+use-key 0
+create-kms-key 0
+use-kms-key 0
+
+# An accepted older store must keep the newer epoch keys. A store that fails while it is closed must release its lock.
+copy-disk 0
+rotate-metadata-key 0
+old-cluster-store 0 StoreFails 1
+
+# A store that can't be opened on a full disk must leave no connection open.
+restart-hsm 0 FullDisk 1
+use-key 0 PowerLoss 1
+
+# A new HSM must have the KMS's keys when its addition is acknowledged.
+replace-hsms 0
+
+# A due rotation must not block the enrolment of a KMS server.
+schedule-rotation 7
+days-pass 7
+withdraw-kms-server 0
+
+# An interrupted restore can be repeated.
+back-up 0
+lose-machine 0 PowerLoss 150
+collect-evidence 0
