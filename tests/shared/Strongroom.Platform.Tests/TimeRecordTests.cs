@@ -152,6 +152,19 @@ public sealed class TimeRecordTests
         Assert.True(_time.IsOver(end, Week));
     }
 
+    [Theory]
+    [InlineData(-3)]
+    [InlineData(-300)]
+    [InlineData(3)]
+    public void Rounded_date_from_just_after_a_jump_is_not_old(int days)
+    {
+        Run(Week + TimeSpan.FromMilliseconds(500));
+        _wall += days * Day;
+        var stored = DateTimeOffset.FromUnixTimeSeconds(_wall.ToUnixTimeSeconds());
+        Run(Hour);
+        Assert.InRange(_time.Since(stored), Hour, Hour + TimeSpan.FromSeconds(1));
+    }
+
     // Simulates a process that checks the time regularly.
     private void Run(TimeSpan time)
     {

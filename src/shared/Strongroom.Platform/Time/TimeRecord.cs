@@ -106,7 +106,8 @@ public sealed record TimeRecord(
         var end = Reached + Tolerance;
         for (var i = Jumps.Length - 1; i >= 0; end = Jumps[i--].At)
         {
-            if (date - Jumps[i].Ahead is var moment && moment >= Jumps[i].At && moment <= end)
+            // Records round their dates down, so a date from just after a jump can seem to be before it.
+            if (date - Jumps[i].Ahead is var moment && moment >= Jumps[i].At - Tolerance && moment <= end)
             {
                 return Counted - moment;
             }
