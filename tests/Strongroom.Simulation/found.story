@@ -9,6 +9,10 @@ copy-disk 0
 rotate-metadata-key 0
 old-cluster-store 0 StoreFails 1
 
+# The evidence must show the acceptance of older KMS records.
+change-grant 0
+old-kms-folder 0
+
 # A store that can't be opened on a full disk must leave no connection open.
 restart-hsm 0 FullDisk 1
 use-key 0 PowerLoss 1

@@ -46,7 +46,8 @@ internal static class EvidenceRules
                 !(await CollectAsync(site, since))
                     .Entries()
                     .Any(entry =>
-                        entry.Event is { Operation: AuditOperation.AcceptStore or AuditOperation.RestoreEnd, Result: 0 } && entry.Event.Time >= since
+                        entry.Event is { Operation: AuditOperation.AcceptStore or AuditOperation.ApproveRepair or AuditOperation.RestoreEnd, Result: 0 }
+                        && entry.Event.Time >= since
                     ),
                 "an older state serves, and the log does not show it",
                 ""

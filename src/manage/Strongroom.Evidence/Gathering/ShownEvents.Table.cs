@@ -20,6 +20,7 @@ internal static class ShownEvents
             [AuditOperation.AdvanceEpoch] = (Topic.Hsms, "Replacement of the cluster key"),
             [AuditOperation.DestroyClusterKeys] = (Topic.Hsms, "Destruction of old cluster keys in {hsm}"),
             [AuditOperation.RenewCertificate] = (Topic.Hsms, "Change of the cluster's certificate"),
+            [AuditOperation.InstallIdentity] = (Topic.Hsms, "Change of the identity certificates of {hsm}"),
             [AuditOperation.AuditAlarm] = (Topic.Logs, "Warning that the log is nearly full"),
             [AuditOperation.AuditRefusals] = (Topic.Logs, "Count of operations that were refused or not logged while the log was full"),
             [AuditOperation.AuditCut] = (Topic.Logs, "Deletion of old segments"),
@@ -72,5 +73,6 @@ internal static class ShownEvents
             [AuditOperation.BackupEnd] = (Topic.Backups, "Backup"),
             [AuditOperation.RestoreEnd] = (Topic.Backups, "Restore"),
             [AuditOperation.AcceptStore] = (Topic.Backups, "Acceptance of an older or damaged store"),
+            [AuditOperation.ApproveRepair] = (Topic.Backups, "Approval of a repair of the KMS"),
         };
 }

@@ -31,7 +31,7 @@ internal static class EventStatement
             NeedsAttention =
                 e.Result != 0
                 || ShownEvents.All[e.Operation].Topic == Topic.KeyExport
-                || e.Operation is AuditOperation.AuditRefusals or AuditOperation.AcceptStore
+                || e.Operation is AuditOperation.AuditRefusals or AuditOperation.AcceptStore or AuditOperation.ApproveRepair
                 || (e.Operation == AuditOperation.Unseal && e.Detail.StartsWith("recovery shares", StringComparison.Ordinal))
                 || LogCoverage.ReportsLoss(entry),
         };
