@@ -72,13 +72,24 @@ public sealed class ErrorCodeTests(KmsWorld world)
     [Theory]
     [InlineData("GetKeyPolicy", "default", "OK")]
     [InlineData("GetKeyPolicy", "other", "NotFoundException")]
-    [InlineData("PutKeyPolicy", "other", "UnsupportedOperationException")]
+    [InlineData("PutKeyPolicy", "other", "ValidationException")]
     [InlineData("PutKeyPolicy", "no-word", "ValidationException")]
     public async Task Only_the_policy_name_default_exists(string operation, string name, string result)
     {
         var request = await KeyRequests.MakeAsync(world, operation, await world.KeyAsync());
         request["PolicyName"] = name;
         Assert.Equal(result, (await world.CallAsync(operation, request)).Result);
+    }
+
+    [Theory]
+    [InlineData("[]", null)]
+    [InlineData("""[{"TagKey":"a","TagValue":"b"}]""", 1)]
+    public async Task ReplicateKey_leaves_out_an_empty_list_of_tags(string tags, int? count)
+    {
+        var key = (await world.CallAsync("CreateKey", new JsonObject { ["MultiRegion"] = true })).Ok["KeyMetadata"]!["KeyId"]!.GetValue<string>();
+        var request = await KeyRequests.MakeAsync(world, "ReplicateKey", key);
+        request["Tags"] = JsonNode.Parse(tags);
+        Assert.Equal(count, (await world.CallAsync("ReplicateKey", request)).Ok["ReplicaTags"]?.AsArray().Count);
     }
 
     // The request's constraints, and those of the new grant. Null: the request is refused.

@@ -29,6 +29,9 @@ public sealed partial class ObservedErrorsTests(KmsWorld world)
         var wanted = message.Contains(" enum value set: ", StringComparison.Ordinal)
             ? message[..(message.IndexOf('[', StringComparison.Ordinal) + 1)]
             : message;
+
+        // The recording has replaced the whole ARN here.
+        Assert.DoesNotMatch("into KMS key (?!arn:)", answer.Message);
         Assert.Matches($@"\A{Placeholder().Replace(Regex.Escape(wanted), ".+")}{(wanted == message ? @"\z" : "")}", answer.Message);
     }
 

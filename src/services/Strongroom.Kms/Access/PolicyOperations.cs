@@ -94,7 +94,7 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
         if (call.Input.OptionalText("PolicyName") is { } name && name != KeyPolicies.Name)
         {
             throw call.Operation == "PutKeyPolicy"
-                ? KmsErrors.Unsupported($"A key has only one policy. Use the policy name {KeyPolicies.Name}.")
+                ? KmsErrors.Invalid($"A key has only one policy. Use the policy name {KeyPolicies.Name}.")
                 : KmsErrors.NotFound("No such policy exists");
         }
     }

@@ -109,7 +109,7 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
         return Array.Find(key.Materials, old => old.IsPending) is { } pending
             ? throw new AwsException(
                 "KMSInvalidStateException",
-                $"New key material (id: {material.Id}) cannot be imported into KMS key {key.Id}, because another key material (id: {pending.Id}) is pending rotation."
+                $"New key material (id: {material.Id}) cannot be imported into KMS key {key.Arn}, because another key material (id: {pending.Id}) is pending rotation."
             )
             : key with
             {

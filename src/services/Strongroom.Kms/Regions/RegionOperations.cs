@@ -69,12 +69,13 @@ internal sealed class RegionOperations(RecordStore records, KmsState state, KeyA
             },
             cancel
         );
-        return new JsonObject
+        var answer = new JsonObject { ["ReplicaKeyMetadata"] = KeyDocument.Of(replica, state), ["ReplicaPolicy"] = KeyPolicies.Show(call, replica) };
+        if (Members.Array(replica.Tags.Select(tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value })) is { Count: > 0 } tags)
         {
-            ["ReplicaKeyMetadata"] = KeyDocument.Of(replica, state),
-            ["ReplicaPolicy"] = KeyPolicies.Show(call, replica),
-            ["ReplicaTags"] = Members.Array(replica.Tags.Select(tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value })),
-        };
+            answer["ReplicaTags"] = tags;
+        }
+
+        return answer;
     }
 
     /// <summary>
