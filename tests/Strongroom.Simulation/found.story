@@ -25,6 +25,9 @@ schedule-rotation 7
 days-pass 7
 withdraw-kms-server 0
 
+# status must report a certificate that was issued while the clock was ahead.
+install-certificate 8 WrongClock
+
 # An interrupted restore can be repeated.
 back-up 0
 lose-machine 0 PowerLoss 150

@@ -66,7 +66,7 @@ public sealed class ConsoleFiles(Layout layout)
         var settings = Read();
         if (settings?.Certificate is { Length: > 0 } own)
         {
-            yield return new(CertificateKind.Console, "console", own, CertificateDates.OfChain(own));
+            yield return DatedCertificate.OfChain(CertificateKind.Console, "console", own);
         }
 
         if (settings?.Provider?.Authorities is { Length: > 0 } authorities)

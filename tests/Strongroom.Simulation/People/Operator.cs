@@ -53,11 +53,12 @@ internal sealed class Operator(Site site)
                 return status;
             }
 
-            var expired = certificates.Where(one => one.HasExpired(now)).Select(one => one.Describe(now)).ToArray();
+            var expired = certificates.Where(one => one.IsInvalid(now)).Select(one => one.Describe(now)).ToArray();
             var problems = string.Join("; ", Problems(status).Concat(expired));
             Transcript.Add($"status: {problems}");
             BrokenRuleException.ThrowIf(pause > MaxPause, "the deployment does not recover", problems);
-            BrokenRuleException.ThrowIf(expired.Length > 0 && !HasOldFiles && _withoutWarning.AddDays(89) > now, "a certificate expires unannounced", problems);
+            var hasEnded = certificates.Any(one => one.Expires < now);
+            BrokenRuleException.ThrowIf(hasEnded && !HasOldFiles && _withoutWarning.AddDays(89) > now, "a certificate expires unannounced", problems);
             await TakeNextStepAsync(status, expired.Length > 0);
             await site.Machine.PassAsync(pause);
         }

@@ -8,6 +8,9 @@ internal sealed class StepRunner(Site site)
     // The default of the setting revocation-within.
     private static readonly TimeSpan KnownEverywhere = TimeSpan.FromSeconds(1.1);
 
+    // What the deployment says when an old copy needs keys that no longer exist, or lacks newer ones.
+    private static readonly string[] CopyIsTooOld = ["restore a backup", "the HSMs can't use", "does not have the cluster key", "epoch keys"];
+
     private readonly Model _model = site.Model;
 
     // Every state that a backup may have seen since the last check.
@@ -32,7 +35,7 @@ internal sealed class StepRunner(Site site)
                 await FinishAsync(plan, isRepeated: step.Fault is not (Fault.None or Fault.TogetherWithNext));
             }
         }
-        catch (Exception failed) when (plan.MayNeedRestore && failed is RefusalException or BrokenRuleException { Rule: "the deployment does not recover" })
+        catch (Exception failed) when (plan.MayNeedRestore && CopyIsTooOld.Any(failed.Message.Contains))
         {
             Transcript.Add(failed.Message);
             await RunAsync(step with { Fault = Fault.None, Write = 0 }, BackupActs.Restore(site));

@@ -14,13 +14,16 @@ public static class CertificateDates
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
 
     /// <summary>A chain is valid until its first certificate expires.</summary>
-    public static DateTimeOffset? OfChain(string file) => Read(file).Min();
+    public static DateTimeOffset? OfChain(string file) => Read(file, EndOf).Min();
+
+    /// <summary>Returns from when all certificates of a chain are valid.</summary>
+    public static DateTimeOffset? StartOfChain(string file) => Read(file, certificate => certificate.NotBefore.ToUniversalTime()).Max();
 
     /// <summary>A list of trusted CAs can contain old ones that nobody uses. It is useless when the last one has expired.</summary>
-    public static DateTimeOffset? OfAuthorities(string file) => Read(file).Max();
+    public static DateTimeOffset? OfAuthorities(string file) => Read(file, EndOf).Max();
 
     /// <summary>Does the same as <see cref="OfAuthorities"/> for PEM text.</summary>
-    public static DateTimeOffset? OfAuthoritiesText(string pem) => Parse(() => pem).Max();
+    public static DateTimeOffset? OfAuthoritiesText(string pem) => Parse(() => pem, EndOf).Max();
 
     /// <summary>Asks a member of etcd for its certificate. It sends nothing after the TLS handshake.</summary>
     /// <param name="member">HOST:PORT.</param>
@@ -61,15 +64,16 @@ public static class CertificateDates
         return expires;
     }
 
-    private static DateTimeOffset?[] Read(string file) => Parse(() => new FileInfo(file).Length <= MaxFileBytes ? SavedText.ReadPemFile(file) : "");
+    private static DateTimeOffset?[] Read(string file, Func<X509Certificate2, DateTimeOffset?> date) =>
+        Parse(() => new FileInfo(file).Length <= MaxFileBytes ? SavedText.ReadPemFile(file) : "", date);
 
-    private static DateTimeOffset?[] Parse(Func<string> pem)
+    private static DateTimeOffset?[] Parse(Func<string> pem, Func<X509Certificate2, DateTimeOffset?> date)
     {
         var all = new X509Certificate2Collection();
         try
         {
             all.ImportFromPem(pem());
-            return [.. all.Select(EndOf)];
+            return [.. all.Select(date)];
         }
         catch (Exception failed) when (IsUnreadable(failed))
         {

@@ -11,18 +11,25 @@ public sealed record DatedCertificate(CertificateKind Kind, string Of, string So
     /// <summary>How long before its end a certificate is announced.</summary>
     public static readonly TimeSpan Notice = TimeSpan.FromDays(90);
 
-    public bool HasExpired(DateTimeOffset now) => Expires < now;
+    /// <summary>The first moment at which it is valid. Null for lists of CAs, and for certificates that are not in a file.</summary>
+    public DateTimeOffset? Begins { get; init; }
 
-    public bool NeedsAttention(DateTimeOffset now) => Expires is not { } end || end - now < Notice;
+    public static DatedCertificate OfChain(CertificateKind kind, string of, string file) =>
+        new(kind, of, file, CertificateDates.OfChain(file)) { Begins = CertificateDates.StartOfChain(file) };
+
+    public bool IsInvalid(DateTimeOffset now) => Expires < now || Begins > now;
+
+    public bool NeedsAttention(DateTimeOffset now) => Expires is not { } end || end - now < Notice || IsInvalid(now);
 
     /// <summary>Says how to renew it.</summary>
     public string Renewal(Layout layout, DateTimeOffset now) =>
-        HasExpired(now) && Kind.RenewalAfterExpiry is { } late ? late(layout, this) : Kind.Renewal(layout, this);
+        IsInvalid(now) && Kind.RenewalAfterExpiry is { } late ? late(layout, this) : Kind.Renewal(layout, this);
 
     /// <summary>Says when it expires and what fails then.</summary>
     public string Describe(DateTimeOffset now) =>
         Expires is not { } end ? $"{Of}: the {Kind.Name} certificate can't be read from {Source}, so nobody is warned before it expires"
-        : HasExpired(now) ? $"{Of}: the {Kind.Name} certificate expired on {Day(end)}, so {Kind.Stops}"
+        : Begins > now ? $"{Of}: the {Kind.Name} certificate is not valid before {Begins:u}, so {Kind.Stops}. If this machine's clock is right, renew it"
+        : end < now ? $"{Of}: the {Kind.Name} certificate expired on {Day(end)}, so {Kind.Stops}"
         : $"{Of}: the {Kind.Name} certificate expires on {Day(end)}. After that, {Kind.Stops}";
 
     private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);

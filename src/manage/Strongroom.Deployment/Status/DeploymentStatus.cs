@@ -48,5 +48,5 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
 
     /// <summary>Whether <c>strongroom status</c> exits with 0.</summary>
     public bool IsHealthy(IEnumerable<Certificates.DatedCertificate> certificates, DateTimeOffset now) =>
-        IsServing && ServersServe && SupervisorPid != 0 && !certificates.Any(one => one.HasExpired(now)) && !Backups.Any(backups => backups.IsFailing);
+        IsServing && ServersServe && SupervisorPid != 0 && !certificates.Any(one => one.IsInvalid(now)) && !Backups.Any(backups => backups.IsFailing);
 }
