@@ -72,7 +72,7 @@ $(OUT)/keys_%.o: openssl-keys/%.c | $(OUT)
 $(OUT)/engine_%.o: openssl-engine/%.c | $(OUT)
 	$(CC) $(ALL_CFLAGS) -DOPENSSL_SUPPRESS_DEPRECATED -Iopenssl-keys -Iopenssl-engine -c -o $@ $<
 
-$(OUT)/provider_%.o: openssl-provider/%.c | $(OUT)
+$(OUT)/provider_%.o: openssl-provider/%.c openssl-provider/host.h | $(OUT)
 	$(CC) $(ALL_CFLAGS) -Iopenssl-keys -Iopenssl-provider -c -o $@ $<
 
 $(OUT)/%.o: pkcs11/%.c | $(OUT)

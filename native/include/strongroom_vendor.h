@@ -18,6 +18,10 @@ typedef struct SR_FUNCTION_LIST {
   CK_RV (*SR_Initialize)(const char *pConfigurationPath);
 } SR_FUNCTION_LIST;
 
+// RSAES-PKCS1-v1_5 decryption with implicit rejection (draft-irtf-cfrg-rsa-guidance). For wrong padding, it returns a
+// pseudo-random message that depends only on key and ciphertext. It has no parameter.
+#define CKM_SR_RSA_PKCS_IMPLICIT_REJECTION 0xD3520001UL
+
 // ML-DSA (FIPS 204) signature of a message representative mu of 64 bytes, which the caller has computed. The parameter
 // is absent, or CK_SIGN_ADDITIONAL_CONTEXT without a context.
 #define CKM_SR_ML_DSA_EXTERNAL_MU 0xD352001DUL

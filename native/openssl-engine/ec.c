@@ -43,8 +43,7 @@ static ECDSA_SIG *sign_in_hsm(const unsigned char *digest, int size, EC_KEY *ec,
   size_t room = sizeof raw;
   int order = (EC_GROUP_order_bits(EC_KEY_get0_group(ec)) + 7) / 8;
   const CK_MECHANISM ecdsa = {CKM_ECDSA, NULL, 0};
-  if (size < 0 || !hsm_use(false, &ecdsa, key, digest, (size_t)(size < order ? size : order), raw, &room, NULL))
-    return NULL;
+  if (size < 0 || !hsm_use(false, &ecdsa, key, digest, (size_t)(size < order ? size : order), raw, &room)) return NULL;
   ECDSA_SIG *signature = ECDSA_SIG_new();
   BIGNUM *r = BN_bin2bn(raw, (int)room / 2, NULL), *s = BN_bin2bn(raw + room / 2, (int)room / 2, NULL);
   if (signature != NULL && r != NULL && s != NULL && ECDSA_SIG_set0(signature, r, s)) return signature;
@@ -54,11 +53,17 @@ static ECDSA_SIG *sign_in_hsm(const unsigned char *digest, int size, EC_KEY *ec,
   return NULL;
 }
 
+static bool leaves_nonce_to_hsm(const BIGNUM *kinv, const BIGNUM *r) {
+  if (kinv == NULL || r == NULL) return true;
+  key_error(CLOUDHSM_R_OPERATION_NOT_SUPPORTED, "a precomputed nonce with a key of the HSM");
+  return false;
+}
+
 static ECDSA_SIG *sign_sig(const unsigned char *digest, int size, const BIGNUM *kinv, const BIGNUM *r, EC_KEY *ec) {
   CK_OBJECT_HANDLE key;
   int found = find_reference(ec, &key);
   if (found == 0) return software.sign_sig(digest, size, kinv, r, ec);
-  return found == 1 ? sign_in_hsm(digest, size, ec, key) : NULL;
+  return found == 1 && leaves_nonce_to_hsm(kinv, r) ? sign_in_hsm(digest, size, ec, key) : NULL;
 }
 
 static int sign(int type, const unsigned char *digest, int size, unsigned char *out, unsigned int *out_size,
@@ -66,7 +71,7 @@ static int sign(int type, const unsigned char *digest, int size, unsigned char *
   CK_OBJECT_HANDLE key;
   int found = find_reference(ec, &key);
   if (found == 0) return software.sign(type, digest, size, out, out_size, kinv, r, ec);
-  ECDSA_SIG *signature = found == 1 ? sign_in_hsm(digest, size, ec, key) : NULL;
+  ECDSA_SIG *signature = found == 1 && leaves_nonce_to_hsm(kinv, r) ? sign_in_hsm(digest, size, ec, key) : NULL;
   int written = signature != NULL ? i2d_ECDSA_SIG(signature, &out) : 0;
   ECDSA_SIG_free(signature);
   *out_size = written > 0 ? (unsigned int)written : 0;

@@ -7,12 +7,14 @@ static const char mark[16] = "strongroom-key-1";
 
 bool reference_read(const BIGNUM *private_number, CK_OBJECT_HANDLE *key) {
   static const uint8_t zero[8];
-  uint8_t bytes[32];
-  if (private_number == NULL || BN_bn2binpad(private_number, bytes, sizeof bytes) != sizeof bytes) return false;
-  if (memcmp(bytes, mark, sizeof mark) != 0 || memcmp(bytes + 16, zero, sizeof zero) != 0) return false;
+  uint8_t bytes[128];
+  int size = private_number != NULL ? BN_num_bytes(private_number) : 0;
+  if ((size != 32 && size != sizeof bytes) || BN_bn2binpad(private_number, bytes, size) != size) return false;
+  bool is_reference = memcmp(bytes, mark, sizeof mark) == 0 && memcmp(bytes + 16, zero, sizeof zero) == 0;
   *key = 0;
-  for (int i = 24; i < 32; i++) *key = *key << 8 | bytes[i];
-  return true;
+  for (int i = 24; is_reference && i < 32; i++) *key = *key << 8 | bytes[i];
+  explicit_bzero(bytes, sizeof bytes);
+  return is_reference;
 }
 
 BIGNUM *reference_to(CK_OBJECT_HANDLE key) {

@@ -1,11 +1,11 @@
 // A reference PEM is a private key file whose public part is real and whose private part identifies the key in the HSM.
 // `cloudhsm-cli key generate-file --encoding reference-pem` writes it (src/programs/Strongroom.CloudHsmCli/Keys/ReferencePem.cs).
-// The private number (RSA: privateExponent, RFC 8017, A.1.2; EC: privateKey, RFC 5915, section 3) has 32 bytes:
+// The private number (RSA: privateExponent, RFC 8017, A.1.2; EC: privateKey, RFC 5915, section 3) has these bytes:
 //   0 to 15   "strongroom-key-1"
 //   16 to 23  zero
 //   24 to 31  the key's handle, big-endian
-// The order of every curve is greater than this number, so OpenSSL loads the file like any other. The primes in an RSA
-// file are even, so software that uses the file as a real key fails instead of creating wrong signatures.
+//   32 to 127 only in EC files, except those of legacy-reference-pem: a filler
+// The filler, and the even primes of an RSA file, make software fail if it uses the file as a real key.
 #ifndef STRONGROOM_ENGINE_REFERENCE_H
 #define STRONGROOM_ENGINE_REFERENCE_H
 

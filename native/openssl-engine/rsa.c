@@ -10,7 +10,7 @@
 #include "reference.h"
 #include "rejection.h"
 
-// OpenSSL 3.2 and later hide wrong padding (rejection.h). This is how they ask for an error instead.
+// OpenSSL 3.2 and later hide wrong padding. This is how they ask for an error instead.
 #ifndef RSA_PKCS1_NO_IMPLICIT_REJECT_PADDING
 #define RSA_PKCS1_NO_IMPLICIT_REJECT_PADDING 8
 #endif
@@ -41,10 +41,13 @@ static int use(bool decrypt, int size, const unsigned char *from, unsigned char 
   }
   size_t room = (size_t)RSA_size(rsa);
   const CK_MECHANISM mechanism = {padding == RSA_PKCS1_PADDING ? CKM_RSA_PKCS : CKM_RSA_X_509, NULL, 0};
-  bool wrong_padding = false;
-  if (size < 0) return -1;
-  if (hsm_use(decrypt, &mechanism, key, from, (size_t)size, to, &room, hides ? &wrong_padding : NULL)) return (int)room;
-  return wrong_padding ? rejection_message(from, (size_t)size, (size_t)RSA_size(rsa), to) : -1;
+  if (size < 0 || (!decrypt && padding == RSA_NO_PADDING && (size_t)size != room)) {
+    key_error(CLOUDHSM_R_INPUT_LENGTH, "the input has %d bytes, but RSA without padding needs %zu", size, room);
+    return -1;
+  }
+  bool good = hides ? hsm_decrypt_with_implicit_rejection(key, from, (size_t)size, to, &room)
+                    : hsm_use(decrypt, &mechanism, key, from, (size_t)size, to, &room);
+  return good ? (int)room : -1;
 }
 
 static int private_encrypt(int size, const unsigned char *from, unsigned char *to, RSA *rsa, int padding) {

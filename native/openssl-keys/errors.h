@@ -14,7 +14,8 @@
   X(CLOUDHSM_R_FILE, "the key file can't be read")                           \
   X(CLOUDHSM_R_URI, "the PKCS#11 URI names no key")                          \
   X(CLOUDHSM_R_HOST, "this program's OpenSSL can't be used by the provider") \
-  X(CLOUDHSM_R_OTHER_PIN, "another PIN is in use")
+  X(CLOUDHSM_R_OTHER_PIN, "another PIN is in use")                           \
+  X(CLOUDHSM_R_INPUT_LENGTH, "invalid input length")
 
 #define KEY_ERROR_NAME(name, text) name,
 enum key_error_reason { CLOUDHSM_R_NONE = 99, KEY_ERRORS(KEY_ERROR_NAME) };

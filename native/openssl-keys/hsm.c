@@ -132,9 +132,20 @@ static void give_back(CK_SESSION_HANDLE session) {
 }
 
 // Whether the login may have ended, because of a new password or the cluster's setting login-age. The HSM then does not
-// find private keys. The engine logs in again with the PIN.
+// find private keys, and ends the operations that were begun.
 static bool is_about_login(CK_RV rv) {
-  return rv == CKR_USER_NOT_LOGGED_IN || rv == CKR_KEY_HANDLE_INVALID || rv == CKR_OBJECT_HANDLE_INVALID;
+  return rv == CKR_USER_NOT_LOGGED_IN || rv == CKR_KEY_HANDLE_INVALID || rv == CKR_OBJECT_HANDLE_INVALID ||
+         rv == CKR_OPERATION_NOT_INITIALIZED;
+}
+
+// Also succeeds if another thread was faster.
+static CK_RV log_in_again(CK_SESSION_HANDLE session) {
+  char cause[256], login_cause[256];
+  snprintf(cause, sizeof cause, "%s", sr_last_cause());
+  CK_RV rv = log_in(session, false);
+  if (rv == CKR_OK || rv == CKR_USER_ALREADY_LOGGED_IN) return CKR_OK;
+  snprintf(login_cause, sizeof login_cause, "%s", sr_last_cause());
+  return sr_refuse(rv, "%s. Tried with CLOUDHSM_PIN: %s", cause, login_cause);
 }
 
 CK_RV hsm_in_session(hsm_work *done, void *argument) {
@@ -142,19 +153,7 @@ CK_RV hsm_in_session(hsm_work *done, void *argument) {
   CK_RV rv = take_session(&session, false);
   if (rv != CKR_OK) return rv;
   rv = done(session, argument);
-  if (is_about_login(rv)) {
-    char cause[256], login_cause[256];
-    snprintf(cause, sizeof cause, "%s", sr_last_cause());
-    CK_RV anew = log_in(session, false);
-    if (anew == CKR_OK) {
-      rv = done(session, argument);
-    } else if (anew == CKR_USER_ALREADY_LOGGED_IN) {
-      rv = sr_refuse(rv, "%s", cause);
-    } else {
-      snprintf(login_cause, sizeof login_cause, "%s", sr_last_cause());
-      rv = sr_refuse(anew, "%s. Tried with CLOUDHSM_PIN: %s", cause, login_cause);
-    }
-  }
+  if (is_about_login(rv) && (rv = log_in_again(session)) == CKR_OK) rv = done(session, argument);
   if (rv == CKR_SESSION_HANDLE_INVALID || rv == CKR_CRYPTOKI_NOT_INITIALIZED) C_CloseSession(session);
   else give_back(session);
   return rv;

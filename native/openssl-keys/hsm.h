@@ -27,10 +27,14 @@ bool hsm_require_pin(const char *given);
 // OpenSSL error is set.
 bool hsm_log_in(void);
 
-// One signature (decrypt: one decryption) by a private key. *out_size: room, then length. False: the OpenSSL error is
-// set, unless the caller asks for wrong padding and that is the cause.
+// One signature (decrypt: one decryption) by a private key. *out_size: room, then length. False: the error is set.
 bool hsm_use(bool decrypt, const CK_MECHANISM *mechanism, CK_OBJECT_HANDLE key, const uint8_t *in, size_t in_size,
-             uint8_t *out, size_t *out_size, bool *wrong_padding);
+             uint8_t *out, size_t *out_size);
+
+// RSA PKCS#1 v1.5 decryption that returns a pseudo-random message for wrong padding, as OpenSSL 3.2 and later do.
+// *out_size: the length of the modulus, then of the message. False: the error is set.
+bool hsm_decrypt_with_implicit_rejection(CK_OBJECT_HANDLE key, const uint8_t *in, size_t in_size, uint8_t *out,
+                                         size_t *out_size);
 
 // ECDH (SP 800-56A, 5.7.1.2) of a private key and a public point. `size` is the length of the curve's x coordinate.
 // False: the error is set.

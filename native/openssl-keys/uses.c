@@ -1,3 +1,4 @@
+#include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/random.h>
@@ -6,6 +7,8 @@
 #include "hsm.h"
 #include "log.h"
 #include "pool.h"
+#include "rejection.h"
+#include "strongroom_vendor.h"
 
 static bool refused(const char *what, CK_OBJECT_HANDLE key, CK_RV rv) {
   key_error(CLOUDHSM_R_HSM_REFUSED, "%s with key 0x%016lx: %s: %s", what, key, sr_rv_name(rv), sr_last_cause());
@@ -33,14 +36,46 @@ static CK_RV use_key(CK_SESSION_HANDLE session, void *argument) {
 }
 
 bool hsm_use(bool decrypt, const CK_MECHANISM *mechanism, CK_OBJECT_HANDLE key, const uint8_t *in, size_t in_size,
-             uint8_t *out, size_t *out_size, bool *wrong_padding) {
+             uint8_t *out, size_t *out_size) {
   struct use u = {decrypt, *mechanism, key, (CK_BYTE_PTR)in, out, in_size, *out_size};
   CK_RV rv = hsm_in_session(use_key, &u);
-  if (wrong_padding != NULL) {
-    *wrong_padding = rv == CKR_ENCRYPTED_DATA_INVALID;
-    if (*wrong_padding) return false;
-  }
   if (rv != CKR_OK) return refused(decrypt ? "decryption" : "signature", key, rv);
+  *out_size = u.out_size;
+  return true;
+}
+
+static CK_RV reject_in_this_process(struct use *u) {
+  static atomic_flag is_told = ATOMIC_FLAG_INIT;
+  u->mechanism.mechanism = CKM_RSA_PKCS;
+  CK_RV rv = hsm_in_session(use_key, u);
+  if (rv != CKR_OK && rv != CKR_ENCRYPTED_DATA_INVALID) return rv;
+  if (!atomic_flag_test_and_set(&is_told))
+    sr_log(SR_LOG_WARN,
+           "%s: the HSM lacks implicit rejection, so the result for wrong RSA padding differs between processes. "
+           "Upgrade all HSMs, then restart this program",
+           key_user);
+  if (rv == CKR_OK) return rv;
+  int length = rejection_message(u->in, u->in_size, u->out_size, u->out);
+  u->out_size = (CK_ULONG)length;
+  return length >= 0 ? CKR_OK : rv;
+}
+
+bool hsm_decrypt_with_implicit_rejection(CK_OBJECT_HANDLE key, const uint8_t *in, size_t in_size, uint8_t *out,
+                                         size_t *out_size) {
+  enum { MAX_MODULUS = 2048 };  // bytes
+  struct use u = {true, {CKM_SR_RSA_PKCS_IMPLICIT_REJECTION, NULL, 0}, key, (CK_BYTE_PTR)in, out, in_size, *out_size};
+  // Unlike PKCS#11, OpenSSL accepts a ciphertext without its leading zeros.
+  uint8_t padded[MAX_MODULUS] = {0};
+  if (in_size > 0 && in_size < *out_size && *out_size <= sizeof padded) {
+    memcpy(padded + *out_size - in_size, in, in_size);
+    u.in = padded;
+    u.in_size = *out_size;
+  }
+  CK_RV rv = hsm_in_session(use_key, &u);
+  // HSMs of earlier releases lack the mechanism. During an upgrade, C_Decrypt can reach such an HSM after C_DecryptInit
+  // has succeeded, and then returns CKR_FUNCTION_FAILED. Neither result depends on the padding.
+  if (rv == CKR_MECHANISM_INVALID || rv == CKR_FUNCTION_FAILED) rv = reject_in_this_process(&u);
+  if (rv != CKR_OK) return refused("decryption", key, rv);
   *out_size = u.out_size;
   return true;
 }
@@ -136,6 +171,7 @@ struct reading {
 
 static CK_RV read_info(CK_SESSION_HANDLE session, void *argument) {
   struct reading *r = argument;
+  r->info.ulValueLen = HSM_MAX_PUBLIC_KEY;  // a failed attempt may have changed it
   return C_GetAttributeValue(session, r->key, &r->info, 1);
 }
 

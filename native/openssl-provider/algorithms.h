@@ -21,6 +21,6 @@ extern const OSSL_DISPATCH cipher_functions[];
 enum { DECODER_FUNCTIONS = 5 };
 extern const OSSL_DISPATCH decoder_from_pem[], decoder_to_der[], decoder_to_key[KEY_TYPES][DECODER_FUNCTIONS];
 extern const OSSL_DISPATCH store_functions[];
-extern const OSSL_DISPATCH encoder_to_text[];
+extern const OSSL_DISPATCH encoder_to_text[], encoder_to_der[], encoder_to_pem[];
 
 #endif

@@ -8,7 +8,6 @@
 #include "digests.h"
 #include "errors.h"
 #include "hsm.h"
-#include "rejection.h"
 
 enum { MAX_MODULUS = 2048, NAME = 64, PREMASTER = 48 };  // bytes
 enum { HIDES_WRONG_PADDING = 0x30200000 };               // OpenSSL_version_num()
@@ -17,7 +16,7 @@ struct cipher {
   struct key *key;
   EVP_PKEY_CTX *settings;
   unsigned client_version, negotiated_version;  // of TLS
-  bool refuses_wrong_padding;
+  bool hides_wrong_padding;
 };
 
 static void *new (void *context) { return (void)context, calloc(1, sizeof(struct cipher)); }
@@ -42,7 +41,7 @@ static int set_params(void *argument, const OSSL_PARAM params[]) {
       (negotiated != NULL && host.OSSL_PARAM_get_uint(negotiated, &c->negotiated_version) != 1) ||
       (hides != NULL && host.OSSL_PARAM_get_uint(hides, &rejects) != 1))
     return 0;
-  if (hides != NULL) c->refuses_wrong_padding = rejects == 0;
+  if (hides != NULL) c->hides_wrong_padding = rejects != 0;
   return 1;
 }
 
@@ -50,6 +49,7 @@ static int begin(struct cipher *c, void *key, const OSSL_PARAM params[], bool de
   host.EVP_PKEY_CTX_free(c->settings);
   key_release(c->key);
   c->key = key_keep(key);
+  c->hides_wrong_padding = host.OpenSSL_version_num() >= HIDES_WRONG_PADDING;
   c->settings =
       c->key->pkey != NULL ? host.EVP_PKEY_CTX_new_from_pkey(host_library(), c->key->pkey, host_properties()) : NULL;
   if (c->settings == NULL) return 0;
@@ -84,22 +84,22 @@ static int decrypt_oaep(struct cipher *c, const uint8_t *in, size_t in_size, uin
   CK_RSA_PKCS_OAEP_PARAMS parameters = {digest.hash, mgf.mgf, CKZ_DATA_SPECIFIED, label,
                                         label != NULL ? params[2].return_size : 0};
   const CK_MECHANISM oaep = {CKM_RSA_PKCS_OAEP, &parameters, sizeof parameters};
-  return hsm_use(true, &oaep, c->key->handle, in, in_size, out, size, NULL);
+  return hsm_use(true, &oaep, c->key->handle, in, in_size, out, size);
 }
 
 // The secret of a TLS 1.2 client (RFC 5246, 7.4.7.1): a wrong one is replaced by a random one, so that the client
 // learns nothing but that the handshake fails.
 static int decrypt_premaster(struct cipher *c, const uint8_t *in, size_t in_size, uint8_t *out, size_t *size) {
-  const CK_MECHANISM pkcs1 = {CKM_RSA_PKCS, NULL, 0};
-  uint8_t secret[MAX_MODULUS], other[PREMASTER];
-  size_t secret_size = sizeof secret;
-  bool wrong = false;
-  if (getrandom(other, sizeof other, 0) != sizeof other) return 0;
-  if (!hsm_use(true, &pkcs1, c->key->handle, in, in_size, secret, &secret_size, &wrong) && !wrong) return 0;
+  uint8_t secret[MAX_MODULUS] = {0}, other[PREMASTER];
+  size_t secret_size = (size_t)host.EVP_PKEY_get_size(c->key->pkey);
+  if (secret_size > sizeof secret || getrandom(other, sizeof other, 0) != sizeof other) return 0;
+  if (!hsm_decrypt_with_implicit_rejection(c->key->handle, in, in_size, secret, &secret_size)) return 0;
+  // No branch may depend on the secret. `volatile` keeps the compiler from turning the mask into one.
   unsigned version = (unsigned)secret[0] << 8 | secret[1];
-  bool good = !wrong && secret_size == PREMASTER &&
-              (version == c->client_version || (c->negotiated_version != 0 && version == c->negotiated_version));
-  for (int i = 0; i < PREMASTER; i++) out[i] = good ? secret[i] : other[i];
+  int has_version =
+      (version == c->client_version) | ((c->negotiated_version != 0) & (version == c->negotiated_version));
+  volatile uint8_t good = (uint8_t)(0 - ((secret_size == PREMASTER) & has_version));
+  for (int i = 0; i < PREMASTER; i++) out[i] = (uint8_t)((secret[i] & good) | (other[i] & ~good));
   *size = PREMASTER;
   explicit_bzero(secret, sizeof secret);
   return 1;
@@ -107,12 +107,8 @@ static int decrypt_premaster(struct cipher *c, const uint8_t *in, size_t in_size
 
 static int decrypt_pkcs1(struct cipher *c, const uint8_t *in, size_t in_size, uint8_t *out, size_t *size) {
   const CK_MECHANISM pkcs1 = {CKM_RSA_PKCS, NULL, 0};
-  bool hides = !c->refuses_wrong_padding && host.OpenSSL_version_num() >= HIDES_WRONG_PADDING, wrong = false;
-  size_t modulus = (size_t)host.EVP_PKEY_get_size(c->key->pkey);
-  if (hsm_use(true, &pkcs1, c->key->handle, in, in_size, out, size, hides ? &wrong : NULL)) return 1;
-  int length = wrong ? rejection_message(in, in_size, modulus, out) : -1;
-  if (length >= 0) *size = (size_t)length;
-  return length >= 0;
+  return c->hides_wrong_padding ? hsm_decrypt_with_implicit_rejection(c->key->handle, in, in_size, out, size)
+                                : hsm_use(true, &pkcs1, c->key->handle, in, in_size, out, size);
 }
 
 static int decrypt_in_hsm(struct cipher *c, unsigned char *out, size_t *size, size_t room, const unsigned char *in,
@@ -130,7 +126,7 @@ static int decrypt_in_hsm(struct cipher *c, unsigned char *out, size_t *size, si
   if (mode == RSA_PKCS1_PADDING) return decrypt_pkcs1(c, in, in_size, out, size);
   if (mode == RSA_PKCS1_OAEP_PADDING) return decrypt_oaep(c, in, in_size, out, size);
   const CK_MECHANISM raw = {CKM_RSA_X_509, NULL, 0};
-  if (mode == RSA_NO_PADDING) return hsm_use(true, &raw, c->key->handle, in, in_size, out, size, NULL);
+  if (mode == RSA_NO_PADDING) return hsm_use(true, &raw, c->key->handle, in, in_size, out, size);
   key_error(CLOUDHSM_R_PADDING_NOT_SUPPORTED, "RSA padding %d with key 0x%016lx", mode, c->key->handle);
   return 0;
 }

@@ -35,9 +35,9 @@ static int pass_on(const uint8_t *der, size_t size, OSSL_CALLBACK *callback, voi
 }
 
 // An RSA or EC key whose private number is a reference. Returns 0 for other keys.
-static size_t convert(const struct pem_block *block, uint8_t out[REFERENCE_ROOM]) {
+static size_t convert(struct pem_block *block, uint8_t out[REFERENCE_ROOM]) {
   CK_OBJECT_HANDLE handle;
-  if (!reference_find(block->der, (size_t)block->size, &handle)) return 0;
+  if (!reference_extract(block->der, (size_t)block->size, &handle)) return 0;
   const unsigned char *der = block->der;
   unsigned char *info = NULL;
   host.ERR_set_mark();

@@ -149,6 +149,7 @@
   X(OSSL_PROVIDER_load)                     \
   X(OpenSSL_version_num)                    \
   X(PEM_read_bio)                           \
+  X(PEM_write_bio_PUBKEY)                   \
   X(X509_ALGOR_set0)                        \
   X(X509_SIG_free)                          \
   X(X509_SIG_getm)                          \
@@ -157,6 +158,7 @@
   X(d2i_PUBKEY_ex)                          \
   X(i2d_ECDSA_SIG)                          \
   X(i2d_PUBKEY)                             \
+  X(i2d_PUBKEY_bio)                         \
   X(i2d_X509_SIG)
 
 #define HOST_POINTER(function) __typeof__(&function) function;

@@ -60,12 +60,19 @@ struct key *key_of_hsm(CK_OBJECT_HANDLE handle, const uint8_t *info, size_t size
   return key;
 }
 
+// Compares keys and not their encodings, because a program can choose compressed points or explicit parameters.
 bool key_check(struct key *key) {
   if (atomic_load(&key->is_checked)) return true;
-  unsigned char *info = NULL;
-  int size = host.i2d_PUBKEY(key->pkey, &info);
-  bool good = size > 0 && hsm_has_public_key(key->handle, info, (size_t)size);
-  host_free(info);
+  uint8_t info[HSM_MAX_PUBLIC_KEY];
+  const uint8_t *der = info;
+  size_t size;
+  if (!hsm_read_public_key(key->handle, info, &size)) return false;
+  EVP_PKEY *found = host.d2i_PUBKEY_ex(NULL, &der, (long)size, host_library(), host_properties());
+  bool good = found != NULL && host.EVP_PKEY_eq(found, key->pkey) == 1;
+  host.EVP_PKEY_free(found);
+  if (!good)
+    key_error(CLOUDHSM_R_OTHER_KEY, "the public key in the file does not belong to key 0x%016lx in the HSM",
+              key->handle);
   atomic_store(&key->is_checked, good);
   return good;
 }

@@ -85,7 +85,8 @@ static int get_params(void *object, OSSL_PARAM params[]) {
 
 static int set_params(void *object, const OSSL_PARAM params[]) {
   struct key *key = object;
-  if (key->pkey == NULL || key->handle != 0) return 0;
+  // For a key of the HSM, a program can choose how the public half is encoded, but can't replace a half.
+  if (key->pkey == NULL || (key->handle != 0 && (has_public_part(params) || has_private_number(params)))) return 0;
   if (host.EVP_PKEY_set_params(key->pkey, (OSSL_PARAM *)params) != 1) return 0;
   if (has_public_part(params)) key->parts |= PUBLIC;
   return 1;

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-enum { HANDLE = 8, MARK = 16, FIXED = 2 + MARK + 2 + HANDLE };
+enum { HANDLE = 8, MARK = 16, FIXED = 2 + MARK + 2 + HANDLE, OVERSIZED = 128 };
 
 static const uint8_t head[2 + MARK + 2] = "\x0c\x10strongroom-key-1\x04\x08";
 static const uint8_t private_number[MARK + 8] = "strongroom-key-1";  // the zeros belong to it
@@ -38,9 +38,15 @@ bool reference_parse(const uint8_t *der, size_t size, CK_OBJECT_HANDLE *handle, 
   return true;
 }
 
-bool reference_find(const uint8_t *der, size_t size, CK_OBJECT_HANDLE *handle) {
-  const uint8_t *found = memmem(der, size, private_number, sizeof private_number);
+bool reference_extract(uint8_t *der, size_t size, CK_OBJECT_HANDLE *handle) {
+  static const uint8_t oversized[] = {0x04, 0x81, OVERSIZED};  // OCTET STRING
+  uint8_t *found = memmem(der, size, private_number, sizeof private_number);
   if (found == NULL || (size_t)(der + size - found) < sizeof private_number + HANDLE) return false;
   *handle = read_handle(found + sizeof private_number);
+  if ((size_t)(found - der) >= sizeof oversized && der + size - found >= OVERSIZED &&
+      memcmp(found - sizeof oversized, oversized, sizeof oversized) == 0) {
+    memset(found, 0, OVERSIZED);
+    found[OVERSIZED - 1] = 1;
+  }
   return true;
 }

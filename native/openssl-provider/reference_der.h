@@ -21,8 +21,8 @@ size_t reference_write(CK_OBJECT_HANDLE handle, const uint8_t *info, size_t info
 bool reference_parse(const uint8_t *der, size_t size, CK_OBJECT_HANDLE *handle, const uint8_t **info,
                      size_t *info_size);
 
-// The handle within a key file whose private number is a reference (keys of `key generate-file --encoding
-// reference-pem`). False: it is an ordinary key.
-bool reference_find(const uint8_t *der, size_t size, CK_OBJECT_HANDLE *handle);
+// Reads the handle from a key whose private number is a reference (openssl-engine/reference.h). Replaces the oversized
+// number of an EC key with 1, so that every provider can load the public half. False: it is an ordinary key.
+bool reference_extract(uint8_t *der, size_t size, CK_OBJECT_HANDLE *handle);
 
 #endif

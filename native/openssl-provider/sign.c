@@ -1,6 +1,7 @@
 #include "sign.h"
 
 #include <string.h>
+#include <strings.h>
 
 #include "digests.h"
 #include "errors.h"
@@ -18,13 +19,32 @@ static bool fits(size_t needed, size_t room) {
   return false;
 }
 
+static bool has_size(size_t size, size_t needed, const char *algorithm) {
+  if (size == needed) return true;
+  key_error(CLOUDHSM_R_INPUT_LENGTH, "the input has %zu bytes, but a signature with %s needs %zu", size, algorithm,
+            needed);
+  return false;
+}
+
+int check_hash_size(EVP_PKEY_CTX *settings, size_t size) {
+  char name[NAME] = "";
+  OSSL_PARAM params[] = {host.OSSL_PARAM_construct_utf8_string(OSSL_SIGNATURE_PARAM_DIGEST, name, NAME),
+                         host.OSSL_PARAM_construct_end()};
+  if (host.EVP_PKEY_CTX_get_params(settings, params) != 1) return 0;
+  if (name[0] == '\0') return 1;
+  EVP_MD *digest = host.EVP_MD_fetch(host_library(), name, host_properties());
+  bool good = digest != NULL && has_size(size, (size_t)host.EVP_MD_get_size(digest), name);
+  host.EVP_MD_free(digest);
+  return good;
+}
+
 // The HSM's signature is r and s side by side, each as long as the order. ECDSA uses only the leftmost bytes of a
 // longer hash.
 static int sign_ecdsa(struct key *key, const uint8_t *hash, size_t size, uint8_t *out, size_t *out_size, size_t room) {
   uint8_t raw[2 * MAX_ORDER];
   size_t raw_size = sizeof raw, order = (size_t)(host.EVP_PKEY_get_bits(key->pkey) + 7) / 8;
   const CK_MECHANISM ecdsa = {CKM_ECDSA, NULL, 0};
-  if (!hsm_use(false, &ecdsa, key->handle, hash, size < order ? size : order, raw, &raw_size, NULL)) return 0;
+  if (!hsm_use(false, &ecdsa, key->handle, hash, size < order ? size : order, raw, &raw_size)) return 0;
   ECDSA_SIG *signature = host.ECDSA_SIG_new();
   BIGNUM *r = host.BN_bin2bn(raw, (int)raw_size / 2, NULL),
          *s = host.BN_bin2bn(raw + raw_size / 2, (int)raw_size / 2, NULL);
@@ -93,7 +113,7 @@ static int sign_pss(struct key *key, const struct padding *p, const uint8_t *has
   CK_RSA_PKCS_PSS_PARAMS parameters = {digest.hash, mgf.mgf,
                                        salt_length(p, digest.size, host.EVP_PKEY_get_bits(key->pkey))};
   const CK_MECHANISM pss = {CKM_RSA_PKCS_PSS, &parameters, sizeof parameters};
-  return hsm_use(false, &pss, key->handle, hash, size, out, out_size, NULL);
+  return hsm_use(false, &pss, key->handle, hash, size, out, out_size);
 }
 
 static int sign_rsa(struct key *key, EVP_PKEY_CTX *settings, const uint8_t *hash, size_t size, uint8_t *out,
@@ -106,6 +126,7 @@ static int sign_rsa(struct key *key, EVP_PKEY_CTX *settings, const uint8_t *hash
     key_error(CLOUDHSM_R_PADDING_NOT_SUPPORTED, "RSA padding %d with key 0x%016lx", p.mode, key->handle);
     return 0;
   }
+  if (p.mode == RSA_NO_PADDING && !has_size(size, *out_size, "raw RSA")) return 0;
   const CK_MECHANISM mechanism = {p.mode == RSA_PKCS1_PADDING ? CKM_RSA_PKCS : CKM_RSA_X_509, NULL, 0};
   if (p.digest[0] != '\0') {
     EVP_MD *digest = host.EVP_MD_fetch(host_library(), p.digest, host_properties());
@@ -114,7 +135,7 @@ static int sign_rsa(struct key *key, EVP_PKEY_CTX *settings, const uint8_t *hash
     if (size == 0) return 0;
     hash = info;
   }
-  return hsm_use(false, &mechanism, key->handle, hash, size, out, out_size, NULL);
+  return hsm_use(false, &mechanism, key->handle, hash, size, out, out_size);
 }
 
 int sign_hash(struct key *key, EVP_PKEY_CTX *settings, const uint8_t *hash, size_t hash_size, uint8_t *out,
@@ -127,8 +148,8 @@ int sign_hash(struct key *key, EVP_PKEY_CTX *settings, const uint8_t *hash, size
   return fits(longest, room) && sign_rsa(key, settings, hash, hash_size, out, out_size);
 }
 
-int sign_message(struct key *key, const struct message_options *options, const uint8_t *message, size_t size,
-                 uint8_t *out, size_t *out_size, size_t room) {
+int sign_message(struct key *key, const struct sign_options *options, const uint8_t *message, size_t size, uint8_t *out,
+                 size_t *out_size, size_t room) {
   *out_size = (size_t)host.EVP_PKEY_get_size(key->pkey);
   if (out == NULL) return 1;
   CK_SIGN_ADDITIONAL_CONTEXT ml_dsa = {options->is_deterministic ? CKH_DETERMINISTIC_REQUIRED : CKH_HEDGE_PREFERRED,
@@ -137,7 +158,7 @@ int sign_message(struct key *key, const struct message_options *options, const u
                                      ? (CK_MECHANISM){CKM_EDDSA, NULL, 0}
                                      : (CK_MECHANISM){CKM_ML_DSA, &ml_dsa, sizeof ml_dsa};
   return fits(*out_size, room) && key_check(key) &&
-         hsm_use(false, &mechanism, key->handle, message, size, out, out_size, NULL);
+         hsm_use(false, &mechanism, key->handle, message, size, out, out_size);
 }
 
 static int refuse_option(const char *name) {
@@ -146,16 +167,19 @@ static int refuse_option(const char *name) {
 }
 
 // The names are those of OpenSSL 3.5; older ones have neither ML-DSA nor variants of Ed25519.
-int read_message_options(const OSSL_PARAM params[], struct message_options *options) {
+int read_sign_options(const struct key *key, const OSSL_PARAM params[], struct sign_options *options) {
   const void *context;
   const char *instance;
+  size_t size, max_context = key->type->family == FAMILY_ML_DSA ? MAX_CONTEXT : 0;
   int number;
   for (const OSSL_PARAM *p = params; p != NULL && p->key != NULL; p++) {
     if (strcmp(p->key, "context-string") == 0) {
-      if (host.OSSL_PARAM_get_octet_string_ptr(p, &context, &options->context_size) != 1 ||
-          options->context_size > MAX_CONTEXT)
+      if (host.OSSL_PARAM_get_octet_string_ptr(p, &context, &size) != 1 || size > max_context)
         return refuse_option(p->key);
-      if (options->context_size > 0) memcpy(options->context, context, options->context_size);
+      if (size > 0) memcpy(options->context, context, size);
+      options->context_size = size;
+    } else if (strcmp(p->key, "nonce-type") == 0) {
+      if (host.OSSL_PARAM_get_int(p, &number) != 1 || number != 0) return refuse_option(p->key);  // 0: random
     } else if (strcmp(p->key, "deterministic") == 0) {
       if (host.OSSL_PARAM_get_int(p, &number) != 1) return refuse_option(p->key);
       options->is_deterministic = number != 0;
@@ -163,7 +187,7 @@ int read_message_options(const OSSL_PARAM params[], struct message_options *opti
       int usual = p->key[1] == 'e';  // the encoding of pure ML-DSA; no message representative
       if (host.OSSL_PARAM_get_int(p, &number) != 1 || number != usual) return refuse_option(p->key);
     } else if (strcmp(p->key, "instance") == 0) {
-      if (host.OSSL_PARAM_get_utf8_string_ptr(p, &instance) != 1 || strcmp(instance, "Ed25519") != 0)
+      if (host.OSSL_PARAM_get_utf8_string_ptr(p, &instance) != 1 || strcasecmp(instance, "Ed25519") != 0)
         return refuse_option(p->key);
     } else if (strcmp(p->key, "test-entropy") == 0) {
       return refuse_option(p->key);

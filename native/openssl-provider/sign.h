@@ -7,7 +7,7 @@
 enum { MAX_CONTEXT = 255 };  // FIPS 204, 5.2
 
 // What ML-DSA signs besides the message.
-struct message_options {
+struct sign_options {
   uint8_t context[MAX_CONTEXT];
   size_t context_size;
   bool is_deterministic;
@@ -20,11 +20,14 @@ bool signs_message(const struct key *key);
 int sign_hash(struct key *key, EVP_PKEY_CTX *settings, const uint8_t *hash, size_t hash_size, uint8_t *out,
               size_t *out_size, size_t room);
 
+// Checks that a caller's hash is as long as the digest in `settings`, if there is one.
+int check_hash_size(EVP_PKEY_CTX *settings, size_t size);
+
 // Ed25519 and ML-DSA.
-int sign_message(struct key *key, const struct message_options *options, const uint8_t *message, size_t size,
+int sign_message(struct key *key, const struct sign_options *options, const uint8_t *message, size_t size,
                  uint8_t *out, size_t *out_size, size_t room);
 
 // Changes what the parameters name. 0, with the error set, if the HSM can't do it.
-int read_message_options(const OSSL_PARAM params[], struct message_options *options);
+int read_sign_options(const struct key *key, const OSSL_PARAM params[], struct sign_options *options);
 
 #endif

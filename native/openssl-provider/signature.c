@@ -16,7 +16,8 @@ struct signature {
   EVP_PKEY_CTX *settings;  // belongs to `whole` if there is one
   EVP_MD_CTX *hash;        // of a message whose hash the HSM signs
   char digest[DIGEST_NAME];
-  struct message_options options;
+  struct sign_options options;
+  bool signs_in_hsm;
 };
 
 static void *new (void *context, const char *properties) {
@@ -30,6 +31,8 @@ static void clear(struct signature *s) {
   host.EVP_MD_CTX_free(s->hash);
   s->whole = s->hash = NULL;
   s->settings = NULL;
+  s->options = (struct sign_options){0};
+  s->signs_in_hsm = false;
 }
 
 static void release(void *argument) {
@@ -59,8 +62,15 @@ static int begin(struct signature *s, void *key, const OSSL_PARAM params[], init
   return s->settings != NULL && (s->key->handle != 0 ? of_hsm : of_key)(s->settings, params) == 1;
 }
 
-static int sign_init(void *s, void *key, const OSSL_PARAM params[]) {
-  return begin(s, key, params, host.EVP_PKEY_sign_init_ex, host.EVP_PKEY_verify_init_ex);
+static int read_options(struct signature *s, const OSSL_PARAM params[]) {
+  return !s->signs_in_hsm || read_sign_options(s->key, params, &s->options);
+}
+
+static int sign_init(void *argument, void *key, const OSSL_PARAM params[]) {
+  struct signature *s = argument;
+  if (!begin(s, key, params, host.EVP_PKEY_sign_init_ex, host.EVP_PKEY_verify_init_ex)) return 0;
+  s->signs_in_hsm = s->key->handle != 0;
+  return read_options(s, params);
 }
 
 static int verify_init(void *s, void *key, const OSSL_PARAM params[]) {
@@ -74,7 +84,9 @@ static int verify_recover_init(void *s, void *key, const OSSL_PARAM params[]) {
 static int sign(void *argument, unsigned char *out, size_t *size, size_t room, const unsigned char *in,
                 size_t in_size) {
   struct signature *s = argument;
-  if (s->key->handle != 0) return sign_hash(s->key, s->settings, in, in_size, out, size, room);
+  if (s->key->handle != 0)
+    return (out == NULL || check_hash_size(s->settings, in_size)) &&
+           sign_hash(s->key, s->settings, in, in_size, out, size, room);
   *size = room;
   return host.EVP_PKEY_sign(s->settings, out, size, in, in_size) == 1;
 }
@@ -104,15 +116,13 @@ static int begin_message(struct signature *s, const char *digest, void *key, con
   if (!take_key(s, key) || (digest != NULL && strlen(digest) >= DIGEST_NAME)) return 0;
   if (digest != NULL) strcpy(s->digest, digest);
   const char *name = s->digest[0] != '\0' ? s->digest : NULL;
-  bool in_hsm = signs && s->key->handle != 0;
+  s->signs_in_hsm = signs && s->key->handle != 0;
   s->whole = host.EVP_MD_CTX_new();
   if (s->whole == NULL) return 0;
-  int good = (signs && !in_hsm ? host.EVP_DigestSignInit_ex : host.EVP_DigestVerifyInit_ex)(
+  int good = (signs && !s->signs_in_hsm ? host.EVP_DigestSignInit_ex : host.EVP_DigestVerifyInit_ex)(
       s->whole, &s->settings, name, host_library(), host_properties(), s->key->pkey, params);
-  if (good != 1) return 0;
-  if (!in_hsm) return 1;
-  s->options = (struct message_options){0};
-  return signs_message(s->key) ? read_message_options(params, &s->options) : name != NULL && begin_hash(s);
+  if (good != 1 || !read_options(s, params)) return 0;
+  return !s->signs_in_hsm || signs_message(s->key) || (name != NULL && begin_hash(s));
 }
 
 static int digest_sign_init(void *s, const char *digest, void *key, const OSSL_PARAM params[]) {
@@ -190,8 +200,7 @@ static int get_params(void *argument, OSSL_PARAM params[]) {
 static int set_params(void *argument, const OSSL_PARAM params[]) {
   struct signature *s = argument;
   if (params == NULL) return 1;
-  if (s->settings == NULL || host.EVP_PKEY_CTX_set_params(s->settings, params) != 1) return 0;
-  return s->key->handle == 0 || !signs_message(s->key) || read_message_options(params, &s->options);
+  return s->settings != NULL && read_options(s, params) && host.EVP_PKEY_CTX_set_params(s->settings, params) == 1;
 }
 
 static const OSSL_PARAM nothing[] = {{0}};

@@ -7,6 +7,10 @@
 
 enum { KNOWN_EC_INFO = 91, KNOWN_RSA_INFO = 294 };
 
+// Every second use of this key finds that the login has ended. The following login finds that another thread was
+// faster.
+enum { KEY_WITH_ENDING_LOGIN = 5006 };
+
 // SubjectPublicKeyInfo of P-256's base point (SEC 2, 2.4.2).
 static const uint8_t known_ec_info[KNOWN_EC_INFO] = {
     0x30, 0x59, 0x30, 0x13, 0x06, 0x07, 0x2a, 0x86, 0x48, 0xce, 0x3d, 0x02, 0x01, 0x06, 0x08, 0x2a, 0x86, 0x48, 0xce,

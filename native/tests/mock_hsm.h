@@ -53,6 +53,7 @@ struct mock_control {
   _Atomic int forgets_keys;         // refuses the key that was destroyed last
   _Atomic uint64_t destroyed;       // that key
   _Atomic uint64_t refuse_with;     // refuses all requests with this return value, except those that connect; 0: none
+  _Atomic int login_has_ended;      // the last use of KEY_WITH_ENDING_LOGIN was refused
   _Atomic int wrong_pins;  // number of wrong PINs since the last right one; the fifth locks the user, as in the HSM
 
   // Counts.

@@ -41,8 +41,9 @@ $(OUT)/openssl_host: tests/hosts/openssl_host.c tests/hosts/module.h | $(OUT)
 $(OUT)/engine_host: tests/hosts/engine_host.c tests/known_keys.h | $(OUT)
 	$(CC) $(ALL_CFLAGS) -DOPENSSL_SUPPRESS_DEPRECATED -Itests -o $@ $< -lcrypto -lpthread
 
+# -MF: provider_host.d belongs to openssl-provider/host.c.
 $(OUT)/provider_host: tests/hosts/provider_host.c tests/known_keys.h | $(OUT)
-	$(CC) $(ALL_CFLAGS) -Itests -o $@ $< -lcrypto -lpthread
+	$(CC) $(ALL_CFLAGS) -MF $@_program.d -Itests -o $@ $< -lcrypto -lpthread
 
 HOST_OPENSSL := $(foreach name,libssl.so libcrypto.so,$(shell $(CC) -print-file-name=$(name)))
 $(OUT)/other_openssl.so: tests/hosts/other_openssl.sh | $(OUT)

@@ -5,7 +5,7 @@ set -uo pipefail
 repository=$1 dir=$3
 . "$repository/tests/debian/check.sh"
 . "$dir/env"
-export OPENSSL_MODULES=$repository/artifacts/strongroom/providers
+export OPENSSL_MODULES=$repository/artifacts/strongroom/providers OPENSSL_ENGINES=$repository/artifacts/strongroom/engines
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cp "$dir"/keys/* "$work" && cd "$work" || exit 1
@@ -19,7 +19,9 @@ configure() { # configure PROVIDER…: an openssl.cnf that loads them in this or
     printf '[on]\nactivate = 1\n'
 }
 default() { env -u OPENSSL_CONF openssl "$@"; } # without the provider
+engine() { default "$1" -engine cloudhsm "${@:2}"; }
 refuses() { ! "$@"; }
+refuses_with() { ! "${@:2}" 2>refusal && grep "$1" refusal; } # refuses_with TEXT COMMAND…
 
 certify() { # certify KEY: the key's own certificate and request; they verify without the provider
     openssl req -new -x509 -key "$1.key" -subj /CN=localhost -addext basicConstraints=critical,CA:TRUE -days 30 -out "$1.pem" && default verify -check_ss_sig -CAfile "$1.pem" "$1.pem" &&
@@ -140,10 +142,65 @@ decrypt_rsa() {
     for options in rsa_padding_mode:pkcs1 rsa_padding_mode:oaep "rsa_padding_mode:oaep -pkeyopt rsa_oaep_md:sha256 -pkeyopt rsa_mgf1_md:sha1 -pkeyopt rsa_oaep_label:0a0b"; do
         default pkeyutl -encrypt -pubin -inkey provider-rsa.pub -pkeyopt $options -in message -out secret && openssl pkeyutl -decrypt -inkey provider-rsa.key -pkeyopt $options -in secret | cmp - message || return 1
     done
-    # Wrong padding gives the same result as with a key in a file: an error, or from OpenSSL 3.2 on a random message.
-    { printf '\0'; head -c 255 /dev/zero | tr '\0' '\7'; } >block
-    default pkeyutl -encrypt -pubin -inkey provider-rsa.pub -pkeyopt rsa_padding_mode:none -in block -out secret || return 1
-    if [ "$version" -lt 302 ]; then refuses openssl pkeyutl -decrypt -inkey provider-rsa.key -in secret; else openssl pkeyutl -decrypt -inkey provider-rsa.key -in secret -out random; fi
+}
+
+wrong_padding() { # wrong_padding openssl|engine: the same result as with a key in a file, which is an error before OpenSSL 3.2
+    local size decrypt=("$1" pkeyutl -decrypt -inkey provider-rsa.key -in secret -out plain)
+    for size in 255 256; do # OpenSSL accepts a ciphertext without its leading zeros.
+        head -c "$size" /dev/zero | tr '\0' '\7' >secret
+        [ "$version" -lt 302 ] || { "${decrypt[@]}" && default pkeyutl -decrypt -inkey software-rsa.key -in secret | cmp - plain; } || return 1
+    done
+    head -c 256 /dev/zero >secret
+    [ "$version" -lt 302 ] || decrypt+=(-pkeyopt rsa_pkcs1_implicit_rejection:0)
+    refuses_with CKR_ENCRYPTED_DATA_INVALID "${decrypt[@]}"
+}
+
+wrong_lengths() {
+    local options
+    for options in "ec.key -pkeyopt digest:sha256" "rsa.key -pkeyopt "{digest:sha256,rsa_padding_mode:none,"digest:sha256 -pkeyopt rsa_padding_mode:pss"}; do
+        refuses_with 'invalid input length' openssl pkeyutl -sign -in message -out signature -inkey provider-$options || return 1
+    done
+}
+
+unsupported_options() {
+    local options
+    for options in "ec.key -digest sha256 -pkeyopt nonce-type:1" "ed25519.key -pkeyopt "{context-string:abc,instance:Ed25519ph}; do
+        refuses openssl pkeyutl -sign -rawin -in message -out signature -inkey provider-$options || return 1
+    done
+}
+
+public_forms() { # the commands for one type of key print the same as for the public key's file
+    local command
+    for command in "ec -pubout"{," -conv_form compressed"," -param_enc explicit"," -outform DER"} "ec -param_out" "rsa "{-pubout,-RSAPublicKey_out,"-modulus -noout"}; do
+        openssl $command -in "provider-${command%% *}.key" >public && default $command -pubin -in "provider-${command%% *}.pub" | cmp - public || return 1
+    done
+}
+
+key_file_forms() { # key_file_forms openssl|engine OPTION…: EC files of this release and of earlier ones
+    local key
+    for key in provider-ec provider-p521 legacy; do
+        "$1" dgst "${@:2}" -sha256 -sign "$key.key" -out signature message && openssl dgst -sha256 -prverify "$key.key" -signature signature message || return 1
+    done
+}
+
+without_provider() {
+    local key
+    for key in "${keys[@]}" provider-p521; do
+        refuses default req -new -key "$key.key" -subj /CN=forgotten -out forgotten.csr || return 1
+    done
+    refuses default pkeyutl -sign -rawin -digest sha256 -pkeyopt nonce-type:1 -inkey provider-ec.key -in message -out signature &&
+        refuses default pkeyutl -derive -inkey provider-ec.key -peerkey provider-ec.pub -out one
+}
+
+with_node() {
+    local key script='const [key, pub] = [".key", ".pub"].map(end => fs.readFileSync(process.argv[1] + end));
+        const { sign, verify } = require("node:crypto");
+        console.log(verify(null, pub, pub, sign(null, pub, key)));'
+    { echo 'nodejs_conf = init'; cat openssl.cnf; } >node.cnf
+    for key in provider-{ec,rsa,p384,ed25519}; do
+        [ "$(OPENSSL_CONF=node.cnf node -e "$script" "$key")" = true ] && refuses env -u OPENSSL_CONF node -e "$script" "$key" || return 1
+    done
+    [ "$(node --openssl-shared-config -e "$script" provider-p384)" = true ]
 }
 
 open_envelope() { default cms -encrypt -aes256 -in message -out secret "$1.pem" && openssl cms -decrypt -inkey "$1.key" -recip "$1.pem" -in secret | tr -d '\r' | cmp - message; }
@@ -214,4 +271,17 @@ for order in "default cloudhsm" "cloudhsm default"; do
         check "$order: $key signs a kernel module by its URI" sign_module_by_uri "$key"
     done
 done
+check "wrong RSA padding" wrong_padding openssl
+check "input of a wrong length is not signed" wrong_lengths
+check "options that the HSM would ignore are refused" unsupported_options
+check "openssl ec and openssl rsa write public keys" public_forms
+check "each form of EC key file signs" key_file_forms openssl
+check "key files fail without the provider" without_provider
+if [ "$version" -lt 400 ]; then
+    check "engine: wrong RSA padding" wrong_padding engine
+    check "engine: each form of EC key file signs" key_file_forms engine
+    check "engine: each form of EC key file signs with -keyform engine" key_file_forms engine -keyform engine
+fi
+# Only the system that runs ProviderTests has Node.js.
+if command -v node >/dev/null; then check "Node.js signs, and fails without the provider" with_node; fi
 finish

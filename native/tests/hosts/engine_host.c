@@ -48,9 +48,9 @@ static BIGNUM *reference(unsigned long handle) {
 
 static EVP_PKEY *public_key(const uint8_t *info, long size) { return d2i_PUBKEY(NULL, &info, size); }
 
-// Writes the same file as `cloudhsm-cli key generate-file --encoding reference-pem`: a PEM file with the public key,
-// and with the HSM's handle in place of the private key. With `wrong_public_key`, the public key differs from the
-// HSM's.
+// Writes the same file as `cloudhsm-cli key generate-file --encoding legacy-reference-pem`: a PEM file with the public
+// key, and with the HSM's handle in place of the private key. With `wrong_public_key`, the public key differs from
+// the HSM's.
 static void write_reference(const char *path, unsigned long handle, int is_rsa, int wrong_public_key) {
   uint8_t info[KNOWN_RSA_INFO];
   known_rsa_info(info);
@@ -174,6 +174,7 @@ static void An_EC_reference_signs_in_the_HSM(void) {
   BIGNUM *expected = BN_bin2bn(seen, 32, NULL);
   CHECK(signature != NULL && BN_cmp(ECDSA_SIG_get0_r(signature), expected) == 0);
   CHECK(ECDSA_sign(0, digest, sizeof digest, der, &size, ec) == 1 && size > 64);
+  CHECK(ECDSA_do_sign_ex(digest, sizeof digest, expected, expected, ec) == NULL && has_error("not supported"));
   unsigned char secret[32];
   CHECK(ECDH_compute_key(secret, sizeof secret, EC_KEY_get0_public_key(ec), ec, NULL) <= 0);
   CHECK(has_error("operation not supported"));
@@ -192,6 +193,7 @@ static void An_RSA_reference_signs_and_decrypts_in_the_HSM(void) {
   CHECK(RSA_private_decrypt(sizeof block, block, out, rsa, RSA_PKCS1_PADDING) > 0);
   CHECK(RSA_private_decrypt(sizeof block, block, out, rsa, RSA_X931_PADDING) <= 0);
   CHECK(has_error("padding not supported"));
+  CHECK(RSA_private_encrypt(32, block, out, rsa, RSA_NO_PADDING) <= 0 && has_error("invalid input length"));
   RSA_free(rsa);
   EVP_PKEY_free(key);
 }
@@ -233,6 +235,12 @@ static void Keys_that_are_not_in_the_HSM_still_work(void) {
   EVP_PKEY_free(rsa);
   ENGINE_unregister_RSA(engine);
   ENGINE_unregister_EC(engine);
+}
+
+static void Signing_is_repeated_when_another_thread_has_logged_in_again(void) {
+  EVP_PKEY *key = key_of(KEY_WITH_ENDING_LOGIN, 0, 0);
+  CHECK(sign(key, 0));
+  EVP_PKEY_free(key);
 }
 
 static _Atomic int signed_by_threads;
@@ -291,6 +299,7 @@ int main(int argc, char **argv) {
   RUN(An_RSA_reference_signs_and_decrypts_in_the_HSM);
   RUN(Wrong_references_sign_nothing);
   RUN(Keys_that_are_not_in_the_HSM_still_work);
+  RUN(Signing_is_repeated_when_another_thread_has_logged_in_again);
   RUN(Threads_and_a_forked_child_share_a_key);
   RUN(The_engine_can_be_unloaded_and_loaded_again);
   return CHECK_END();

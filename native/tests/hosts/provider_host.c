@@ -15,7 +15,7 @@
 #include "check.h"
 #include "known_keys.h"
 
-enum { THREADS = 8, SIGNATURES = 25, EC_KEY_OF_HSM = 2, NO_KEY = 404 };
+enum { THREADS = 8, SIGNATURES = 25, EC_KEY_OF_HSM = 2, RSA_KEY_OF_HSM = 3, NO_KEY = 404 };
 
 // Fewer under valgrind, which is 30 times slower.
 static int signatures = SIGNATURES, reloads = 20;
@@ -32,14 +32,18 @@ static int has_error(const char *reason) {
 
 // The file that `cloudhsm-cli key generate-file --encoding cloudhsm-reference-pem` writes, without the URI.
 static EVP_PKEY *key_of(unsigned long handle) {
-  static const uint8_t head[] = "\x30\x79\x0c\x10strongroom-key-1\x04\x08";
-  uint8_t der[sizeof head - 1 + 8 + KNOWN_EC_INFO];
+  static const uint8_t head[] = "\x30\x82\x00\x00\x0c\x10strongroom-key-1\x04\x08";
+  uint8_t der[sizeof head - 1 + 8 + KNOWN_RSA_INFO];
   size_t at = sizeof head - 1;
   memcpy(der, head, at);
   for (int i = 7; i >= 0; i--) der[at++] = (uint8_t)(handle >> 8 * i);
-  memcpy(der + at, known_ec_info, KNOWN_EC_INFO);
+  if (handle == RSA_KEY_OF_HSM) known_rsa_info(der + at);
+  else memcpy(der + at, known_ec_info, KNOWN_EC_INFO);
+  at += handle == RSA_KEY_OF_HSM ? KNOWN_RSA_INFO : KNOWN_EC_INFO;
+  der[2] = (uint8_t)((at - 4) >> 8);
+  der[3] = (uint8_t)(at - 4);
   BIO *file = BIO_new(BIO_s_mem());
-  CHECK(PEM_write_bio(file, "CLOUDHSM KEY REFERENCE", "", der, sizeof der) > 0);
+  CHECK(PEM_write_bio(file, "CLOUDHSM KEY REFERENCE", "", der, (long)at) > 0);
   EVP_PKEY *key = PEM_read_bio_PrivateKey(file, NULL, NULL, NULL);
   BIO_free(file);
   return key;
@@ -228,6 +232,52 @@ static void Damaged_files_are_refused(void) {
   ERR_clear_error();
 }
 
+static void Signing_is_repeated_when_another_thread_has_logged_in_again(void) {
+  EVP_PKEY *key = key_of(KEY_WITH_ENDING_LOGIN);
+  CHECK(sign(key));
+  EVP_PKEY_free(key);
+}
+
+static void The_encoding_of_the_public_half_can_change_but_not_its_value(void) {
+  EVP_PKEY *key = key_of(EC_KEY_OF_HSM);
+  CHECK(EVP_PKEY_set_utf8_string_param(key, OSSL_PKEY_PARAM_EC_POINT_CONVERSION_FORMAT, "compressed") == 1);
+  CHECK_EQUAL(i2d_PUBKEY(key, NULL), KNOWN_EC_INFO - 32);
+  CHECK(sign(key));
+  CHECK(EVP_PKEY_set1_encoded_public_key(key, known_ec_info + KNOWN_EC_INFO - 65, 65) != 1);
+  EVP_PKEY_free(key);
+}
+
+static void A_deterministic_nonce_is_refused_only_for_signing(void) {
+  unsigned deterministic = 1;
+  OSSL_PARAM params[] = {OSSL_PARAM_uint("nonce-type", &deterministic), OSSL_PARAM_END};
+  EVP_PKEY *key = key_of(EC_KEY_OF_HSM);
+  EVP_PKEY_CTX *context = EVP_PKEY_CTX_new(key, NULL);
+  CHECK(EVP_PKEY_sign_init_ex(context, params) != 1 && has_error("not supported"));
+  CHECK(EVP_PKEY_sign_init(context) == 1 && EVP_PKEY_CTX_set_params(context, params) != 1 &&
+        has_error("not supported"));
+  CHECK(EVP_PKEY_verify_init_ex(context, params) == 1);
+  EVP_PKEY_CTX_free(context);
+  EVP_PKEY_free(key);
+}
+
+// The mock lacks the mechanism, and reports wrong padding for a ciphertext that begins with 1.
+static void Implicit_rejection_works_with_an_HSM_of_an_earlier_release(void) {
+  EVP_PKEY *key = key_of(RSA_KEY_OF_HSM);
+  EVP_PKEY_CTX *context = EVP_PKEY_CTX_new(key, NULL);
+  for (unsigned hides = 0; hides < 2; hides++)
+    for (uint8_t is_wrong = 0; is_wrong < 2; is_wrong++) {
+      OSSL_PARAM params[] = {OSSL_PARAM_uint("implicit-rejection", &hides), OSSL_PARAM_END};
+      uint8_t in[256] = {is_wrong}, out[256];
+      size_t size = sizeof out;
+      CHECK(EVP_PKEY_decrypt_init_ex(context, params) == 1);
+      CHECK_EQUAL(EVP_PKEY_decrypt(context, out, &size, in, sizeof in) == 1, hides || !is_wrong);
+      CHECK_EQUAL(has_error("the HSM refused"), !hides && is_wrong);
+    }
+  CHECK(is_logged("Upgrade all HSMs"));
+  EVP_PKEY_CTX_free(context);
+  EVP_PKEY_free(key);
+}
+
 static _Atomic int signed_by_threads;
 
 static void *sign_repeatedly(void *argument) {
@@ -280,6 +330,10 @@ int main(void) {
   RUN(A_second_PIN_is_not_served_by_the_first_login);
   RUN(No_password_of_a_URI_reaches_an_error_or_the_log);
   RUN(Damaged_files_are_refused);
+  RUN(Signing_is_repeated_when_another_thread_has_logged_in_again);
+  RUN(The_encoding_of_the_public_half_can_change_but_not_its_value);
+  RUN(A_deterministic_nonce_is_refused_only_for_signing);
+  RUN(Implicit_rejection_works_with_an_HSM_of_an_earlier_release);
   RUN(Threads_and_a_forked_child_share_a_key);
   RUN(The_provider_can_be_unloaded_and_loaded_again);
   OSSL_PROVIDER_unload(provider);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "known_keys.h"
 #include "mock.h"
 
 enum { OPERATIONS = 64, MASK = 0x5A, IV = 12, TAG = 16 };
@@ -91,6 +92,9 @@ static void perform(sr_writer *w, struct request *q) {
     result.data = text = malloc(q->data.size);
     mask(&q->data, text);
     result.size = q->data.size - text[q->data.size - 1];
+  } else if (q->use == SR_USE_DECRYPT && q->mechanism == CKM_RSA_PKCS && q->data.size > 0 && q->data.data[0] == 1) {
+    mock_refuse(w, q, CKR_ENCRYPTED_DATA_INVALID, "wrong padding");
+    return;
   } else if (q->use == SR_USE_ENCRYPT) {
     result.data = text = malloc(q->data.size + TAG);
     choose_iv(q, &whole);
@@ -177,6 +181,8 @@ void mock_start_operation(sr_writer *w, struct request *q) {
     prepare(w, q);
   } else if (q->function == SR_FUNCTION_BEGIN) {
     begin(w, q);
+  } else if (q->key == KEY_WITH_ENDING_LOGIN && atomic_fetch_xor(&mock_control->login_has_ended, 1) == 0) {
+    mock_refuse(w, q, CKR_USER_NOT_LOGGED_IN, "the login has ended");
   } else {
     sr_get_bytes(&q->fields, &q->data, MOCK_DATA_LIMIT);
     if (!sr_get_null(&q->fields)) sr_get_bytes(&q->fields, &q->signature, 65536);

@@ -86,6 +86,10 @@ static void login(sr_writer *w, struct request *q) {
   mock_count_repeated(q);
   sr_get_uint(&q->fields, &user_type);
   sr_get_bytes(&q->fields, &given, 256);
+  if (atomic_load(&mock_control->login_has_ended)) {
+    mock_refuse(w, q, CKR_USER_ALREADY_LOGGED_IN, "another thread has logged in");
+    return;
+  }
   if (atomic_load(&mock_control->wrong_pins) >= 5) {
     mock_refuse(w, q, CKR_PIN_LOCKED, "five wrong passwords have locked the user");
     return;

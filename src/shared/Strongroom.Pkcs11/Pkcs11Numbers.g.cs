@@ -315,6 +315,7 @@ public static class Ckm
     public const ulong CloudhsmAesKeyWrapNoPad = 0x80002109;
     public const ulong CloudhsmAesKeyWrapPkcs5Pad = 0x8000210A;
     public const ulong CloudhsmAesKeyWrapZeroPad = 0x8000216F;
+    public const ulong SrRsaPkcsImplicitRejection = 0xD3520001;
     public const ulong SrMlDsaExternalMu = 0xD352001D;
 }
 

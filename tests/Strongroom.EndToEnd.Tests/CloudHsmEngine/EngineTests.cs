@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Strongroom.EndToEnd.Tests.Machine;
 using Strongroom.EndToEnd.Tests.OpenSsl;
 
@@ -194,12 +195,9 @@ public sealed class EngineTests : IDisposable
         var other = Reference("EC:prime256v1", "cloudhsm-gone", "c1e5");
 
         // A file with the handle of one key and the public key of another.
-        OpenSslCommand.Run("ec", "-in", one, "-outform", "DER", "-out", _scratch["one.der"]).MustSucceed();
-        OpenSslCommand.Run("ec", "-in", other, "-outform", "DER", "-out", _scratch["other.der"]).MustSucceed();
-        var mixed = File.ReadAllBytes(_scratch["one.der"]);
-        const int handle = 7 + 24; // after SEQUENCE, version and the octet string's head
-        File.ReadAllBytes(_scratch["other.der"]).AsSpan(handle, 8).CopyTo(mixed.AsSpan(handle));
-        OpenSslCommand.Run("ec", "-inform", "DER", "-in", _scratch.Write("mixed.der", mixed), "-out", _scratch["mixed.key"]).MustSucceed();
+        static byte[] Der(string path) => Convert.FromBase64String(string.Concat(File.ReadAllLines(path)[1..^1]));
+        const int point = 65; // the end of the file
+        _scratch.Write("mixed.key", PemEncoding.WriteString("EC PRIVATE KEY", [.. Der(other)[..^point], .. Der(one)[^point..]]) + "\n");
         var before = _deployment.Signatures();
         Signature(_scratch["mixed.key"]).MustFail("the public key in the file does not belong to key");
 

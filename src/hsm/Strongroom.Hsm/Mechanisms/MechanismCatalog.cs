@@ -23,6 +23,7 @@ public static class MechanismCatalog
         new RsaX931KeyPairGen(),
         new RsaX509(),
         new RsaPkcs(),
+        new RsaPkcsImplicitRejection(),
         new RsaPkcsOaep(),
         new RsaAesKeyWrap(),
         new RsaPkcsWithHash(Ckm.Sha1RsaPkcs, "CKM_SHA1_RSA_PKCS", DigestAlgorithm.Sha1),

@@ -83,6 +83,9 @@ public abstract class MechanismDescription
     /// </summary>
     public virtual bool IsOracle(Use use) => false;
 
+    /// <summary>Whether the cluster's setting pkcs1-decryption applies to this use.</summary>
+    public virtual bool IsPkcs1Decryption(Use use) => false;
+
     /// <summary>Whether a derived key is data that the caller chooses, encrypted with the base key.</summary>
     public virtual bool EncryptsChosenData => false;
 

@@ -89,6 +89,7 @@ internal sealed record HsmObject
             }
         }
 
-        return false;
+        // Implicit rejection reveals less than CKM_RSA_PKCS, and the list of an existing key can't be changed.
+        return mechanism == Pkcs11.Ckm.SrRsaPkcsImplicitRejection && Allows(Pkcs11.Ckm.RsaPkcs);
     }
 }

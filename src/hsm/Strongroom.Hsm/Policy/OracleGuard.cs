@@ -20,8 +20,8 @@ internal sealed class OracleGuard(TimeProvider clock, Func<ClusterSettings> sett
 
     /// <summary>Checks whether such a decryption is allowed.</summary>
     public Outcome Admit(Mechanism mechanism, Use use, string user) =>
-        !mechanism.IsOracle(use) ? Outcome.Ok
-        : !settings().Pkcs1Decryption ? Refusals.Pkcs1Off
+        mechanism.IsPkcs1Decryption(use) && !settings().Pkcs1Decryption ? Refusals.Pkcs1Off
+        : !mechanism.IsOracle(use) ? Outcome.Ok
         : _forgiven.TryGetValue(user, out var forgiven) && forgiven - Now > (Burst - 1) * Refill.Ticks ? Refusals.TooManyFailures
         : Outcome.Ok;
 

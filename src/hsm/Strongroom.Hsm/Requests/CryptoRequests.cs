@@ -141,7 +141,7 @@ public sealed class CryptoRequests
     }
 
     private MechanismDetail Describe(Mechanism mechanism) =>
-        mechanism.IsOracle(Use.Decrypt) && !_state.Settings.Pkcs1Decryption
+        mechanism.IsPkcs1Decryption(Use.Decrypt) && !_state.Settings.Pkcs1Decryption
             ? mechanism.Detail with
             {
                 Flags = mechanism.Detail.Flags & ~(ulong)MechanismFlags.Decrypt,

@@ -18,16 +18,17 @@ internal static class GenerateFileCommand
 {
     private const string Pem = "pem";
     private const string Reference = "reference-pem";
+    private const string LegacyReference = "legacy-reference-pem";
     private const string CloudHsmReference = "cloudhsm-reference-pem";
     private const string KspReference = "ksp-key-reference";
 
     private static readonly Option<string> Encoding = new Option<string>("--encoding")
     {
         Description =
-            "pem: the public key; reference-pem: a reference to an RSA or EC private key, for the OpenSSL engine and provider; cloudhsm-reference-pem: a reference to a key of any type, with its PKCS#11 URI, for the OpenSSL provider",
+            "pem: the public key; reference-pem: a reference to an RSA or EC private key, for the OpenSSL engine and provider; cloudhsm-reference-pem: a reference to a key of any type, with its PKCS#11 URI, recommended for the OpenSSL provider; legacy-reference-pem: reference-pem for older engines. Without engine or provider, a legacy EC file creates invalid signatures",
         HelpName = "ENCODING",
         Required = true,
-    }.AcceptOnlyFromAmong(Pem, Reference, CloudHsmReference, KspReference);
+    }.AcceptOnlyFromAmong(Pem, Reference, CloudHsmReference, LegacyReference, KspReference);
 
     private static readonly Option<string> Path = CommonOptions.Path("the file to write");
     private static readonly Option<string[]> Filter = CommonOptions.Filter();
@@ -50,7 +51,7 @@ internal static class GenerateFileCommand
         var text = encoding switch
         {
             Pem => PublicKeyPem(await PublicKeyAsync(session, key, call.Cancel)),
-            Reference => await EngineReferenceAsync(session, key, call.Cancel),
+            Reference or LegacyReference => await EngineReferenceAsync(session, key, encoding == LegacyReference, call.Cancel),
             _ => await UriReferenceAsync(session, key, call.Cancel),
         };
         await File.WriteAllTextAsync(call.Need(Path), text, call.Cancel);
@@ -65,10 +66,10 @@ internal static class GenerateFileCommand
         return results is [{ Value: { Length: > 0 } info }] ? info : throw new CommandRefusedException($"The key {KeyReference.Text(key)} has no public part");
     }
 
-    private static async Task<string> EngineReferenceAsync(HsmSession session, ulong key, CancellationToken cancel)
+    private static async Task<string> EngineReferenceAsync(HsmSession session, ulong key, bool legacy, CancellationToken cancel)
     {
         CheckPrivate(key, await session.GetAttributesAsync(key, [Cka.Class], cancel));
-        return ReferencePem.Write(key, await PublicKeyAsync(session, key, cancel))
+        return ReferencePem.Write(key, await PublicKeyAsync(session, key, cancel), legacy)
             ?? throw new CommandRefusedException($"The key {KeyReference.Text(key)} is neither an RSA nor an EC key; {CloudHsmReference} is for other kinds");
     }
 

@@ -1,23 +1,26 @@
 using System.Buffers.Binary;
 using System.Formats.Asn1;
+using System.Numerics;
 using System.Security.Cryptography;
 
 namespace Strongroom.CloudHsmCli.Keys;
 
 /// <summary>
 /// Writes a PEM file for a private key in the HSM. The public part in the file is real, and the private part is a reference to the key in
-/// the HSM. The OpenSSL engine (native/openssl-engine/reference.h) and the OpenSSL provider read it. CloudHSM's own format is not published. Every
-/// program that loads key files can load our file, but only our engine and provider can use the key.
+/// the HSM. The OpenSSL engine (native/openssl-engine/reference.h) and the OpenSSL provider read it. CloudHSM's own format is not published. OpenSSL
+/// loads our file like any other, but only our engine and provider can use the key.
 /// </summary>
 internal static class ReferencePem
 {
     private const string Rsa = "1.2.840.113549.1.1.1";
     private const string Ec = "1.2.840.10045.2.1";
     private const int HandleOffset = 24;
+    private const int FillerBits = 96 * 8;
 
     /// <param name="publicKeyInfo">The key's SubjectPublicKeyInfo (RFC 5280, 4.1) in DER.</param>
+    /// <param name="legacy">Writes the EC form of earlier releases, with which software creates invalid signatures.</param>
     /// <returns>An RSA PRIVATE KEY (RFC 8017, A.1.2) or an EC PRIVATE KEY (RFC 5915). Null for other types of keys.</returns>
-    public static string? Write(ulong handle, ReadOnlyMemory<byte> publicKeyInfo)
+    public static string? Write(ulong handle, ReadOnlyMemory<byte> publicKeyInfo, bool legacy)
     {
         var info = new AsnReader(publicKeyInfo, AsnEncodingRules.DER).ReadSequence();
         var algorithm = info.ReadSequence();
@@ -26,7 +29,10 @@ internal static class ReferencePem
         return kind switch
         {
             Rsa => Pem("RSA PRIVATE KEY", RsaKey(handle, publicKey)),
-            Ec => Pem("EC PRIVATE KEY", EcKey(handle, algorithm.ReadEncodedValue(), publicKey)),
+            Ec => Pem(
+                "EC PRIVATE KEY",
+                EcKey(legacy ? Reference(handle) : UnusableScalar(handle, publicKeyInfo.Span), algorithm.ReadEncodedValue(), publicKey)
+            ),
             _ => null,
         };
     }
@@ -53,13 +59,13 @@ internal static class ReferencePem
         return writer;
     }
 
-    private static AsnWriter EcKey(ulong handle, ReadOnlyMemory<byte> curve, byte[] point)
+    private static AsnWriter EcKey(byte[] scalar, ReadOnlyMemory<byte> curve, byte[] point)
     {
         var writer = new AsnWriter(AsnEncodingRules.DER);
         using (writer.PushSequence())
         {
             writer.WriteInteger(1);
-            writer.WriteOctetString(Reference(handle));
+            writer.WriteOctetString(scalar);
             using (writer.PushSequence(new Asn1Tag(TagClass.ContextSpecific, 0)))
             {
                 writer.WriteEncodedValue(curve.Span);
@@ -72,6 +78,17 @@ internal static class ReferencePem
         }
 
         return writer;
+    }
+
+    // The reference, followed by a filler. OpenSSL loads a number of more than 96 bytes, but refuses to sign with it. Key agreement fails
+    // too, because the number is a multiple of the curve's order.
+    private static byte[] UnusableScalar(ulong handle, ReadOnlySpan<byte> publicKeyInfo)
+    {
+        using var key = ECDsa.Create();
+        key.ImportSubjectPublicKeyInfo(publicKeyInfo, out _);
+        var order = new BigInteger(key.ExportExplicitParameters(includePrivateParameters: false).Curve.Order, isUnsigned: true, isBigEndian: true);
+        var number = new BigInteger(Reference(handle), isUnsigned: true, isBigEndian: true) << FillerBits;
+        return (number + order - (number % order)).ToByteArray(isUnsigned: true, isBigEndian: true);
     }
 
     private static byte[] Reference(ulong handle)

@@ -127,6 +127,7 @@ internal static class Pkcs11Names
         [0x80002109] = "CKM_CLOUDHSM_AES_KEY_WRAP_NO_PAD",
         [0x8000210A] = "CKM_CLOUDHSM_AES_KEY_WRAP_PKCS5_PAD",
         [0x8000216F] = "CKM_CLOUDHSM_AES_KEY_WRAP_ZERO_PAD",
+        [0xD3520001] = "CKM_SR_RSA_PKCS_IMPLICIT_REJECTION",
         [0xD352001D] = "CKM_SR_ML_DSA_EXTERNAL_MU",
     }.ToFrozenDictionary();
 

@@ -136,6 +136,7 @@ public sealed partial class CatalogueTests
     [InlineData(0x80002109, "CKM_CLOUDHSM_AES_KEY_WRAP_NO_PAD")]
     [InlineData(0x8000210A, "CKM_CLOUDHSM_AES_KEY_WRAP_PKCS5_PAD")]
     [InlineData(0x8000216F, "CKM_CLOUDHSM_AES_KEY_WRAP_ZERO_PAD")]
+    [InlineData(0xD3520001, "CKM_SR_RSA_PKCS_IMPLICIT_REJECTION")]
     [InlineData(0xD352001D, "CKM_SR_ML_DSA_EXTERNAL_MU")]
     public void Mechanism_numbers_have_the_names_of_the_standard(ulong number, string name) => Assert.Equal(name, MechanismCatalog.Find(number)?.Name);
 

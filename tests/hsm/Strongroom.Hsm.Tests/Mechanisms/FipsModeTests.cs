@@ -28,6 +28,7 @@ public sealed class FipsModeTests
     [InlineData(0x0136, Use.Encrypt)]
     [InlineData(0x1104, Use.Derive)]
     [InlineData(0x1105, Use.Derive)]
+    [InlineData(0xD3520001, Use.Decrypt)]
     public void Unapproved_mechanisms_are_refused(ulong number, Use use)
     {
         var mechanism = MechanismCatalog.Find(number)!;
@@ -58,6 +59,7 @@ public sealed class FipsModeTests
                 (0x1085UL, Use.Wrap),
                 (0x1104UL, Use.Derive),
                 (0x1105UL, Use.Derive),
+                (0xD3520001UL, Use.Decrypt),
             ],
             refused.Order()
         );

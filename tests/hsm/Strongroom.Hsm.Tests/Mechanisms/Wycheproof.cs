@@ -31,8 +31,7 @@ internal static class Wycheproof
     /// <param name="works">Runs a case and returns whether the HSM accepted it.</param>
     public static void Run(string file, Func<Case, bool> works)
     {
-        using var stream = new GZipStream(File.OpenRead(Path.Combine(AppContext.BaseDirectory, "vectors", file + ".json.gz")), CompressionMode.Decompress);
-        using var document = JsonDocument.Parse(stream);
+        using var document = Read(file);
         var wrong = new List<string>();
         var count = 0;
         foreach (var group in document.RootElement.GetProperty("testGroups").EnumerateArray())
@@ -51,5 +50,11 @@ internal static class Wycheproof
 
         Assert.Equal(document.RootElement.GetProperty("numberOfTests").GetInt32(), count);
         Assert.Empty(wrong);
+    }
+
+    public static JsonDocument Read(string file)
+    {
+        using var stream = new GZipStream(File.OpenRead(Path.Combine(AppContext.BaseDirectory, "vectors", file + ".json.gz")), CompressionMode.Decompress);
+        return JsonDocument.Parse(stream);
     }
 }

@@ -17,6 +17,7 @@ public sealed class OracleGuardTests
 {
     private static readonly MechanismCall Pkcs1 = new(0x1);
     private static readonly MechanismCall Raw = new(0x3);
+    private static readonly MechanismCall ImplicitRejection = new(0xD3520001);
 
     [Fact]
     public async Task All_failures_have_the_same_code_and_message_unless_the_length_is_wrong()
@@ -62,6 +63,7 @@ public sealed class OracleGuardTests
         Assert.Equal(Refusals.TooManyFailures, hsm.Perform(await hsm.UserAsync("alice"), Use.Decrypt, Pkcs1, pair.Private, good).Cause);
         Assert.Equal(Rv.EncryptedDataInvalid, hsm.Perform(bob, Use.Decrypt, Pkcs1, others.Private, bad).Rv);
         Assert.Equal(Rv.Ok, hsm.Perform(alice, Use.Decrypt, Raw, pair.Private, good).Rv);
+        Assert.Equal(Rv.Ok, hsm.Perform(alice, Use.Decrypt, ImplicitRejection, pair.Private, bad).Rv);
 
         hsm.Clock.Jump(OracleGuard.Refill);
         Assert.Equal(Rv.EncryptedDataInvalid, hsm.Perform(alice, Use.Decrypt, Pkcs1, pair.Private, bad).Rv);
@@ -113,6 +115,7 @@ public sealed class OracleGuardTests
         alice = await hsm.UserAsync("alice");
         Assert.Equal(new ClusterSettings(Pkcs1Decryption: false), hsm.Module.Cluster.GetSettings(alice.Caller).Value);
         Assert.Equal(Refusals.Pkcs1Off, hsm.Perform(alice, Use.Decrypt, Pkcs1, pair.Private, good).Cause);
+        Assert.Equal(Refusals.Pkcs1Off, hsm.Perform(alice, Use.Decrypt, ImplicitRejection, pair.Private, good).Cause);
         Assert.Equal(Refusals.Pkcs1Off, hsm.Module.Crypto.Prepare(alice.Caller, alice.ReadWrite, Use.Decrypt, Pkcs1, pair.Private).Cause);
         Assert.Equal(Rv.Ok, hsm.Perform(alice, Use.Encrypt, Pkcs1, pair.Public, [1]).Rv);
         Assert.Equal(0UL, FlagsOf(hsm) & (ulong)MechanismFlags.Decrypt);

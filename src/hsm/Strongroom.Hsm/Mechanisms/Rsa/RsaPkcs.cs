@@ -9,8 +9,7 @@ namespace Strongroom.Hsm.Mechanisms.Rsa;
 // For encryption and wrapping it is RFC 8017 7.2, only in NON_FIPS clusters (SP 800-131A 6). If padding or length are wrong, unwrapping
 // continues with a substitute key, so that nobody can find out which ciphertexts are valid (Bleichenbacher's attack). The substitute is
 // derived from the ciphertext and the private exponent, so the same ciphertext always gives the same key. It has a length that the template
-// allows. C_Decrypt can't do this, because it returns the plaintext. So its failures are limited (OracleGuard), and an admin can turn it
-// off.
+// allows. C_Decrypt reports wrong padding, as programs expect. So its failures are limited (OracleGuard), and an admin can turn it off.
 public sealed class RsaPkcs : RsaPkcsMechanism
 {
     public override ulong Number => Ckm.RsaPkcs;
@@ -25,6 +24,8 @@ public sealed class RsaPkcs : RsaPkcsMechanism
     public override bool IsApproved(Use use) => use is Use.Sign or Use.Verify or Use.SignRecover or Use.VerifyRecover;
 
     public override bool IsOracle(Use use) => use == Use.Decrypt;
+
+    public override bool IsPkcs1Decryption(Use use) => use == Use.Decrypt;
 
     protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
         use switch

@@ -1,0 +1,123 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Numerics;
+using Strongroom.Hsm.Keys;
+using Strongroom.Pkcs11;
+
+namespace Strongroom.Hsm.Mechanisms.Rsa;
+
+// CKM_SR_RSA_PKCS_IMPLICIT_REJECTION, our own mechanism: RSAES-PKCS1-v1_5 decryption (RFC 8017 7.2.2) that returns a substitute message for
+// wrong padding, as in draft-irtf-cfrg-rsa-guidance. Only in NON_FIPS clusters.
+// All implementations that have the key must return the same substitute, because a difference shows that the padding was wrong. libcrypto
+// computes it only from version 3.2 on, so it is derived here with HMAC.
+public sealed class RsaPkcsImplicitRejection : Mechanism
+{
+    private const int HashSize = 32;
+    private const int LengthCandidates = 128;
+
+    public override ulong Number => Ckm.SrRsaPkcsImplicitRejection;
+
+    public override string Name => "CKM_SR_RSA_PKCS_IMPLICIT_REJECTION";
+
+    public override MechanismFlags Flags => MechanismFlags.Decrypt;
+
+    public override KeySizes KeySizes => KeySizes.Rsa;
+
+    public override FipsApproval Approval => FipsApproval.None;
+
+    public override bool IsPkcs1Decryption(Use use) => use == Use.Decrypt;
+
+    protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) => RsaCipher.Accepts(use, objectClass, type);
+
+    protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) => RsaCipher.LengthOf(use, RsaEncryption.Pkcs1, (RsaKey)key!);
+
+    protected override Outcome<DrawnIv> PerformChecked(
+        Use use,
+        in MechanismCall call,
+        KeyMaterial? key,
+        ClusterMode mode,
+        ReadOnlySpan<byte> data,
+        ReadOnlySpan<byte> signature,
+        IBufferWriter<byte> output
+    )
+    {
+        // These two refusals reveal nothing, because they depend only on the public key.
+        var rsa = (RsaKey)key!;
+        if (data.Length != rsa.Size)
+        {
+            return MechanismRefusals.EncryptedDataLength;
+        }
+
+        if (!rsa.IsLess(data))
+        {
+            return MechanismRefusals.DecryptionFailed;
+        }
+
+        using var derivationKey = SecretBuffer.Allocate(HashSize);
+        using var substitute = SecretBuffer.Allocate(rsa.Size);
+        DeriveKey(rsa, data, derivationKey.Span);
+        Expand(derivationKey.Span, "message"u8, substitute.Span);
+        var length = ChooseLength(derivationKey.Span, RsaEncryption.Pkcs1.LongestInput(rsa.Size));
+        ShiftLeft(substitute.Span, rsa.Size - length);
+
+        Span<byte> anyLength = stackalloc byte[rsa.Size + 1];
+        anyLength.Fill(0xFF);
+        using var message = rsa.Evp.DecryptPkcs1OrSubstitute(data, anyLength, substitute.Span, length);
+        output.Write(message.Span);
+        return DrawnIv.None;
+    }
+
+    private static void DeriveKey(RsaKey key, ReadOnlySpan<byte> ciphertext, Span<byte> output)
+    {
+        using var exponent = key.Evp.ReadNumber("d", key.Size);
+        using var hash = SecretBuffer.Allocate(HashSize);
+        exponent.Span.Reverse(); // to big-endian
+        Digest.Compute(DigestAlgorithm.Sha256, exponent.Span, hash.Span);
+        Hmac.Compute(DigestAlgorithm.Sha256, hash.Span, ciphertext, output);
+    }
+
+    // Each block is the HMAC of its number, the label, and the output's length in bits.
+    private static void Expand(ReadOnlySpan<byte> key, ReadOnlySpan<byte> label, Span<byte> output)
+    {
+        using var block = SecretBuffer.Allocate(HashSize);
+        Span<byte> number = stackalloc byte[sizeof(ushort)];
+        Span<byte> bits = stackalloc byte[sizeof(ushort)];
+        BinaryPrimitives.WriteUInt16BigEndian(bits, (ushort)(output.Length * 8));
+        for (var at = 0; at < output.Length; at += HashSize)
+        {
+            BinaryPrimitives.WriteUInt16BigEndian(number, (ushort)(at / HashSize));
+            Hmac.Compute(DigestAlgorithm.Sha256, key, number, block.Span, label, bits);
+            block.Span[..Math.Min(HashSize, output.Length - at)].CopyTo(output[at..]);
+        }
+    }
+
+    // Returns the last candidate that fits, in constant time. An attacker who learns this length can recognize the substitute.
+    private static int ChooseLength(ReadOnlySpan<byte> key, int longest)
+    {
+        using var candidates = SecretBuffer.Allocate(LengthCandidates * sizeof(ushort));
+        Expand(key, "length"u8, candidates.Span);
+        var mask = (2 << BitOperations.Log2((uint)longest + 1)) - 1;
+        var length = 0;
+        for (var at = 0; at < candidates.Length; at += sizeof(ushort))
+        {
+            var candidate = BinaryPrimitives.ReadUInt16BigEndian(candidates.Span[at..]) & mask;
+            var tooLong = (longest - candidate) >> 31;
+            length = (length & tooLong) | (candidate & ~tooLong);
+        }
+
+        return length;
+    }
+
+    // Makes one pass for each bit of the distance, so that neither time nor addresses depend on its value.
+    private static void ShiftLeft(Span<byte> bytes, int distance)
+    {
+        for (var step = 1; step < bytes.Length; step *= 2)
+        {
+            var moves = -(distance & step) >> 31;
+            for (var at = 0; at + step < bytes.Length; at++)
+            {
+                bytes[at] = (byte)((bytes[at + step] & moves) | (bytes[at] & ~moves));
+            }
+        }
+    }
+}
