@@ -46,7 +46,7 @@ internal static class KmsKeyActs
         {
             var waited = Clock.Passed - model.Scheduled.GetValueOrDefault(key, Clock.Passed - MinWait);
             model.Facts =
-                waited > MaxWait ? model.Facts.With(key, Facts.Absent)
+                waited > MaxWait && waited > MaxWait + Uncounted(site) ? model.Facts.With(key, Facts.Absent)
                 : waited >= MinWait || !model.Scheduled.ContainsKey(key) ? model.Facts.Allowing(key, Facts.Absent)
                 : model.Facts;
         }
@@ -66,6 +66,10 @@ internal static class KmsKeyActs
             BrokenRuleException.ThrowIf(isUsable != model.Is(key, Model.Enabled), "a KMS key does not behave as its state says", key);
         }
     }
+
+    // The time between two boots is counted gradually, and delays deletions: docs/internals/decisions/0027-time-that-passed.md.
+    private static TimeSpan Uncounted(Site site) =>
+        Directory.GetFiles(site.Layout.Root, "time.json", SearchOption.AllDirectories).Max(file => Files.PassedTime.Read(file)?.Owed) ?? TimeSpan.Zero;
 
     private static Act OnKey(string name, int weight, string state, Func<Site, string, Plan?> plan) =>
         new(name, weight, 30, (site, number) => Act.On(site.Model.Facts.In(Keys).Where(key => site.Model.Is(key, state)), number, key => plan(site, key)));

@@ -35,7 +35,7 @@ internal sealed class StepRunner(Site site)
                 await FinishAsync(plan, isRepeated: step.Fault is not (Fault.None or Fault.TogetherWithNext));
             }
         }
-        catch (Exception failed) when (plan.MayNeedRestore && CopyIsTooOld.Any(failed.Message.Contains))
+        catch (Exception failed) when (plan.MayNeedRestore && CopyIsTooOld.Any((failed.Message + Transcript.LastLines).Contains))
         {
             Transcript.Add(failed.Message);
             await RunAsync(step with { Fault = Fault.None, Write = 0 }, BackupActs.Restore(site));
