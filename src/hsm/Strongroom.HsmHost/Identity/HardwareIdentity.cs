@@ -110,8 +110,10 @@ internal sealed class HardwareIdentity : IDisposable
         }
 
         var (owner, manufacturer) = Check(ownerPem, manufacturerPem, now);
-        _state.WriteText(OwnerItem, owner);
+
+        // The owner's certificate is written last, because commands repeat the ceremony only if it is missing.
         _state.WriteText(ManufacturerItem, manufacturer);
+        _state.WriteText(OwnerItem, owner);
     }
 
     /// <summary>Checks two certificates from the ceremony, and returns them in the form in which they are stored.</summary>
